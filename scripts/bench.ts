@@ -20,7 +20,7 @@ import { start } from './bench/start.ts';
 import { writes } from './bench/writes.ts';
 import { say } from './steps.ts';
 
-// Measures the executable on terminals of its own, against real clusters. Names of sections as arguments choose some of them.
+// Benchmarks the executable in pseudo-terminals against real clusters. Arguments select sections by name.
 
 const sections: Readonly<Record<string, Section>> = {
   start,
@@ -45,31 +45,31 @@ const sections: Readonly<Record<string, Section>> = {
 };
 /** These sections run only when they are named. */
 const optional = ['memory-hour'];
-const named = process.argv.slice(2);
-const chosen = named.length > 0 ? named : Object.keys(sections).filter((name) => !optional.includes(name));
-const unknown = chosen.filter((name) => !(name in sections));
+const requested = process.argv.slice(2);
+const selected = requested.length > 0 ? requested : Object.keys(sections).filter((name) => !optional.includes(name));
+const unknown = selected.filter((name) => !(name in sections));
 if (unknown.length > 0) {
   say(`no such section: ${unknown.join(', ')}; there are ${Object.keys(sections).join(', ')}`);
   process.exit(2);
 }
 
 const lab = openBenchLab();
-const figures: Figure[] = [];
+const measurements: Figure[] = [];
 for (const [name, measure] of Object.entries(sections)) {
-  if (!chosen.includes(name)) continue;
+  if (!selected.includes(name)) continue;
   say(`Measuring ${name}`);
   const startedAt = performance.now();
   try {
-    for await (const figure of measure(lab)) figures.push(figure);
+    for await (const measurement of measure(lab)) measurements.push(measurement);
     say(`  ${name} took ${((performance.now() - startedAt) / 1000).toFixed(0)} s`);
   } catch (error) {
-    // One failure must not discard the figures of the other sections.
+    // One failure must not discard the results of the other sections.
     console.error(error);
-    figures.push({ what: `section ${name}`, unit: '', values: [], note: 'failed' });
+    measurements.push({ what: `section ${name}`, unit: '', values: [], note: 'failed' });
     process.exitCode = 1;
     await lab.close();
   }
 }
 await lab.close();
-process.stdout.write(figureTable(figures));
+process.stdout.write(figureTable(measurements));
 process.exit();

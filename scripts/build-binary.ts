@@ -6,20 +6,21 @@ import { runtimeVersions } from './runtime-parts.ts';
 import { say } from './steps.ts';
 import { executableNotices } from './third-party-notices.ts';
 
-// Makes dist/etcdoc-linux-x64 and dist/etcdoc-linux-arm64, or those whose architecture is an argument. Container images call x64 amd64.
+// Builds dist/etcdoc-linux-ARCH for the architectures in the arguments (default: x64 and arm64).
+// amd64 is the name that container images use for x64.
 
-const all = Object.keys(architectures);
-const others: Readonly<Record<string, Architecture>> = { amd64: 'x64', host: hostArchitecture() };
-const chosen = process.argv.slice(2).map((name) => others[name] ?? name);
-const unknown = chosen.filter((name) => !all.includes(name));
+const supported = Object.keys(architectures);
+const aliases: Readonly<Record<string, Architecture>> = { amd64: 'x64', host: hostArchitecture() };
+const requested = process.argv.slice(2).map((name) => aliases[name] ?? name);
+const unknown = requested.filter((name) => !supported.includes(name));
 if (unknown.length > 0) {
-  say(`no such architecture: ${unknown.join(', ')}; there are ${all.join(', ')}`);
+  say(`no such architecture: ${unknown.join(', ')}; there are ${supported.join(', ')}`);
   process.exit(2);
 }
 
 const version = await resolveBuildVersion();
 await mkdir('dist', { recursive: true });
-for (const architecture of (chosen.length > 0 ? chosen : all) as Architecture[]) {
+for (const architecture of (requested.length > 0 ? requested : supported) as Architecture[]) {
   const outfile = `dist/etcdoc-linux-${architecture}`;
   const metafile = await buildExecutable(outfile, architecture, [embedVersion(version)]);
   await writeFile('dist/THIRD-PARTY-NOTICES', executableNotices(metafile, await runtimeVersions()));

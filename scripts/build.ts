@@ -5,7 +5,7 @@ import { resolveBuildVersion } from './release/released-versions.ts';
 import { thirdPartyNotices } from './third-party-notices.ts';
 
 const outfile = 'dist/etcdoc.js';
-const inRoot = (path: string) => new URL(`../${path}`, import.meta.url);
+const resolveFromRoot = (path: string) => new URL(`../${path}`, import.meta.url);
 
 const plugins = [embedVersion(await resolveBuildVersion()), ...programOptions.plugins];
 const { metafile } = await build({
@@ -15,5 +15,5 @@ const { metafile } = await build({
   outfile,
   metafile: true,
 });
-await chmod(inRoot(outfile), 0o755);
-await writeFile(inRoot('dist/THIRD-PARTY-NOTICES'), thirdPartyNotices(metafile));
+await chmod(resolveFromRoot(outfile), 0o755);
+await writeFile(resolveFromRoot('dist/THIRD-PARTY-NOTICES'), thirdPartyNotices(metafile));

@@ -5,17 +5,20 @@ import type { DemoOptions } from './demo-options.ts';
 import { startFaultCluster } from './faults/fault.ts';
 import { say, step } from './steps.ts';
 
-const preferred: readonly EtcdVersion[] = ['3.5', '3.4', '3.7', '3.6'];
-const fetchable: readonly EtcdVersion[] = ['3.5', '3.4'];
+const preferredVersions: readonly EtcdVersion[] = ['3.5', '3.4', '3.7', '3.6'];
+const fetchableVersions: readonly EtcdVersion[] = ['3.5', '3.4'];
 
-/** Three members with mutual TLS; undefined, said in one line, where there is no etcd and none can be fetched. */
+/** Starts three members with mutual TLS. If no etcd is available, prints the reason and returns undefined. */
 export async function clusterForDemo({
   fault,
   etcd,
 }: Partial<Pick<DemoOptions, 'fault' | 'etcd'>> = {}): Promise<LabCluster | undefined> {
-  const found = etcd === undefined ? ((await etcdOnThisMachine()) ?? (await fetched(fetchable))) : await etcdOf(etcd);
-  if (found === undefined) return undefined;
-  const [version, binary] = found;
+  const install =
+    etcd === undefined
+      ? ((await pickLocalEtcd()) ?? (await fetchFirstAvailable(fetchableVersions)))
+      : await findOrFetchEtcd(etcd);
+  if (install === undefined) return undefined;
+  const [version, binary] = install;
   return step(`Starting three members of etcd ${binary.version} with mutual TLS on loopback`, () =>
     startFaultCluster({
       ...fault,
@@ -24,35 +27,34 @@ export async function clusterForDemo({
   );
 }
 
-type Found = readonly [EtcdVersion, EtcdBinary];
+type EtcdInstall = readonly [EtcdVersion, EtcdBinary];
 
-async function etcdOnThisMachine(): Promise<Found | undefined> {
-  // What a person names wins over what is installed.
-  const named = process.env.ETCD_BIN;
-  const all: Found[] = [];
-  for (const version of preferred) {
+async function pickLocalEtcd(): Promise<EtcdInstall | undefined> {
+  // ETCD_BIN takes precedence over an installed etcd.
+  const explicitPath = process.env.ETCD_BIN;
+  const installs: EtcdInstall[] = [];
+  for (const version of preferredVersions) {
     const binary = await etcdHere(version);
-    if (binary !== undefined) all.push([version, binary]);
+    if (binary !== undefined) installs.push([version, binary]);
   }
-  const [first] = all;
-  if (named === undefined || named === '' || first === undefined) return first;
-  const wanted = all.find(([, { etcd }]) => etcd.startsWith(named));
-  if (wanted === undefined) say(`ETCD_BIN (${named}) is not a working etcd. Using ${first[1].etcd} instead.`);
-  return wanted ?? first;
+  const [first] = installs;
+  if (explicitPath === undefined || explicitPath === '' || first === undefined) return first;
+  const requested = installs.find(([, { etcd }]) => etcd.startsWith(explicitPath));
+  if (requested === undefined) say(`ETCD_BIN (${explicitPath}) is not a working etcd. Using ${first[1].etcd} instead.`);
+  return requested ?? first;
 }
 
-/** The release that a person wants, wherever it can be had. */
-async function etcdOf(version: EtcdVersion): Promise<Found | undefined> {
+async function findOrFetchEtcd(version: EtcdVersion): Promise<EtcdInstall | undefined> {
   const binary = await etcdHere(version);
-  return binary === undefined ? fetched([version]) : [version, binary];
+  return binary === undefined ? fetchFirstAvailable([version]) : [version, binary];
 }
 
-async function fetched(versions: readonly EtcdVersion[]): Promise<Found | undefined> {
+async function fetchFirstAvailable(versions: readonly EtcdVersion[]): Promise<EtcdInstall | undefined> {
   const failures: string[] = [];
   for (const version of versions) {
     try {
-      const what = `etcd ${version} is not installed. ${isBuilt(version) ? 'Building it with Go' : "Unpacking Debian's etcd-server into the cache"}`;
-      return [version, await step(what, () => etcdBinary(version))];
+      const label = `etcd ${version} is not installed. ${isBuilt(version) ? 'Building it with Go' : "Unpacking Debian's etcd-server into the cache"}`;
+      return [version, await step(label, () => etcdBinary(version))];
     } catch (error) {
       failures.push(error instanceof Error ? error.message.replace(/^lab: |; set ETCD_BIN.*$/g, '') : String(error));
     }

@@ -4,11 +4,11 @@ import { say } from './steps.ts';
 
 export type ScheduledFault = { readonly cancel: () => void; readonly failure: string | undefined };
 
-const lastsSeconds = 45;
+const durationSeconds = 45;
 
 /** Injects a fault after a delay and recovers from it 45 seconds later. */
 export function scheduleFault(cluster: LabCluster, fault: Fault, afterSeconds: number): ScheduledFault {
-  say(`The fault starts in ${afterSeconds}s and lasts ${lastsSeconds}s: ${fault.description}.`);
+  say(`The fault starts in ${afterSeconds}s and lasts ${durationSeconds}s: ${fault.description}.`);
   let failure: string | undefined;
   let timer: NodeJS.Timeout;
   const attempt = (body: () => Promise<void>) =>
@@ -17,7 +17,7 @@ export function scheduleFault(cluster: LabCluster, fault: Fault, afterSeconds: n
     });
   const inject = async () => {
     const { recover } = await injectFault(fault, cluster);
-    timer = setTimeout(() => void attempt(recover), lastsSeconds * 1000);
+    timer = setTimeout(() => void attempt(recover), durationSeconds * 1000);
   };
   timer = setTimeout(() => void attempt(inject), afterSeconds * 1000);
   return {

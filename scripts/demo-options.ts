@@ -4,31 +4,31 @@ import { demoFaults, findByName, type NamedFault } from './faults/catalogue.ts';
 export type DemoOptions = {
   readonly fault: NamedFault | undefined;
   readonly afterSeconds: number;
-  /** The release of etcd; undefined takes the one that is at hand. */
+  /** If undefined, any available etcd release is used. */
   readonly etcd: EtcdVersion | undefined;
-  /** Everything else, for `etcdoc top`. */
+  /** The remaining arguments, which are passed to `etcdoc top`. */
   readonly passedOn: readonly string[];
 };
 
-/** Takes `--fault NAME`, `--after SECONDS` (20) and `--etcd RELEASE` out of the arguments; throws on a bad one. */
+/** Parses `--fault NAME`, `--after SECONDS` (default: 20) and `--etcd RELEASE`. Throws on an invalid value. */
 export function parseDemoOptions(args: readonly string[]): DemoOptions {
   const passedOn: string[] = [];
-  const own = new Map<string, string>();
+  const flags = new Map<string, string>();
   for (let index = 0; index < args.length; index += 1) {
     const [, name, value] = /^--(fault|after|etcd)(?:=(.*))?$/.exec(args[index] ?? '') ?? [];
     if (name === undefined) passedOn.push(args[index] ?? '');
-    else if (value !== undefined) own.set(name, value);
+    else if (value !== undefined) flags.set(name, value);
     else {
       index += 1;
-      own.set(name, args[index] ?? '');
+      flags.set(name, args[index] ?? '');
     }
   }
-  const named = own.get('fault');
-  const fault = named === undefined ? undefined : findByName(demoFaults, named);
-  const afterSeconds = Number(own.get('after') ?? 20);
+  const faultName = flags.get('fault');
+  const fault = faultName === undefined ? undefined : findByName(demoFaults, faultName);
+  const afterSeconds = Number(flags.get('after') ?? 20);
   if (!(afterSeconds >= 0)) throw new Error('--after must be a number of seconds');
-  const wanted = own.get('etcd');
-  const etcd = releases.find((one) => one === wanted);
-  if (wanted !== undefined && etcd === undefined) throw new Error(`--etcd must be one of ${releases.join(', ')}`);
+  const requested = flags.get('etcd');
+  const etcd = releases.find((release) => release === requested);
+  if (requested !== undefined && etcd === undefined) throw new Error(`--etcd must be one of ${releases.join(', ')}`);
   return { fault, afterSeconds, etcd, passedOn };
 }

@@ -8,18 +8,18 @@ import { runProgram } from './demo-program.ts';
 import { buildIfOlder } from './fresh-build.ts';
 import { parseOrExit, say, step } from './steps.ts';
 
-// A real cluster of three with mutual TLS on loopback, a gentle load on it, and the program open on it. What is started here ends here.
+// Runs `etcdoc top` against a lightly loaded three-member cluster on loopback, and stops the cluster on exit.
 
 const recording = new URL('../recordings/demo.ndjson.gz', import.meta.url).pathname;
 const options = parseOrExit('demo', () => parseDemoOptions(process.argv.slice(2)));
-const onTerminal = process.stdout.isTTY === true;
-const shape = onTerminal ? [] : ['-b', '-n', '3', '-d', '1'];
+const isTerminal = process.stdout.isTTY === true;
+const batchFlags = isTerminal ? [] : ['-b', '-n', '3', '-d', '1'];
 
 await buildIfOlder();
 const cluster = await clusterForDemo(options);
 if (cluster === undefined) {
   say(`Replaying ${recording.slice(recording.lastIndexOf('recordings/'))} instead.`);
-  process.exitCode = await runProgram(['top', '--replay', recording, ...shape, ...options.passedOn]);
+  process.exitCode = await runProgram(['top', '--replay', recording, ...batchFlags, ...options.passedOn]);
 } else {
   const loads = [
     startLoad(cluster, { putsPerSecond: 0, rangesPerSecond: 25, seconds: 3_600 }),
@@ -27,11 +27,11 @@ if (cluster === undefined) {
   ];
   const fault = options.fault && scheduleFault(cluster, options.fault, options.afterSeconds);
   try {
-    process.exitCode = await runProgram(['top', ...flagsFor(cluster), ...shape, ...options.passedOn]);
+    process.exitCode = await runProgram(['top', ...flagsFor(cluster), ...batchFlags, ...options.passedOn]);
   } finally {
     await step('Stopping the cluster', async () => {
       fault?.cancel();
-      // Calls under way end with the members, each at its own deadline at the latest.
+      // Not awaited, because in-flight calls fail when the members stop or their deadlines pass.
       for (const load of loads) void load.stop();
       await cluster.stop();
     });

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { build, type Metafile, type Plugin } from 'esbuild';
 import { bundleOptions } from './program-options.ts';
 
-/** ★ What executables are made for: the runtime's package on npm, and what Bun calls the target. */
+/** The npm package of the Bun runtime, and Bun's target name, for each supported architecture. */
 export const architectures = {
   x64: { runtime: '@oven/bun-linux-x64', target: 'bun-linux-x64' },
   arm64: { runtime: '@oven/bun-linux-aarch64', target: 'bun-linux-arm64' },
@@ -30,30 +30,30 @@ export async function buildExecutable(
   await mkdir(cache, { recursive: true });
   const directory = await mkdtemp(join(cache, 'executable-'));
   try {
-    const parts = join(directory, 'parts');
+    const chunks = join(directory, 'parts');
     const { metafile } = await build({
       ...bundleOptions,
       plugins: [...plugins, ...bundleOptions.plugins],
       target: 'esnext',
       entryPoints: { etcdoc: 'src/cli/main.ts' },
       splitting: true,
-      outdir: parts,
+      outdir: chunks,
       metafile: true,
     });
     // Bun would otherwise read the checkout's tsconfig.json, which the image build does not have.
-    await writeFile(join(parts, 'tsconfig.json'), '{}');
-    // The name is written into the file: it is the same for every place that the file goes to.
+    await writeFile(join(chunks, 'tsconfig.json'), '{}');
+    // The file name is embedded in the executable, so it must not depend on `outfile`.
     const executable = join(directory, 'etcdoc');
-    const words = [
+    const args = [
       ...['build', '--compile', '--format=esm', '--splitting', '--minify-syntax', '--minify-whitespace'],
-      // Files of the working directory would otherwise set variables and load code.
+      // Files in the working directory could otherwise set environment variables and load code.
       ...['--no-compile-autoload-dotenv', '--no-compile-autoload-bunfig'],
-      ...(await compilerFlags(architecture)),
+      ...(await buildCompilerFlags(architecture)),
       `--outfile=${executable}`,
       './etcdoc.js',
     ];
     // The output depends on the entry point's path. A relative path is the same in every checkout.
-    await run(await runtimeFor(hostArchitecture()), words, { cwd: parts, maxBuffer: 2 ** 24 });
+    await run(await resolveRuntime(hostArchitecture()), args, { cwd: chunks, maxBuffer: 2 ** 24 });
     await rename(executable, outfile);
     return metafile;
   } finally {
@@ -65,16 +65,15 @@ export async function buildExecutable(
  * Most functions run a few times per poll, which is too rare for a JIT to pay off, so they are compiled ahead of time.
  * Bun can do that only for the host. A cross-compiled executable gets bytecode and a JIT that starts late.
  */
-async function compilerFlags(architecture: Architecture): Promise<readonly string[]> {
+async function buildCompilerFlags(architecture: Architecture): Promise<readonly string[]> {
   if (architecture === hostArchitecture()) return ['--aot'];
   return [
     ...['--bytecode', '--compile-jit-policy=40'],
     `--target=${architectures[architecture].target}`,
-    `--compile-executable-path=${await runtimeFor(architecture)}`,
+    `--compile-executable-path=${await resolveRuntime(architecture)}`,
   ];
 }
 
-/** Tells the user which kind of executable this machine builds for an architecture. */
 export const describeBuild = (architecture: Architecture): string =>
   architecture === hostArchitecture()
     ? 'compiled ahead of time'
@@ -88,30 +87,29 @@ export function hostArchitecture(): Architecture {
   );
 }
 
-/** The runtime that this machine can start. */
-export const hostRuntime = (): Promise<string> => runtimeFor(hostArchitecture());
+export const hostRuntime = (): Promise<string> => resolveRuntime(hostArchitecture());
 
-/** The runtime for an architecture: npm installs the one of this machine, the others come from the registry, as package-lock.json has them. */
-async function runtimeFor(architecture: Architecture): Promise<string> {
+/** Returns the path of Bun. npm installs only the host's, so others are fetched as pinned in package-lock.json. */
+async function resolveRuntime(architecture: Architecture): Promise<string> {
   const { runtime } = architectures[architecture];
   const installed = join(root, 'node_modules', runtime, 'bin/bun');
   if (existsSync(installed)) return installed;
   const lock = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8'));
   const { version, integrity } = lock.packages[`node_modules/${runtime}`];
-  const fetched = join(cache, 'runtimes', `${architecture}-${version}`);
-  const file = join(fetched, 'package/bin/bun');
+  const runtimeDir = join(cache, 'runtimes', `${architecture}-${version}`);
+  const file = join(runtimeDir, 'package/bin/bun');
   if (existsSync(file)) return file;
   const partial = await mkdtemp(join(cache, 'runtime-'));
   try {
     const { stdout } = await run('npm', ['pack', `${runtime}@${version}`, '--json', '--pack-destination', partial], {
       cwd: root,
     });
-    const [packed] = JSON.parse(stdout);
-    if (packed.integrity !== integrity) throw new Error(`${runtime} ${version} is not what package-lock.json names`);
-    await run('tar', ['xzf', join(partial, packed.filename), '-C', partial]);
-    await rm(join(partial, packed.filename));
-    await mkdir(join(fetched, '..'), { recursive: true });
-    await cp(partial, fetched, { recursive: true });
+    const [tarball] = JSON.parse(stdout);
+    if (tarball.integrity !== integrity) throw new Error(`${runtime} ${version} is not what package-lock.json names`);
+    await run('tar', ['xzf', join(partial, tarball.filename), '-C', partial]);
+    await rm(join(partial, tarball.filename));
+    await mkdir(join(runtimeDir, '..'), { recursive: true });
+    await cp(partial, runtimeDir, { recursive: true });
   } finally {
     await rm(partial, { recursive: true, force: true });
   }

@@ -7,13 +7,13 @@ import { step } from './steps.ts';
 
 const root = join(import.meta.dirname, '..');
 
-/** The program as Node.js runs it: the scripts have Node.js, and it runs on every machine that has that. */
+/** Scripts use the Node.js bundle, because it runs on every machine that can run them. */
 export const programFile = join(root, 'dist/etcdoc.js');
 
-/** Builds the program when it is missing or older than anything it is made of. */
+/** Builds the bundle if it is missing or older than any of its sources. */
 export const buildIfOlder = (): Promise<void> => rebuild(programFile, ['build.ts']);
 
-/** The same for the executable of this machine; gives its path. */
+/** Builds the host's executable if it is missing or stale, and returns its path. */
 export async function executableIfOlder(): Promise<string> {
   const file = join(root, `dist/etcdoc-linux-${hostArchitecture()}`);
   await rebuild(file, ['build-binary.ts', 'host']);
@@ -21,22 +21,22 @@ export async function executableIfOlder(): Promise<string> {
 }
 
 async function rebuild(file: string, [script = '', ...args]: readonly string[]): Promise<void> {
-  const built = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  if (newestIn(['src', 'scripts', 'patches', 'package.json']) < built) return;
+  const builtAt = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (findNewestMtime(['src', 'scripts', 'patches', 'package.json']) < builtAt) return;
   const build = promisify(execFile);
-  const words = [join(root, 'scripts', script), ...args];
-  await step(`Building ${relative(root, file)}`, () => build(process.execPath, words, { cwd: root }));
+  const nodeArgs = [join(root, 'scripts', script), ...args];
+  await step(`Building ${relative(root, file)}`, () => build(process.execPath, nodeArgs, { cwd: root }));
 }
 
-function newestIn(paths: readonly string[]): number {
+function findNewestMtime(paths: readonly string[]): number {
   return Math.max(
     ...paths.map((path) => {
       const entry = statSync(join(root, path));
       if (!entry.isDirectory()) return entry.mtimeMs;
-      const inside = readdirSync(join(root, path)).map((name) => join(path, name));
+      const children = readdirSync(join(root, path)).map((name) => join(path, name));
       return path === 'scripts'
-        ? newestIn(inside.filter((name) => /build|executable|program-options|notices/.test(name)))
-        : newestIn([...inside, 'package.json']);
+        ? findNewestMtime(children.filter((name) => /build|executable|program-options|notices/.test(name)))
+        : findNewestMtime([...children, 'package.json']);
     }),
   );
 }

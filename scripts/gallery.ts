@@ -9,10 +9,11 @@ import { type Result, timesPage } from './gallery/times.ts';
 import { screenOf, screenSvg } from './picture/screen-svg.ts';
 import { parseOrExit, say, step } from './steps.ts';
 
-// Plays states of real clusters and draws what `etcdoc top` shows of each, on a terminal of each size: STATE-SIZE.svg while it lasts,
-// STATE-after-SIZE.svg a minute after it is over, and times.md with how soon the headline was true. Slow disks need strace.
+// Injects faults into real clusters and takes screenshots of `etcdoc top` at each terminal size:
+// STATE-SIZE.svg during the fault, and STATE-after-SIZE.svg a minute after recovery.
+// times.md shows how soon the headline was correct. Slow disks need strace.
 // gallery.ts [STATE...] --out DIR [--sizes 80x24,...] [--runs N] [--calm SECONDS] [--light] [--record]
-// --record also saves STATE.ndjson.gz. test/fixtures/gallery has those of the states without a recorded incident.
+// --record also saves STATE.ndjson.gz. test/fixtures/gallery has these for states without a recorded incident.
 
 keepDataInMemory();
 const options = parseOrExit('gallery', () => galleryOptions(process.argv.slice(2)));
@@ -20,15 +21,15 @@ await buildIfOlder();
 mkdirSync(options.directory, { recursive: true });
 const results: Result[] = [];
 for (const fault of options.faults) {
-  results.push(await play(fault, options));
-  // After each state: who ends it early has the times so far.
+  results.push(await repeatFault(fault, options));
+  // Written after each fault, so that an interrupted run keeps its results.
   writeFileSync(join(options.directory, 'times.md'), timesPage(results));
 }
 const failed = results.filter(({ failure }) => failure !== undefined);
 say(`wrote ${join(options.directory, 'times.md')}`);
 process.exit(failed.length > 0 ? 1 : 0);
 
-async function play(
+async function repeatFault(
   fault: GalleryFault,
   { sizes, directory, runs, calmSeconds, ground, record }: GalleryOptions,
 ): Promise<Result> {
@@ -36,15 +37,15 @@ async function play(
   const plays: Played[] = [];
   try {
     for (let run = 1; run <= runs; run += 1) {
-      const draw: Parameters<typeof playState>[1]['draw'] = (terminal, { columns, rows }, moment) => {
-        const file = `${name}${moment === 'after' ? '-after' : ''}-${columns}x${rows}.svg`;
-        const look = { title: `etcdoc top: ${description}`, ground };
-        writeFileSync(join(directory, file), screenSvg(screenOf(terminal, columns, rows), look));
+      const draw: Parameters<typeof playState>[1]['draw'] = (terminal, { columns, rows }, phase) => {
+        const file = `${name}${phase === 'after' ? '-after' : ''}-${columns}x${rows}.svg`;
+        const appearance = { title: `etcdoc top: ${description}`, ground };
+        writeFileSync(join(directory, file), screenSvg(screenOf(terminal, columns, rows), appearance));
       };
-      // The first run makes the pictures, the others repeat the times.
+      // Only the first run takes screenshots. Later runs just repeat the timing.
       const recording = record && run === 1 ? join(directory, `${name}.ndjson.gz`) : undefined;
-      const playing = { sizes: run === 1 ? sizes : [], calmSeconds, ground, draw, recording };
-      plays.push(await step(`${name}, run ${run} of ${runs}: ${description}`, () => playState(fault, playing)));
+      const runOptions = { sizes: run === 1 ? sizes : [], calmSeconds, ground, draw, recording };
+      plays.push(await step(`${name}, run ${run} of ${runs}: ${description}`, () => playState(fault, runOptions)));
     }
     return { name, description, plays };
   } catch (error) {

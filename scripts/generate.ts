@@ -7,14 +7,14 @@ import { pagesWithTables } from './page-tables.ts';
 import { say } from './steps.ts';
 import { filesWithVersion } from './version-in-files.ts';
 
-// Writes what is made from the program's own tables: tables of README.md and docs/, the report's schema, the order of CSV columns, files under manifests/.
+// Generates the tables in README.md and docs/, the report schema, the CSV column order and files in manifests/.
 
 const write = (path: string, text: string) => {
   writeFileSync(new URL(`../${path}`, import.meta.url), text);
   say(`wrote ${path}`);
 };
 
-// The version of package.json, wherever it is named. First: other files are made from these.
+// Version numbers are updated first, because other files are generated from these files.
 for (const { path, text, generated } of filesWithVersion()) if (generated !== text) write(path, generated);
 for (const { path, generated } of pagesWithTables()) write(path, generated);
 write('src/report/csv-columns.ts', csvColumnsFile(metricColumns));

@@ -33,6 +33,6 @@ process.stdout.write(`${passed} of ${selected.length} as expected\n`);
 process.exit(passed === selected.length ? 0 : 1);
 
 function printRow(...cells: string[]): void {
-  const padded = cells.map((cell, at) => cell.padEnd([22, 20, 20, 8, 5][at] ?? 0));
+  const padded = cells.map((cell, index) => cell.padEnd([22, 20, 20, 8, 5][index] ?? 0));
   process.stdout.write(`${padded.join(' ').trimEnd()}\n`);
 }

@@ -7,7 +7,6 @@ const usage = `usage: npm run outputs -- DIR [--program FILE] [RECORDING...]
 Writes what each command prints of each recording into DIR. Do it before and after a change, and compare: diff -r BEFORE AFTER
 FILE is an executable or a Node.js bundle (default: dist/etcdoc.js).`;
 
-/** ★ What is run on a recording. */
 const commands: readonly (readonly string[])[] = [
   ['check'],
   ['check', '-v'],
@@ -20,7 +19,7 @@ const commands: readonly (readonly string[])[] = [
 ];
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { program: { type: 'string' } } });
-const [directory, ...given] = positionals;
+const [directory, ...requested] = positionals;
 if (directory === undefined) {
   console.error(usage);
   process.exit(2);
@@ -31,24 +30,25 @@ if (!existsSync(program)) {
   process.exit(2);
 }
 const [launcher, ...launcherArgs] = /\.[cm]?js$/.test(program) ? [process.execPath, program] : [program];
-const recordings = given.length > 0 ? given : globSync('test/fixtures/{recordings,incidents,troubles}/*.ndjson.gz');
-const runs = recordings.flatMap((recording) => commands.map((words) => ({ recording, words })));
+const recordings =
+  requested.length > 0 ? requested : globSync('test/fixtures/{recordings,incidents,troubles}/*.ndjson.gz');
+const runs = recordings.flatMap((recording) => commands.map((args) => ({ recording, words: args })));
 await Promise.all([writeOutputs(directory), writeOutputs(directory)]);
 
-/** Takes one run after the other until none is left. */
-async function writeOutputs(to: string): Promise<void> {
+/** A worker that takes runs from the shared queue until it is empty. */
+async function writeOutputs(outDir: string): Promise<void> {
   for (let run = runs.shift(); run !== undefined; run = runs.shift()) {
-    const { recording, words } = run;
-    const file = join(to, basename(recording, '.ndjson.gz'), words.join('').replaceAll('-', '_'));
+    const { recording, words: args } = run;
+    const file = join(outDir, basename(recording, '.ndjson.gz'), args.join('').replaceAll('-', '_'));
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, await printed([...words, '--replay', recording]));
+    writeFileSync(file, await captureOutput([...args, '--replay', recording]));
   }
 }
 
-/** All that a command prints, and its exit code, without the version. */
-function printed(words: readonly string[]): Promise<string> {
+/** Returns a command's stdout, stderr and exit code, with etcdoc's version number removed. */
+function captureOutput(args: readonly string[]): Promise<string> {
   return new Promise((done) => {
-    execFile(launcher, [...launcherArgs, ...words], { maxBuffer: 2 ** 29 }, (error, stdout, stderr) => {
+    execFile(launcher, [...launcherArgs, ...args], { maxBuffer: 2 ** 29 }, (error, stdout, stderr) => {
       done(
         `${stdout}${stderr}exit code ${error?.code ?? 0}\n`.replaceAll(
           /\b(etcdoc(?:": ")?) ?\d+\.\d+\.\d+(?:\+dev\.\w+)?/g,

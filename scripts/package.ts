@@ -7,25 +7,27 @@ import { makeRelease } from './package/release.ts';
 import { refuseReusedVersion } from './release/released-versions.ts';
 import { say } from './steps.ts';
 
-// Makes all files of a release in dist/, for every architecture or for those that are arguments.
+// Builds the release files in dist/ for the architectures in the arguments (default: all).
 
-const all = Object.keys(architectures) as Architecture[];
-const chosen = process.argv.slice(2) as Architecture[];
-const unknown = chosen.filter((name) => !all.includes(name));
-if (unknown.length > 0) fail(`no such architecture: ${unknown.join(', ')}; there are ${all.join(', ')}`);
+const supported = Object.keys(architectures) as Architecture[];
+const requested = process.argv.slice(2) as Architecture[];
+const unknown = requested.filter((name) => !supported.includes(name));
+if (unknown.length > 0) fail(`no such architecture: ${unknown.join(', ')}; there are ${supported.join(', ')}`);
 const missing = formats.filter(({ tool: [program] }) => spawnSync(program, ['--version']).error !== undefined);
 if (missing.length > 0) fail(`missing: apt-get install ${missing.map(({ tool: [, name] }) => name).join(' ')}`);
 await refuseReusedVersion();
 
 const directory = join(import.meta.dirname, '../dist');
-for (const file of await makeRelease(directory, chosen.length > 0 ? chosen : all, dateOfCommit()))
+for (const file of await makeRelease(directory, requested.length > 0 ? requested : supported, readCommitDate()))
   say(`${((await stat(file)).size / 1e6).toFixed(1).padStart(6)} MB  ${basename(file)}`);
 
-/** Everybody then makes the same bytes of a commit. */
-function dateOfCommit(): Date {
-  const { SOURCE_DATE_EPOCH: given } = process.env;
+/** Using the commit date as the timestamp makes the build reproducible. */
+function readCommitDate(): Date {
+  const { SOURCE_DATE_EPOCH: epochSeconds } = process.env;
   try {
-    return new Date(Number(given ?? execFileSync('git', ['log', '-1', '--format=%ct'], { stdio: 'pipe' })) * 1000);
+    return new Date(
+      Number(epochSeconds ?? execFileSync('git', ['log', '-1', '--format=%ct'], { stdio: 'pipe' })) * 1000,
+    );
   } catch {
     return fail('git knows no commit here: set SOURCE_DATE_EPOCH to the seconds since 1970 that the files shall carry');
   }

@@ -19,19 +19,22 @@ import { screenOf, screenSvg } from './picture/screen-svg.ts';
 import { closeTop, headlineOf, openTop, type Size } from './picture/top.ts';
 import { say, step } from './steps.ts';
 
-// Draws the README's pictures from one run on a real cluster, in six minutes: all is well, a disk becomes slow, etcdoc names it, the
-// disk is well again. docs/top.svg shows the run, docs/top-COLUMNSxROWS.svg the screen while the disk is slow. Needs strace.
+// Renders the README's pictures from a six-minute run on a real cluster, in which a disk slows down and recovers.
+// docs/top.svg animates the run, and docs/top-COLUMNSxROWS.svg shows the slow disk. Needs strace.
 
-const look = { title: 'etcdoc top: the disk of a member becomes slow, and is well again', ground: 'dark' } as const;
-const filmSize: Size = { columns: 100, rows: 30 };
+const appearance = {
+  title: 'etcdoc top: the disk of a member becomes slow, and is well again',
+  ground: 'dark',
+} as const;
+const animationSize: Size = { columns: 100, rows: 30 };
 const writersSize: Size = { columns: 100, rows: 30 };
-const writersLook = { title: 'etcdoc top: a client writes the same objects repeatedly', ground: 'dark' } as const;
-const maintenanceLook = { title: 'etcdoc top: a cordoned node reboots', ground: 'dark' } as const;
+const writersAppearance = { title: 'etcdoc top: a client writes the same objects repeatedly', ground: 'dark' } as const;
+const maintenanceAppearance = { title: 'etcdoc top: a cordoned node reboots', ground: 'dark' } as const;
 const stillSizes: readonly Size[] = [
   { columns: 120, rows: 40 },
   { columns: 80, rows: 24 },
 ];
-/** How long the charts fill before the film begins, and how long each part of the film takes. */
+/** How long the charts fill before the animation starts, and the length of each phase. */
 const seconds = { before: 110, well: 10, slow: 36, wellAgain: 20 };
 
 keepDataInMemory();
@@ -39,53 +42,56 @@ await buildIfOlder();
 const cluster = await clusterForDemo();
 if (cluster === undefined) process.exit(1);
 const loads = [startWaves(cluster), startKubernetesLoad(cluster)];
-const open = (size: Size) => ({ size, terminal: openTop(flagsFor(cluster), size, look.ground) });
-const film = open(filmSize);
+const open = (size: Size) => ({ size, terminal: openTop(flagsFor(cluster), size, appearance.ground) });
+const animation = open(animationSize);
 const stills = stillSizes.map(open);
-// What is unusual is known only after a while.
+// Opened early, because etcdoc needs a baseline to detect a runaway writer.
 const busy = open(writersSize);
 try {
-  await headline(film.terminal, /^HEALTHY /);
+  await waitForHeadline(animation.terminal, /^HEALTHY /);
   await step(`${seconds.before} s without a fault`, () => sleep(seconds.before * 1000));
-  const camera = startCamera(film.terminal, film.size);
+  const camera = startCamera(animation.terminal, animation.size);
   await sleep(seconds.well * 1000);
   const slowDisk = await injectFault(faults['slow-disk-follower'], cluster);
   await step('A disk is slow', async () => {
-    await headline(film.terminal, /slow disk/);
+    await waitForHeadline(animation.terminal, /slow disk/);
     await sleep(seconds.slow * 1000);
   });
-  const telling = camera.frames.length - 1;
+  const posterIndex = camera.frames.length - 1;
   for (const { terminal, size } of stills) {
-    await headline(terminal, /slow disk/);
-    write(`top-${size.columns}x${size.rows}.svg`, screenSvg(screenOf(terminal, size.columns, size.rows), look));
+    await waitForHeadline(terminal, /slow disk/);
+    write(`top-${size.columns}x${size.rows}.svg`, screenSvg(screenOf(terminal, size.columns, size.rows), appearance));
   }
   await slowDisk.recover();
   await step('It is well again', async () => {
-    await headline(film.terminal, /^HEALTHY /);
+    await waitForHeadline(animation.terminal, /^HEALTHY /);
     await sleep(seconds.wellAgain * 1000);
   });
-  write('top.svg', filmSvg(await camera.stop(), look, telling));
+  write('top.svg', filmSvg(await camera.stop(), appearance, posterIndex));
   const runaway = await injectFault(createRunawayWriter(400), cluster);
   await step('A client writes too much', async () => {
-    await headline(busy.terminal, /label-sync writes/);
+    await waitForHeadline(busy.terminal, /label-sync writes/);
     await sleep(seconds.well * 1000);
   });
-  write('top-writers.svg', screenSvg(screenOf(busy.terminal, writersSize.columns, writersSize.rows), writersLook));
+  write(
+    'top-writers.svg',
+    screenSvg(screenOf(busy.terminal, writersSize.columns, writersSize.rows), writersAppearance),
+  );
   await runaway.recover();
   await kubernetesIn(cluster).addNodes();
   const { terminal, size } = open({ columns: 120, rows: 30 });
   stills.push({ terminal, size });
   await step('Two nodes are rebooted', () => playMaintenance(cluster, terminal));
-  write('top-maintenance.svg', screenSvg(screenOf(terminal, size.columns, size.rows), maintenanceLook));
+  write('top-maintenance.svg', screenSvg(screenOf(terminal, size.columns, size.rows), maintenanceAppearance));
 } finally {
-  await Promise.all([film, busy, ...stills].map(({ terminal }) => closeTop(terminal)));
+  await Promise.all([animation, busy, ...stills].map(({ terminal }) => closeTop(terminal)));
   for (const load of loads) void load.stop();
   await cluster.stop();
 }
 process.exit();
 
-async function headline(terminal: Terminal, wanted: RegExp): Promise<void> {
-  await terminal.until((screen) => wanted.test(headlineOf(screen)), `a headline like ${wanted}`, 60_000);
+async function waitForHeadline(terminal: Terminal, pattern: RegExp): Promise<void> {
+  await terminal.until((screen) => pattern.test(headlineOf(screen)), `a headline like ${pattern}`, 60_000);
 }
 
 function write(name: string, svg: string): void {

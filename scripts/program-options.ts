@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url';
 import type { BuildOptions, Plugin } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
 
-const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-/** Ink's bridge to the React developer tools is an optional dependency of the development build; as a static import it would stay. */
+/** Stubs out Ink's optional React DevTools bridge, which would otherwise stay in the bundle as a static import. */
 const withoutDevtools: Plugin = {
   name: 'without-devtools',
   setup({ onResolve, onLoad }) {
@@ -19,7 +19,7 @@ const withoutDevtools: Plugin = {
   },
 };
 
-/** The layout engine gets its own bytes by `fetch` where there is one; for that Node loads a whole HTTP client before the first frame. */
+/** Stops Yoga from loading its WASM with `fetch`, which makes Node load an HTTP client before the first frame. */
 const withoutFetch: Plugin = {
   name: 'without-fetch',
   setup({ onLoad }) {
@@ -32,8 +32,8 @@ const withoutFetch: Plugin = {
   },
 };
 
-/** Metrics pages are read by GET over HTTP/1 alone: half of undici is for bodies, forms and HTTP/2. */
-const lessOfUndici: Plugin = {
+/** Drops the half of undici that handles bodies, forms and HTTP/2. Scrapes only need GET over HTTP/1. */
+const trimUndici: Plugin = {
   name: 'less-of-undici',
   setup({ onLoad }) {
     onLoad({ filter: /\/undici\/lib\/(dispatcher\/client-h2|web\/.*)\.js$/ }, () => ({
@@ -43,10 +43,10 @@ const lessOfUndici: Plugin = {
 };
 
 /**
- * In one file every import of a module of Node stands at the top, and is loaded whatever the command: HTTP/2 and TLS alone take longer than
- * all that `--version` does. So each is asked for by the part that uses it, when that part is loaded.
+ * Loads each Node built-in together with the module that uses it. A single-file bundle would hoist all these imports,
+ * and loading HTTP/2 and TLS alone takes longer than the rest of `--version`.
  */
-const builtinsWhenNeeded: Plugin = {
+const lazyBuiltins: Plugin = {
   name: 'builtins-when-needed',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^(node:|[a-z_]+(\/promises)?$)/ }, ({ path, kind }) =>
@@ -61,34 +61,34 @@ const builtinsWhenNeeded: Plugin = {
   },
 };
 
-/** The version of Ink whose parts src/ui/ink takes the place of. */
-const fittingInk = '8.0.0';
+/** The Ink version that the replacements in src/ui/ink were written for. */
+const supportedInkVersion = '8.0.0';
 
-/** Ends the build when another Ink is installed: its parts may then want something else of what takes their place. */
+/** Fails the build on any other Ink version, whose internal interfaces could differ. */
 export function checkInk(installed: string): void {
-  if (installed === fittingInk) return;
+  if (installed === supportedInkVersion) return;
   throw new Error(
-    `src/ui/ink takes the place of parts of Ink ${fittingInk}, but ${installed} is installed: compare ${Object.keys(replacedParts).join(', ')} of its build folder, then name the version here`,
+    `src/ui/ink takes the place of parts of Ink ${supportedInkVersion}, but ${installed} is installed: compare ${Object.keys(replacedModules).join(', ')} of its build folder, then name the version here`,
   );
 }
 
 /** The modules of Ink that src/ui/ink replaces. docs/measurements.md shows what each of them saves. */
-const replacedParts: Readonly<Record<string, string>> = {
+const replacedModules: Readonly<Record<string, string>> = {
   'output.js': 'output.ts',
   'log-update.js': 'log-update.ts',
 };
 
-const leanOutput: Plugin = {
+const replaceInkModules: Plugin = {
   name: 'lean-output',
   setup({ onResolve, onStart }) {
     onStart(async () => {
-      const ink = await readFile(here('../node_modules/ink/package.json'), 'utf8');
+      const ink = await readFile(resolvePath('../node_modules/ink/package.json'), 'utf8');
       checkInk(JSON.parse(ink).version);
     });
     onResolve({ filter: /^\.\/[a-z-]+\.js$/ }, ({ path, importer }) => {
-      const part = replacedParts[path.slice(2)];
-      if (part === undefined || !/\/node_modules\/ink\/build\/[^/]+$/.test(importer)) return undefined;
-      return { path: here(`../src/ui/ink/${part}`) };
+      const replacement = replacedModules[path.slice(2)];
+      if (replacement === undefined || !/\/node_modules\/ink\/build\/[^/]+$/.test(importer)) return undefined;
+      return { path: resolvePath(`../src/ui/ink/${replacement}`) };
     });
   },
 };
@@ -98,20 +98,21 @@ export const embedVersion = (version: string): Plugin => ({
   name: 'embed-version',
   setup({ onLoad }) {
     onLoad({ filter: /\/package\.json$/ }, ({ path }) =>
-      path === here('../package.json') ? { contents: JSON.stringify({ version }), loader: 'json' } : undefined,
+      path === resolvePath('../package.json') ? { contents: JSON.stringify({ version }), loader: 'json' } : undefined,
     );
   },
 });
 
-/** For the command line of Node, as nothing else takes them. */
+/** Flags that only work on Node's command line. */
 const engineFlags = '--v8-pool-size=1';
 
 /**
- * The shell starts Node with its flags, and JavaScript sees a string and a comment in that line. An older Node does not know the flag that
- * keeps SIGUSR1 from opening a debugger; it has to come as far as etcdoc's own words about it.
- *
- * A nursery that does not grow: it is emptied more often, and some 25 MB less stay resident. One thread for the engine's own work: each
- * keeps memory of its own, and a refresh gives no work to four; only the command line of Node can say that. Bundled CommonJS asks for `require`; the helpers' names are long so that none of the bundle's collides with them.
+ * The second line makes the shell start Node with flags, while JavaScript parses it as a string and a comment. It
+ * probes for --disable-sigusr1 (which stops SIGUSR1 from opening a debugger), because an older Node rejects that flag
+ * and must get as far as etcdoc's version error.
+ * A fixed-size young generation is collected more often and saves about 25 MB of RSS. V8 gets one worker thread,
+ * because each thread holds memory and a refresh cannot keep four busy.
+ * Bundled CommonJS needs `require`. The import aliases are long to avoid collisions with names in the bundle.
  */
 const banner = `#!/bin/sh
 ':' //; exec node ${engineFlags} $(node --disable-sigusr1 --version >/dev/null 2>&1 && echo --disable-sigusr1) "$0" "$@"
@@ -121,31 +122,31 @@ setFlagsOfEtcdoc('--semi-space-growth-factor=1');
 const require = createRequireOfEtcdoc(import.meta.url);`;
 
 /**
- * How the program is bundled, whatever runs it. Names stay as they are: short ones that return in every scope cost the parser twice the memory
- * and a third more time, and tell nothing in a stack trace.
+ * Options shared by all runtimes. Identifiers are not minified, because short names that repeat in every scope double
+ * the parser's memory, add a third to its time and make stack traces useless.
  */
 export const bundleOptions = {
-  absWorkingDir: here('..'),
+  absWorkingDir: resolvePath('..'),
   bundle: true,
   format: 'esm',
   platform: 'node',
   jsx: 'automatic',
-  // Where an image is built there is no tsconfig.json, and the program has to be the same.
+  // The image build has no tsconfig.json and must produce the same bundle.
   tsconfigRaw: {},
   minifyWhitespace: true,
   minifySyntax: true,
   legalComments: 'none',
   logLevel: 'warning',
-  // By the second one undici leaves out its experimental parser, as it does in Node itself.
+  // `esbuildDetection` makes undici omit its experimental parser, as in Node's own build.
   define: { 'process.env.NODE_ENV': '"production"', esbuildDetection: 'true' },
-  alias: { 'string-width': here('../src/ui/ink/string-width.ts') },
-  plugins: [withoutDevtools, withoutFetch, lessOfUndici, leanOutput, embedVersion(manifest.version)],
+  alias: { 'string-width': resolvePath('../src/ui/ink/string-width.ts') },
+  plugins: [withoutDevtools, withoutFetch, trimUndici, replaceInkModules, embedVersion(manifest.version)],
 } satisfies BuildOptions;
 
-/** How it becomes one file that Node runs, without node_modules beside it. */
+/** Options for the single-file Node.js bundle, which needs no node_modules. */
 export const programOptions = {
   ...bundleOptions,
-  plugins: [...bundleOptions.plugins, builtinsWhenNeeded],
+  plugins: [...bundleOptions.plugins, lazyBuiltins],
   target: 'node22',
   banner: { js: banner },
 } satisfies BuildOptions;

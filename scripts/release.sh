@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Publishes what lies in dist/ (npm run package) as a release on GitHub: scripts/release.sh v1.2.3 [--dry-run]
-# The tag, the version in package.json and a section of CHANGELOG.md must be of one version. --dry-run checks all and publishes nothing,
-# --notes prints the section and looks at no file of dist/.
+# Publishes the files in dist/ (npm run package) as a GitHub release: scripts/release.sh v1.2.3 [--dry-run]
+# The tag must match the version in package.json and a section of CHANGELOG.md.
+# --dry-run runs all checks without publishing. --notes prints the changelog section and ignores dist/.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -13,7 +13,7 @@ tag=${1:?the tag is missing, such as v1.2.3}
 version=$(node -p 'require("./package.json").version')
 [ "$tag" = "v$version" ] || fail "the tag is $tag, but package.json has version $version"
 
-# The title is ## 1.2.3 or ## [1.2.3], and a date may follow.
+# The heading is ## 1.2.3 or ## [1.2.3], optionally followed by a date.
 notes=$(awk -v version="$version" '$1 == "##" { gsub(/[][]/, "", $2); inside = $2 == version; next } inside' CHANGELOG.md)
 [ -n "$notes" ] || fail "CHANGELOG.md has no section $version"
 if [ "${2:-}" = --notes ]; then

@@ -9,15 +9,15 @@ import { configOf } from '../test/released/offer/thresholds.ts';
 import { writeOwnFiles } from './released/own-files.ts';
 import { say, step } from './steps.ts';
 
-// Writes down what a release offers to those who build on it, for the tests to hold today's program to: npm run released -- COMMIT
+// Snapshots the public interface of a release for the compatibility tests: npm run released -- COMMIT
 
 const [commit] = process.argv.slice(2);
 if (commit === undefined) {
   say('the commit of the release is missing: npm run released -- COMMIT');
   process.exit(2);
 }
-/** Folders whose files users have taken as they are. */
-const taken = ['manifests', 'schema', 'systemd'];
+/** Users deploy the files in these folders unchanged. */
+const shippedFolders = ['manifests', 'schema', 'systemd'];
 const sources = mkdtempSync(join(tmpdir(), 'etcdoc-released-'));
 const run = (file: string, ...args: readonly string[]) =>
   execFileSync(file, args, { cwd: sources, stdio: ['ignore', 'ignore', 'inherit'] });
@@ -31,7 +31,7 @@ try {
   process.env.ETCDOC_TESTED_PROGRAM = join(sources, 'dist/etcdoc.js');
   const folder = join(releases, release);
   mkdirSync(join(folder, 'recordings'), { recursive: true });
-  for (const name of taken)
+  for (const name of shippedFolders)
     cpSync(join(sources, name), join(folder, name), {
       recursive: true,
       filter: (path) => !path.endsWith('dashboard.json'),
@@ -41,12 +41,13 @@ try {
   await step('Recording a node reboot', () => writeOwnFiles(folder));
   const cluster = await startCluster({ members: 3 });
   try {
-    const offer: Partial<Record<Part, Offered>> = {};
+    const snapshot: Partial<Record<Part, Offered>> = {};
     for (const part of Object.keys(parts) as Part[]) {
-      if (part === 'thresholds' && offer.settings) writeFileSync(join(folder, 'config.yaml'), configOf(offer.settings));
-      offer[part] = await step(part, () => parts[part]({ root: sources, release, cluster: () => cluster }));
+      if (part === 'thresholds' && snapshot.settings)
+        writeFileSync(join(folder, 'config.yaml'), configOf(snapshot.settings));
+      snapshot[part] = await step(part, () => parts[part]({ root: sources, release, cluster: () => cluster }));
     }
-    writeFileSync(join(folder, 'offer.json'), `${JSON.stringify(offer)}\n`);
+    writeFileSync(join(folder, 'offer.json'), `${JSON.stringify(snapshot)}\n`);
   } finally {
     await cluster.stop();
   }

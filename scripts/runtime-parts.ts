@@ -2,17 +2,17 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { hostRuntime } from './executable.ts';
 
-/** Code of others that is in the executable because Bun is. */
+/** Third-party code that the executable contains as part of Bun. */
 export type RuntimePart = {
   readonly name: string;
-  /** Its key in Bun's `process.versions`; some have none. */
+  /** The key in Bun's `process.versions`, if there is one. */
   readonly versionKey?: string;
-  /** SPDX expression; each licence in it has its text in scripts/licences. */
+  /** SPDX expression. The license texts are in scripts/licences. */
   readonly licence: string;
-  /** Who holds the copyright, as its own licence file says. */
+  /** Copyright holders, from the component's license file. */
   readonly holders: string;
   readonly source: string;
-  /** What its licence wants to be said. */
+  /** An attribution that the license requires. */
   readonly note?: string;
 };
 
@@ -20,7 +20,7 @@ const github = (path: string) => `https://github.com/${path}`;
 const npm = (name: string) => `https://www.npmjs.com/package/${name}`;
 const joyent = 'Joyent, Inc. and other Node contributors';
 
-/** Packages of npm that Bun brings for its modules, by name, with who holds the copyright. All are under the MIT licence. */
+/** Copyright holders of the npm packages that Bun embeds as polyfills. All are MIT-licensed. */
 const polyfills = {
   acorn: '2012-2022 various contributors',
   'acorn-walk': '2012-2020 various contributors',
@@ -47,7 +47,7 @@ const polyfills = {
   'vm-browserify': 'its authors',
 };
 
-/** ★ Bun, and what Bun's own list (docs/project/license of its release) names as linked into it or embedded in it on Linux. */
+/** Bun and the components that it links or embeds on Linux, according to docs/project/license in its release. */
 export const runtimeParts: readonly RuntimePart[] = [
   { name: 'Bun', versionKey: 'bun', licence: 'MIT', holders: 'the authors of Bun', source: github('oven-sh/bun') },
   {
@@ -237,7 +237,7 @@ export const runtimeParts: readonly RuntimePart[] = [
   ...Object.entries(polyfills).map(([name, holders]) => ({ name, licence: 'MIT', holders, source: npm(name) })),
 ];
 
-/** What Bun says of its parts: a version or a commit for each key. */
+/** Returns Bun's `process.versions`, which has a version or commit for each component. */
 export async function runtimeVersions(): Promise<Readonly<Record<string, string>>> {
   const { stdout } = await promisify(execFile)(await hostRuntime(), ['-p', 'JSON.stringify(process.versions)']);
   return JSON.parse(stdout);

@@ -1,12 +1,12 @@
-/** Prints one line about what goes on, on stderr: stdout belongs to the program. */
+/** Prints to stderr, because stdout is reserved for the program's output. */
 export function say(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-/** Says what is being done, does it, and says how long it took when that was more than a second. */
-export async function step<T>(what: string, body: () => Promise<T>): Promise<T> {
+/** Prints the label, runs `body`, and appends the duration if it exceeds a second. */
+export async function step<T>(label: string, body: () => Promise<T>): Promise<T> {
   const start = performance.now();
-  process.stderr.write(`${what} ...`);
+  process.stderr.write(`${label} ...`);
   try {
     return await body();
   } finally {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that `npm test` needs and this machine lacks, and with the word "all" those of `npm run test:all`; where it
-# may not, it says which they are. Never fails: a test whose program is missing does, and says so.
+# Installs the missing Debian packages for `npm test`, or with the argument "all" for `npm run test:all`.
+# Without root, it only lists them. It never fails, because each test reports its own missing program.
 set -uo pipefail
 
 missing=()
@@ -34,7 +34,7 @@ fi
 if [ ${#missing[@]} -gt 0 ]; then
   if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; then
     export DEBIAN_FRONTEND=noninteractive
-    # The tests start servers of their own: the package's server must not start by itself.
+    # The tests start their own servers, so the packaged services must not start on install.
     start_policy=/usr/sbin/policy-rc.d
     if [ ! -e "$start_policy" ]; then
       printf '#!/bin/sh\nexit 101\n' >"$start_policy" && chmod +x "$start_policy"

@@ -7,7 +7,7 @@ import { type FileResult, mergeRetry, selectRetries, summarize } from './test/su
 
 // Runs a test suite: node scripts/test.ts quick|slow|bun [arguments for vitest]
 
-/** One vitest process. `projects` are those of vitest.config.ts. */
+/** One vitest process. `projects` are defined in vitest.config.ts. */
 type Run = { readonly projects: readonly string[]; readonly isBackground?: true; readonly onBun?: true };
 
 const bun: Run = { projects: ['bun'], onBun: true };
@@ -55,7 +55,7 @@ async function runVitest(
     ...(onBun ? [await hostRuntime(), '--bun'] : [process.execPath]),
     ...['node_modules/vitest/vitest.mjs', 'run', '--reporter=minimal', '--reporter=./scripts/test/reporter.ts'],
     ...projects.flatMap((name) => ['--project', name]),
-    // A filter can select files of one run only.
+    // A filter might match no files in this run.
     ...(filters.length > 0 ? ['--passWithNoTests', ...filters] : []),
   ];
   const env = { ...process.env, ETCDOC_TEST_REPORT: report, ETCDOC_LAB_WITHOUT: missingServers.join() };

@@ -4,10 +4,10 @@ import { version } from '../src/cli/process/version.ts';
 
 const root = join(import.meta.dirname, '..');
 
-/** The version behind the name of the image or of a package, or as a label. */
-const named = /(?<=\betcdoc[:_-]|app\.kubernetes\.io\/version: |image\.version=")\d+\.\d+\.\d+/g;
+/** Matches the version in an image tag, a package file name or a label. */
+const versionPattern = /(?<=\betcdoc[:_-]|app\.kubernetes\.io\/version: |image\.version=")\d+\.\d+\.\d+/g;
 
-/** Every file that names the present version, as an example or for a machine: its text, and the text with the version of package.json. */
+/** Returns every file that mentions the version, with its current text and the text updated from package.json. */
 export function filesWithVersion() {
   const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
   const manifests = readdirSync(join(root, 'manifests'), { recursive: true, encoding: 'utf8' });
@@ -18,6 +18,6 @@ export function filesWithVersion() {
   ]
     .sort()
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }))
-    .filter(({ text }) => text.search(named) !== -1)
-    .map(({ path, text }) => ({ path, text, generated: text.replace(named, version) }));
+    .filter(({ text }) => text.search(versionPattern) !== -1)
+    .map(({ path, text }) => ({ path, text, generated: text.replace(versionPattern, version) }));
 }

@@ -22,7 +22,7 @@ let copies: Promise<Executables> | undefined;
  * caches and maps its pages, and those count as RSS. Both copies are therefore written in the same way.
  */
 export function executablesToCompare(): Promise<Executables> {
-  copies ??= cachedBaseline().then((old) => ({ current: copyExecutable(executable), old: copyExecutable(old) }));
+  copies ??= ensureBaseline().then((old) => ({ current: copyExecutable(executable), old: copyExecutable(old) }));
   return copies;
 }
 
@@ -32,7 +32,7 @@ function copyExecutable(file: string): string {
   return copy;
 }
 
-async function cachedBaseline(): Promise<string> {
+async function ensureBaseline(): Promise<string> {
   const file = resolveCachePath(`etcdoc-${baseline.commit}-${hostArchitecture()}`);
   if (!existsSync(file)) await step(`  building ${baseline.version} (${baseline.commit})`, () => buildBaseline(file));
   return file;

@@ -10,27 +10,26 @@ import type { Figure } from './figure.ts';
 
 type MemberCount = 3 | 5 | 7;
 
-/** A part of the benchmark. */
 export type Section = (lab: BenchLab) => AsyncGenerator<Figure>;
 
-/** One real cluster at a time, kept from section to section while its size fits. */
+/** Holds one real cluster at a time, and reuses it across sections that need the same size. */
 export type BenchLab = {
   readonly cluster: (members: MemberCount) => Promise<LabCluster>;
   readonly close: () => Promise<void>;
 };
 
 export function openBenchLab(): BenchLab {
-  let present: LabCluster | undefined;
+  let current: LabCluster | undefined;
   const close = async () => {
-    await present?.stop();
-    present = undefined;
+    await current?.stop();
+    current = undefined;
   };
   return {
     cluster: async (members) => {
-      if (present?.members.length === members) return present;
+      if (current?.members.length === members) return current;
       await close();
-      present = await startBenchCluster(members);
-      return present;
+      current = await startBenchCluster(members);
+      return current;
     },
     close,
   };
@@ -49,17 +48,17 @@ export function createScratchDirectory(): string {
   return directory;
 }
 
-/** The flags that lead `etcdoc top` to a cluster, as on the node of its first member. */
-export function flagsFor(cluster: LabCluster, given?: readonly string[]): string[] {
+/** Returns the flags that connect `etcdoc top` to a cluster as if it ran on the first member's node. */
+export function flagsFor(cluster: LabCluster, urls?: readonly string[]): string[] {
   const [first] = cluster.members;
-  return [...connectionFlags(cluster, given), ...(first === undefined ? [] : ['--data-dir', first.dataDir])];
+  return [...connectionFlags(cluster, urls), ...(first === undefined ? [] : ['--data-dir', first.dataDir])];
 }
 
-/** Those of them that etcdctl takes too. */
+/** Returns only the flags that etcdctl also accepts. */
 export function connectionFlags(
   { tls, endpoints }: LabCluster,
-  given: readonly string[] = endpoints.slice(0, 1),
+  urls: readonly string[] = endpoints.slice(0, 1),
 ): string[] {
   const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
-  return ['--endpoints', given.join(), ...files];
+  return ['--endpoints', urls.join(), ...files];
 }

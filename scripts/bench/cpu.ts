@@ -30,18 +30,18 @@ export async function* cpu(lab: BenchLab): AsyncGenerator<Figure> {
     ]),
   );
 
-  const what = 'top, CPU per refresh';
-  yield { what, unit: 'ms', values: top.cpuMs, note: '3 members, mTLS, 120x40, 2 s' };
-  yield ratio(what, top.cpuMs, baseline.version, oldTop.cpuMs, { budget: 1 / 3 });
-  yield ratio(what, top.cpuMs, 'btop', btop.cpuMs);
-  yield ratio(what, top.cpuMs, watchName, watch.cpuMs);
+  const label = 'top, CPU per refresh';
+  yield { what: label, unit: 'ms', values: top.cpuMs, note: '3 members, mTLS, 120x40, 2 s' };
+  yield ratio(label, top.cpuMs, baseline.version, oldTop.cpuMs, { budget: 1 / 3 });
+  yield ratio(label, top.cpuMs, 'btop', btop.cpuMs);
+  yield ratio(label, top.cpuMs, watchName, watch.cpuMs);
   yield ratio('top, bytes per refresh', top.bytes, baseline.version, oldTop.bytes, { unit: 'B' });
-  const daemon = 'serve at its default interval, CPU';
-  yield { what: daemon, unit: '% of a core', values: percentOfCore(serve), budget: 0.3 };
-  yield ratio(daemon, percentOfCore(serve), baseline.version, percentOfCore(oldServe), { unit: '%' });
+  const serveLabel = 'serve at its default interval, CPU';
+  yield { what: serveLabel, unit: '% of a core', values: toCorePercent(serve), budget: 0.3 };
+  yield ratio(serveLabel, toCorePercent(serve), baseline.version, toCorePercent(oldServe), { unit: '%' });
 }
 
-const percentOfCore = ({ cpuMs }: Usage): number[] => cpuMs.map((ms) => (100 * ms) / (refreshSeconds * 1000));
+const toCorePercent = ({ cpuMs }: Usage): number[] => cpuMs.map((ms) => (100 * ms) / (refreshSeconds * 1000));
 
 /** Without a config file, btop shows all its panes and refreshes every 2 s. */
 function openBtop(): Probe | undefined {
@@ -53,7 +53,7 @@ function openWatch(cluster: LabCluster): Probe | undefined {
   if (!isInstalled('watch') || !isInstalled('etcdctl')) return undefined;
   const status = ['endpoint', 'status', ...connectionFlags(cluster, cluster.endpoints)];
   const env = { ETCDCTL_API: '3' };
-  // `watch` would repeat a failing command, and the cost of that is no comparison.
+  // Fail early, because `watch` would repeat a failing command and make the comparison meaningless.
   execFileSync('etcdctl', status, { env: { PATH: process.env.PATH, ...env } });
   const flags = ['--precise', '--interval', `${refreshSeconds}`, '--exec'];
   return openProbe([...flags, 'etcdctl', ...status], { file: 'watch', env });

@@ -7,13 +7,13 @@ import { connectionFlags } from './bench-lab.ts';
 import type { Figure } from './figure.ts';
 import { executable, timeOf } from './program.ts';
 
-const turns = 5;
-const keys = 60_000;
+const rounds = 5;
+const keyCount = 60_000;
 const valueBytes = 4096;
-const everyMs = 20;
-const longestMs = 60_000;
+const writeIntervalMs = 20;
+const timeoutMs = 60_000;
 
-/** How long writes wait while a whole cluster is defragmented: by etcdctl, and by etcdoc, in turns. */
+/** Measures write latency during a cluster-wide defrag, alternating between etcdctl and etcdoc. */
 export async function* defrag(): AsyncGenerator<Figure> {
   const cluster = await startCluster({ members: 3, version: '3.5', quotaBytes: 8 * 2 ** 30 });
   const flags = connectionFlags(cluster);
@@ -23,21 +23,25 @@ export async function* defrag(): AsyncGenerator<Figure> {
     'etcdoc, --move-leader,': () =>
       timeOf(executable, ['defrag', '--cluster', '--compaction=false', '--move-leader', ...flags]),
   };
-  const waits: Record<keyof typeof tools, Waits[]> = { etcdctl: [], etcdoc: [], 'etcdoc, --move-leader,': [] };
+  const results: Record<keyof typeof tools, DefragResult[]> = { etcdctl: [], etcdoc: [], 'etcdoc, --move-leader,': [] };
   try {
     await step('  filling the databases', () => fill(cluster));
-    for (let turn = 0; turn < turns; turn += 1)
+    for (let round = 0; round < rounds; round += 1)
       for (const [name, run] of Object.entries(tools)) {
         const [first] = cluster.members;
         if (first) await moveLeader(cluster, first);
-        waits[name as keyof typeof tools].push(await step(`  ${name}`, () => writesDuring(cluster, run)));
+        results[name as keyof typeof tools].push(await step(`  ${name}`, () => measureWrites(cluster, run)));
       }
   } finally {
     await cluster.stop();
   }
-  for (const [name, list] of Object.entries(waits)) {
+  for (const [name, list] of Object.entries(results)) {
     yield { what: `${name} defrag --cluster`, unit: 'ms', values: list.map(({ took }) => took) };
-    yield { what: 'data copied', unit: 'MB/s', values: list.map(({ took }) => (3 * keys * valueBytes) / 1000 / took) };
+    yield {
+      what: 'data copied',
+      unit: 'MB/s',
+      values: list.map(({ took }) => (3 * keyCount * valueBytes) / 1000 / took),
+    };
     yield { what: 'longest write, by whichever member answers first', unit: 'ms', values: list.map(({ any }) => any) };
     yield { what: 'longest write by one member alone', unit: 'ms', values: list.map(({ one }) => one) };
     yield { what: 'writes that failed', unit: '', values: list.map(({ failed }) => failed) };
@@ -47,13 +51,12 @@ export async function* defrag(): AsyncGenerator<Figure> {
 
 async function fill({ members: [member] }: LabCluster): Promise<void> {
   const value = new Uint8Array(valueBytes).fill(120);
-  for (let from = 0; from < keys; from += 100)
-    await member?.api.putAll(Array.from({ length: 100 }, (_, at) => [`fill/${from + at}`, value] as const));
+  for (let from = 0; from < keyCount; from += 100)
+    await member?.api.putAll(Array.from({ length: 100 }, (_, index) => [`fill/${from + index}`, value] as const));
 }
 
-/** The longest waits in ms. */
-/** The longest waits in ms, and how many writes failed. */
-type Waits = {
+/** The duration of one defrag, the maximum latencies during it, and the number of failed writes. */
+type DefragResult = {
   readonly took: number;
   readonly any: number;
   readonly one: number;
@@ -61,9 +64,9 @@ type Waits = {
   readonly failed: number;
 };
 
-/** Writes by every member at the same moments, and renews a lease, while `run` goes on. */
-async function writesDuring({ members }: LabCluster, run: () => Promise<number>): Promise<Waits> {
-  const [any, one, renewals] = [[0], [0], [0]];
+/** Writes through all members at once, and renews a lease, until `run` finishes. */
+async function measureWrites({ members }: LabCluster, run: () => Promise<number>): Promise<DefragResult> {
+  const [fastestLatencies, memberLatencies, renewals] = [[0], [0], [0]];
   let failed = 0;
   const [first] = members;
   if (first === undefined) throw new Error('the cluster has no member');
@@ -74,33 +77,39 @@ async function writesDuring({ members }: LabCluster, run: () => Promise<number>)
   });
   const pending: Promise<unknown>[] = [];
   while (isRunning) {
-    const from = performance.now();
-    const waited = (list: number[]) => void list.push(performance.now() - from);
+    const start = performance.now();
+    const recordLatency = (list: number[]) => void list.push(performance.now() - start);
     const puts = members.map(async ({ api }) => {
-      // What the leader has in hand when it hands over is dropped.
-      await api.put('probe', 'x', longestMs).catch(() => {
+      // A leadership transfer drops the leader's in-flight proposals.
+      await api.put('probe', 'x', timeoutMs).catch(() => {
         failed += 1;
       });
-      waited(one);
+      recordLatency(memberLatencies);
     });
     pending.push(
       ...puts,
-      Promise.race(puts).then(() => waited(any)),
+      Promise.race(puts).then(() => recordLatency(fastestLatencies)),
     );
-    pending.push(renewed(members, lease).then(() => waited(renewals)));
-    await sleep(everyMs);
+    pending.push(renewLease(members, lease).then(() => recordLatency(renewals)));
+    await sleep(writeIntervalMs);
   }
   await Promise.all(pending);
   const took = await running;
-  return { took, any: Math.max(...any), one: Math.max(...one), lease: Math.max(...renewals), failed };
+  return {
+    took,
+    any: Math.max(...fastestLatencies),
+    one: Math.max(...memberLatencies),
+    lease: Math.max(...renewals),
+    failed,
+  };
 }
 
-/** By whichever member gets it done first. */
-async function renewed(members: LabCluster['members'], lease: bigint): Promise<void> {
-  const until = performance.now() + longestMs;
-  while (performance.now() < until) {
-    const tries = members.map(({ api }) => api.leaseKeepAlive(lease, longestMs));
-    const isDone = await Promise.any(tries).then(
+/** Resolves as soon as any member has renewed the lease. */
+async function renewLease(members: LabCluster['members'], lease: bigint): Promise<void> {
+  const deadline = performance.now() + timeoutMs;
+  while (performance.now() < deadline) {
+    const attempts = members.map(({ api }) => api.leaseKeepAlive(lease, timeoutMs));
+    const isDone = await Promise.any(attempts).then(
       () => true,
       () => false,
     );

@@ -9,48 +9,48 @@ import { step } from '../steps.ts';
 import type { Figure } from './figure.ts';
 import { wholeRun } from './whole-run.ts';
 
-/** Of 4 kB each they fill a file of 64 MB. etcd keeps five such files. */
-const entriesInFile = 16_000;
+/** At 4 kB each, these entries fill a 64 MB WAL segment. etcd retains five segments. */
+const entriesPerSegment = 16_000;
 
-/** Searches in a log of the usual size, and in one of ten times that. */
+/** Measures searches in a WAL of the default size and in one ten times as large. */
 export async function* entries(): AsyncGenerator<Figure> {
   for (const files of [5, 50]) {
     const directory = mkdtempSync(join(tmpdir(), 'etcdoc-bench-'));
-    const count = files * entriesInFile;
-    const log = `${formatInteger(count)} entries in ${files} files`;
+    const count = files * entriesPerSegment;
+    const label = `${formatInteger(count)} entries in ${files} files`;
     try {
-      await step(`  a log of ${log}`, async () => writeLog(directory, files));
-      const deletes = ['--key', keyOf(0), '--kind', 'delete'];
-      yield* await wholeRun(`${log}, the deletes of one key`, ['entries', directory, ...deletes], files + 1);
-      yield* await wholeRun(`${log}, all as JSON`, ['entries', directory, '-o', 'json'], count);
+      await step(`  a log of ${label}`, async () => writeWal(directory, files));
+      const deletes = ['--key', buildKey(0), '--kind', 'delete'];
+      yield* await wholeRun(`${label}, the deletes of one key`, ['entries', directory, ...deletes], files + 1);
+      yield* await wholeRun(`${label}, all as JSON`, ['entries', directory, '-o', 'json'], count);
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
   }
 }
 
-function writeLog(directory: string, files: number): void {
-  const hex = (value: number) => value.toString(16).padStart(16, '0');
+function writeWal(directory: string, files: number): void {
+  const toHex = (value: number) => value.toString(16).padStart(16, '0');
   let crc = 0;
   for (let file = 0; file < files; file += 1) {
-    const first = file * entriesInFile + 1;
-    const records = Array.from({ length: entriesInFile }, (_, at): LoggedRecord[] => [
-      { entry: first + at, data: Buffer.from(requestAt(first + at)) },
-      { committed: first + at },
+    const first = file * entriesPerSegment + 1;
+    const records = Array.from({ length: entriesPerSegment }, (_, index): LoggedRecord[] => [
+      { entry: first + index, data: Buffer.from(encodeRequest(first + index)) },
+      { committed: first + index },
     ]);
     const written = logBytes(records.flat(), crc);
-    writeFileSync(join(directory, `${hex(file)}-${hex(first)}.wal`), written.bytes);
+    writeFileSync(join(directory, `${toHex(file)}-${toHex(first)}.wal`), written.bytes);
     crc = written.crc;
   }
 }
 
-const keyOf = (index: number): string => `/registry/pods/shop/web-${index % entriesInFile}`;
+const buildKey = (index: number): string => `/registry/pods/shop/web-${index % entriesPerSegment}`;
 const message = (...fields: Field[]): Uint8Array => encodeMessage(fields);
 
-/** Twenty writes a second, of which one is a delete. */
-function requestAt(index: number): Uint8Array {
-  if (index % 20 === 0) return message([5, message([1, keyOf(index)])]);
+/** Simulates twenty writes per second, one of which is a delete. */
+function encodeRequest(index: number): Uint8Array {
+  if (index % 20 === 0) return message([5, message([1, buildKey(index)])]);
   const managers = [{ name: 'kubelet', seconds: 1_700_000_000 + Math.floor(index / 20) }];
   const pod = storedAsProtobuf({ kind: 'Pod', name: 'web', managers, data: { filling: 'x'.repeat(3950) } });
-  return message([4, message([1, keyOf(index)], [2, pod])]);
+  return message([4, message([1, buildKey(index)], [2, pod])]);
 }

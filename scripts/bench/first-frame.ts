@@ -7,16 +7,16 @@ import { emptyNodeMs } from './program.ts';
 
 const runs = 15;
 
-/** Ms from the start of the process to the first frame: with an endpoint that accepts and never answers, and with a cluster (then also to its data). */
+/** Measures the time to the first frame with an unresponsive endpoint, and also to the first data with a cluster. */
 export async function* firstFrame(lab: BenchLab): AsyncGenerator<Figure> {
   const silent = createServer((socket) => socket.on('error', () => undefined));
   await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));
   const { port } = silent.address() as AddressInfo;
   const endpoints = ['--endpoints', `http://127.0.0.1:${port}`];
   // The first run fills the page cache.
-  await framesAt(endpoints, /etcdoc/);
+  await timeFirstFrame(endpoints, /etcdoc/);
   const unanswered = [];
-  for (let run = 0; run < runs; run += 1) unanswered.push(await framesAt(endpoints, /etcdoc/));
+  for (let run = 0; run < runs; run += 1) unanswered.push(await timeFirstFrame(endpoints, /etcdoc/));
   silent.close();
   yield {
     what: 'first frame, nobody answers',
@@ -27,7 +27,7 @@ export async function* firstFrame(lab: BenchLab): AsyncGenerator<Figure> {
 
   const flags = flagsFor(await lab.cluster(3));
   const answered = [];
-  for (let run = 0; run < runs; run += 1) answered.push(await framesAt(flags, /3\/3 members up/));
+  for (let run = 0; run < runs; run += 1) answered.push(await timeFirstFrame(flags, /3\/3 members up/));
   yield { what: 'first frame, 3 members, mTLS', unit: 'ms', values: answered.map(({ frame }) => frame), budget: 250 };
   const data = answered.map((run) => run.data);
   yield ratio('first sample on the screen, 3 members, mTLS', data, 'an empty Node.js program', await emptyNodeMs(), {
@@ -35,10 +35,10 @@ export async function* firstFrame(lab: BenchLab): AsyncGenerator<Figure> {
   });
 }
 
-async function framesAt(flags: readonly string[], wanted: RegExp): Promise<{ frame: number; data: number }> {
+async function timeFirstFrame(flags: readonly string[], dataPattern: RegExp): Promise<{ frame: number; data: number }> {
   const probe = openProbe(['top', ...flags]);
   try {
-    const [frame, data] = await Promise.all([probe.saw(/etcdoc/), probe.saw(wanted)]);
+    const [frame, data] = await Promise.all([probe.saw(/etcdoc/), probe.saw(dataPattern)]);
     return { frame, data };
   } finally {
     await probe.close();

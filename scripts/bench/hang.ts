@@ -6,9 +6,9 @@ import type { Figure } from './figure.ts';
 import { openProbe } from './probe.ts';
 
 const presses = 40;
-const afterFrames = 12;
+const pressesAfterFrame = 12;
 
-/** Ms from a key to the redraw it causes while one member accepts connections and answers nothing, at any moment and right after a frame. */
+/** Measures key-to-redraw latency while one member hangs, both at arbitrary times and right after a frame. */
 export async function* hang(lab: BenchLab): AsyncGenerator<Figure> {
   const cluster = await lab.cluster(3);
   let frozen: ActiveFault | undefined;
@@ -22,13 +22,13 @@ export async function* hang(lab: BenchLab): AsyncGenerator<Figure> {
       const redraw = probe.nextOutput();
       probe.send(press % 2 === 0 ? 'j' : 'k');
       values.push(await redraw);
-      // Keys come at moments that have nothing to do with the clock of the samples.
+      // The jitter keeps key presses out of phase with the polling interval.
       await sleep(130 + ((press * 37) % 100));
     }
     const afterFrame: number[] = [];
-    for (let press = 0; press < afterFrames; press += 1) {
+    for (let press = 0; press < pressesAfterFrame; press += 1) {
       await probe.nextOutput();
-      // A frame of a sample has just been drawn: the next must not wait for its turn.
+      // A sample was just rendered. The redraw for the key must not be throttled.
       await sleep(3);
       const redraw = probe.nextOutput();
       probe.send('?');

@@ -14,7 +14,7 @@ const speed = 10;
 const refreshes = 75;
 const starts = 9;
 
-/** The imports that the build redirects to src/ui/ink, and the files that they normally mean. */
+/** The imports that the build redirects to src/ui/ink, and the files that they normally resolve to. */
 const originals: Readonly<Record<string, string>> = {
   './output.js': 'ink/build/output.js',
   './log-update.js': 'ink/build/log-update.js',
@@ -24,10 +24,10 @@ const originals: Readonly<Record<string, string>> = {
 /** Replays a recording with each of Ink's original modules restored in turn, and then with all of them. */
 export async function* ink(): AsyncGenerator<Figure> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-ink-'));
-  const all = Object.keys(originals);
+  const specifiers = Object.keys(originals);
   try {
-    for (const restored of [[], ...all.map((path) => [path]), all]) {
-      const file = join(directory, `etcdoc-${restored.length}-${all.indexOf(restored[0] ?? '')}`);
+    for (const restored of [[], ...specifiers.map((path) => [path]), specifiers]) {
+      const file = join(directory, `etcdoc-${restored.length}-${specifiers.indexOf(restored[0] ?? '')}`);
       await buildExecutable(file, hostArchitecture(), [restore(restored)]);
       yield* measure(file, restored.length === 0 ? 'as shipped' : `original ${restored.join(', ')}`);
     }

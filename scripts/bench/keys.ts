@@ -11,7 +11,7 @@ import { wholeRun } from './whole-run.ts';
 
 const value = 'x'.repeat(1000);
 
-/** Lists of keys, at two sizes so that one sees how they grow: from a member that takes writes meanwhile, and from its file. */
+/** Measures `etcdoc keys` at two keyspace sizes, against a member that is serving writes and against its file. */
 export async function* keys(): AsyncGenerator<Figure> {
   keepDataInMemory();
   for (const count of [50_000, 500_000]) {
@@ -20,42 +20,46 @@ export async function* keys(): AsyncGenerator<Figure> {
       const [member] = cluster.members;
       if (member === undefined) throw new Error('the cluster has no member');
       await step(`  ${formatInteger(count)} keys`, () => fill(member, count));
-      yield* lists(member, count);
+      yield* measureListings(member, count);
     } finally {
       await cluster.stop();
     }
   }
 }
 
-async function* lists(member: LabMember, count: number): AsyncGenerator<Figure> {
-  const list = (what: string, ...args: string[]) =>
+async function* measureListings(member: LabMember, count: number): AsyncGenerator<Figure> {
+  const list = (label: string, ...args: string[]) =>
     wholeRun(
-      `${formatInteger(count)} keys, ${what}`,
+      `${formatInteger(count)} keys, ${label}`,
       ['keys', '/registry/', ...args],
       // A sorted list has a header.
       args.includes('--sort') ? count + 1 : count,
     );
   const live = ['--endpoints', member.clientUrl];
-  yield* await besideWriter(member, 'without a list', () => sleep(10_000).then(() => []));
-  yield* await besideWriter(member, 'meanwhile', () => list('names, of a member', ...live));
-  yield* await besideWriter(member, 'meanwhile', () => list('by size, of a member', ...live, '--sort', 'size'));
+  yield* await measureWithWriter(member, 'without a list', () => sleep(10_000).then(() => []));
+  yield* await measureWithWriter(member, 'meanwhile', () => list('names, of a member', ...live));
+  yield* await measureWithWriter(member, 'meanwhile', () => list('by size, of a member', ...live, '--sort', 'size'));
   await terminate(member);
   yield* await list('names, of a file', '--file', member.dataDir);
   yield* await list('by total, of a file', '--file', member.dataDir, '--sort', 'total');
 }
 
-/** Objects of three resources in 200 namespaces, with names as Kubernetes makes them. */
+/** Writes objects of three resources in 200 namespaces, with Kubernetes-style generated names. */
 async function fill({ api }: LabMember, count: number): Promise<void> {
-  const keyOf = (at: number) => {
-    const name = `web-5d9c7b6f4-${(Math.imul(at + 1, 0x9e3779b1) >>> 0).toString(36)}`;
-    return `/registry/${['events', 'pods', 'configmaps'][at % 3]}/team-${at % 200}/${name}`;
+  const buildKey = (index: number) => {
+    const name = `web-5d9c7b6f4-${(Math.imul(index + 1, 0x9e3779b1) >>> 0).toString(36)}`;
+    return `/registry/${['events', 'pods', 'configmaps'][index % 3]}/team-${index % 200}/${name}`;
   };
   for (let from = 0; from < count; from += 125)
-    await api.putAll(Array.from({ length: 125 }, (_, at) => [keyOf(from + at), value]));
+    await api.putAll(Array.from({ length: 125 }, (_, index) => [buildKey(from + index), value]));
 }
 
-/** The figures of some work, with what etcd and one client that writes every 10 ms feel of it. */
-async function besideWriter({ api, pid }: LabMember, when: string, work: () => Promise<Figure[]>): Promise<Figure[]> {
+/** Adds etcd's CPU usage, and the latency of a client that writes every 10 ms, to the results of `work`. */
+async function measureWithWriter(
+  { api, pid }: LabMember,
+  phase: string,
+  work: () => Promise<Figure[]>,
+): Promise<Figure[]> {
   const times: number[] = [];
   let isDone = false;
   const write = async () => {
@@ -67,15 +71,15 @@ async function besideWriter({ api, pid }: LabMember, when: string, work: () => P
     }
   };
   const [before, start, writing] = [cpuMs(pid), performance.now(), write()];
-  const figures = await work().finally(() => {
+  const measurements = await work().finally(() => {
     isDone = true;
     return writing;
   });
   const cpu = cpuMs(pid) - before;
   const note = `${(cpu / 1000).toFixed(1)} s in all`;
   return [
-    ...figures,
-    { what: `CPU of etcd ${when}`, unit: '% of a core', values: [(100 * cpu) / (performance.now() - start)], note },
-    { what: `time of a write ${when}`, unit: 'ms', values: times, note: `the longest ${rank(times, 1).toFixed(0)}` },
+    ...measurements,
+    { what: `CPU of etcd ${phase}`, unit: '% of a core', values: [(100 * cpu) / (performance.now() - start)], note },
+    { what: `time of a write ${phase}`, unit: 'ms', values: times, note: `the longest ${rank(times, 1).toFixed(0)}` },
   ];
 }

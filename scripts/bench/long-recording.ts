@@ -70,7 +70,7 @@ const parseSample = (line = ''): Sample => JSON.parse(line).sample;
 function createShift(first: Sample, last: Sample, ms: number, shapes: Shapes): (sample: Sample) => void {
   const growth = (name: (typeof statusCounters)[number]) =>
     Number(last.members[0]?.status?.[name]) - Number(first.members[0]?.status?.[name]);
-  // The hour ends with another leader than it starts with, which takes an election.
+  // The hour starts and ends with different leaders, so each repetition adds an election.
   const offsets = statusCounters.map((name) => [name, growth(name) + (name === 'term' ? 1 : 0)] as const);
   const seriesShifts = new Map(
     first.members.map((member) => {
@@ -105,14 +105,14 @@ function readSeries(member: Member | undefined, shapes: Shapes): Series {
 /** The process that runs at the start of the hour continues the one that ran at the end of the previous hour. */
 function createSeriesShift(first: Series, last: Series, ms: number) {
   const growth = (key: string) => (last.get(key) ?? 0) - (first.get(key) ?? 0);
+  const shiftValue = (key: string, value: number | null, isContinued: boolean): number | null => {
+    if (value === null) return null;
+    if (key === startTime) return value + (isContinued ? growth(key) : ms / 1000);
+    if (key.endsWith('_compaction_last')) return value > 0 ? value + ms / 1000 : value;
+    return clusterCounter.test(key) || (isContinued && processCounter.test(key)) ? value + growth(key) : value;
+  };
   return (keys: readonly string[], values: readonly (number | null)[]): (number | null)[] => {
     const isContinued = values[keys.indexOf(startTime)] === first.get(startTime);
-    return keys.map((key, index) => {
-      const value = values[index] ?? null;
-      if (value === null) return null;
-      if (key === startTime) return value + (isContinued ? growth(key) : ms / 1000);
-      if (key.endsWith('_compaction_last')) return value > 0 ? value + ms / 1000 : value;
-      return clusterCounter.test(key) || (isContinued && processCounter.test(key)) ? value + growth(key) : value;
-    });
+    return keys.map((key, index) => shiftValue(key, values[index] ?? null, isContinued));
   };
 }

@@ -7,7 +7,7 @@ import { measureTop } from './usage.ts';
 const counts = [3, 5, 7] as const;
 const period = { warmUpSeconds: 10, seconds: 40 };
 
-/** Shows how the CPU time of `top` grows with the cluster. All sizes run at the same time. The budget is linear growth. */
+/** Measures how the CPU time of `top` grows with cluster size. All sizes run at once. The budget is linear growth. */
 export async function* members(lab: BenchLab): AsyncGenerator<Figure> {
   await lab.close();
   await using stack = new AsyncDisposableStack();
@@ -19,7 +19,7 @@ export async function* members(lab: BenchLab): AsyncGenerator<Figure> {
   });
   const [three, ...larger] = await step('  three clusters side by side', () => Promise.all(measurements));
   for (const [index, count] of counts.slice(1).entries()) {
-    const what = `top, CPU per refresh, ${count} members`;
-    yield ratio(what, larger[index]?.cpuMs ?? [], '3 members', three?.cpuMs ?? [], { budget: count / 3 });
+    const label = `top, CPU per refresh, ${count} members`;
+    yield ratio(label, larger[index]?.cpuMs ?? [], '3 members', three?.cpuMs ?? [], { budget: count / 3 });
   }
 }

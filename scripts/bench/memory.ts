@@ -8,7 +8,7 @@ import { type Figure, ratio } from './figure.ts';
 import { openProbe } from './probe.ts';
 import { refreshSeconds, waitForMembers } from './usage.ts';
 
-/** RSS rises and falls with garbage collection, so each figure covers the samples from `from` to `to`. */
+/** RSS rises and falls with garbage collection, so each checkpoint covers the samples from `from` to `to`. */
 const checkpoints = [
   { name: 'at the start', from: 1, to: 10 },
   { name: 'at minute 10', from: 240, to: 300 },
@@ -32,16 +32,19 @@ async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGener
   await using stack = new AsyncDisposableStack();
   // Each program has its own cluster, whose counters then show how many samples it took.
   const start = async () => stack.adopt(await startBenchCluster(3), (cluster) => cluster.stop());
-  const [one, other] = [await start(), await start()];
+  const [currentCluster, oldCluster] = [await start(), await start()];
   const [current, old] = await step('  the samples of an hour', () =>
-    Promise.all([traceMemory(files.current, one, isAccelerated), traceMemory(files.old, other, isAccelerated)]),
+    Promise.all([
+      traceMemory(files.current, currentCluster, isAccelerated),
+      traceMemory(files.old, oldCluster, isAccelerated),
+    ]),
   );
   const pace = isAccelerated ? `accelerated: one every ${keyPressMs} ms with the r key` : 'in real time';
   for (const [index, { name, from, to }] of checkpoints.entries()) {
-    const [what, values] = [`top, RSS ${name}`, current[index] ?? []];
+    const [label, values] = [`top, RSS ${name}`, current[index] ?? []];
     const note = `samples ${from} to ${to}${index === 0 ? '' : `, ${pace}`}`;
-    yield { what, unit: 'MB', values, budget: budgetMegabytes, note };
-    yield ratio(what, values, baseline.version, old[index] ?? [], { unit: 'MB' });
+    yield { what: label, unit: 'MB', values, budget: budgetMegabytes, note };
+    yield ratio(label, values, baseline.version, old[index] ?? [], { unit: 'MB' });
   }
   const [, early = [], late = []] = current;
   yield ratio('top, RSS after an hour', late, 'at minute 10', early, { unit: 'MB', budget: flatGrowth });

@@ -15,80 +15,83 @@ type Cost = Awaited<ReturnType<typeof readsOf>>;
 type Put = readonly [string, Uint8Array];
 
 const intervalSeconds = 2;
-const samplesInMinute = 60 / intervalSeconds;
+const samplesPerMinute = 60 / intervalSeconds;
 
-/** What reading the nodes costs an etcd with 100 nodes and 5,000 pods, by its own counters: beyond a minute with `--no-nodes`. */
+/** Uses etcd's counters to measure the cost of tracking 100 nodes and 5,000 pods, relative to `--no-nodes`. */
 export async function* nodes(lab: BenchLab): AsyncGenerator<Figure> {
   const cluster = await lab.cluster(3);
   const { api, dataDir } = await currentLeader(cluster);
-  const names = Array.from({ length: 100 }, (_, at) => cluster.members[at]?.name ?? `w-${at}`);
+  const names = Array.from({ length: 100 }, (_, index) => cluster.members[index]?.name ?? `w-${index}`);
   const node = (name: string, state: 'ready' | 'cordoned' = 'ready'): Put => [
     `/registry/minions/${name}`,
     storedNode(name, state, { address: `192.0.2.${names.indexOf(name)}` }),
   ];
-  const pods = (turn: number): Put[] =>
-    names.map((name) => [`/registry/pods/shop/${name}-${turn}`, storedPod(`${name}-${turn}`, name)]);
+  const pods = (round: number): Put[] =>
+    names.map((name) => [`/registry/pods/shop/${name}-${round}`, storedPod(`${name}-${round}`, name)]);
   const lease = (name: string): Put => [`/registry/leases/kube-node-lease/${name}`, storedLease(name, Date.now())];
-  // Each lease is renewed every ten seconds, and ten pods are written a second.
-  const write = (turn: number) =>
-    api.putAll([...names.map(lease), ...pods(turn)].filter((_, at) => at % 5 === turn % 5));
-  const minute = (what: string, change: Partial<ConnectionHere> = {}) =>
-    step(`  a minute ${what}`, () => costOfMinute(cluster, change, write));
+  // Renews each lease every ten seconds, and writes ten pods per second.
+  const write = (round: number) =>
+    api.putAll([...names.map(lease), ...pods(round)].filter((_, index) => index % 5 === round % 5));
+  const runMinute = (label: string, overrides: Partial<ConnectionHere> = {}) =>
+    step(`  a minute ${label}`, () => measureMinute(cluster, overrides, write));
 
-  // Beyond 127 a revision takes two bytes in each answer: so it does in all the minutes that are compared.
-  for (let turn = 0; turn < 150; turn += 1) await api.putAll(pods(turn % 50));
-  const usual = await minute('with --no-nodes', { withoutNodes: true });
-  const beyond = async (what: string, change?: Partial<ConnectionHere>) =>
-    figuresOf(`nodes, a minute ${what}`, less(await minute(what, change), usual));
-  yield* await beyond('while etcd has none');
+  // A revision above 127 takes two bytes in each response. Start above that, so that all runs are comparable.
+  for (let round = 0; round < 150; round += 1) await api.putAll(pods(round % 50));
+  const baseline = await runMinute('with --no-nodes', { withoutNodes: true });
+  const measureOverhead = async (label: string, overrides?: Partial<ConnectionHere>) =>
+    toMeasurements(`nodes, a minute ${label}`, subtractCost(await runMinute(label, overrides), baseline));
+  yield* await measureOverhead('while etcd has none');
   await api.putAll(names.map((name) => node(name)));
-  yield* await beyond('with the log', { dataDir });
-  yield* await beyond('without the log');
+  yield* await measureOverhead('with the log', { dataDir });
+  yield* await measureOverhead('without the log');
   await api.put(...node(names[0] ?? '', 'cordoned'));
-  yield* await beyond('without the log, one cordoned');
+  yield* await measureOverhead('without the log, one cordoned');
 
   using values = openReadValues(cluster);
-  const byAddress = cluster.members.map((_, at) => ({
-    id: `${at}`,
-    name: `etcd-${at}`,
-    peerUrls: [`https://192.0.2.${at}:2380`],
+  const byAddress = cluster.members.map((_, index) => ({
+    id: `${index}`,
+    name: `etcd-${index}`,
+    peerUrls: [`https://192.0.2.${index}:2380`],
     clientUrls: [],
   }));
-  const byName = byAddress.map((member, at) => ({ ...member, name: names[at] ?? '' }));
-  for (const [how, members] of Object.entries({ name: byName, address: byAddress })) {
+  const byName = byAddress.map((member, index) => ({ ...member, name: names[index] ?? '' }));
+  for (const [matchBy, members] of Object.entries({ name: byName, address: byAddress })) {
     const before = await readsOf(cluster);
     await readNodes({ read: values.read, members, whole: true, now: 0 }, undefined);
-    yield* figuresOf(`nodes, the first look by ${how}`, less(await readsOf(cluster), before));
+    yield* toMeasurements(`nodes, the first look by ${matchBy}`, subtractCost(await readsOf(cluster), before));
   }
-  // The next section is to have an empty cluster.
+  // The next section needs an empty cluster.
   await lab.close();
 }
 
-async function costOfMinute(
+async function measureMinute(
   cluster: LabCluster,
-  change: Partial<ConnectionHere>,
-  write: (turn: number) => Promise<unknown>,
+  overrides: Partial<ConnectionHere>,
+  write: (round: number) => Promise<unknown>,
 ): Promise<Cost> {
-  const poller = createPoller(connectionTo(cluster, change), { intervalSeconds, linearizableEverySeconds: 3600 });
+  const poller = createPoller(connectionTo(cluster, overrides), { intervalSeconds, linearizableEverySeconds: 3600 });
   const samples = poller[Symbol.asyncIterator]();
-  const after = async (count: number): Promise<Cost> => {
-    for (let turn = 0; turn < count; turn += 1) {
-      await write(turn);
+  const pollAndCount = async (count: number): Promise<Cost> => {
+    for (let round = 0; round < count; round += 1) {
+      await write(round);
       await samples.next();
     }
     return readsOf(cluster);
   };
   try {
-    const before = await after(5);
-    return less(await after(samplesInMinute), before);
+    const before = await pollAndCount(5);
+    return subtractCost(await pollAndCount(samplesPerMinute), before);
   } finally {
     poller.close();
   }
 }
 
-const less = (one: Cost, other: Cost): Cost => ({ ranges: one.ranges - other.ranges, bytes: one.bytes - other.bytes });
+const subtractCost = (cost: Cost, base: Cost): Cost => ({
+  ranges: cost.ranges - base.ranges,
+  bytes: cost.bytes - base.bytes,
+});
 
-const figuresOf = (what: string, { ranges, bytes }: Cost): Figure[] => [
-  { what, unit: 'requests', values: [ranges] },
-  { what, unit: 'kB', values: [bytes / 1000] },
+const toMeasurements = (label: string, { ranges, bytes }: Cost): Figure[] => [
+  { what: label, unit: 'requests', values: [ranges] },
+  { what: label, unit: 'kB', values: [bytes / 1000] },
 ];

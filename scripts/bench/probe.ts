@@ -3,19 +3,19 @@ import { stripVTControlCharacters } from 'node:util';
 import pty from '@lydell/node-pty';
 import { executable } from './program.ts';
 
-/** The executable on a terminal, its output timed and counted but not drawn: an emulator would take CPU from what is measured. */
+/** The executable in a pseudo-terminal. Output is timed and counted only, as an emulator would compete for CPU. */
 export type Probe = AsyncDisposable & {
   readonly pid: number;
   /** Bytes written to the terminal so far. */
   readonly bytes: () => number;
   /** CPU time of its threads and finished children so far, in ms. */
   readonly cpuMs: () => number;
-  /** Memory in MB (10^6 bytes): resident now, and the most it ever was. */
+  /** Current and peak RSS in MB (10^6 bytes). */
   readonly memory: () => { readonly resident: number; readonly peak: number };
   readonly send: (keys: string) => void;
-  /** Ms from the start of the program until its output matched. */
+  /** Resolves with the milliseconds from program start until the output matches. */
   readonly saw: (pattern: RegExp, timeoutMs?: number) => Promise<number>;
-  /** Ms from now until the next output. */
+  /** Resolves with the milliseconds from now until the next output. */
   readonly nextOutput: (timeoutMs?: number) => Promise<number>;
   readonly close: () => Promise<void>;
 };
@@ -28,7 +28,7 @@ export type ProbeOptions = {
   readonly onOutput?: ((data: string) => void) | undefined;
 };
 
-/** Starts `etcdoc ARGS` (120x40). */
+/** Starts `etcdoc ARGS`, by default on a 120x40 terminal. */
 export function openProbe(args: readonly string[], options: ProbeOptions = {}): Probe {
   const unwanted = /^(CI$|NO_COLOR|FORCE_COLOR|TERM|LANG|LC_|ETCD|SSH_|TMUX|NODE_)/;
   const inherited = Object.entries(process.env).filter(([name]) => !unwanted.test(name));
@@ -44,11 +44,11 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
     },
   });
   let bytes = 0;
-  let early = '';
+  let initialOutput = '';
   const listeners = new Set<() => void>();
   child.onData((data) => {
     bytes += Buffer.byteLength(data);
-    if (early.length < 200_000) early += data;
+    if (initialOutput.length < 200_000) initialOutput += data;
     options.onOutput?.(data);
     for (const listener of listeners) listener();
   });
@@ -71,8 +71,9 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
         const at = performance.now();
         if (accept()) end(() => resolve(at));
       };
-      const late = () => reject(new Error(`not within ${timeoutMs} ms: ${visible(early).slice(-2_000)}`));
-      const timer = setTimeout(() => end(late), timeoutMs);
+      const rejectOnTimeout = () =>
+        reject(new Error(`not within ${timeoutMs} ms: ${stripEscapes(initialOutput).slice(-2_000)}`));
+      const timer = setTimeout(() => end(rejectOnTimeout), timeoutMs);
       listeners.add(listener);
     });
 
@@ -88,7 +89,7 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
     memory: () => memoryOf(child.pid),
     send: (keys) => child.write(keys),
     saw: async (pattern, timeoutMs = 20_000) => {
-      const matches = () => pattern.test(visible(early));
+      const matches = () => pattern.test(stripEscapes(initialOutput));
       return (matches() ? performance.now() : await onOutput(matches, timeoutMs)) - started;
     },
     nextOutput: async (timeoutMs = 10_000) => {
@@ -100,7 +101,7 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
   };
 }
 
-function visible(output: string): string {
+function stripEscapes(output: string): string {
   return stripVTControlCharacters(output);
 }
 
@@ -114,6 +115,7 @@ export function cpuMs(pid: number): number {
 
 export function memoryOf(pid: number) {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const field = (name: string) => (Number(new RegExp(`^${name}:\\s*(\\d+) kB`, 'm').exec(status)?.[1]) * 1024) / 1e6;
-  return { resident: field('VmRSS'), peak: field('VmHWM') };
+  const readMegabytes = (name: string) =>
+    (Number(new RegExp(`^${name}:\\s*(\\d+) kB`, 'm').exec(status)?.[1]) * 1024) / 1e6;
+  return { resident: readMegabytes('VmRSS'), peak: readMegabytes('VmHWM') };
 }

@@ -4,7 +4,7 @@ import { executableIfOlder } from '../fresh-build.ts';
 /** The executable to measure. */
 export const executable = process.env.ETCDOC_TESTED_PROGRAM || (await executableIfOlder());
 
-/** Ms that a program takes from its start to its end, whatever it says. */
+/** Returns a program's run time in milliseconds, ignoring its output and exit code. */
 export async function timeOf(
   file: string,
   args: readonly string[],
@@ -16,12 +16,12 @@ export async function timeOf(
   return performance.now() - start;
 }
 
-/** Times each of them `runs` times, in turns: what else the machine does then falls on all alike. */
+/** Times each function `runs` times, interleaved so that background load affects them equally. */
 export async function inTurns<Name extends string>(
   runs: number,
-  timed: Readonly<Record<Name, () => Promise<number>>>,
+  timers: Readonly<Record<Name, () => Promise<number>>>,
 ): Promise<Record<Name, number[]>> {
-  const entries = Object.entries<() => Promise<number>>(timed);
+  const entries = Object.entries<() => Promise<number>>(timers);
   const times = Object.fromEntries(entries.map(([name]) => [name, [] as number[]])) as Record<Name, number[]>;
   // The first run fills the page cache.
   for (const [, time] of entries) await time();
@@ -31,11 +31,11 @@ export async function inTurns<Name extends string>(
   return times;
 }
 
-const emptyProgram = () => timeOf(process.execPath, ['--eval', '']);
+const timeEmptyProgram = () => timeOf(process.execPath, ['--eval', '']);
 let measured: Promise<number[]> | undefined;
 
-/** Ms that Node.js takes for an empty program: what speeds are compared with, as it tells how fast the machine is. */
+/** Times an empty Node.js program, in milliseconds, as a reference for the speed of this machine. */
 export function emptyNodeMs(): Promise<number[]> {
-  measured ??= inTurns(20, { empty: emptyProgram }).then(({ empty }) => empty);
+  measured ??= inTurns(20, { empty: timeEmptyProgram }).then(({ empty }) => empty);
   return measured;
 }

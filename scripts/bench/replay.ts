@@ -9,29 +9,32 @@ import { runToExit } from './whole-run.ts';
 /** Compares `check --replay` with the baseline, and one hour with ten. The budget for ten hours is linear growth. */
 export async function* replay(): AsyncGenerator<Figure> {
   const files = await executablesToCompare();
-  const current = await check('the Kubernetes recording', files.current, kubernetesRecording);
-  const old = await check(`the same with ${baseline.version}`, files.old, kubernetesRecording);
-  const what = 'check --replay of the Kubernetes recording';
-  yield ratio(`${what}, time`, current.seconds, baseline.version, old.seconds, { unit: 's', budget: 1 / 8 });
-  yield { what: `${what}, peak RSS`, unit: 'MB', values: current.peak, budget: 110 };
-  yield ratio(`${what}, peak RSS`, current.peak, baseline.version, old.peak, { unit: 'MB' });
+  const current = await measureCheck('the Kubernetes recording', files.current, kubernetesRecording);
+  const old = await measureCheck(`the same with ${baseline.version}`, files.old, kubernetesRecording);
+  const label = 'check --replay of the Kubernetes recording';
+  yield ratio(`${label}, time`, current.seconds, baseline.version, old.seconds, { unit: 's', budget: 1 / 8 });
+  yield { what: `${label}, peak RSS`, unit: 'MB', values: current.peak, budget: 110 };
+  yield ratio(`${label}, peak RSS`, current.peak, baseline.version, old.peak, { unit: 'MB' });
 
   const directory = createScratchDirectory();
   const checkHours = async (hours: number) => {
     const recording = join(directory, `${hours}.ndjson.gz`);
     await writeLongRecording(recording, hours);
-    return check(`${hours} h`, files.current, recording);
+    return measureCheck(`${hours} h`, files.current, recording);
   };
-  const [one, ten] = [await checkHours(1), await checkHours(10)];
-  yield ratio('check --replay, time, ten hours', ten.seconds, 'one hour', one.seconds, { unit: 's', budget: 10 });
-  yield ratio('check --replay, peak RSS, ten hours', ten.peak, 'one hour', one.peak, { unit: 'MB' });
+  const [oneHour, tenHours] = [await checkHours(1), await checkHours(10)];
+  yield ratio('check --replay, time, ten hours', tenHours.seconds, 'one hour', oneHour.seconds, {
+    unit: 's',
+    budget: 10,
+  });
+  yield ratio('check --replay, peak RSS, ten hours', tenHours.peak, 'one hour', oneHour.peak, { unit: 'MB' });
 }
 
-async function check(what: string, file: string, recording: string) {
-  const { code, lines, seconds, peak } = await step(`  ${what}`, () =>
+async function measureCheck(label: string, file: string, recording: string) {
+  const { code, lines, seconds, peak } = await step(`  ${label}`, () =>
     runToExit(file, ['check', '--replay', recording]),
   );
   // The exit code is the verdict, so only an empty report shows that the replay failed.
-  if (code === null || lines === 0) throw new Error(`${what}: check printed no report (exit code ${code})`);
+  if (code === null || lines === 0) throw new Error(`${label}: check printed no report (exit code ${code})`);
   return { seconds: [seconds], peak: [peak] };
 }

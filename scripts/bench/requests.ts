@@ -10,7 +10,7 @@ import { openProbe } from './probe.ts';
 const intervalSeconds = 2;
 const seconds = 40;
 
-/** What each member of an idle cluster sees of us, by its own counters, and what raft wrote meanwhile. */
+/** Uses etcd's counters to measure etcdoc's requests to each member of an idle cluster, and any Raft entries. */
 export async function* requests(lab: BenchLab): AsyncGenerator<Figure> {
   const cluster = await lab.cluster(3);
   const probe = openProbe(['top', '-d', String(intervalSeconds), ...flagsFor(cluster)]);
@@ -23,13 +23,14 @@ export async function* requests(lab: BenchLab): AsyncGenerator<Figure> {
       return [first, await countAll(cluster)] as const;
     });
     const intervals = seconds / intervalSeconds;
-    const grown = (name: keyof Counts) => before.map((counts, member) => (after[member]?.[name] ?? 0) - counts[name]);
-    const perInterval = (name: keyof Counts) => grown(name).map((total) => total / intervals);
-    const perMinute = (name: keyof Counts) => grown(name).map((total) => (total * 60) / seconds);
-    const one = { unit: 'per member and interval', judged: 'max', budget: 1 } as const;
-    yield { what: 'Status', values: perInterval('status'), ...one };
-    yield { what: '/metrics', values: perInterval('metrics'), ...one };
-    yield { what: 'MemberList (of one member)', values: perInterval('memberList'), ...one };
+    const computeDeltas = (name: keyof Counts) =>
+      before.map((counts, member) => (after[member]?.[name] ?? 0) - counts[name]);
+    const perInterval = (name: keyof Counts) => computeDeltas(name).map((total) => total / intervals);
+    const perMinute = (name: keyof Counts) => computeDeltas(name).map((total) => (total * 60) / seconds);
+    const oncePerInterval = { unit: 'per member and interval', judged: 'max', budget: 1 } as const;
+    yield { what: 'Status', values: perInterval('status'), ...oncePerInterval };
+    yield { what: '/metrics', values: perInterval('metrics'), ...oncePerInterval };
+    yield { what: 'MemberList (of one member)', values: perInterval('memberList'), ...oncePerInterval };
     yield { what: 'linearizable reads', unit: 'per member and minute', values: perMinute('range') };
     yield { what: 'other calls', unit: 'per minute', values: perMinute('other'), budget: 0, judged: 'max' };
     yield {
@@ -47,24 +48,28 @@ export async function* requests(lab: BenchLab): AsyncGenerator<Figure> {
 type Counts = Record<'status' | 'metrics' | 'memberList' | 'range' | 'other' | 'raft', number>;
 
 function countAll(cluster: LabCluster): Promise<Counts[]> {
-  return Promise.all(cluster.members.map((member) => count(cluster, member)));
+  return Promise.all(cluster.members.map((member) => countRequests(cluster, member)));
 }
 
-/** A page counts the scrapes before it, so that one of two of ours is in the difference. */
+/** A metrics page counts only earlier scrapes, so the difference includes one of the benchmark's two scrapes. */
 let scrapes = 0;
-async function count(cluster: LabCluster, member: LabMember): Promise<Counts> {
+async function countRequests(cluster: LabCluster, member: LabMember): Promise<Counts> {
   const page = await scrape(cluster, member);
-  const own = scrapes < cluster.members.length ? 0 : 1;
+  const benchScrapes = scrapes < cluster.members.length ? 0 : 1;
   scrapes += 1;
   const sum = (pattern: RegExp) =>
     [...page.matchAll(pattern)].reduce((total, [, value]) => total + Number(value ?? 0), 0);
-  const handled = (method: string) =>
+  const countHandled = (method: string) =>
     sum(new RegExp(`^grpc_server_handled_total\\{[^}]*grpc_method="${method}"[^}]*\\} (\\S+)$`, 'gm'));
-  const known = { status: handled('Status'), memberList: handled('MemberList'), range: handled('Range') };
+  const expectedCalls = {
+    status: countHandled('Status'),
+    memberList: countHandled('MemberList'),
+    range: countHandled('Range'),
+  };
   return {
-    ...known,
-    other: handled('[^"]*') - known.status - known.memberList - known.range,
-    metrics: sum(/^promhttp_metric_handler_requests_total\{code="200"\} (\S+)$/gm) - own,
+    ...expectedCalls,
+    other: countHandled('[^"]*') - expectedCalls.status - expectedCalls.memberList - expectedCalls.range,
+    metrics: sum(/^promhttp_metric_handler_requests_total\{code="200"\} (\S+)$/gm) - benchScrapes,
     raft: sum(/^etcd_server_proposals_committed_total (\S+)$/gm),
   };
 }

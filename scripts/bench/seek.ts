@@ -26,15 +26,15 @@ export async function* seek(): AsyncGenerator<Figure> {
     timeSeek(files.old, recording, target, baselineTimeoutSeconds),
   );
 
-  const what = `top --replay --at, late in ${hours} hours`;
-  const listed = (seconds: number | undefined) => (seconds === undefined ? [] : [seconds]);
-  const values = listed(current.frame);
-  yield { what: `${what}, first frame`, unit: 's', values, budget: 3 };
+  const label = `top --replay --at, late in ${hours} hours`;
+  const toValues = (seconds: number | undefined) => (seconds === undefined ? [] : [seconds]);
+  const values = toValues(current.frame);
+  yield { what: `${label}, first frame`, unit: 's', values, budget: 3 };
   const name = old.frame === undefined ? `${baseline.version}, stopped early, so an upper bound` : baseline.version;
-  yield ratio(`${what}, first frame`, values, name, [old.frame ?? baselineTimeoutSeconds], { unit: 's' });
+  yield ratio(`${label}, first frame`, values, name, [old.frame ?? baselineTimeoutSeconds], { unit: 's' });
   const note = current.progress === undefined ? 'none was shown' : undefined;
-  yield { what: `${what}, progress line`, unit: 's', values: listed(current.progress), budget: 1, note };
-  yield { what: `${what}, whole history loaded`, unit: 's', values: listed(current.loaded) };
+  yield { what: `${label}, progress line`, unit: 's', values: toValues(current.progress), budget: 1, note };
+  yield { what: `${label}, whole history loaded`, unit: 's', values: toValues(current.loaded) };
 }
 
 /** Seconds until the first progress line, the first frame of the target, and that frame without a progress line. */

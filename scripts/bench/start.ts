@@ -1,7 +1,7 @@
 import { type Figure, ratio } from './figure.ts';
 import { emptyNodeMs, executable, inTurns, timeOf } from './program.ts';
 
-/** How long the program takes to say who it is. */
+/** Measures the run time of `--version` and `--help`. */
 export async function* start(): AsyncGenerator<Figure> {
   const empty = await emptyNodeMs();
   yield { what: 'an empty Node.js program', unit: 'ms', values: empty };

@@ -4,7 +4,7 @@ import type { Probe } from './probe.ts';
 /** The default interval of `top`. */
 export const refreshSeconds = 2;
 
-/** What a program used. Without a program, both lists are empty, which the table shows as not measured. */
+/** A program's resource usage. If the program is missing, both lists are empty and shown as not measured. */
 export type Usage = {
   /** The mean CPU time per refresh. The kernel's 10 ms steps are too coarse for a single refresh. */
   readonly cpuMs: readonly number[];
@@ -33,7 +33,7 @@ export async function measureUsage(probe: Probe | undefined, { warmUpSeconds, se
   return { cpuMs: [(last.cpuMs - first.cpuMs) / bytes.length], bytes };
 }
 
-/** Waits until `top` shows that all members are up. The second wording is that of the baseline. */
+/** Waits until `top` shows that all members are up. The second alternative matches the baseline release. */
 export const waitForMembers = (probe: Probe, members: number): Promise<number> =>
   probe.saw(new RegExp(`${members}/${members} members up|All ${members} members answer`));
 

@@ -5,13 +5,13 @@ import type { Figure } from './figure.ts';
 import { memoryOf } from './probe.ts';
 import { executable } from './program.ts';
 
-/** Returns the time and peak memory of one run of the executable. Throws unless it succeeds and prints that many lines. */
-export async function wholeRun(what: string, args: readonly string[], expectedLines: number): Promise<Figure[]> {
-  const { code, lines, seconds, peak } = await step(`  ${what}`, () => runToExit(executable, args));
+/** Returns the time and peak RSS of one run. Throws unless it succeeds and prints `expectedLines` lines. */
+export async function wholeRun(label: string, args: readonly string[], expectedLines: number): Promise<Figure[]> {
+  const { code, lines, seconds, peak } = await step(`  ${label}`, () => runToExit(executable, args));
   if (code !== 0 || lines !== expectedLines)
-    throw new Error(`${what}: exit code ${code}, ${lines} lines of ${expectedLines}`);
+    throw new Error(`${label}: exit code ${code}, ${lines} lines of ${expectedLines}`);
   return [
-    { what, unit: 's', values: [seconds] },
+    { what: label, unit: 's', values: [seconds] },
     { what: 'its peak RSS', unit: 'MB', values: [peak] },
   ];
 }
@@ -22,7 +22,7 @@ export async function runToExit(file: string, args: readonly string[]) {
   const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'ignore'], env: { HOME: '/nonexistent' } });
   let [lines, peak] = [0, Number.NaN];
   child.stdout.on('data', (bytes: Buffer) => {
-    for (let at = bytes.indexOf('\n'); at >= 0; at = bytes.indexOf('\n', at + 1)) lines += 1;
+    for (let offset = bytes.indexOf('\n'); offset >= 0; offset = bytes.indexOf('\n', offset + 1)) lines += 1;
   });
   const timer = setInterval(() => {
     // A process that has just exited reports no memory.

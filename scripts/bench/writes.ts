@@ -8,54 +8,53 @@ import { connectionFlags, createScratchDirectory, flagsFor } from './bench-lab.t
 import { type Figure, rank } from './figure.ts';
 import { openProbe } from './probe.ts';
 
-const perSecond = 5_000;
+const writesPerSecond = 5_000;
 const seconds = 15;
-const turns = 3;
+const rounds = 3;
 
-/**
- * What it costs to read who writes, on a member that takes 5,000 writes a second: the same writer with and without the daemon beside it, in turns.
- */
+/** Measures the cost of reading the WAL at 5,000 writes/s, by alternating runs with and without the daemon. */
 export async function* writes(): AsyncGenerator<Figure> {
   keepDataInMemory();
   const cluster = await startCluster({ members: 1, version: '3.5', quotaBytes: 8 * 2 ** 30 });
   const [member] = cluster.members;
   if (member === undefined) throw new Error('the cluster has no member');
-  const alone: Writing[] = [];
-  const beside: Writing[] = [];
-  const without: Cost[] = [];
-  const reading: Cost[] = [];
+  const alone: WriteStats[] = [];
+  const withDaemon: WriteStats[] = [];
+  const costsWithoutWal: Cost[] = [];
+  const costsWithWal: Cost[] = [];
   const flags = flagsFor(cluster);
   // The daemon would otherwise find the local member and read its WAL.
-  const withoutLog = [...connectionFlags(cluster), '--host-root', createScratchDirectory()];
+  const noWalFlags = [...connectionFlags(cluster), '--host-root', createScratchDirectory()];
   try {
-    await step('  warming up', () => writeFor(member, 5));
-    for (let turn = 0; turn < turns; turn += 1) {
-      alone.push(await step('  the writer alone', () => writeFor(member, seconds)));
-      without.push((await besideDaemon(withoutLog, () => writeFor(member, seconds))).cost);
-      const both = await besideDaemon(flags, () => writeFor(member, seconds));
-      beside.push(both.written);
-      reading.push(both.cost);
+    await step('  warming up', () => runWriter(member, 5));
+    for (let round = 0; round < rounds; round += 1) {
+      alone.push(await step('  the writer alone', () => runWriter(member, seconds)));
+      costsWithoutWal.push((await measureWithDaemon(noWalFlags, () => runWriter(member, seconds))).cost);
+      const result = await measureWithDaemon(flags, () => runWriter(member, seconds));
+      withDaemon.push(result.written);
+      costsWithWal.push(result.cost);
     }
   } finally {
     await cluster.stop();
   }
-  const of = (list: readonly Writing[], share: number) => list.map(({ times }) => rank(times, share));
+  const pickLatencies = (list: readonly WriteStats[], quantile: number) =>
+    list.map(({ times }) => rank(times, quantile));
   yield { what: 'writes a second, the writer alone', unit: '/s', values: alone.map(({ rate }) => rate) };
-  yield { what: 'the same, with serve reading the log', unit: '/s', values: beside.map(({ rate }) => rate) };
-  yield { what: 'time of a write, p50, the writer alone', unit: 'ms', values: of(alone, 0.5) };
-  yield { what: 'the same, with serve reading the log', unit: 'ms', values: of(beside, 0.5) };
-  yield { what: 'time of a write, p99, the writer alone', unit: 'ms', values: of(alone, 0.99) };
-  yield { what: 'the same, with serve reading the log', unit: 'ms', values: of(beside, 0.99) };
-  yield { what: 'CPU of serve without the log', unit: '% of a core', values: without.map(({ cpu }) => cpu) };
-  yield { what: 'CPU of serve reading the log', unit: '% of a core', values: reading.map(({ cpu }) => cpu) };
-  yield { what: 'RSS of serve without the log', unit: 'MB', values: without.map(({ memory }) => memory) };
-  yield { what: 'RSS of serve reading the log', unit: 'MB', values: reading.map(({ memory }) => memory) };
+  yield { what: 'the same, with serve reading the log', unit: '/s', values: withDaemon.map(({ rate }) => rate) };
+  yield { what: 'time of a write, p50, the writer alone', unit: 'ms', values: pickLatencies(alone, 0.5) };
+  yield { what: 'the same, with serve reading the log', unit: 'ms', values: pickLatencies(withDaemon, 0.5) };
+  yield { what: 'time of a write, p99, the writer alone', unit: 'ms', values: pickLatencies(alone, 0.99) };
+  yield { what: 'the same, with serve reading the log', unit: 'ms', values: pickLatencies(withDaemon, 0.99) };
+  yield { what: 'CPU of serve without the log', unit: '% of a core', values: costsWithoutWal.map(({ cpu }) => cpu) };
+  yield { what: 'CPU of serve reading the log', unit: '% of a core', values: costsWithWal.map(({ cpu }) => cpu) };
+  yield { what: 'RSS of serve without the log', unit: 'MB', values: costsWithoutWal.map(({ memory }) => memory) };
+  yield { what: 'RSS of serve reading the log', unit: 'MB', values: costsWithWal.map(({ memory }) => memory) };
 }
 
-type Writing = { readonly rate: number; readonly times: readonly number[] };
+type WriteStats = { readonly rate: number; readonly times: readonly number[] };
 type Cost = { readonly cpu: number; readonly memory: number };
 
-async function besideDaemon(flags: readonly string[], write: () => Promise<Writing>) {
+async function measureWithDaemon(flags: readonly string[], write: () => Promise<WriteStats>) {
   const daemon = openProbe(['serve', '--listen', '127.0.0.1:0', '--interval', '2', ...flags]);
   try {
     await sleep(3_000);
@@ -68,8 +67,8 @@ async function besideDaemon(flags: readonly string[], write: () => Promise<Writi
   }
 }
 
-/** Puts objects of Kubernetes at a steady rate, as far as the machine keeps up; times are ms. */
-async function writeFor({ api }: LabMember, forSeconds: number): Promise<Writing> {
+/** Writes Kubernetes objects at a steady rate, if the machine keeps up. `times` are latencies in milliseconds. */
+async function runWriter({ api }: LabMember, forSeconds: number): Promise<WriteStats> {
   const managers = [{ name: 'label-sync', seconds: 1_766_000_000 }];
   const object = storedAsProtobuf({
     kind: 'ConfigMap',
@@ -82,7 +81,7 @@ async function writeFor({ api }: LabMember, forSeconds: number): Promise<Writing
   const pending = new Set<Promise<void>>();
   const start = performance.now();
   for (let sent = 0; performance.now() - start < forSeconds * 1000; ) {
-    const due = ((performance.now() - start) / 1000) * perSecond;
+    const due = ((performance.now() - start) / 1000) * writesPerSecond;
     for (; sent < due && pending.size < 500; sent += 1) {
       const from = performance.now();
       const put = api.put(`/registry/configmaps/ci/c-${sent % 1000}`, object, 10_000).then(() => {

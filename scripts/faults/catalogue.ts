@@ -9,7 +9,6 @@ import { networkFaults } from './network.ts';
 import { processFaults } from './processes.ts';
 import { routineOperations } from './routine.ts';
 
-/** ★ Every fault, by name. */
 export const faults = {
   ...routineOperations,
   ...processFaults,

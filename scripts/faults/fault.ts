@@ -42,7 +42,7 @@ export type Faults = Readonly<Record<string, Fault>>;
 export type Injection = {
   /** Resolves when the fault is over. Omitted if the fault ends by itself. */
   readonly recover?: () => unknown;
-  /** Stops what was started beside the cluster. Called after etcdoc has exited. */
+  /** Stops any helpers that the fault started. Called after etcdoc has exited. */
   readonly close?: () => unknown;
   /** Defaults to the target. */
   readonly affected?: readonly LabMember[];
@@ -68,7 +68,7 @@ export type Expectation = {
 type IncidentTiming = {
   /** Sampling time before the injection. Default: 6, or 0 for a preexisting fault. */
   readonly baselineSeconds?: number;
-  /** Longest sampling time after the injection. Default: 60, or 20 if no cause is expected. */
+  /** Maximum sampling time after the injection. Default: 60, or 20 if no cause is expected. */
   readonly watchSeconds?: number;
   /** Recording time after recovery. Default: 25 more than the settle time. */
   readonly recoveredSeconds?: number;

@@ -58,8 +58,8 @@ export const membershipFaults = {
     load: noLoad,
     inject: async (cluster, member) => {
       const { flags } = member;
-      const restartWith = (more: readonly string[]) => {
-        member.flags = [...flags, ...more];
+      const restartWith = (extraFlags: readonly string[]) => {
+        member.flags = [...flags, ...extraFlags];
         return restart(cluster, member);
       };
       await restartWith(['--heartbeat-interval=100', '--election-timeout=1000']);
@@ -79,7 +79,8 @@ export const membershipFaults = {
       await forceNewCluster(cluster, forced);
       const recover = async () => {
         await restart(cluster, forced);
-        for (const [at, member] of others.entries()) await rejoin(cluster, member, [forced, ...others.slice(0, at)]);
+        for (const [index, member] of others.entries())
+          await rejoin(cluster, member, [forced, ...others.slice(0, index)]);
       };
       return { endpoints: cluster.endpoints, recover };
     },

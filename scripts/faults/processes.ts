@@ -82,7 +82,7 @@ export const processFaults = {
   'flapping-leader': {
     description: 'the leader changes six times, two seconds apart',
     inject: async (cluster) => {
-      for (let turn = 0; turn < 6; turn += 1) {
+      for (let round = 0; round < 6; round += 1) {
         await moveLeader(cluster, await someFollower(cluster));
         await sleep(2_000);
       }

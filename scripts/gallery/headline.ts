@@ -2,30 +2,30 @@ import { eventually } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
 import { headlineOf } from '../picture/top.ts';
 
-/** A headline and when it came, by `performance.now()`. */
+/** `at` is the `performance.now()` time at which the headline appeared. */
 export type Said = { readonly headline: string; readonly at: number };
 
-/** What the headline of a terminal is, looked at every 20 ms until it is stopped. */
+/** Polls a terminal's headline every 20 ms until stopped. */
 export type HeadlineWatch = {
   readonly said: readonly Said[];
-  /** Resolves when such a headline has stood there at or after `from`, with the time of it; undefined when it does not come in time. */
-  readonly since: (from: number, wanted: RegExp, timeoutMs: number) => Promise<number | undefined>;
+  /** Resolves with the first time at or after `from` that the headline matches, or undefined on timeout. */
+  readonly since: (from: number, pattern: RegExp, timeoutMs: number) => Promise<number | undefined>;
   readonly stop: () => Promise<void>;
 };
 
 export function watchHeadline(terminal: Terminal): HeadlineWatch {
-  const said: Said[] = [];
+  const changes: Said[] = [];
   let stopped = false;
-  const look = (screen: string) => {
+  const recordHeadline = (screen: string) => {
     const headline = headlineOf(screen);
-    if (headline !== said.at(-1)?.headline) said.push({ headline, at: performance.now() });
+    if (headline !== changes.at(-1)?.headline) changes.push({ headline, at: performance.now() });
     return stopped;
   };
-  const watching = terminal.until(look, 'the end of the watch', Number.POSITIVE_INFINITY);
+  const watching = terminal.until(recordHeadline, 'the end of the watch', Number.POSITIVE_INFINITY);
   return {
-    said,
-    since: (from, wanted, timeoutMs) =>
-      eventually(() => firstSince(said, from, wanted), { timeoutMs }).catch(() => undefined),
+    said: changes,
+    since: (from, pattern, timeoutMs) =>
+      eventually(() => findFirstMatch(changes, from, pattern), { timeoutMs }).catch(() => undefined),
     stop: async () => {
       stopped = true;
       await watching;
@@ -33,16 +33,16 @@ export function watchHeadline(terminal: Terminal): HeadlineWatch {
   };
 }
 
-/** When such a headline stood there first, at or after `from`. */
-function firstSince(said: readonly Said[], from: number, wanted: RegExp): number | undefined {
-  const found = said.find(
-    ({ headline }, index) => (said[index + 1]?.at ?? Number.POSITIVE_INFINITY) > from && wanted.test(headline),
+/** Returns the first time at or after `from` that a matching headline was on screen. */
+function findFirstMatch(changes: readonly Said[], from: number, pattern: RegExp): number | undefined {
+  const found = changes.find(
+    ({ headline }, index) => (changes[index + 1]?.at ?? Number.POSITIVE_INFINITY) > from && pattern.test(headline),
   );
   return found && Math.max(from, found.at);
 }
 
-/** Since when such a headline has stood there without a break; undefined when another one does. */
-export function heldSince(said: readonly Said[], wanted: RegExp): number | undefined {
-  const broken = said.findLastIndex(({ headline }) => !wanted.test(headline));
-  return said[broken + 1]?.at;
+/** Returns the time since which the headline has matched continuously, or undefined if it does not match now. */
+export function heldSince(changes: readonly Said[], pattern: RegExp): number | undefined {
+  const lastMismatch = changes.findLastIndex(({ headline }) => !pattern.test(headline));
+  return changes[lastMismatch + 1]?.at;
 }

@@ -13,7 +13,7 @@ export type GalleryOptions = {
   readonly record: boolean;
 };
 
-/** Reads the command line of the gallery; throws with what is wrong and what there is. */
+/** Throws on an invalid argument, with a message that names the valid values. */
 export function galleryOptions(args: readonly string[]): GalleryOptions {
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -29,27 +29,27 @@ export function galleryOptions(args: readonly string[]): GalleryOptions {
   });
   if (values.out === undefined) throw new Error('--out DIR says where the pictures go');
   // The files are named as on the command line, even if that is an alias.
-  const named = positionals.map((name) => ({ ...findByName(galleryFaults, name), name }));
+  const requested = positionals.map((name) => ({ ...findByName(galleryFaults, name), name }));
   return {
-    faults: named.length === 0 ? galleryFaults : named,
-    sizes: values.sizes.split(',').map(sizeOf),
+    faults: requested.length === 0 ? galleryFaults : requested,
+    sizes: values.sizes.split(',').map(parseSize),
     directory: values.out,
-    runs: numberOf('--runs', values.runs, 1),
-    calmSeconds: numberOf('--calm', values.calm, 0),
+    runs: parseInteger('--runs', values.runs, 1),
+    calmSeconds: parseInteger('--calm', values.calm, 0),
     record: values.record,
     ground: values.light ? 'light' : 'dark',
   };
 }
 
-function sizeOf(text: string): Size {
+function parseSize(text: string): Size {
   const [, columns, rows] = /^(\d+)x(\d+)$/.exec(text) ?? [];
   if (!(Number(columns) > 0 && Number(rows) > 0)) throw new Error(`--sizes are COLUMNSxROWS,...: ${text} is none`);
   return { columns: Number(columns), rows: Number(rows) };
 }
 
-function numberOf(option: string, text: string, least: number): number {
+function parseInteger(option: string, text: string, min: number): number {
   const number = Number(text);
-  if (!Number.isInteger(number) || number < least)
-    throw new Error(`${option} is a number from ${least} on: ${text} is none`);
+  if (!Number.isInteger(number) || number < min)
+    throw new Error(`${option} is a number from ${min} on: ${text} is none`);
   return number;
 }

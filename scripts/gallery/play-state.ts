@@ -10,41 +10,41 @@ import type { Look } from '../picture/canvas.ts';
 import { closeTop, openTop, type Size } from '../picture/top.ts';
 import { type HeadlineWatch, heldSince, type Said, watchHeadline } from './headline.ts';
 
-/** Seconds within which the headline must be true, and from the end of the fault to the second picture. */
-const patienceSeconds = 60;
-/** Seconds from the first true headline to the first picture. */
+/** Timeout for the expected headline. Also the delay between recovery and the second screenshot. */
+const timeoutSeconds = 60;
+/** Delay between the first correct headline and the first screenshot. */
 const evidenceSeconds = 8;
-/** Seconds from the end of the fault to the end of a run without pictures. */
+/** How long a run without screenshots continues after recovery. */
 const settleSeconds = 15;
-/** A fault begins and ends at any moment between two samples. */
-const anyMoment = () => sleep(Math.random() * usualInterval * 1000);
-/** The headline is watched on a terminal of this size, pictured or not. */
+/** Makes a fault start and end at a random point between two samples. */
+const sleepJitter = () => sleep(Math.random() * usualInterval * 1000);
+/** The headline is always watched at this size, even if no screenshot uses it. */
 const watchedSize: Size = { columns: 120, rows: 40 };
 
-/** What a fault has left may stay a notice: leases, the proxy of the shell. */
-const well = /^(HEALTHY|NOTICE) /;
+/** A fault can leave a NOTICE behind, such as leaked leases or a proxy in the environment. */
+const recoveredHeadline = /^(HEALTHY|NOTICE) /;
 
-/** What one play of a state has shown. Times are seconds; undefined when it did not come in time. */
+/** The result of one run. Times are in seconds, and undefined on timeout. */
 export type Played = {
-  /** From the fault to the first true headline. */
+  /** From the fault to the first correct headline. */
   readonly named: number | undefined;
-  /** From the end of the fault to the HEALTHY or NOTICE that stayed. */
+  /** From the end of the fault to a stable HEALTHY or NOTICE. */
   readonly well: number | undefined;
-  /** The headlines from the fault on, with the two moments among them; `at` counts from the fault. */
+  /** The headlines since the injection, plus markers for the fault's start and end. `at` is relative to the start. */
   readonly story: readonly Said[];
 };
 
 export type PlayOptions = {
   readonly sizes: readonly Size[];
   readonly ground: Look['ground'];
-  /** How long all is well before the fault. */
+  /** How long the cluster stays healthy before the fault. */
   readonly calmSeconds: number;
-  /** The file to record the state to. */
+  /** The file to write the recording to. */
   readonly recording?: string | undefined;
-  readonly draw: (terminal: Terminal, size: Size, moment: 'during' | 'after') => void;
+  readonly draw: (terminal: Terminal, size: Size, phase: 'during' | 'after') => void;
 };
 
-/** Plays a state on a cluster of its own, with the program on a terminal of each size. */
+/** Injects a fault into a new cluster, with `etcdoc top` running on a terminal of each size. */
 export async function playState(
   fault: GalleryFault,
   { sizes, ground, calmSeconds, draw, recording }: PlayOptions,
@@ -61,50 +61,50 @@ export async function playState(
     await cluster.stop();
     throw error;
   }
-  const opened = performance.now();
+  const openedAt = performance.now();
   const flags = flagsFor(cluster, active?.endpoints);
-  const open = (size: Size, ...more: readonly string[]) => ({
+  const open = (size: Size, ...extraFlags: readonly string[]) => ({
     size,
-    terminal: openTop([...flags, ...more], size, ground, active?.env),
+    terminal: openTop([...flags, ...extraFlags], size, ground, active?.env),
   });
   const watched = open(watchedSize, ...(recording === undefined ? [] : ['--record', recording]));
-  const pictured = sizes.map((size) => (isSame(size, watchedSize) ? watched : open(size)));
+  const screenshotTargets = sizes.map((size) => (isSameSize(size, watchedSize) ? watched : open(size)));
   const watch = watchHeadline(watched.terminal);
-  const drawAll = async (moment: 'during' | 'after') => {
-    for (const { terminal, size } of pictured) {
+  const drawAll = async (phase: 'during' | 'after') => {
+    for (const { terminal, size } of screenshotTargets) {
       await terminal.until(() => true, 'a whole frame');
-      draw(terminal, size, moment);
+      draw(terminal, size, phase);
     }
   };
   try {
-    if (!fault.isPreexisting) await staysCalm(watch, calmSeconds);
-    const began = fault.isPreexisting ? opened : performance.now();
+    if (!fault.isPreexisting) await waitForBaseline(watch, calmSeconds);
+    const injectedAt = fault.isPreexisting ? openedAt : performance.now();
     active ??= await injectFault(fault, cluster);
-    const there = fault.isPreexisting ? opened : performance.now();
-    const namedAt = await watch.since(began, fault.headline(...active.affected), patienceSeconds * 1000);
+    const activeAt = fault.isPreexisting ? openedAt : performance.now();
+    const detectedAt = await watch.since(injectedAt, fault.headline(...active.affected), timeoutSeconds * 1000);
     await sleep(evidenceSeconds * 1000);
     await drawAll('during');
-    await anyMoment();
+    await sleepJitter();
     await active.recover();
-    const over = performance.now();
-    await sleep((sizes.length > 0 ? patienceSeconds : settleSeconds) * 1000);
+    const endedAt = performance.now();
+    await sleep((sizes.length > 0 ? timeoutSeconds : settleSeconds) * 1000);
     await drawAll('after');
-    const wellAt = heldSince(watch.said, well);
+    const clearedAt = heldSince(watch.said, recoveredHeadline);
     const marks = [
-      { headline: '(the fault is there)', at: there },
-      { headline: '(it is over)', at: over },
+      { headline: '(the fault is there)', at: activeAt },
+      { headline: '(it is over)', at: endedAt },
     ];
     return {
-      named: namedAt && Math.max(0, namedAt - there) / 1000,
-      well: wellAt && Math.max(0, wellAt - over) / 1000,
-      story: [...watch.said.filter(({ at }) => at > began), ...marks]
-        .sort((one, other) => one.at - other.at)
-        .map(({ headline, at }) => ({ headline, at: (at - there) / 1000 })),
+      named: detectedAt && Math.max(0, detectedAt - activeAt) / 1000,
+      well: clearedAt && Math.max(0, clearedAt - endedAt) / 1000,
+      story: [...watch.said.filter(({ at }) => at > injectedAt), ...marks]
+        .sort((a, b) => a.at - b.at)
+        .map(({ headline, at }) => ({ headline, at: (at - activeAt) / 1000 })),
     };
   } finally {
     await watch.stop();
-    await Promise.all([...new Set([watched, ...pictured])].map(({ terminal }) => closeTop(terminal)));
-    // Calls under way end with the members, each at its own deadline at the latest.
+    await Promise.all([...new Set([watched, ...screenshotTargets])].map(({ terminal }) => closeTop(terminal)));
+    // Not awaited, because in-flight calls fail when the members stop or their deadlines pass.
     void load.stop();
     void kubernetes?.stop();
     await active?.close();
@@ -112,11 +112,11 @@ export async function playState(
   }
 }
 
-async function staysCalm(watch: HeadlineWatch, seconds: number): Promise<void> {
-  const isWell = await watch.since(0, healthyHeadline, patienceSeconds * 1000);
-  if (isWell === undefined) throw new Error(`never HEALTHY before the fault, but: ${watch.said.at(-1)?.headline}`);
+async function waitForBaseline(watch: HeadlineWatch, seconds: number): Promise<void> {
+  const healthyAt = await watch.since(0, healthyHeadline, timeoutSeconds * 1000);
+  if (healthyAt === undefined) throw new Error(`never HEALTHY before the fault, but: ${watch.said.at(-1)?.headline}`);
   await sleep(seconds * 1000);
-  await anyMoment();
+  await sleepJitter();
 }
 
-const isSame = (one: Size, other: Size) => one.columns === other.columns && one.rows === other.rows;
+const isSameSize = (a: Size, b: Size) => a.columns === b.columns && a.rows === b.rows;

@@ -2,7 +2,7 @@ import { rank } from '../bench/figure.ts';
 import type { Said } from './headline.ts';
 import type { Played } from './play-state.ts';
 
-/** A state with its plays, and why there are not more of them. */
+/** The completed runs of one fault. `failure` is the error that prevented further runs. */
 export type Result = {
   readonly name: string;
   readonly description: string;
@@ -10,7 +10,7 @@ export type Result = {
   readonly failure?: string | undefined;
 };
 
-/** Markdown: a table of the times, and what line 1 said in each play. */
+/** Renders Markdown with a table of the timings and the headlines of each run. */
 export function timesPage(results: readonly Result[]): string {
   return [
     '# What the headline of `etcdoc top` says of real faults, and when',
@@ -19,35 +19,42 @@ export function timesPage(results: readonly Result[]): string {
     '',
     '| state | what happens | true after | well after |',
     '|---|---|---|---|',
-    ...results.map(rowOf),
+    ...results.map(renderRow),
     ...results.flatMap(({ name, plays }) =>
-      plays.flatMap(({ story }, run) => ['', `## ${name}, run ${run + 1}`, '', '```', ...linesOf(story), '```']),
+      plays.flatMap(({ story }, run) => [
+        '',
+        `## ${name}, run ${run + 1}`,
+        '',
+        '```',
+        ...formatHeadlines(story),
+        '```',
+      ]),
     ),
     '',
   ].join('\n');
 }
 
-function rowOf({ name, description, plays, failure }: Result): string {
-  const times = [cellOf(plays.map(({ named }) => named)), cellOf(plays.map(({ well }) => well))];
+function renderRow({ name, description, plays, failure }: Result): string {
+  const times = [formatTimes(plays.map(({ named }) => named)), formatTimes(plays.map(({ well }) => well))];
   return `| ${[name, failure === undefined ? description : `${description}; NOT PLAYED: ${failure}`, ...times].join(' | ')} |`;
 }
 
-function cellOf(times: readonly (number | undefined)[]): string {
+function formatTimes(times: readonly (number | undefined)[]): string {
   if (times.length === 0) return '-';
   const missed = times.filter((time) => time === undefined).length;
   const seconds = times.filter((time) => time !== undefined);
-  const [least = 0, median = 0, most = 0] = [0, 0.5, 1].map((share) => rank(seconds, share));
-  const range = seconds.length > 1 ? ` (${least.toFixed(1)} to ${most.toFixed(1)})` : '';
+  const [min = 0, median = 0, max = 0] = [0, 0.5, 1].map((quantile) => rank(seconds, quantile));
+  const range = seconds.length > 1 ? ` (${min.toFixed(1)} to ${max.toFixed(1)})` : '';
   return [
     ...(seconds.length > 0 ? [`${median.toFixed(1)} s${range}`] : []),
     ...(missed > 0 ? [`NEVER in ${missed} of ${times.length}`] : []),
   ].join(', ');
 }
 
-/** Headlines that differ from the one before in a figure only are left out. */
-function linesOf(story: readonly Said[]): string[] {
-  const plain = (headline = '') => headline.replaceAll(/(?<![\w-])\d[\d.,]*/g, '0');
+/** Omits headlines that differ from the previous one only in their numbers. */
+function formatHeadlines(story: readonly Said[]): string[] {
+  const maskNumbers = (headline = '') => headline.replaceAll(/(?<![\w-])\d[\d.,]*/g, '0');
   return story
-    .filter(({ headline }, at) => plain(headline) !== plain(story[at - 1]?.headline))
+    .filter(({ headline }, index) => maskNumbers(headline) !== maskNumbers(story[index - 1]?.headline))
     .map(({ headline, at }) => `${at.toFixed(1).padStart(6)}  ${headline}`);
 }

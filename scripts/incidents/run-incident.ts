@@ -30,7 +30,7 @@ export async function runIncident(incident: Incident, target: string | undefined
   };
 
   const preexisting = isPreexisting ? await inject() : undefined;
-  const watched = watchFor(expected);
+  const tracker = watchFor(expected);
   const deferred: ClusterSample[] = [];
   let hasSample = false;
   const recording = startRecording(cluster, {
@@ -43,7 +43,7 @@ export async function runIncident(incident: Incident, target: string | undefined
       if (isRecovering) return;
       // The peer proxies run in this process, so evaluating samples now would add latency to their links.
       if (cluster.links !== undefined) deferred.push(sample);
-      else watched.take(sample);
+      else tracker.take(sample);
     },
   });
   cleanup.defer(recording.stop);
@@ -53,7 +53,7 @@ export async function runIncident(incident: Incident, target: string | undefined
   const injectedAt = Date.now();
   const active = preexisting ?? (await inject());
   const deadline = Date.now() + watchSeconds * 1000;
-  while (Date.now() < deadline && watched.said().namedAt === undefined) await sleep(200);
+  while (Date.now() < deadline && tracker.said().namedAt === undefined) await sleep(200);
   await sleep(3_000);
 
   if (target !== undefined) {
@@ -66,9 +66,9 @@ export async function runIncident(incident: Incident, target: string | undefined
   }
   await recording.stop();
   if (target !== undefined) recording.save(target);
-  for (const sample of deferred) watched.take(sample);
-  const said = watched.said();
-  return { ...said, seconds: said.namedAt && Math.max(0, (said.namedAt - injectedAt) / 1000) };
+  for (const sample of deferred) tracker.take(sample);
+  const detection = tracker.said();
+  return { ...detection, seconds: detection.namedAt && Math.max(0, (detection.namedAt - injectedAt) / 1000) };
 }
 
 function runRecoveredLoad(cluster: LabCluster, { expected, load, timing }: Incident): Promise<void> {

@@ -7,16 +7,19 @@ import type { Expectation } from '../faults/fault.ts';
 export const healing = 'healing';
 export const healed = 'healed';
 
-/** What was said of an incident: the cause named first and when, and what was named besides. */
+/** The causes that etcdoc reported during an incident. */
 export type Said = {
-  /** The cause that was the first to stand first above info, however briefly; where info is enough, the expected one if it ever stood first. */
+  /**
+   * The first top-ranked cause above info, however brief. With `allowsInfo`, the expected cause if it ever ranked
+   * first.
+   */
   readonly first: CauseId | undefined;
-  /** Wall ms at which the expected cause stood first, for the first time. */
+  /** When the expected cause first became the top cause, in epoch milliseconds. */
   readonly namedAt: number | undefined;
   readonly falseAlarms: readonly CauseId[];
 };
 
-/** Judges samples as they come, live or from a recording. */
+/** Evaluates live or recorded samples against an expectation. */
 export function watchFor({ cause, precededBy = [], allowsInfo, thresholds }: Expectation) {
   const monitor = createMonitor({ windowSeconds: 20, thresholds });
   const alarms = new Set<CauseId>();
@@ -25,19 +28,19 @@ export function watchFor({ cause, precededBy = [], allowsInfo, thresholds }: Exp
   return {
     take(sample: ClusterSample): void {
       const { causes, at } = monitor.push(sample);
-      const isTooEarly = (one: Cause) => namedAt === undefined && precededBy.includes(one.cause);
-      const loud = causes.filter((one) => one.severity !== 'info' && !isTooEarly(one));
-      const leading = (allowsInfo ? causes : loud)[0]?.cause;
-      if (first === undefined || (allowsInfo && leading === cause)) first = leading;
-      if (leading !== undefined && leading === cause) namedAt ??= at;
-      for (const { cause: named } of loud) if (named !== cause) alarms.add(named);
+      const isPrecursor = (candidate: Cause) => namedAt === undefined && precededBy.includes(candidate.cause);
+      const aboveInfo = causes.filter((candidate) => candidate.severity !== 'info' && !isPrecursor(candidate));
+      const topCause = (allowsInfo ? causes : aboveInfo)[0]?.cause;
+      if (first === undefined || (allowsInfo && topCause === cause)) first = topCause;
+      if (topCause !== undefined && topCause === cause) namedAt ??= at;
+      for (const { cause: reported } of aboveInfo) if (reported !== cause) alarms.add(reported);
     },
     said: (): Said => ({ first, namedAt, falseAlarms: [...alarms] }),
     latest: () => monitor.latest,
   };
 }
 
-/** The samples of an incident's recording up to the moment at which its healing begins. */
+/** Yields the samples of an incident's recording until recovery starts. */
 export async function* untilHealing(samples: AsyncIterable<ClusterSample>): AsyncGenerator<ClusterSample, void> {
   for await (const sample of samples) {
     if (sample.marks?.some(({ text }) => text === healing)) return;

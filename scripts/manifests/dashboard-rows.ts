@@ -22,64 +22,64 @@ import {
   tablePanel,
 } from './panels.ts';
 
-/** A row of the dashboard; a folded one asks nothing until it is opened. */
+/** A collapsed row runs no queries until it is expanded. */
 export type Row = {
   readonly title: string;
   readonly folded?: boolean | undefined;
   readonly panels: readonly Panel[];
-  /** In columns of 24 and lines. */
+  /** In Grafana grid units. The dashboard is 24 units wide. */
   readonly size: (panel: Panel) => { readonly w: number; readonly h: number };
 };
 
-/** The rows in reading order: what is wrong, then one for each group of the registry, then etcdoc itself. */
+/** Problems come first, then one row per metric group, then etcdoc's own metrics. */
 export const rows = (): readonly Row[] => [
   {
     title: 'Problems',
-    panels: overview,
+    panels: overviewPanels,
     size: ({ type }) => (type === 'stat' ? { w: 4, h: 4 } : { w: 12, h: 7 }),
   },
-  { title: 'Writers', panels: writers, size: () => ({ w: 12, h: 8 }) },
+  { title: 'Writers', panels: writerPanels, size: () => ({ w: 12, h: 8 }) },
   metricsRow('Disk', diskMetrics, { w: 12, h: 8 }),
   metricsRow('Consensus', raftMetrics),
-  metricsRow('Peer network', networkMetrics, undefined, [pairs]),
+  metricsRow('Peer network', networkMetrics, undefined, [peerRttPanel]),
   metricsRow('Database', databaseMetrics),
-  folded(metricsRow('Requests', requestMetrics)),
-  folded(metricsRow('etcd process', processMetrics)),
-  folded(metricsRow('Probes from etcdoc', probeMetrics)),
-  folded(metricsRow('Host', hostMetrics)),
-  folded(metricsRow('Client resources', resourceMetrics)),
-  folded({ title: 'etcdoc', panels: itself, size: () => third }),
+  collapse(metricsRow('Requests', requestMetrics)),
+  collapse(metricsRow('etcd process', processMetrics)),
+  collapse(metricsRow('Probes from etcdoc', probeMetrics)),
+  collapse(metricsRow('Host', hostMetrics)),
+  collapse(metricsRow('Client resources', resourceMetrics)),
+  collapse({ title: 'etcdoc', panels: selfMonitoringPanels, size: () => thirdWidth }),
 ];
 
-const third = { w: 8, h: 7 };
+const thirdWidth = { w: 8, h: 7 };
 
 function metricsRow(
   title: string,
   group: Readonly<Record<string, MetricEntry>>,
-  size = third,
-  more: readonly Panel[] = [],
+  size = thirdWidth,
+  extraPanels: readonly Panel[] = [],
 ): Row {
   const panels = Object.entries(group).map(([id, entry]) => metricPanel(id as MetricId, entry));
-  return { title, panels: [...panels, ...more], size: () => size };
+  return { title, panels: [...panels, ...extraPanels], size: () => size };
 }
 
-const folded = (row: Row): Row => ({ ...row, folded: true });
+const collapse = (row: Row): Row => ({ ...row, folded: true });
 
-/** How many alerts of a severity there are, each once however many daemons see it. */
-const alerts = (severity: string) =>
+/** Counts each alert once, however many daemons report it. */
+const buildAlertCountQuery = (severity: string) =>
   `count(max by (cluster, check, member_id) (etcdoc_alert_active{${ofCluster}, severity="${severity}"})) or vector(0)`;
 
-const overview: readonly Panel[] = [
+const overviewPanels: readonly Panel[] = [
   statPanel({
     title: 'Critical alerts',
     description: 'Firing etcdoc alerts with critical severity.',
-    expr: alerts('critical'),
+    expr: buildAlertCountQuery('critical'),
     steps: bad,
   }),
   statPanel({
     title: 'Warnings',
     description: 'Firing etcdoc alerts with warning severity.',
-    expr: alerts('warning'),
+    expr: buildAlertCountQuery('warning'),
     steps: doubtful,
   }),
   statPanel({
@@ -128,27 +128,27 @@ const overview: readonly Panel[] = [
   }),
 ];
 
-/** Every member has the same log, so that daemons on several hosts tell the same. */
-const byResource = (metric: string) => [
+/** Uses `max`, because all members have the same WAL entries and so all daemons report the same writes. */
+const buildResourceQueries = (metric: string) => [
   { expr: `max by (cluster, resource) (${metric}{${ofCluster}})`, legend: '{{resource}}' },
 ];
 
-const writers: readonly Panel[] = [
+const writerPanels: readonly Panel[] = [
   linesPanel({
     title: 'writes by resource',
     description: "Puts and deletes per second, read from a member's WAL.",
     unit: 'perSecond',
-    lines: byResource('etcdoc_resource_writes_per_second'),
+    lines: buildResourceQueries('etcdoc_resource_writes_per_second'),
   }),
   linesPanel({
     title: 'bytes by resource',
     description: 'WAL bytes per second for these writes.',
     unit: 'bytesPerSecond',
-    lines: byResource('etcdoc_resource_written_bytes_per_second'),
+    lines: buildResourceQueries('etcdoc_resource_written_bytes_per_second'),
   }),
 ];
 
-const pairs = linesPanel({
+const peerRttPanel = linesPanel({
   title: 'peer RTT, each pair',
   description: 'Round-trip time from one member to another, as measured by the first.',
   unit: 'seconds',
@@ -160,9 +160,9 @@ const pairs = linesPanel({
   ],
 });
 
-const ours = ` and on (instance) etcdoc_build_info{${ofCluster}}`;
+const etcdocInstanceFilter = ` and on (instance) etcdoc_build_info{${ofCluster}}`;
 
-const itself: readonly Panel[] = [
+const selfMonitoringPanels: readonly Panel[] = [
   linesPanel({
     title: 'failed polls',
     description: 'By error kind.',
@@ -184,19 +184,19 @@ const itself: readonly Panel[] = [
     title: 'event loop lag',
     description: 'Timer delay in etcdoc, p99.',
     unit: 'seconds',
-    lines: [{ expr: `nodejs_eventloop_lag_p99_seconds${ours}`, legend: '{{instance}}' }],
+    lines: [{ expr: `nodejs_eventloop_lag_p99_seconds${etcdocInstanceFilter}`, legend: '{{instance}}' }],
   }),
   linesPanel({
     title: 'etcdoc memory',
     description: 'Resident memory.',
     unit: 'bytes',
-    lines: [{ expr: `process_resident_memory_bytes${ours}`, legend: '{{instance}}' }],
+    lines: [{ expr: `process_resident_memory_bytes${etcdocInstanceFilter}`, legend: '{{instance}}' }],
   }),
   linesPanel({
     title: 'etcdoc CPU',
     description: 'CPU seconds used per second.',
     unit: 'cores',
-    lines: [{ expr: `rate(process_cpu_seconds_total[5m])${ours}`, legend: '{{instance}}' }],
+    lines: [{ expr: `rate(process_cpu_seconds_total[5m])${etcdocInstanceFilter}`, legend: '{{instance}}' }],
   }),
   linesPanel({
     title: 'alerts raised',

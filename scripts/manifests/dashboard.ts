@@ -10,11 +10,11 @@ export type PlacedRow = {
   readonly title: string;
   readonly collapsed: boolean;
   readonly gridPos: GridPos;
-  /** What it holds while folded; otherwise its panels follow it. */
+  /** Only a collapsed row contains its panels. An expanded row is followed by them. */
   readonly panels: readonly PlacedPanel[];
 };
 
-/** The dashboard of Grafana: every metric of the registry, in rows, with its bounds. */
+/** Builds the Grafana dashboard, which shows every registry metric with its thresholds. */
 export function dashboard() {
   return {
     uid: 'etcdoc',
@@ -28,13 +28,13 @@ export function dashboard() {
     version: 1,
     timezone: '',
     time: { from: 'now-1h', to: 'now' },
-    templating: { list: [source, ...['cluster', 'member'].map(variable)] },
+    templating: { list: [datasourceVariable, ...['cluster', 'member'].map(buildVariable)] },
     annotations: { list: [] },
-    panels: placed(rows()),
+    panels: layOutRows(rows()),
   };
 }
 
-const source = {
+const datasourceVariable = {
   name: 'datasource',
   label: 'Prometheus',
   type: 'datasource',
@@ -44,8 +44,8 @@ const source = {
   multi: false,
 };
 
-/** All is `.*`, which also stands for series without the label: few Prometheus servers call their cluster anything. */
-function variable(name: string) {
+/** "All" is `.*`, which also matches series without the label. Few Prometheus servers set a `cluster` label. */
+function buildVariable(name: string) {
   const query = `label_values(etcdoc_${name === 'cluster' ? 'build_info' : `up{cluster=~"$cluster"}`}, ${name})`;
   return {
     name,
@@ -64,30 +64,30 @@ function variable(name: string) {
   };
 }
 
-function placed(all: readonly Row[]): readonly (PlacedRow | PlacedPanel)[] {
+function layOutRows(dashboardRows: readonly Row[]): readonly (PlacedRow | PlacedPanel)[] {
   let id = 0;
   let y = 0;
-  return all.flatMap(({ title, folded = false, panels, size }): readonly (PlacedRow | PlacedPanel)[] => {
+  return dashboardRows.flatMap(({ title, folded = false, panels, size }): readonly (PlacedRow | PlacedPanel)[] => {
     id += 1;
     const row = { type: 'row' as const, id, title, collapsed: folded, gridPos: { x: 0, y, w: 24, h: 1 } };
     let x = 0;
-    let line = y + 1;
-    let tallest = 0;
-    const inside = panels.map((panel): PlacedPanel => {
+    let top = y + 1;
+    let maxHeight = 0;
+    const placedPanels = panels.map((panel): PlacedPanel => {
       const { w, h } = size(panel);
       if (x + w > 24) {
         x = 0;
-        line += tallest;
-        tallest = 0;
+        top += maxHeight;
+        maxHeight = 0;
       }
       id += 1;
-      const gridPos = { x, y: line, w, h };
+      const gridPos = { x, y: top, w, h };
       x += w;
-      tallest = Math.max(tallest, h);
+      maxHeight = Math.max(maxHeight, h);
       return { ...panel, id, gridPos };
     });
-    // A folded row takes one line; what it holds is laid out anew when it opens.
-    y = folded ? y + 1 : line + tallest;
-    return folded ? [{ ...row, panels: inside }] : [{ ...row, panels: [] }, ...inside];
+    // A collapsed row is one unit high. Grafana repositions its panels when it is expanded.
+    y = folded ? y + 1 : top + maxHeight;
+    return folded ? [{ ...row, panels: placedPanels }] : [{ ...row, panels: [] }, ...placedPanels];
   });
 }

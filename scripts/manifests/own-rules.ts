@@ -5,16 +5,23 @@ import { limitRemedy } from '../../src/model/checks/own-limits.ts';
 import { remedyFor } from '../../src/model/rules/rule.ts';
 import { type AlertingRule, prometheusRule } from './rule-object.ts';
 
-/** The alerts that etcdoc itself raises, one rule per check, and what is to be said when etcdoc is not well. */
+/** Builds one rule per etcdoc check, plus the rules that monitor etcdoc itself. */
 export function ownRulesObject() {
   return prometheusRule('etcdoc', [
-    { name: 'etcdoc', rules: [...checkIds.filter((id) => !quietChecks.includes(id)).map(checkRule), limitRule] },
-    { name: 'etcdoc-itself', rules: itself },
+    {
+      name: 'etcdoc',
+      rules: [...checkIds.filter((id) => !quietChecks.includes(id)).map(buildCheckRule), thresholdRule],
+    },
+    { name: 'etcdoc-itself', rules: selfMonitoringRules },
   ]);
 }
 
-/** Named as the Alertmanager output names it. Severity is the alert's own; how long it had to last, the daemon has waited already. What several daemons see alike is one alert. The Prometheus Operator matches the routes of an AlertmanagerConfig by `namespace`. */
-function checkRule(id: CheckId): AlertingRule {
+/**
+ * Uses the same alert name as the Alertmanager output, and the daemon's severity. There is no `for`, because the daemon
+ * has already waited. `max` deduplicates across daemons. It keeps `namespace`, on which the Prometheus Operator matches
+ * AlertmanagerConfig routes.
+ */
+function buildCheckRule(id: CheckId): AlertingRule {
   const title = checks.find((check) => check.id === id)?.title ?? id;
   return {
     alert: alertName(id),
@@ -26,8 +33,8 @@ function checkRule(id: CheckId): AlertingRule {
   };
 }
 
-/** One rule for all limits of the configuration: the label `check` tells them apart. */
-const limitRule: AlertingRule = {
+/** One rule covers all configured thresholds. The `check` label distinguishes them. */
+const thresholdRule: AlertingRule = {
   alert: 'EtcdLimit',
   expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"${limitId('.+')}", severity=~"warning|critical"}) > 0`,
   annotations: {
@@ -36,7 +43,7 @@ const limitRule: AlertingRule = {
   },
 };
 
-const itself: readonly AlertingRule[] = [
+const selfMonitoringRules: readonly AlertingRule[] = [
   {
     alert: 'EtcdocAbsent',
     expr: 'absent(etcdoc_build_info)',

@@ -2,7 +2,7 @@ import type { Unit } from '../../src/model/basics/format.ts';
 import type { Levels, MetricEntry, MetricId } from '../../src/model/metrics/registry.ts';
 import { metricName } from '../../src/report/metrics/exposition-names.ts';
 
-/** A panel of a Grafana dashboard before it has its place. */
+/** A Grafana panel without a grid position. */
 export type Panel = {
   readonly type: 'timeseries' | 'stat' | 'table';
   readonly title: string;
@@ -37,21 +37,23 @@ type FieldDefaults = {
 
 const datasource = { type: 'prometheus', uid: '$datasource' } as const;
 
-/** What every query about members asks for, and what every query asks for. */
+/** Label matchers for the dashboard variables. */
 export const ofMembers = 'cluster=~"$cluster", member=~"$member"';
 export const ofCluster = 'cluster=~"$cluster"';
 
-/** A metric of the registry over time, a line per member, its bounds as lines across. */
+/** A time series of a registry metric, with one line per member and horizontal lines for the thresholds. */
 export function metricPanel(id: MetricId, { title, unit, help, levels, needs, sinceVersion }: MetricEntry): Panel {
-  const asides = [needs && `Needs ${needs}.`, sinceVersion && `Needs etcd ${sinceVersion} or later.`].filter(Boolean);
+  const requirements = [needs && `Needs ${needs}.`, sinceVersion && `Needs etcd ${sinceVersion} or later.`].filter(
+    Boolean,
+  );
   return linesPanel({
     title,
-    description: [help, ...asides].join(' '),
+    description: [help, ...requirements].join(' '),
     unit,
-    steps: stepsOf(levels),
+    steps: toThresholdSteps(levels),
     lines: [
       {
-        // Daemons that watch the same member say the same of it.
+        // Deduplicates daemons that watch the same member.
         expr: `${levels?.below ? 'min' : 'max'} by (cluster, member) (${metricName(id)}{${ofMembers}})`,
         legend: '{{member}}',
       },
@@ -59,7 +61,7 @@ export function metricPanel(id: MetricId, { title, unit, help, levels, needs, si
   });
 }
 
-type Lines = {
+type TimeSeriesOptions = {
   readonly title: string;
   readonly description: string;
   readonly unit: Unit;
@@ -67,14 +69,14 @@ type Lines = {
   readonly lines: readonly { readonly expr: string; readonly legend: string }[];
 };
 
-export function linesPanel({ title, description, unit, steps = [base], lines }: Lines): Panel {
+export function linesPanel({ title, description, unit, steps = [baseStep], lines }: TimeSeriesOptions): Panel {
   return {
     type: 'timeseries',
     title,
     description,
     datasource,
-    targets: lines.map(({ expr, legend }, number) => ({
-      refId: 'ABCDEFGH'.charAt(number),
+    targets: lines.map(({ expr, legend }, index) => ({
+      refId: 'ABCDEFGH'.charAt(index),
       datasource,
       expr,
       legendFormat: legend,
@@ -104,17 +106,24 @@ export function linesPanel({ title, description, unit, steps = [base], lines }: 
   };
 }
 
-type Stat = {
+type StatOptions = {
   readonly title: string;
   readonly description: string;
   readonly expr: string;
   readonly unit?: Unit | undefined;
   readonly steps?: readonly Step[] | undefined;
-  /** Show what the series is called instead of its number. */
+  /** Shows the series name instead of its value. */
   readonly legend?: string | undefined;
 };
 
-export function statPanel({ title, description, expr, unit = 'count', steps = [base], legend }: Stat): Panel {
+export function statPanel({
+  title,
+  description,
+  expr,
+  unit = 'count',
+  steps = [baseStep],
+  legend,
+}: StatOptions): Panel {
   return {
     type: 'stat',
     title,
@@ -135,13 +144,13 @@ export function statPanel({ title, description, expr, unit = 'count', steps = [b
   };
 }
 
-export function tablePanel(about: {
+export function tablePanel(options: {
   title: string;
   description: string;
   expr: string;
   columns: readonly string[];
 }): Panel {
-  const { title, description, expr, columns } = about;
+  const { title, description, expr, columns } = options;
   return {
     type: 'table',
     title,
@@ -149,7 +158,7 @@ export function tablePanel(about: {
     datasource,
     targets: [{ refId: 'A', datasource, expr, legendFormat: '', instant: true, range: false, format: 'table' }],
     fieldConfig: {
-      defaults: { unit: 'short', noValue: 'none', thresholds: { mode: 'absolute', steps: [base] } },
+      defaults: { unit: 'short', noValue: 'none', thresholds: { mode: 'absolute', steps: [baseStep] } },
       overrides: [],
     },
     options: { showHeader: true, cellHeight: 'sm' },
@@ -157,20 +166,19 @@ export function tablePanel(about: {
   };
 }
 
-const base: Step = { color: 'green', value: null };
-export const bad: readonly Step[] = [base, { color: 'red', value: 1 }];
-export const doubtful: readonly Step[] = [base, { color: 'orange', value: 1 }];
+const baseStep: Step = { color: 'green', value: null };
+export const bad: readonly Step[] = [baseStep, { color: 'red', value: 1 }];
+export const doubtful: readonly Step[] = [baseStep, { color: 'orange', value: 1 }];
 
-function stepsOf(levels: Levels | undefined): readonly Step[] {
+function toThresholdSteps(levels: Levels | undefined): readonly Step[] {
   const { warning, critical, below } = levels ?? {};
   const step = (color: string, value: number | undefined) => (value === undefined ? [] : [{ color, value }]);
-  if (!below) return [base, ...step('orange', warning), ...step('red', critical)];
-  // From the bottom up: what lies under the lowest bound is the worst.
+  if (!below) return [baseStep, ...step('orange', warning), ...step('red', critical)];
+  // Steps are in ascending order, and here the lowest values are the worst.
   const worst = critical === undefined ? 'orange' : 'red';
   return [{ color: worst, value: null }, ...step('orange', critical), ...step('green', warning)];
 }
 
-/** Grafana's name of each unit. */
 const grafanaUnits: Readonly<Record<Unit, string>> = {
   seconds: 's',
   bytes: 'bytes',

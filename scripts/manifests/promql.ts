@@ -1,38 +1,38 @@
 import type { Expression, Selector } from '../../src/model/rules/expression.ts';
 import type { Where } from '../../src/model/sample/metric-set.ts';
 
-/** A rule's expression as PromQL, every series narrowed by the matchers that `narrowed` gives for its name. */
-export function promqlOf(expression: Expression, narrowed: (name: string) => readonly string[]): string {
-  const write = (part: Expression): string => {
-    switch (part.kind) {
+/** `getMatchers` returns the extra label matchers for a metric name. */
+export function promqlOf(expression: Expression, getMatchers: (name: string) => readonly string[]): string {
+  const format = (node: Expression): string => {
+    switch (node.kind) {
       case 'select':
-        return select(part);
+        return formatSelector(node);
       case 'over':
-        return `${part.how === 'last' ? 'last_over_time' : part.how}(${select(part.of, part.seconds)})`;
+        return `${node.how === 'last' ? 'last_over_time' : node.how}(${formatSelector(node.of, node.seconds)})`;
       case 'increaseOf':
-        return `increase((${write(part.of)})[${span(part.seconds)}:${span(part.step)}])`;
+        return `increase((${format(node.of)})[${span(node.seconds)}:${span(node.step)}])`;
       case 'predict':
-        return `predict_linear(${select(part.of, part.seconds)}, ${part.ahead})`;
+        return `predict_linear(${formatSelector(node.of, node.seconds)}, ${node.ahead})`;
       case 'aggregate':
-        return `${part.how}${grouping(part)} (${write(part.of)})`;
+        return `${node.how}${formatGrouping(node)} (${format(node.of)})`;
       case 'quantile':
-        return `histogram_quantile(${part.q}, ${write(part.of)})`;
+        return `histogram_quantile(${node.q}, ${format(node.of)})`;
       case 'compare':
-        return `${operand(part.left)} ${part.how}${part.bool ? ' bool' : ''} ${operand(part.right)}`;
+        return `${formatOperand(node.left)} ${node.how}${node.bool ? ' bool' : ''} ${formatOperand(node.right)}`;
       case 'calculate':
       case 'or':
       case 'and':
-        return `${operand(part.left)} ${part.kind === 'calculate' ? part.how : part.kind} ${operand(part.right)}`;
+        return `${formatOperand(node.left)} ${node.kind === 'calculate' ? node.how : node.kind} ${formatOperand(node.right)}`;
       case 'absent':
-        return `absent(${select(part.of)})`;
+        return `absent(${formatSelector(node.of)})`;
     }
   };
-  const operand = (part: Expression | number): string => {
-    if (typeof part === 'number') return String(part);
-    return binary.has(part.kind) ? `(${write(part)})` : write(part);
+  const formatOperand = (node: Expression | number): string => {
+    if (typeof node === 'number') return String(node);
+    return binaryKinds.has(node.kind) ? `(${format(node)})` : format(node);
   };
-  const select = ({ name, where, offset }: Selector, range?: number): string => {
-    const matchers = [...narrowed(name), ...Object.entries(where ?? {}).map(matcher)];
+  const formatSelector = ({ name, where, offset }: Selector, range?: number): string => {
+    const matchers = [...getMatchers(name), ...Object.entries(where ?? {}).map(formatMatcher)];
     return [
       name,
       matchers.length > 0 ? `{${matchers.join(', ')}}` : '',
@@ -40,28 +40,28 @@ export function promqlOf(expression: Expression, narrowed: (name: string) => rea
       offset ? ` offset ${span(offset)}` : '',
     ].join('');
   };
-  return write(expression);
+  return format(expression);
 }
 
-/** Seconds as PromQL writes a duration, in the largest unit that holds it: 4h, 15m, 90s. */
+/** Uses the largest unit that divides the duration evenly: 4h, 15m, 90s. */
 export function span(seconds: number): string {
   if (seconds > 0 && seconds % 3600 === 0) return `${seconds / 3600}h`;
   if (seconds > 0 && seconds % 60 === 0) return `${seconds / 60}m`;
   return `${seconds}s`;
 }
 
-const binary: ReadonlySet<Expression['kind']> = new Set(['compare', 'calculate', 'or', 'and']);
+const binaryKinds: ReadonlySet<Expression['kind']> = new Set(['compare', 'calculate', 'or', 'and']);
 
-function grouping({ by, without }: Extract<Expression, { kind: 'aggregate' }>): string {
+function formatGrouping({ by, without }: Extract<Expression, { kind: 'aggregate' }>): string {
   if (by) return ` by (${by.join(', ')})`;
   return without ? ` without (${without.join(', ')})` : '';
 }
 
-function matcher([label, wanted]: [string, Where[string]]): string {
-  if (typeof wanted === 'string') return `${label}=${JSON.stringify(wanted)}`;
-  const no = 'not' in wanted;
-  const words = no ? wanted.not : wanted;
-  // Words of a rule set are names without signs that a regular expression would read.
-  if (words.length === 1) return `${label}${no ? '!=' : '='}${JSON.stringify(words[0])}`;
-  return `${label}${no ? '!~' : '=~'}${JSON.stringify(words.join('|'))}`;
+function formatMatcher([label, condition]: [string, Where[string]]): string {
+  if (typeof condition === 'string') return `${label}=${JSON.stringify(condition)}`;
+  const isNegated = 'not' in condition;
+  const values = isNegated ? condition.not : condition;
+  // Label values in rule sets have no regex metacharacters, so they need no escaping.
+  if (values.length === 1) return `${label}${isNegated ? '!=' : '='}${JSON.stringify(values[0])}`;
+  return `${label}${isNegated ? '!~' : '=~'}${JSON.stringify(values.join('|'))}`;
 }

@@ -1,4 +1,4 @@
-/** An alerting rule as Prometheus reads it. */
+/** A Prometheus alerting rule. */
 export type AlertingRule = {
   readonly alert: string;
   readonly expr: string;
@@ -9,7 +9,7 @@ export type AlertingRule = {
 
 type RuleGroup = { readonly name: string; readonly rules: readonly AlertingRule[] };
 
-/** The object of the Prometheus operator that holds rules. */
+/** Builds the Prometheus Operator's custom resource. */
 export function prometheusRule(name: string, groups: readonly RuleGroup[]) {
   return {
     apiVersion: 'monitoring.coreos.com/v1',

@@ -3,31 +3,31 @@ import { type Rule, type RuleSet, remedyOf, titleAndUnitOf } from '../../src/mod
 import { promqlOf, span } from './promql.ts';
 import { type AlertingRule, prometheusRule } from './rule-object.ts';
 
-/** A rule set of the field for a Prometheus that scrapes etcd itself. */
+/** Converts a third-party rule set for a Prometheus that scrapes etcd directly. */
 export function ruleSetObject({ id, rules }: RuleSet) {
-  return prometheusRule(`etcd-${id}`, [{ name: `etcd-${id}`, rules: rules.map(ruleOf) }]);
+  return prometheusRule(`etcd-${id}`, [{ name: `etcd-${id}`, rules: rules.map(toAlertingRule) }]);
 }
 
-function ruleOf(rule: Rule): AlertingRule {
+function toAlertingRule(rule: Rule): AlertingRule {
   const { title, unit } = titleAndUnitOf(rule);
   return {
     alert: rule.alert.replaceAll(' ', ''),
-    expr: promqlOf(rule.when, narrowed),
+    expr: promqlOf(rule.when, getJobMatchers),
     ...(rule.forSeconds > 0 && { for: span(rule.forSeconds) }),
     labels: { severity: rule.severity },
     annotations: {
-      summary: `etcd: ${title} {{ $value | ${humanized[unit]} }}{{ with $labels.instance }} on {{ . }}{{ end }}.`,
+      summary: `etcd: ${title} {{ $value | ${humanizeFunctions[unit]} }}{{ with $labels.instance }} on {{ . }}{{ end }}.`,
       description: remedyOf(rule),
     },
   };
 }
 
-/** Which targets are etcd, as its mixin tells them; what the backup's job is called, as Platform9 does. */
-function narrowed(name: string): readonly string[] {
+/** Selects etcd targets as the etcd mixin does, and the backup job as Platform9 does. */
+function getJobMatchers(name: string): readonly string[] {
   return name === 'kube_job_status_failed' ? ['job_name=~"etcd-backup.*"'] : ['job=~".*etcd.*"'];
 }
 
-const humanized: Readonly<Record<Unit, string>> = {
+const humanizeFunctions: Readonly<Record<Unit, string>> = {
   seconds: 'humanizeDuration',
   bytes: 'humanize1024',
   bytesPerSecond: 'humanize1024',

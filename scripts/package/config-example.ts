@@ -11,20 +11,25 @@ const head = `# The etcdoc config file. Every key is commented out, so the defau
 #
 # This file is world-readable. Do not put passwords in it.`;
 
-/** /etc/etcdoc/config.yaml as it is installed: comments alone, which are a valid file once each leading # is gone. */
+/**
+ * Renders the installed /etc/etcdoc/config.yaml. Every line is commented out, and is valid without its leading #.
+ * scripts/released.ts imports this function by name from older checkouts.
+ */
 export function configExample(): string {
-  const settingLines = [...groups].flatMap(([group, rows]) => [
+  const settingLines = [...groups].flatMap(([group, definitions]) => [
     '',
     `#${group}:`,
-    ...rows.flatMap((row) => [`#  # ${meaning(row)}`, `#  ${keyAndValue(row)}`]),
+    ...definitions.flatMap((definition) => [`#  # ${describeSetting(definition)}`, `#  ${formatKeyValue(definition)}`]),
   ]);
-  const bounds = metricIds.flatMap((id) => {
+  const thresholdLines = metricIds.flatMap((id) => {
     const { levels, unit } = registry[id];
     if (levels === undefined) return [];
     const [warning, critical] = [levels.warning, levels.critical];
-    const shown = [warning, critical].flatMap((bound) => (bound === undefined ? [] : formatValue(bound, unit)));
-    const both = Object.entries({ warning, critical }).filter(([, bound]) => bound !== undefined);
-    return `#    ${id}: { ${both.map(([name, bound]) => `${name}: ${bound}`).join(', ')} }  # ${shown.join(', ')}`;
+    const formatted = [warning, critical].flatMap((threshold) =>
+      threshold === undefined ? [] : formatValue(threshold, unit),
+    );
+    const definedLevels = Object.entries({ warning, critical }).filter(([, threshold]) => threshold !== undefined);
+    return `#    ${id}: { ${definedLevels.map(([name, threshold]) => `${name}: ${threshold}`).join(', ')} }  # ${formatted.join(', ')}`;
   });
   return `${[
     head,
@@ -36,27 +41,27 @@ export function configExample(): string {
     '# For other metrics, alert delays and custom metrics, see limits.md in the documentation.',
     '#thresholds:',
     '#  metrics:',
-    ...bounds,
+    ...thresholdLines,
     '',
     '# The layout of etcdoc top. Press V in top to print these lines for the current layout.',
     ...usualLines(),
   ].join('\n')}\n`;
 }
 
-function meaning({ flag = '', config, holds, help, default: usual = '' }: SettingRow): string {
-  const text = help.replace('DEFAULT', usual);
+function describeSetting({ flag = '', config, holds, help, default: defaultValue = '' }: SettingRow): string {
+  const text = help.replace('DEFAULT', defaultValue);
   if (typeof holds === 'object') return `${text}: ${holds.join(', ')}`;
-  // The flag says no where the key says yes.
+  // The help text describes the negated flag, but the config key is positive.
   return flag.startsWith('--no-') && !config.includes('.no_') ? `false: ${text}` : text;
 }
 
-function keyAndValue({ config, flag = '', holds, default: usual }: SettingRow): string {
+function formatKeyValue({ config, flag = '', holds, default: defaultValue }: SettingRow): string {
   const key = config.split('.')[1];
-  if (typeof holds === 'object') return `${key}: ${usual ?? holds[0]}`;
+  if (typeof holds === 'object') return `${key}: ${defaultValue ?? holds[0]}`;
   const isSwitch = !flag.includes(' ');
-  const value = usual ?? placeholder(flag);
+  const value = defaultValue ?? toPlaceholder(flag);
   return `${key}: ${isSwitch ? value : JSON.stringify(value)}`;
 }
 
 /** `FILE` for `--cacert <file>`. */
-const placeholder = (flag: string) => (/<(.*)>/.exec(flag)?.[1] ?? '').toUpperCase();
+const toPlaceholder = (flag: string) => (/<(.*)>/.exec(flag)?.[1] ?? '').toUpperCase();

@@ -7,32 +7,31 @@ import { type PackedFile, type Places, packedFiles, type Release } from './conte
 import { debianScripts, rpmScripts } from './maintainer-scripts.ts';
 import { layOut, setTimes } from './tree.ts';
 
-/** What a package is made from. */
 export type Input = Release & {
   readonly architecture: Architecture;
   readonly executable: string;
   readonly description: string;
-  /** SPDX expression of all that is in it. */
+  /** SPDX expression that covers everything in the package. */
   readonly licence: string;
 };
 
-type Format = {
+type PackageFormat = {
   readonly fileName: (version: string, architecture: Architecture) => string;
   readonly places: Places;
-  /** The program that makes it, and the Debian package that has that. */
+  /** The build tool, and the Debian package that provides it. */
   readonly tool: readonly [program: string, debianPackage: string];
-  /** Makes the file of a tree with the given files in it; `work` is an empty directory. */
-  readonly pack: (job: Job) => Promise<void>;
+  /** Builds `outfile` from the staged `tree`. `work` is a scratch directory. */
+  readonly pack: (job: PackageJob) => Promise<void>;
 };
 
-type Job = Input & {
+type PackageJob = Input & {
   readonly tree: string;
   readonly work: string;
   readonly outfile: string;
   readonly files: readonly PackedFile[];
 };
 
-const about = `It shows whether quorum holds, who leads, which member's disk is slow
+const longDescription = `It shows whether quorum holds, who leads, which member's disk is slow
 and what changed; it says what is wrong and what to do next, and serves
 alerts and metrics. It writes nothing to etcd.`;
 
@@ -40,10 +39,10 @@ const debianNames = { x64: 'amd64', arm64: 'arm64' } as const satisfies Record<A
 const rpmNames = { x64: 'x86_64', arm64: 'aarch64' } as const satisfies Record<Architecture, string>;
 
 /**
- * ★ The kinds of package. What they ask for is the C library alone, as old as the executable takes it. All are compressed by gzip: older
- * releases of dpkg and rpm read no zstd, and xz takes three times as long for a tenth less.
+ * The packages depend only on the oldest glibc that the executable supports. All use gzip, because older dpkg and rpm
+ * cannot read zstd, and xz takes three times as long to save a tenth.
  */
-export const formats: readonly Format[] = [
+export const formats: readonly PackageFormat[] = [
   {
     fileName: (version, architecture) => `etcdoc_${version}_${debianNames[architecture]}.deb`,
     places: { prefix: '/usr', zsh: 'vendor-completions' },
@@ -64,10 +63,10 @@ export const formats: readonly Format[] = [
   },
 ];
 
-/** Makes a package in a directory and gives its path. */
-export async function pack(format: Format, input: Input, directory: string): Promise<string> {
+/** Returns the path of the new package in `directory`. */
+export async function pack(format: PackageFormat, input: Input, directory: string): Promise<string> {
   const outfile = join(directory, format.fileName(input.version, input.architecture));
-  // Beside the executable, which is then linked and not copied.
+  // Staging next to the executable allows a hard link instead of a copy.
   const work = await mkdtemp(join(dirname(input.executable), 'package-'));
   try {
     const tree = join(work, 'tree');
@@ -80,14 +79,14 @@ export async function pack(format: Format, input: Input, directory: string): Pro
   return outfile;
 }
 
-async function packDebian(job: Job): Promise<void> {
+async function packDebian(job: PackageJob): Promise<void> {
   const { tree, version, architecture, description, licence, date, outfile, files } = job;
   const control = join(tree, 'DEBIAN');
   const kilobytes = Number(
     (await run(job, 'du', ['--summarize', '--apparent-size', '--block-size=1k', tree])).split('\t')[0],
   );
   await mkdir(control);
-  await writeFile(join(tree, 'usr/share/doc/etcdoc/copyright'), debianCopyright(licence));
+  await writeFile(join(tree, 'usr/share/doc/etcdoc/copyright'), renderDebianCopyright(licence));
   const fields = {
     Package: 'etcdoc',
     Version: version,
@@ -97,11 +96,11 @@ async function packDebian(job: Job): Promise<void> {
     Depends: 'libc6 (>= 2.17)',
     Section: 'admin',
     Priority: 'optional',
-    Description: `${description}\n${about.replace(/^/gm, ' ')}`,
+    Description: `${description}\n${longDescription.replace(/^/gm, ' ')}`,
   };
   const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\n`);
   await writeFile(join(control, 'control'), lines.join(''));
-  await writeFile(join(control, 'conffiles'), `${configPaths(files).join('\n')}\n`);
+  await writeFile(join(control, 'conffiles'), `${listConfigPaths(files).join('\n')}\n`);
   for (const [name, script] of Object.entries(debianScripts)) {
     await writeFile(join(control, name), script);
     await chmod(join(control, name), 0o755);
@@ -110,11 +109,13 @@ async function packDebian(job: Job): Promise<void> {
   await run(job, 'dpkg-deb', ['--root-owner-group', '-Zgzip', '-z5', '--build', tree, outfile]);
 }
 
-async function packRpm(job: Job): Promise<void> {
+async function packRpm(job: PackageJob): Promise<void> {
   const { tree, work, version, architecture, description, licence, date, outfile, files } = job;
   await setTimes(tree, date);
   const directories = ['/etc/etcdoc', '/usr/share/doc/etcdoc', '/usr/share/licenses/etcdoc'];
-  const listed = files.map(({ path, isConfig }) => `${isConfig ? '%config(noreplace) ' : ''}${installed(path)}`);
+  const fileLines = files.map(
+    ({ path, isConfig }) => `${isConfig ? '%config(noreplace) ' : ''}${toInstalledPath(path)}`,
+  );
   const spec = `
 %global debug_package %{nil}
 %global __os_install_post %{nil}
@@ -132,7 +133,7 @@ Group: System/Monitoring
 AutoReqProv: no
 Requires: libc.so.6(GLIBC_2.17)(64bit)
 %description
-${about}
+${longDescription}
 %install
 mkdir -p %{buildroot}
 cp -al ${tree}/. %{buildroot}/
@@ -140,7 +141,7 @@ cp -al ${tree}/. %{buildroot}/
 %defattr(-,root,root,-)
 /usr/bin/etcdoc
 ${directories.map((path) => `%dir ${path}`).join('\n')}
-${listed.join('\n')}
+${fileLines.join('\n')}
 ${Object.entries(rpmScripts)
   .map(([name, script]) => `%${name}\n${script}`)
   .join('\n')}
@@ -153,20 +154,22 @@ ${Object.entries(rpmScripts)
   await rename(join(work, basename(outfile)), outfile);
 }
 
-/** An archive for `tar -C /usr/local --strip-components=1`, and for those who want the program alone. */
-async function packArchive(job: Job): Promise<void> {
+/** Builds a tarball for `tar -C /usr/local --strip-components=1`, or for extracting just the executable. */
+async function packArchive(job: PackageJob): Promise<void> {
   const { tree, work, date, outfile, files } = job;
   const name = basename(outfile, '.tar.gz');
   await rename(join(tree, 'usr/local'), join(work, name));
-  // Nobody wants an archive to write to /etc.
-  for (const path of configPaths(files))
+  // A tarball should not write to /etc, so the config files ship as documentation.
+  for (const path of listConfigPaths(files))
     await rename(join(tree, path), join(work, name, 'share/doc/etcdoc', basename(path)));
   await setTimes(join(work, name), date);
   const flags = ['--owner=root:0', '--group=root:0', '--sort=name', '--format=gnu', '--use-compress-program=gzip -n5'];
   await run(job, 'tar', [...flags, '-C', work, '-cf', outfile, name]);
 }
 
-const debianCopyright = (licence: string) => `Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
+const renderDebianCopyright = (
+  licence: string,
+) => `Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 
 Files: *
 Copyright: the authors of etcdoc, and those whom /usr/share/licenses/etcdoc/THIRD-PARTY-NOTICES names
@@ -174,10 +177,10 @@ License: ${licence}
  The texts are in /usr/share/licenses/etcdoc.
 `;
 
-const installed = (path: string) => (path.startsWith('/') ? path : `/usr/${path}`);
-const configPaths = (files: readonly PackedFile[]) => files.flatMap(({ path, isConfig }) => (isConfig ? path : []));
+const toInstalledPath = (path: string) => (path.startsWith('/') ? path : `/usr/${path}`);
+const listConfigPaths = (files: readonly PackedFile[]) => files.flatMap(({ path, isConfig }) => (isConfig ? path : []));
 
-async function run({ date }: Job, file: string, args: readonly string[]): Promise<string> {
+async function run({ date }: PackageJob, file: string, args: readonly string[]): Promise<string> {
   const env = { ...process.env, SOURCE_DATE_EPOCH: `${Math.floor(date.getTime() / 1000)}`, LC_ALL: 'C' };
   return (await promisify(execFile)(file, args, { env })).stdout;
 }

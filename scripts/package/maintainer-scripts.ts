@@ -1,8 +1,8 @@
 const units = 'etcdoc.service etcdoc-certificates.path';
 
 const ifSystemdRuns = (command: string) => `if [ -d /run/systemd/system ]; then ${command} || :; fi`;
-const readUnitsAgain = ifSystemdRuns('systemctl daemon-reload');
-/** Starts nothing that does not run. */
+const reloadUnits = ifSystemdRuns('systemctl daemon-reload');
+/** Does not start a stopped service. */
 const restart = ifSystemdRuns('systemctl try-restart etcdoc.service');
 const stopAndDisable = `${ifSystemdRuns(`systemctl stop ${units}`)}
 if command -v systemctl >/dev/null; then systemctl --quiet --no-reload disable ${units} || :; fi`;
@@ -12,10 +12,10 @@ const unitFiles = ['/etc', '/usr/local/lib'].flatMap((root) =>
 );
 
 /**
- * What was installed without a package wins over this one: /usr/local/bin comes first in PATH, and so do units there and in /etc. They are the
- * administrator's, who is told how to remove them.
+ * A manual install shadows the package, because /usr/local/bin comes first in PATH and units in /usr/local and /etc
+ * take precedence. Those files belong to the administrator, so the script only prints how to remove them.
  */
-const tellOfEarlierInstall = `files= enabled= npm=
+const warnAboutManualInstall = `files= enabled= npm=
 for file in /usr/local/bin/etcdoc ${unitFiles.join(' ')}; do
   [ -f "$file" ] || continue
   case $(readlink -f "$file") in
@@ -40,18 +40,18 @@ fi`;
 const debianScript = (body: string) => `#!/bin/sh\nset -e\n${body}\n`;
 const when = (condition: string, body: string) => `if ${condition}; then\n${body}\nfi`;
 
-/** What dpkg runs, by the name of the file. */
+/** dpkg maintainer scripts by file name. */
 export const debianScripts = {
   postinst: debianScript(
-    when('[ "$1" = configure ]', [readUnitsAgain, when('[ -n "$2" ]', restart), tellOfEarlierInstall].join('\n')),
+    when('[ "$1" = configure ]', [reloadUnits, when('[ -n "$2" ]', restart), warnAboutManualInstall].join('\n')),
   ),
   prerm: debianScript(when('[ "$1" = remove ]', stopAndDisable)),
-  postrm: debianScript(`${readUnitsAgain}\n${when('[ "$1" = purge ]', 'rm -rf /etc/etcdoc')}`),
+  postrm: debianScript(`${reloadUnits}\n${when('[ "$1" = purge ]', 'rm -rf /etc/etcdoc')}`),
 };
 
-/** What rpm runs, by the name of the section: its argument counts the versions that will then be installed. */
+/** RPM scriptlets by section name. `$1` is the number of versions installed after the transaction. */
 export const rpmScripts = {
-  post: `${readUnitsAgain}\n${tellOfEarlierInstall}`,
+  post: `${reloadUnits}\n${warnAboutManualInstall}`,
   preun: when('[ "$1" -eq 0 ]', stopAndDisable),
-  postun: `${readUnitsAgain}\n${when('[ "$1" -ge 1 ]', restart)}`,
+  postun: `${reloadUnits}\n${when('[ "$1" -ge 1 ]', restart)}`,
 };

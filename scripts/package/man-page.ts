@@ -5,7 +5,7 @@ import { variableNames } from '../../src/cli/options/read-settings.ts';
 import { type SettingKey, type SettingRow, settings } from '../../src/cli/options/settings.ts';
 import { bold, entry, italic, paragraph, plain, section, subsection } from './roff.ts';
 
-/** The manual page etcdoc(1), made from the commands, their help and the table of settings. */
+/** Renders etcdoc(1) from the commands' help and the setting definitions. */
 export function manPage(program: Command, version: string, date: Date): string {
   const { commands } = program;
   const lines = [
@@ -17,19 +17,19 @@ export function manPage(program: Command, version: string, date: Date): string {
     section('Description'),
     'Without a command, etcdoc starts the live monitor on a terminal and prints its help elsewhere.',
     section('Options'),
-    ...program.createHelp().visibleOptions(program).map(optionEntry),
+    ...program.createHelp().visibleOptions(program).map(renderOption),
     section('Commands'),
     ...commands.flatMap((command) => [
-      ...commandText(command),
+      ...renderCommand(command),
       ...(readHelp(command).notes ?? []).map((note) => paragraph(plain(note))),
     ]),
-    ...[...sharedOptions(program)].flatMap(([heading, options]) => [
-      section(groupName(heading)),
-      ...options.map(optionEntry),
+    ...[...groupSharedOptions(program)].flatMap(([heading, options]) => [
+      section(toGroupName(heading)),
+      ...options.map(renderOption),
     ]),
     section('Environment'),
     'A flag overrides its variable, which overrides its key in the config file.',
-    ...(Object.keys(settings) as SettingKey[]).map(settingEntry),
+    ...(Object.keys(settings) as SettingKey[]).map(renderSetting),
     entry(bold('ETCDOC_CONFIG'), `same as ${bold('--config')}`),
     entry(bold('NO_COLOR'), 'disables colour if it is not empty'),
     section('Files'),
@@ -52,44 +52,50 @@ export function manPage(program: Command, version: string, date: Date): string {
   return `${lines.join('\n')}\n`;
 }
 
-function commandText(command: Command): readonly string[] {
+function renderCommand(command: Command): readonly string[] {
   const help = command.createHelp();
   const options = help.visibleOptions(command);
   const groups = new Set(options.flatMap(({ helpGroupHeading }) => helpGroupHeading ?? []));
-  const words = command.registeredArguments.map((argument) =>
+  const argumentEntries = command.registeredArguments.map((argument) =>
     entry(italic(argument.name()), plain(argument.description)),
   );
   return [
     subsection(help.commandUsage(command)),
     plain(command.description()),
-    ...words,
-    ...options.filter(({ helpGroupHeading }) => helpGroupHeading === undefined).map(optionEntry),
-    ...[...groups].map((heading) => paragraph(`See also the options under ${bold(groupName(heading).toUpperCase())}.`)),
+    ...argumentEntries,
+    ...options.filter(({ helpGroupHeading }) => helpGroupHeading === undefined).map(renderOption),
+    ...[...groups].map((heading) =>
+      paragraph(`See also the options under ${bold(toGroupName(heading).toUpperCase())}.`),
+    ),
   ];
 }
 
-/** Options that several commands have, by the heading over them. */
-function sharedOptions(program: Command): ReadonlyMap<string, readonly Option[]> {
+/** Groups the options that several commands share by their help heading. */
+function groupSharedOptions(program: Command): ReadonlyMap<string, readonly Option[]> {
   const options = program.commands.flatMap((command) => command.options);
   const grouped = Map.groupBy(options, ({ helpGroupHeading }) => helpGroupHeading ?? '');
   grouped.delete('');
   return new Map(
-    [...grouped].map(([heading, all]) => [heading, [...new Map(all.map((one) => [one.flags, one])).values()]]),
+    [...grouped].map(([heading, group]) => [
+      heading,
+      [...new Map(group.map((option) => [option.flags, option])).values()],
+    ]),
   );
 }
 
-/** `Connection` of `Connection options:`. */
-const groupName = (heading: string) => heading.replace(/[ :].*$/, '');
+/** Turns `Connection options:` into `Connection`. */
+const toGroupName = (heading: string) => heading.replace(/[ :].*$/, '');
 
-function optionEntry(option: Option): string {
+function renderOption(option: Option): string {
   const flags = option.flags
     .split(/(<[^>]+>|\[[^\]]+\])/)
     .map((part) => (/^[<[]/.test(part) ? italic(part) : bold(part)));
-  const usual = option.defaultValue === undefined || option.isBoolean() ? '' : ` (default: ${option.defaultValue})`;
-  return entry(flags.join(''), plain(option.description + usual));
+  const defaultNote =
+    option.defaultValue === undefined || option.isBoolean() ? '' : ` (default: ${option.defaultValue})`;
+  return entry(flags.join(''), plain(option.description + defaultNote));
 }
 
-function settingEntry(key: SettingKey): string {
+function renderSetting(key: SettingKey): string {
   const { flag, config, help }: SettingRow = settings[key];
   const names = variableNames(key);
   if (flag === undefined) return entry(bold(config), `${plain(help)} (config file only)`);

@@ -11,8 +11,8 @@ import { formats, pack } from './formats.ts';
 import { softwareBill } from './sbom.ts';
 
 /**
- * Makes the files of a release in a directory and gives their paths: for each architecture the executable and its packages, then the list of what
- * is in them, and SHA256SUMS. All of them carry one date.
+ * Builds the executable and packages for each architecture, then the SBOM and SHA256SUMS, and returns their paths. All
+ * use `date` as their timestamp.
  */
 export async function makeRelease(
   directory: string,
@@ -21,34 +21,34 @@ export async function makeRelease(
 ): Promise<readonly string[]> {
   const { version, description } = JSON.parse(await readFile(join(import.meta.dirname, '../../package.json'), 'utf8'));
   const versions = await runtimeVersions();
-  const made: string[] = [];
+  const artifacts: string[] = [];
   const write = async (name: string, text: string) => {
     await writeFile(join(directory, name), text);
-    made.push(join(directory, name));
+    artifacts.push(join(directory, name));
   };
   await mkdir(directory, { recursive: true });
-  let [bill, notices] = ['', ''];
+  let [sbom, notices] = ['', ''];
   for (const architecture of architectures) {
     const executable = join(directory, `etcdoc-linux-${architecture}`);
     const title = `${basename(executable)}, ${describeBuild(architecture)}`;
     const metafile = await step(title, () => buildExecutable(executable, architecture));
-    made.push(executable);
+    artifacts.push(executable);
     const licences = [...runtimeParts, ...bundledPackages(metafile)].flatMap(({ licence }) => licence.split(' AND '));
     const licence = [...new Set(['Apache-2.0', ...licences])].join(' AND ');
     notices = executableNotices(metafile, versions);
     const input = { version, date, notices, architecture, executable, description, licence };
     for (const format of formats) {
       const name = format.fileName(version, architecture);
-      made.push(await step(name, () => pack(format, input, directory)));
+      artifacts.push(await step(name, () => pack(format, input, directory)));
     }
-    bill = await softwareBill(metafile, versions, { version, date });
+    sbom = await softwareBill(metafile, versions, { version, date });
   }
-  await write(`etcdoc-${version}.cdx.json`, bill);
-  // For those who take the executable alone.
+  await write(`etcdoc-${version}.cdx.json`, sbom);
+  // For users who download only the executable.
   await write(`etcdoc-${version}-THIRD-PARTY-NOTICES.txt`, notices);
-  const sums = await Promise.all(made.map(async (file) => `${await sha256(file)}  ${basename(file)}\n`));
+  const sums = await Promise.all(artifacts.map(async (file) => `${await sha256(file)}  ${basename(file)}\n`));
   await write('SHA256SUMS', sums.join(''));
-  return made;
+  return artifacts;
 }
 
 async function sha256(file: string): Promise<string> {

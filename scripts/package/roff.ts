@@ -1,5 +1,5 @@
-/** The signs that roff reads as something else, or that a terminal would show as a finer one that no shell takes. */
-const signs: Readonly<Record<string, string>> = {
+/** Characters that roff interprets, or renders as typographic variants that a shell would not accept. */
+const escapes: Readonly<Record<string, string>> = {
   '\\': '\\e',
   '-': '\\-',
   "'": '\\(aq',
@@ -10,10 +10,10 @@ const signs: Readonly<Record<string, string>> = {
   '’': '\\(cq',
 };
 
-/** Text as roff shows it: nothing in it is a request or an escape. */
+/** Escapes text so that roff reads no part of it as a request or an escape sequence. */
 export function plain(text: string): string {
   return text
-    .replace(/[\\\-'"`^~]|[^\0-\x7f]/gu, (sign) => signs[sign] ?? `\\[u${hex(sign)}]`)
+    .replace(/[\\\-'"`^~]|[^\0-\x7f]/gu, (character) => escapes[character] ?? `\\[u${toHexCodePoint(character)}]`)
     .replace(/^\./gm, '\\&.');
 }
 
@@ -24,7 +24,8 @@ export const section = (title: string): string => `.SH ${plain(title.toUpperCase
 export const subsection = (title: string): string => `.SS ${plain(title)}`;
 export const paragraph = (text: string): string => `.PP\n${text}`;
 
-/** A word, already marked, with what it means below it. */
-export const entry = (term: string, meaning: string): string => `.TP\n${term}\n${meaning}`;
+/** A tagged paragraph. `term` must already be formatted. */
+export const entry = (term: string, definition: string): string => `.TP\n${term}\n${definition}`;
 
-const hex = (sign: string) => (sign.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
+const toHexCodePoint = (character: string) =>
+  (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');

@@ -7,63 +7,71 @@ import { type BundledPackage, bundledModules, bundledPackages } from '../third-p
 
 const root = join(import.meta.dirname, '../..');
 
-/** What is in the executable, as CycloneDX 1.6. Throws when the text is not what that specification allows. */
+/** Returns the executable's SBOM in CycloneDX 1.6 format. Throws if it fails schema validation. */
 export async function softwareBill(
   metafile: Metafile,
   runtime: Readonly<Record<string, string>>,
   { version, date }: { readonly version: string; readonly date: Date },
 ): Promise<string> {
-  const bill = new Models.Bom({ metadata: new Models.Metadata({ timestamp: date }) });
+  const bom = new Models.Bom({ metadata: new Models.Metadata({ timestamp: date }) });
   const program = new Models.Component(Enums.ComponentType.Application, 'etcdoc', {
     version,
     bomRef: `etcdoc@${version}`,
     purl: `pkg:generic/etcdoc@${version}`,
     licenses: new Models.LicenseRepository([new Models.LicenseExpression('Apache-2.0')]),
   });
-  bill.metadata.component = program;
+  bom.metadata.component = program;
   const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages;
-  const packages = bundledPackages(metafile).map((one) =>
-    packageComponent(one, locked[relative(root, one.directory)]?.integrity),
+  const packages = bundledPackages(metafile).map((dependency) =>
+    toPackageComponent(dependency, locked[relative(root, dependency.directory)]?.integrity),
   );
-  const modules = bundledModules(metafile).map((one) =>
-    library(one.name, one.version, one.licence, `pkg:golang/${one.name}@${one.version}`),
+  const modules = bundledModules(metafile).map((dependency) =>
+    createLibrary(
+      dependency.name,
+      dependency.version,
+      dependency.licence,
+      `pkg:golang/${dependency.name}@${dependency.version}`,
+    ),
   );
-  const [bun, ...parts] = runtimeParts.map((part) => partComponent(part, runtime));
+  const [bun, ...parts] = runtimeParts.map((part) => toRuntimeComponent(part, runtime));
   if (bun === undefined) throw new Error('no row for Bun');
-  for (const component of [bun, ...parts, ...packages, ...modules]) bill.components.add(component);
+  for (const component of [bun, ...parts, ...packages, ...modules]) bom.components.add(component);
   for (const { bomRef } of [bun, ...packages, ...modules]) program.dependencies.add(bomRef);
   for (const { bomRef } of parts) bun.dependencies.add(bomRef);
 
   const serializer = new Serialize.JsonSerializer(new Serialize.JSON.Normalize.Factory(Spec.Spec1dot6));
-  const text = serializer.serialize(bill, { sortLists: true, space: 2 });
-  const wrong = await new Validation.JsonStrictValidator(Spec.Version.v1dot6).validate(text);
-  if (wrong !== null) throw new Error(`the SBOM is not CycloneDX 1.6: ${JSON.stringify(wrong)}`);
+  const text = serializer.serialize(bom, { sortLists: true, space: 2 });
+  const errors = await new Validation.JsonStrictValidator(Spec.Version.v1dot6).validate(text);
+  if (errors !== null) throw new Error(`the SBOM is not CycloneDX 1.6: ${JSON.stringify(errors)}`);
   return `${text}\n`;
 }
 
-function packageComponent({ name, version, licence }: BundledPackage, integrity: string | undefined): Models.Component {
-  const component = library(name, version, licence, `pkg:npm/${name.replace('@', '%40')}@${version}`);
+function toPackageComponent(
+  { name, version, licence }: BundledPackage,
+  integrity: string | undefined,
+): Models.Component {
+  const component = createLibrary(name, version, licence, `pkg:npm/${name.replace('@', '%40')}@${version}`);
   const [, hash] = /^sha512-(.*)$/.exec(integrity ?? '') ?? [];
   if (hash === undefined) throw new Error(`package-lock.json has no sha512 for ${name} ${version}`);
   component.hashes.set(Enums.HashAlgorithm['SHA-512'], Buffer.from(hash, 'base64').toString('hex'));
   return component;
 }
 
-function partComponent(
+function toRuntimeComponent(
   { name, versionKey, licence, holders, source }: RuntimePart,
   versions: Readonly<Record<string, string>>,
 ): Models.Component {
   const version = versionKey === undefined ? undefined : versions[versionKey];
   const [, kind, path] = /^https:\/\/(github|www\.npmjs)\.com\/(?:package\/)?(.*)$/.exec(source) ?? [];
   const type = kind === 'github' ? 'github' : 'npm';
-  const address = path && `pkg:${type}/${path.toLowerCase()}${version === undefined ? '' : `@${version}`}`;
-  const component = library(name, version, licence, address);
+  const purl = path && `pkg:${type}/${path.toLowerCase()}${version === undefined ? '' : `@${version}`}`;
+  const component = createLibrary(name, version, licence, purl);
   component.copyright = holders;
   component.externalReferences.add(new Models.ExternalReference(source, Enums.ExternalReferenceType.Website));
   return component;
 }
 
-function library(name: string, version: string | undefined, licence: string, purl: string | undefined) {
+function createLibrary(name: string, version: string | undefined, licence: string, purl: string | undefined) {
   return new Models.Component(Enums.ComponentType.Library, name, {
     bomRef: version === undefined ? name : `${name}@${version}`,
     licenses: new Models.LicenseRepository([new Models.LicenseExpression(licence)]),

@@ -4,7 +4,7 @@ import type { Screen } from './canvas.ts';
 import { screenOf } from './screen-svg.ts';
 import { headlineOf, type Size } from './top.ts';
 
-/** A screen, and how long a film shows it. */
+/** `seconds` is how long the animation shows the frame. */
 export type Frame = { readonly headline: string; readonly screen: Screen; readonly seconds: number };
 
 export type Camera = {
@@ -13,13 +13,13 @@ export type Camera = {
   readonly stop: () => Promise<readonly Frame[]>;
 };
 
-/** The program draws its figures anew every two seconds. */
-const everyMs = 2_000;
-/** How long a frame is shown, and one whose headline is new: that must be read. */
-const usualSeconds = 0.6;
-const readingSeconds = 3;
+/** The refresh interval of `top`. */
+const captureIntervalMs = 2_000;
+/** A frame with a new headline is shown longer, so that it can be read. */
+const defaultFrameSeconds = 0.6;
+const newHeadlineSeconds = 3;
 
-/** Takes a frame of a terminal every two seconds until it is stopped. */
+/** Captures a frame every two seconds until stopped. */
 export function startCamera(terminal: Terminal, { columns, rows }: Size): Camera {
   const frames: Frame[] = [];
   let stopped = false;
@@ -30,9 +30,9 @@ export function startCamera(terminal: Terminal, { columns, rows }: Size): Camera
       frames.push({
         headline,
         screen: screenOf(terminal, columns, rows),
-        seconds: isNew ? readingSeconds : usualSeconds,
+        seconds: isNew ? newHeadlineSeconds : defaultFrameSeconds,
       });
-      await sleep(everyMs);
+      await sleep(captureIntervalMs);
     }
     return frames;
   };

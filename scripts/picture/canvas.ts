@@ -9,13 +9,11 @@ export type Screen = readonly (readonly Cell[])[];
 
 export type Look = { readonly title: string; readonly ground: keyof typeof grounds };
 
-/** Between the cells and the edge of the picture. */
 export const padding = 14;
 
-/** The picture's width; further right nothing is seen. */
 export const widthOf = (screen: Screen): number => (screen[0]?.length ?? 0) * cell.width + 2 * padding;
 
-/** A picture of the size of this screen, with `content` on it. */
+/** Wraps `content` in an SVG document that is sized for `screen`. */
 export function canvas(screen: Screen, { title, ground }: Look, content: readonly string[], style = ''): string {
   const [width, height] = [widthOf(screen), screen.length * cell.height + 2 * padding];
   const { background, foreground } = grounds[ground];

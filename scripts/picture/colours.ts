@@ -1,4 +1,4 @@
-/** The colours that a terminal gives by itself: behind the text, for the text, and for the sixteen numbers that have names. */
+/** A terminal's default colors and its 16 named ANSI colors. */
 export type Ground = {
   readonly background: string;
   readonly foreground: string;
@@ -24,23 +24,26 @@ export const grounds = {
   },
 } as const satisfies Readonly<Record<string, Ground>>;
 
-/** The colour of a number from 0 to 255, or of 0xRRGGBB where `rgb` says so. */
-export function colourOf(ground: Ground, number: number, rgb: boolean): string {
-  if (rgb) return hex([number >> 16, (number >> 8) & 255, number & 255]);
-  const named = ground.named[number];
+/** `code` is an index into the 256-color palette, or 0xRRGGBB if `isRgb` is set. */
+export function colourOf(theme: Ground, code: number, isRgb: boolean): string {
+  if (isRgb) return toHexColor([code >> 16, (code >> 8) & 255, code & 255]);
+  const named = theme.named[code];
   if (named !== undefined) return named;
-  if (number >= 232) return hex(Array(3).fill(8 + 10 * (number - 232)));
-  const cube = number - 16;
+  if (code >= 232) return toHexColor(Array(3).fill(8 + 10 * (code - 232)));
+  const cube = code - 16;
   const steps = [Math.floor(cube / 36), Math.floor(cube / 6) % 6, cube % 6];
-  return hex(steps.map((step) => (step === 0 ? 0 : 55 + 40 * step)));
+  return toHexColor(steps.map((step) => (step === 0 ? 0 : 55 + 40 * step)));
 }
 
-/** A colour of which only this share is seen on another one. */
-export function faded(colour: string, share: number, onto: string): string {
-  const [above, below] = [colour, onto].map((one) => [1, 3, 5].map((at) => Number.parseInt(one.slice(at, at + 2), 16)));
-  return hex((above ?? []).map((part, at) => Math.round(part * share + (below?.[at] ?? 0) * (1 - share))));
+export function faded(color: string, opacity: number, background: string): string {
+  const [above, below] = [color, background].map((hexColor) =>
+    [1, 3, 5].map((index) => Number.parseInt(hexColor.slice(index, index + 2), 16)),
+  );
+  return toHexColor(
+    (above ?? []).map((channel, index) => Math.round(channel * opacity + (below?.[index] ?? 0) * (1 - opacity))),
+  );
 }
 
-function hex(parts: readonly number[]): string {
-  return `#${parts.map((part) => part.toString(16).padStart(2, '0')).join('')}`;
+function toHexColor(channels: readonly number[]): string {
+  return `#${channels.map((channel) => channel.toString(16).padStart(2, '0')).join('')}`;
 }

@@ -6,46 +6,46 @@ import { short } from './paths.ts';
 import { rowSvg } from './row-svg.ts';
 
 /**
- * Frames side by side on a strip that moves by one picture at a time, without a script: it plays in an <img> too. A line that several frames
- * show is in the file once. Where nothing moves, because a person or a viewer wants it so, the frame `still` is seen.
+ * Lays the frames out on a strip that CSS moves one frame at a time. It needs no script, so it plays in an <img>.
+ * Identical rows are stored once. If animation is disabled or unsupported, frame `posterIndex` is shown.
  */
-export function filmSvg(frames: readonly Frame[], look: Look, still: number): string {
+export function filmSvg(frames: readonly Frame[], appearance: Look, posterIndex: number): string {
   const [first] = frames;
   if (first === undefined) throw new Error('a film without frames');
   const width = widthOf(first.screen);
   const lines = new Map<string, string>();
-  const strip = frames.map(({ screen }, at) => {
+  const strip = frames.map(({ screen }, index) => {
     const rows = screen.flatMap((cells, row) => {
-      const drawn = rowSvg(cells, grounds[look.ground]);
-      if (drawn === '') return [];
-      const id = lines.get(drawn) ?? `l${lines.size.toString(36)}`;
-      lines.set(drawn, id);
+      const svg = rowSvg(cells, grounds[appearance.ground]);
+      if (svg === '') return [];
+      const id = lines.get(svg) ?? `l${lines.size.toString(36)}`;
+      lines.set(svg, id);
       return [`<use href="#${id}" y="${row * cell.height}"/>`];
     });
-    return `<g transform="translate(${at * width + padding} ${padding})">${rows.join('')}</g>`;
+    return `<g transform="translate(${index * width + padding} ${padding})">${rows.join('')}</g>`;
   });
   return canvas(
     first.screen,
-    look,
+    appearance,
     [
       '<defs>',
-      ...[...lines].map(([drawn, id]) => `<g id="${id}">${drawn}</g>`),
+      ...[...lines].map(([svg, id]) => `<g id="${id}">${svg}</g>`),
       '</defs>',
-      `<g class="film" transform="translate(${-still * width})">`,
+      `<g class="film" transform="translate(${-posterIndex * width})">`,
       ...strip,
       '</g>',
     ],
-    motion(frames, width),
+    renderAnimationCss(frames, width),
   );
 }
 
-function motion(frames: readonly Frame[], width: number): string {
+function renderAnimationCss(frames: readonly Frame[], width: number): string {
   const total = frames.reduce((sum, { seconds }) => sum + seconds, 0);
-  let passed = 0;
-  const steps = frames.map(({ seconds }, at) => {
-    const share = short((passed / total) * 100);
-    passed += seconds;
-    return `${share}%{transform:translate(${-at * width}px)}`;
+  let elapsed = 0;
+  const steps = frames.map(({ seconds }, index) => {
+    const percent = short((elapsed / total) * 100);
+    elapsed += seconds;
+    return `${percent}%{transform:translate(${-index * width}px)}`;
   });
   return [
     `.film{animation:film ${short(total)}s step-end infinite}`,

@@ -2,7 +2,7 @@ import { box, cell, type Mark } from './mark.ts';
 
 type Shape = readonly [character: string, marks: readonly Mark[]];
 
-const [middle, centre] = [cell.width / 2, cell.height / 2];
+const [centerX, centerY] = [cell.width / 2, cell.height / 2];
 /** Thickness of a line's arm: none, light, heavy. */
 const thickness = [0, 1.2, 2.4];
 
@@ -13,49 +13,51 @@ const arms = {
   ...{ '╵': '1000', '╶': '0100', '╷': '0010', '╴': '0001', '━': '0202', '┃': '2020', '╺': '0200', '╸': '0002' },
 };
 
-/** Corners with a bend, by the sides on which they end: 1 for right and down, -1 for left and up. */
-const bends = { '╭': [1, 1], '╮': [-1, 1], '╰': [1, -1], '╯': [-1, -1] } as const;
+/** Rounded corners, with the directions of their arms: 1 for right or down, -1 for left or up. */
+const roundedCorners = { '╭': [1, 1], '╮': [-1, 1], '╰': [1, -1], '╯': [-1, -1] } as const;
 
 /** The box-drawing characters that charts and bars are made of. */
 export const lines: readonly Shape[] = [
   ...Object.entries(arms).map(
-    ([one, weights]): Shape => [one, straight([...weights].map((weight) => thickness[+weight] ?? 0))],
+    ([character, weights]): Shape => [character, drawArms([...weights].map((weight) => thickness[+weight] ?? 0))],
   ),
-  ...Object.entries(bends).map(([one, [across, down]]): Shape => [one, [bend(across, down)]]),
-  ['┈', [{ kind: 'quarters', x: 0, y: centre, width: cell.width }]],
+  ...Object.entries(roundedCorners).map(
+    ([character, [across, down]]): Shape => [character, [drawRoundedCorner(across, down)]],
+  ),
+  ['┈', [{ kind: 'quarters', x: 0, y: centerY, width: cell.width }]],
 ];
 
-/** A line across the whole cell is one box, so that it goes on in the next cell. */
-function straight([up = 0, right = 0, down = 0, left = 0]: readonly number[]): Mark[] {
-  const across = Math.max(left, right);
-  const along = Math.max(up, down);
-  const from = left > 0 ? 0 : middle - along / 2;
-  const to = right > 0 ? cell.width : middle + along / 2;
-  const top = up > 0 ? 0 : centre - across / 2;
-  const bottom = down > 0 ? cell.height : centre + across / 2;
+/** A line across the whole cell is a single box, so that it can merge with the next cell's. */
+function drawArms([up = 0, right = 0, down = 0, left = 0]: readonly number[]): Mark[] {
+  const horizontal = Math.max(left, right);
+  const vertical = Math.max(up, down);
+  const from = left > 0 ? 0 : centerX - vertical / 2;
+  const to = right > 0 ? cell.width : centerX + vertical / 2;
+  const top = up > 0 ? 0 : centerY - horizontal / 2;
+  const bottom = down > 0 ? cell.height : centerY + horizontal / 2;
   return [
-    ...(across > 0 ? [box(from, centre - across / 2, to - from, across)] : []),
-    ...(along > 0 ? [box(middle - along / 2, top, along, bottom - top)] : []),
+    ...(horizontal > 0 ? [box(from, centerY - horizontal / 2, to - from, horizontal)] : []),
+    ...(vertical > 0 ? [box(centerX - vertical / 2, top, vertical, bottom - top)] : []),
   ];
 }
 
-/** From the middle of the upper or lower side to the middle of the left or right one. */
-function bend(across: 1 | -1, down: 1 | -1): Mark {
-  const thick = thickness[1] ?? 0;
-  const [inner, outer] = [middle - thick / 2, middle + thick / 2];
-  const turn = across === down;
+/** Draws from the middle of the top or bottom edge to the middle of the left or right edge. */
+function drawRoundedCorner(across: 1 | -1, down: 1 | -1): Mark {
+  const strokeWidth = thickness[1] ?? 0;
+  const [inner, outer] = [centerX - strokeWidth / 2, centerX + strokeWidth / 2];
+  const isClockwise = across === down;
   const arc = (radius: number, x: number, y: number, clockwise: boolean) =>
     `a${radius} ${radius} 0 0 ${clockwise ? 1 : 0} ${x} ${y}`;
   return {
     kind: 'outline',
-    x: middle - (across * thick) / 2,
+    x: centerX - (across * strokeWidth) / 2,
     y: down > 0 ? cell.height : 0,
     path: [
-      `v${-down * (centre - middle)}`,
-      arc(outer, across * outer, -down * outer, turn),
-      `v${down * thick}`,
-      arc(inner, -across * inner, down * inner, !turn),
-      `v${down * (centre - middle)}z`,
+      `v${-down * (centerY - centerX)}`,
+      arc(outer, across * outer, -down * outer, isClockwise),
+      `v${down * strokeWidth}`,
+      arc(inner, -across * inner, down * inner, !isClockwise),
+      `v${down * (centerY - centerX)}z`,
     ].join(''),
   };
 }

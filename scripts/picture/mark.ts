@@ -1,7 +1,7 @@
-/** A cell is ten units wide and twenty high: dots of braille, eighths of a block and the middle of a line then lie on short numbers. */
+/** At this size, braille dots, eighth blocks and line centers all have short decimal coordinates. */
 export const cell = { width: 10, height: 20 } as const;
 
-/** What a character is drawn with, in units from the upper left corner of its cell. */
+/** A drawing primitive, positioned relative to the top left corner of its cell. */
 export type Mark =
   | {
       readonly kind: 'box';
@@ -9,16 +9,16 @@ export type Mark =
       readonly y: number;
       readonly width: number;
       readonly height: number;
-      /** How much of the colour is seen, from 0 to 1; all of it unless given. */
+      /** From 0 to 1. Default: 1. */
       readonly share?: number;
     }
   | { readonly kind: DashKind; readonly x: number; readonly y: number; readonly width: number }
-  /** `path` begins where x and y are, and holds relative steps only. */
+  /** `path` starts at x and y, and uses relative commands only. */
   | { readonly kind: 'outline'; readonly x: number; readonly y: number; readonly path: string };
 
 export type DashKind = keyof typeof dashes;
 
-/** Rows of dots, a stroke for each: the length of a dot, of the gap to the next, and its height. A stroke begins with half a gap. */
+/** Each row of dots is drawn as one dashed stroke, which starts with half a gap. */
 export const dashes = {
   braille: { length: 3, gap: 2, height: 3 },
   quarters: { length: 1.5, gap: 1, height: 1 },

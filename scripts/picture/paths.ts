@@ -1,45 +1,54 @@
 import { type DashKind, dashes, type Mark } from './mark.ts';
 
-/** Marks gathered into paths, one for each colour and kind. */
+/** Collects marks into one SVG path per color and kind. */
 export type Paths = {
-  /** Adds a mark of the cell whose left edge is at `left`. Cells come from left to right. */
-  readonly add: (colour: string, left: number, mark: Mark) => void;
+  /** `left` is the left edge of the mark's cell. Cells must be added from left to right. */
+  readonly add: (color: string, left: number, mark: Mark) => void;
   readonly svg: () => string[];
 };
 
-type Kind = 'fill' | DashKind;
-/** A stretch of boxes or dots that continue each other. */
-type Stretch = { readonly x: number; width: number };
+type PathKind = 'fill' | DashKind;
+/** A run of adjacent boxes or dots. */
+type Run = { readonly x: number; width: number };
 type Path = {
   readonly colour: string;
-  readonly kind: Kind;
-  /** By their upper edge and height, which all stretches of one line share. */
-  readonly lines: Map<string, { readonly y: number; readonly height: number; readonly stretches: Stretch[] }>;
+  readonly kind: PathKind;
+  /** Keyed by top edge and height, which all runs of a line share. */
+  readonly lines: Map<string, { readonly y: number; readonly height: number; readonly stretches: Run[] }>;
   readonly outlines: string[];
 };
 
 export function createPaths(): Paths {
   const paths = new Map<string, Path>();
   return {
-    add(colour, left, mark) {
-      const kind: Kind = mark.kind === 'box' || mark.kind === 'outline' ? 'fill' : mark.kind;
-      const path = entry(paths, `${colour} ${kind}`, () => ({ colour, kind, lines: new Map(), outlines: [] }));
+    add(color, left, mark) {
+      const kind: PathKind = mark.kind === 'box' || mark.kind === 'outline' ? 'fill' : mark.kind;
+      const path = getOrCreate(paths, `${color} ${kind}`, () => ({
+        colour: color,
+        kind,
+        lines: new Map(),
+        outlines: [],
+      }));
       const x = left + mark.x;
       if (mark.kind === 'outline') {
         path.outlines.push(`M${short(x)} ${short(mark.y)}${mark.path}`);
         return;
       }
       const height = mark.kind === 'box' ? mark.height : 0;
-      const { stretches } = entry(path.lines, `${mark.y} ${height}`, () => ({ y: mark.y, height, stretches: [] }));
+      const { stretches } = getOrCreate(path.lines, `${mark.y} ${height}`, () => ({
+        y: mark.y,
+        height,
+        stretches: [],
+      }));
       const last = stretches.at(-1);
       if (last !== undefined && last.x + last.width === x) last.width += mark.width;
       else stretches.push({ x, width: mark.width });
     },
-    svg: () => [...paths.values()].map(pathSvg),
+    svg: () => [...paths.values()].map(renderPath),
   };
 }
 
-/** The rules for the classes that paths have. */
+/** CSS rules for the path classes. */
 export const pathStyle = Object.entries(dashes)
   .map(
     ([kind, { length, gap, height }]) =>
@@ -47,27 +56,27 @@ export const pathStyle = Object.entries(dashes)
   )
   .join('');
 
-function pathSvg({ colour, kind, lines, outlines }: Path): string {
+function renderPath({ colour: color, kind, lines, outlines }: Path): string {
   const steps = [...lines.values()].flatMap(({ y, height, stretches }) =>
-    stretches.map(({ x, width }, at) => {
-      const before = stretches[at - 1];
-      // From the last point of the stretch before: a box ends where it began.
-      const from = before === undefined ? 0 : before.x + (kind === 'fill' ? 0 : before.width);
-      const move = before === undefined ? `M${short(x)} ${short(y)}` : `m${short(x - from)} 0`;
+    stretches.map(({ x, width }, index) => {
+      const previous = stretches[index - 1];
+      // The move is relative to the end point of the previous run. A closed box ends where it started.
+      const from = previous === undefined ? 0 : previous.x + (kind === 'fill' ? 0 : previous.width);
+      const move = previous === undefined ? `M${short(x)} ${short(y)}` : `m${short(x - from)} 0`;
       return `${move}h${short(width)}${kind === 'fill' ? `v${short(height)}h${short(-width)}z` : ''}`;
     }),
   );
-  const paint = kind === 'fill' ? `fill="${colour}"` : `class="${kind}" stroke="${colour}"`;
+  const paint = kind === 'fill' ? `fill="${color}"` : `class="${kind}" stroke="${color}"`;
   return `<path ${paint} d="${[...steps, ...outlines].join('')}"/>`;
 }
 
-function entry<Value>(map: Map<string, Value>, key: string, make: () => Value): Value {
-  const value = map.get(key) ?? make();
+function getOrCreate<Value>(map: Map<string, Value>, key: string, create: () => Value): Value {
+  const value = map.get(key) ?? create();
   map.set(key, value);
   return value;
 }
 
-/** A number with as few characters as it needs. */
+/** Rounds to two decimals and drops the leading zero. */
 export function short(value: number): string {
   return String(Math.round(value * 100) / 100).replace(/^(-?)0\./, '$1.');
 }

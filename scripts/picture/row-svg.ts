@@ -5,23 +5,25 @@ import { box, cell, type Mark } from './mark.ts';
 import { createPaths } from './paths.ts';
 import { marksOf } from './shapes.ts';
 
-/** One row of a terminal as SVG, its upper left corner at 0, 0; empty for a blank one. */
-export function rowSvg(cells: readonly Cell[], ground: Ground): string {
-  const painted = cells.flatMap((one, column) => (one.columns === 0 ? [] : [paint(one, column, ground)]));
-  const backs = createPaths();
+/** Renders a terminal row with its top left corner at 0, 0. Returns an empty string for a blank row. */
+export function rowSvg(cells: readonly Cell[], theme: Ground): string {
+  const styled = cells.flatMap((source, column) => (source.columns === 0 ? [] : [resolveStyle(source, column, theme)]));
+  const backgrounds = createPaths();
   const shapes = createPaths();
-  for (const { column, columns, ink, back, marks } of painted) {
+  for (const { column, columns, ink: color, back: background, marks } of styled) {
     const left = column * cell.width;
-    if (back !== undefined) backs.add(back, left, box(0, 0, columns * cell.width, cell.height));
+    if (background !== undefined) backgrounds.add(background, left, box(0, 0, columns * cell.width, cell.height));
     for (const mark of marks ?? []) {
-      const share = mark.kind === 'box' ? (mark.share ?? 1) : 1;
-      shapes.add(share === 1 ? ink : faded(ink, share, back ?? ground.background), left, mark);
+      const opacity = mark.kind === 'box' ? (mark.share ?? 1) : 1;
+      shapes.add(opacity === 1 ? color : faded(color, opacity, background ?? theme.background), left, mark);
     }
   }
-  return [...backs.svg(), ...shapes.svg(), ...words(painted).map((word) => wordSvg(word, ground))].join('');
+  return [...backgrounds.svg(), ...shapes.svg(), ...joinTextRuns(styled).map((run) => renderTextRun(run, theme))].join(
+    '',
+  );
 }
 
-type Painted = {
+type StyledCell = {
   readonly column: number;
   readonly columns: number;
   readonly text: string;
@@ -29,44 +31,47 @@ type Painted = {
   readonly back: string | undefined;
   readonly bold: boolean;
   readonly underlined: boolean;
-  /** Undefined for what is written. */
+  /** Undefined if the character is rendered as text. */
   readonly marks: readonly Mark[] | undefined;
 };
 
-function paint({ text, columns, bold, underlined, ...one }: Cell, column: number, ground: Ground): Painted {
-  const fore = one.defaultColor ? ground.foreground : colourOf(ground, one.foreground, one.rgb);
-  const behind = one.background === undefined ? undefined : colourOf(ground, one.background, one.backgroundRgb);
-  const [ink, back] = one.inverse ? [behind ?? ground.background, fore] : [fore, behind];
-  const seen = one.dim ? faded(ink, 0.6, back ?? ground.background) : ink;
-  return { column, columns, text, ink: seen, back, bold, underlined, marks: marksOf(text) };
+function resolveStyle({ text, columns, bold, underlined, ...source }: Cell, column: number, theme: Ground): StyledCell {
+  const cellForeground = source.defaultColor ? theme.foreground : colourOf(theme, source.foreground, source.rgb);
+  const cellBackground =
+    source.background === undefined ? undefined : colourOf(theme, source.background, source.backgroundRgb);
+  const [color, background] = source.inverse
+    ? [cellBackground ?? theme.background, cellForeground]
+    : [cellForeground, cellBackground];
+  const effectiveColor = source.dim ? faded(color, 0.6, background ?? theme.background) : color;
+  return { column, columns, text, ink: effectiveColor, back: background, bold, underlined, marks: marksOf(text) };
 }
 
-/** Neighbours of one style, with single blanks between them: what stands further apart begins at a place of its own, whatever the font. */
-function words(painted: readonly Painted[]): Painted[] {
-  const found: Painted[] = [];
-  for (const one of painted) {
-    if (one.marks !== undefined || one.text.trim() === '') continue;
-    const last = found.at(-1);
-    const gap = last === undefined ? Number.NaN : one.column - last.column - last.columns;
-    const joins =
+/** Joins cells of one style that are at most one space apart. Wider gaps start a new run, to align in any font. */
+function joinTextRuns(styled: readonly StyledCell[]): StyledCell[] {
+  const runs: StyledCell[] = [];
+  for (const current of styled) {
+    if (current.marks !== undefined || current.text.trim() === '') continue;
+    const last = runs.at(-1);
+    const gap = last === undefined ? Number.NaN : current.column - last.column - last.columns;
+    const canJoin =
       last !== undefined &&
       (gap === 0 || gap === 1) &&
-      last.ink === one.ink &&
-      last.bold === one.bold &&
-      last.underlined === one.underlined;
-    if (!joins) found.push(one);
+      last.ink === current.ink &&
+      last.bold === current.bold &&
+      last.underlined === current.underlined;
+    if (!canJoin) runs.push(current);
     else
-      found[found.length - 1] = {
+      runs[runs.length - 1] = {
         ...last,
-        text: `${last.text}${' '.repeat(gap)}${one.text}`,
-        columns: last.columns + gap + one.columns,
+        text: `${last.text}${' '.repeat(gap)}${current.text}`,
+        columns: last.columns + gap + current.columns,
       };
   }
-  return found;
+  return runs;
 }
 
-function wordSvg({ column, columns, text, ink, bold, underlined }: Painted, ground: Ground): string {
-  const place = `x="${column * cell.width}" y="15" textLength="${columns * cell.width}"`;
-  const look = `${bold ? ' class="bold"' : ''}${underlined ? ' text-decoration="underline"' : ''}`;
-  return `<text ${place}${look}${ink === ground.foreground ? '' : ` fill="${ink}"`}>${xmlText(text)}</text>`;
+function renderTextRun({ column, columns, text, ink: color, bold, underlined }: StyledCell, theme: Ground): string {
+  const position = `x="${column * cell.width}" y="15" textLength="${columns * cell.width}"`;
+  const style = `${bold ? ' class="bold"' : ''}${underlined ? ' text-decoration="underline"' : ''}`;
+  return `<text ${position}${style}${color === theme.foreground ? '' : ` fill="${color}"`}>${xmlText(text)}</text>`;
 }

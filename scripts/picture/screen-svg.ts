@@ -4,18 +4,17 @@ import { grounds } from './colours.ts';
 import { cell } from './mark.ts';
 import { rowSvg } from './row-svg.ts';
 
-/** What a terminal shows now. */
 export function screenOf(terminal: Terminal, columns: number, rows: number): Screen {
   return Array.from({ length: rows }, (_, row) =>
     Array.from({ length: columns }, (_, column) => terminal.cell(row, column)),
   );
 }
 
-/** A screen as an SVG picture; the same screen gives the same bytes. */
-export function screenSvg(screen: Screen, look: Look): string {
+/** The output is deterministic. */
+export function screenSvg(screen: Screen, appearance: Look): string {
   const rows = screen.flatMap((cells, row) => {
-    const drawn = rowSvg(cells, grounds[look.ground]);
-    return drawn === '' ? [] : [`<g transform="translate(${padding} ${padding + row * cell.height})">${drawn}</g>`];
+    const svg = rowSvg(cells, grounds[appearance.ground]);
+    return svg === '' ? [] : [`<g transform="translate(${padding} ${padding + row * cell.height})">${svg}</g>`];
   });
-  return canvas(screen, look, rows);
+  return canvas(screen, appearance, rows);
 }

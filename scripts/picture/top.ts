@@ -6,11 +6,11 @@ import { grounds } from './colours.ts';
 
 export type Size = { readonly columns: number; readonly rows: number };
 
-/** The program that was built, on a terminal of its own, as one sees it who has set nothing. */
+/** Opens `etcdoc top` from the bundle in a new terminal, with default settings. */
 export function openTop(
   args: readonly string[],
   { columns, rows }: Size,
-  ground: Look['ground'],
+  theme: Look['ground'],
   variables: Readonly<Record<string, string>> = {},
 ): Terminal {
   const env = {
@@ -25,18 +25,18 @@ export function openTop(
     columns,
     rows,
     env,
-    background: grounds[ground].background,
+    background: grounds[theme].background,
   });
 }
 
-/** What line 1 says without what stands at its right end: the badge's word, a blank, the sentence. */
+/** Returns the badge and sentence of line 1, without the right-aligned status. */
 export function headlineOf(screen: string): string {
   const [line = ''] = screen.split('\n', 1);
-  const [said = ''] = line.trim().split(/ {2,}(?:cluster \w{8}|\w{8} {2}|live|replay|no response|\d\d:\d\d:\d\d)/);
-  return said.replaceAll(/ +/g, ' ');
+  const [headline = ''] = line.trim().split(/ {2,}(?:cluster \w{8}|\w{8} {2}|live|replay|no response|\d\d:\d\d:\d\d)/);
+  return headline.replaceAll(/ +/g, ' ');
 }
 
-/** Ends the program as a person does, and after two seconds by force. */
+/** Quits with `q`, and kills the program if it is still running after two seconds. */
 export async function closeTop(terminal: Terminal): Promise<void> {
   terminal.send('q');
   await Promise.race([terminal.exited, sleep(2_000)]);

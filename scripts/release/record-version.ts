@@ -4,7 +4,8 @@ import { say } from '../steps.ts';
 import { partsChanged, releasedVersions, version, writeReleased } from './released-versions.ts';
 import { whatShips } from './what-ships.ts';
 
-// Records what is released as the version of package.json: npm run release-version [-- --again], the latter while nobody has that version yet.
+// Records the hashes of the version in package.json: npm run release-version [-- --again]
+// Use --again only if that version has not been distributed yet.
 
 const root = join(import.meta.dirname, '../..');
 const run = (file: string, ...args: readonly string[]) => execFileSync(file, args, { cwd: root, stdio: 'inherit' });
@@ -15,7 +16,7 @@ try {
   });
   run('npm', 'run', 'generate');
 } catch {
-  // Each has said why.
+  // The failed command has already printed its error.
   process.exit(1);
 }
 const hashes = await whatShips();

@@ -10,7 +10,7 @@ type Hashes = Readonly<Record<string, string>>;
 
 export const { version } = manifest;
 
-/** What was released as each version: `npm run release-version` writes it. */
+/** Returns the hashes of each released version, as written by `npm run release-version`. */
 export const releasedVersions = (): Readonly<Record<string, Hashes>> => JSON.parse(readFileSync(file, 'utf8'));
 
 export function writeReleased(version: string, hashes: Hashes): void {
@@ -36,5 +36,5 @@ export async function refuseReusedVersion(): Promise<void> {
   process.exit(1);
 }
 
-export const partsChanged = (released: Hashes, now: Hashes): readonly string[] =>
-  Object.keys(now).filter((part) => released[part] !== now[part]);
+export const partsChanged = (released: Hashes, current: Hashes): readonly string[] =>
+  Object.keys(current).filter((part) => released[part] !== current[part]);

@@ -8,15 +8,15 @@ import runtimes from '../runtimes/package.json' with { type: 'json' };
 
 const root = join(import.meta.dirname, '../..');
 
-/** ★ Folders whose files users take as they are. */
-const folders = ['manifests', 'schema', 'systemd'];
+/** Users deploy the files in these folders unchanged. */
+const shippedFolders = ['manifests', 'schema', 'systemd'];
 
 /** A hash for each part that users get. It is the same on every machine, and ignores tests, docs and comments. */
 export async function whatShips(): Promise<Readonly<Record<string, string>>> {
   return {
     program: await hashProgram(),
     'scripts of the packages': sha256(Object.entries({ ...debianScripts, ...rpmScripts }).flat()),
-    ...Object.fromEntries(folders.map((name) => [`${name}/`, sha256(filesIn(name))])),
+    ...Object.fromEntries(shippedFolders.map((name) => [`${name}/`, sha256(readFolder(name))])),
   };
 }
 
@@ -28,12 +28,12 @@ export async function hashProgram(): Promise<string> {
 async function bundle(): Promise<string> {
   const options = { ...programOptions, entryPoints: ['src/cli/main.ts'], outfile: 'unwritten.js' };
   const { outputFiles } = await build({ ...options, write: false });
-  // The packages may lie elsewhere, behind a link.
+  // Normalizes paths, because node_modules can be a symlink to another location.
   return (outputFiles[0]?.text ?? '').replace(/"[\w./@-]*?\bnode_modules\//g, '"node_modules/');
 }
 
-/** Path and text of each file, but for what an editor or a desktop leaves behind. */
-function filesIn(folder: string): readonly string[] {
+/** Returns the path and text of each file, skipping dotfiles and editor backups. */
+function readFolder(folder: string): readonly string[] {
   const entries = readdirSync(join(root, folder), { recursive: true, withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile() && !/^\.|~$/.test(entry.name));
   const paths = files.map(({ parentPath, name }) => join(parentPath, name)).sort();

@@ -12,7 +12,7 @@ import { ownFiles } from '../../test/released/offer/own-files.ts';
 import { openProgram } from '../../test/terminal/program.ts';
 
 /** The part of the config file that users write by hand. */
-const customLimits = `metrics:
+const customConfig = `metrics:
   keysStored: { gauge: etcd_debugging_mvcc_keys_total }
   leases: { rate: etcd_debugging_lease_granted_total }
 thresholds:
@@ -28,7 +28,7 @@ thresholds:
 /** Has the program under test record a node reboot on a real cluster and save its screen settings. */
 export async function writeOwnFiles(releaseFolder: string): Promise<void> {
   const { recording, config } = ownFiles(releaseFolder);
-  writeFileSync(config, customLimits);
+  writeFileSync(config, customConfig);
   const cluster = await startCluster({ members: 3, version: '3.5', names: ['cp-1', 'cp-2', 'cp-3'] });
   const load = startKubernetesLoad(cluster);
   try {
@@ -37,7 +37,7 @@ export async function writeOwnFiles(releaseFolder: string): Promise<void> {
     await load.stop();
     await cluster.stop();
   }
-  writeFileSync(config, `${customLimits}${await saveView(recording, config)}\n`);
+  writeFileSync(config, `${customConfig}${await saveView(recording, config)}\n`);
 }
 
 async function recordNodeReboot(cluster: LabCluster, config: string): Promise<string> {

@@ -26,9 +26,9 @@ const allowedSkips: readonly { readonly test: RegExp; readonly reason: string }[
   { test: /^\S+ \S+manifests-upgrade\.slow\.test\.ts > /, reason: 'kube-apiserver needs micromamba' },
 ];
 
-/** More failed files than this are not chance. */
+/** More failed files than this indicate a real bug rather than flakiness. */
 const maxRetriedFiles = 4;
-/** A yes that is wrong only sometimes is still a bug, so the tests of the drain gate and the lock get no second run. */
+/** An occasional wrong "safe to stop" is still a bug, so the drain gate and lock tests are never retried. */
 const neverRetried = /drain|one-at-a-time/;
 
 /**
@@ -49,7 +49,7 @@ export function mergeRetry(first: FileResult, retry: readonly FileResult[]): Fil
   return { ...second, flaky: first.failed };
 }
 
-/** Lists the most expensive files, the skips and the failures, and ends with the totals. In CI an unlisted skip fails. */
+/** Lists the most expensive files, skips, failures and totals. In CI, a skip that is not allowed is a failure. */
 export function summarize(
   results: readonly FileResult[],
   { isCi }: { readonly isCi: boolean },

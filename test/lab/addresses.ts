@@ -5,33 +5,33 @@ import { type Listening, listen } from './listen.ts';
 import type { LabMember } from './member.ts';
 import { freePort } from './ports.ts';
 
-/** Restarts one member after the other, so that it advertises this client URL. It listens where it did. */
+/** Restarts each member with a new advertised client URL. The listen addresses do not change. */
 export async function advertise(
   cluster: LabCluster,
-  urlOf: (member: LabMember) => string | Promise<string>,
+  pickUrl: (member: LabMember) => string | Promise<string>,
 ): Promise<void> {
   for (const member of cluster.members) {
-    member.flags = [...member.flags, `--advertise-client-urls=${await urlOf(member)}`];
+    member.flags = [...member.flags, `--advertise-client-urls=${await pickUrl(member)}`];
     await restart(cluster, member);
   }
 }
 
-/** A client URL like that of the member at which nothing listens. */
+/** Returns a URL with the member's scheme and a port that nothing listens on. */
 export const closedUrl = async ({ clientUrl }: LabMember): Promise<string> =>
   `${new URL(clientUrl).protocol}//127.0.0.1:${await freePort()}`;
 
-/** One address for several: each connection leads to the next of `endpoints` as they are then. */
+/** Starts a round-robin TCP proxy. It reads `endpoints` again for each connection. */
 export function balance(endpoints: readonly string[]): Promise<Listening> {
-  let turn = 0;
-  const server = createServer((dialled) => {
-    const target = new URL(endpoints[turn++ % endpoints.length] ?? '');
-    const onward = connect({ host: target.hostname, port: Number(target.port), noDelay: true });
+  let nextIndex = 0;
+  const server = createServer((client) => {
+    const target = new URL(endpoints[nextIndex++ % endpoints.length] ?? '');
+    const upstream = connect({ host: target.hostname, port: Number(target.port), noDelay: true });
     const drop = () => {
-      dialled.destroy();
-      onward.destroy();
+      client.destroy();
+      upstream.destroy();
     };
-    for (const socket of [dialled, onward]) socket.on('error', drop).on('close', drop);
-    dialled.setNoDelay(true).pipe(onward).pipe(dialled);
+    for (const socket of [client, upstream]) socket.on('error', drop).on('close', drop);
+    client.setNoDelay(true).pipe(upstream).pipe(client);
   });
   return listen(server, new URL(endpoints[0] ?? '').protocol.slice(0, -1));
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findMirror } from './apt.ts';
 
-test('a one-line source with options', () => {
+test('finds the mirror in a one-line source with options', () => {
   const text =
     '# deb http://old.invalid/debian x main\ndeb [arch=amd64 signed-by=/k.gpg] http://mirror.invalid/debian bookworm main\n';
   expect(findMirror([{ name: '/etc/apt/sources.list', text }])).toEqual({
@@ -10,7 +10,7 @@ test('a one-line source with options', () => {
   });
 });
 
-test('a deb822 stanza, passing over security, other archives, sources and what is off', () => {
+test('skips security, third-party, source-only and disabled deb822 stanzas', () => {
   const stanzas = [
     'Types: deb\nURIs: http://vendor.invalid/apt\nSuites: any\nComponents: main',
     'Types: deb\nURIs: http://mirror.invalid/debian-security\nSuites: s\nComponents: main',
@@ -22,7 +22,7 @@ test('a deb822 stanza, passing over security, other archives, sources and what i
   expect(findMirror(files)).toEqual({ uri: 'https://mirror.invalid/debian/', signedBy: '/usr/share/keyrings/k.gpg' });
 });
 
-test('none where apt has no Debian archive', () => {
+test('finds no mirror if apt has no Debian archive', () => {
   expect(
     findMirror([{ name: '/etc/apt/sources.list', text: 'deb http://mirror.invalid/ubuntu noble main\n' }]),
   ).toBeUndefined();

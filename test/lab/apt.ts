@@ -7,19 +7,19 @@ const run = promisify(execFile);
 
 export type Mirror = { readonly uri: string; readonly signedBy?: string | undefined };
 
-/** Unpacks Debian packages of another suite into `target`, verified by apt, without touching the system's packages or lists. */
+/** Unpacks apt-verified packages of another Debian suite into `target`, without changing the system's apt state. */
 export async function unpackFromSuite(suite: string, packages: readonly string[], target: string): Promise<void> {
   const mirror = findMirror(await readAptSources());
   if (mirror === undefined) throw new Error('apt names no Debian archive on this machine');
-  const work = `${target}.${process.pid}`;
-  await rm(work, { recursive: true, force: true });
+  const workDir = `${target}.${process.pid}`;
+  await rm(workDir, { recursive: true, force: true });
   try {
-    await mkdir(join(work, 'lists/partial'), { recursive: true });
-    await mkdir(join(work, 'cache/archives/partial'), { recursive: true });
-    await mkdir(join(work, 'root'), { recursive: true });
-    const list = join(work, 'suite.sources');
-    await writeFile(list, sourcesOf(mirror, suite));
-    const apart = [
+    await mkdir(join(workDir, 'lists/partial'), { recursive: true });
+    await mkdir(join(workDir, 'cache/archives/partial'), { recursive: true });
+    await mkdir(join(workDir, 'root'), { recursive: true });
+    const list = join(workDir, 'suite.sources');
+    await writeFile(list, formatSources(mirror, suite));
+    const isolationFlags = [
       '-q',
       '-o',
       `Dir::Etc::sourcelist=${list}`,
@@ -28,53 +28,58 @@ export async function unpackFromSuite(suite: string, packages: readonly string[]
       '-o',
       'Dir::Etc::preferencesparts=-',
     ];
-    apart.push('-o', `Dir::State::Lists=${join(work, 'lists')}`, '-o', `Dir::Cache=${join(work, 'cache')}`);
-    // Lists and packages lie in directories of ours, which apt's sandbox user may not enter.
-    if (process.getuid?.() === 0) apart.push('-o', 'APT::Sandbox::User=root');
-    await run('apt-get', [...apart, '-o', 'Acquire::Languages=none', 'update'], { cwd: work });
-    await run('apt-get', [...apart, 'download', ...packages], { cwd: work });
-    for (const file of await readdir(work)) {
-      if (file.endsWith('.deb')) await run('dpkg', ['-x', join(work, file), join(work, 'root')]);
+    isolationFlags.push(
+      '-o',
+      `Dir::State::Lists=${join(workDir, 'lists')}`,
+      '-o',
+      `Dir::Cache=${join(workDir, 'cache')}`,
+    );
+    // apt's sandbox user has no access to the work directory.
+    if (process.getuid?.() === 0) isolationFlags.push('-o', 'APT::Sandbox::User=root');
+    await run('apt-get', [...isolationFlags, '-o', 'Acquire::Languages=none', 'update'], { cwd: workDir });
+    await run('apt-get', [...isolationFlags, 'download', ...packages], { cwd: workDir });
+    for (const file of await readdir(workDir)) {
+      if (file.endsWith('.deb')) await run('dpkg', ['-x', join(workDir, file), join(workDir, 'root')]);
     }
     await rm(target, { recursive: true, force: true });
-    await rename(join(work, 'root'), target);
+    await rename(join(workDir, 'root'), target);
   } finally {
-    await rm(work, { recursive: true, force: true });
+    await rm(workDir, { recursive: true, force: true });
   }
 }
 
-/** The first Debian archive (no security or updates archive) in apt's sources, with the keyring that signs it. */
+/** Returns the first main Debian archive (not security or updates) in apt's sources, with its signing keyring. */
 export function findMirror(files: readonly { readonly name: string; readonly text: string }[]): Mirror | undefined {
   const mirrors = files.flatMap((file) =>
-    file.name.endsWith('.sources') ? deb822Mirrors(file.text) : oneLineMirrors(file.text),
+    file.name.endsWith('.sources') ? parseDeb822Mirrors(file.text) : parseOneLineMirrors(file.text),
   );
   return mirrors.find((mirror) => /\/debian\/?$/.test(mirror.uri));
 }
 
-function sourcesOf(mirror: Mirror, suite: string): string {
+function formatSources(mirror: Mirror, suite: string): string {
   const signed = mirror.signedBy === undefined ? '' : `Signed-By: ${mirror.signedBy}\n`;
   return `Types: deb\nURIs: ${mirror.uri}\nSuites: ${suite}\nComponents: main\n${signed}`;
 }
 
-function deb822Mirrors(text: string): Mirror[] {
+function parseDeb822Mirrors(text: string): Mirror[] {
   return text.split(/\n\s*\n/).flatMap((stanza) => {
     const lines = stanza
       .split('\n')
       .filter((line) => !line.startsWith('#'))
       .join('\n');
-    const field = (name: string) =>
+    const readField = (name: string) =>
       new RegExp(`^${name}:[ \\t]*((?:.*)(?:\\n[ \\t].*)*)`, 'im').exec(lines)?.[1]?.trim();
-    if (/^enabled:\s*no/im.test(lines) || !/\bdeb\b(?!-)/.test(field('Types') ?? '')) return [];
-    // An embedded key keeps its continuation lines, which deb822 wants indented.
-    const signedBy = field('Signed-By');
-    return (field('URIs') ?? '')
+    if (/^enabled:\s*no/im.test(lines) || !/\bdeb\b(?!-)/.test(readField('Types') ?? '')) return [];
+    // An embedded key keeps its continuation lines, which must be indented in deb822.
+    const signedBy = readField('Signed-By');
+    return (readField('URIs') ?? '')
       .split(/\s+/)
       .filter(Boolean)
       .map((uri) => ({ uri, signedBy }));
   });
 }
 
-function oneLineMirrors(text: string): Mirror[] {
+function parseOneLineMirrors(text: string): Mirror[] {
   return text.split('\n').flatMap((line) => {
     const match = /^\s*deb\s+(?:\[([^\]]*)\]\s+)?(\S+)\s/.exec(line);
     if (match?.[2] === undefined) return [];

@@ -8,7 +8,7 @@ import { currentLeader } from './leadership.ts';
 import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
-/** Creates root with this password and turns authentication on; the lab's own calls carry its token from then on. */
+/** Creates the root user and enables authentication. The lab's later calls use root's token. */
 export async function enableAuth(cluster: LabCluster, password: string): Promise<void> {
   const { api } = await currentLeader(cluster);
   await api.userAdd('root', password);
@@ -18,13 +18,13 @@ export async function enableAuth(cluster: LabCluster, password: string): Promise
   cluster.token = await api.authenticate('root', password);
 }
 
-/** Adds a user that holds no role. */
+/** Adds a user without roles. */
 export async function addUser(cluster: LabCluster, user: string, password: string): Promise<void> {
   const { api } = await currentLeader(cluster);
   await api.userAdd(user, password);
 }
 
-/** The flag that has etcd give JSON Web Tokens, with a key pair of their own. Each change of users and roles makes them useless. */
+/** Returns the flag that makes etcd issue JWTs with a new key pair. Any user or role change invalidates them. */
 export function jwtFlag(): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-jwt-'));
   removeAtExit(directory);
@@ -33,20 +33,19 @@ export function jwtFlag(): string {
     publicKeyEncoding: { type: 'spki', format: 'pem' },
     privateKeyEncoding: { type: 'pkcs1', format: 'pem' },
   });
-  const [open, secret] = [join(directory, 'jwt.pub'), join(directory, 'jwt.key')];
-  writeFileSync(open, pair.publicKey);
-  writeFileSync(secret, pair.privateKey, { mode: 0o600 });
-  return `--auth-token=jwt,pub-key=${open},priv-key=${secret},sign-method=RS256,ttl=10m`;
+  const [publicFile, privateFile] = [join(directory, 'jwt.pub'), join(directory, 'jwt.key')];
+  writeFileSync(publicFile, pair.publicKey);
+  writeFileSync(privateFile, pair.privateKey, { mode: 0o600 });
+  return `--auth-token=jwt,pub-key=${publicFile},priv-key=${privateFile},sign-method=RS256,ttl=10m`;
 }
 
-/** Turns authentication off. */
 export async function disableAuth(cluster: LabCluster): Promise<void> {
   const { api } = await currentLeader(cluster);
   await api.authDisable();
   cluster.token = undefined;
 }
 
-/** A member that was started again does not know the tokens of before, and 3.7 answers nothing to a client that has such a one. */
+/** A restarted member forgets earlier tokens, and etcd 3.7 serves no request that carries an unknown token. */
 export async function renewToken(cluster: LabCluster, { api }: LabMember): Promise<void> {
   const password = cluster.options.auth?.password;
   if (cluster.token === undefined || password === undefined) return;

@@ -12,59 +12,62 @@ const run = promisify(execFile);
 const debianReleases = ['3.4', '3.5'] as const;
 type DebianRelease = (typeof debianReleases)[number];
 
-/** The releases that can be started; a minor release stands for the newest patch release that is at hand. */
+/** The releases that the lab can start. A minor version means its newest available patch release. */
 export const releases = [...debianReleases, ...goReleases] as const;
 export type EtcdVersion = (typeof releases)[number];
-/** etcdctl: where it would be, beside etcd. */
+/** `etcdctl` is the expected path next to etcd. The file might not exist. */
 export type EtcdBinary = { readonly etcd: string; readonly etcdctl: string; readonly version: string };
 
 /** The Debian suites that ship each version, in the order tried. */
 const suites: Record<DebianRelease, readonly string[]> = { '3.4': ['bookworm'], '3.5': ['trixie', 'sid'] };
-const found = new Map<EtcdVersion, Promise<EtcdBinary>>();
+const binaryCache = new Map<EtcdVersion, Promise<EtcdBinary>>();
 
-/** An etcd and etcdctl of this version: from ETCD_BIN_3_4 (3_5, 3_6 …), ETCD_BIN, PATH, the cache, else from apt or built with Go. */
+/** Looks in ETCD_BIN_3_4 (3_5, ...), ETCD_BIN, PATH and the cache, then fetches with apt or builds with Go. */
 export function etcdBinary(version: EtcdVersion): Promise<EtcdBinary> {
-  let binary = found.get(version);
+  let binary = binaryCache.get(version);
   if (binary === undefined) {
     binary = findOrFetch(version);
-    found.set(version, binary);
+    binaryCache.set(version, binary);
   }
   return binary;
 }
 
-/** The same, but only what is on this machine already. */
+/** Like `resolveEtcdBinary`, but never fetches or builds. */
 export async function etcdHere(version: EtcdVersion): Promise<EtcdBinary | undefined> {
-  const named = process.env[versionVariable(version)];
-  if (named !== undefined && named !== '') return matching(await etcdPath(named), version);
-  return (await installed(version)) ?? (await matching(join(rootOf(version), 'usr/bin/etcd'), version));
+  const explicitPath = process.env[toEnvName(version)];
+  if (explicitPath !== undefined && explicitPath !== '')
+    return matchBinary(await resolveEtcdPath(explicitPath), version);
+  return (
+    (await findInstalled(version)) ?? (await matchBinary(join(resolveInstallRoot(version), 'usr/bin/etcd'), version))
+  );
 }
 
-/** Of these releases, those that this run tests: `npm run test:all` leaves out what cannot be built for want of Go. */
-export function testedHere(...wanted: readonly EtcdVersion[]): readonly EtcdVersion[] {
-  const without = process.env.ETCDOC_LAB_WITHOUT?.split(',') ?? [];
-  return wanted.filter((release) => !without.includes(release));
+/** Drops the releases that `npm run test:all` skips because Go is not installed. */
+export function testedHere(...requested: readonly EtcdVersion[]): readonly EtcdVersion[] {
+  const skipped = process.env.ETCDOC_LAB_WITHOUT?.split(',') ?? [];
+  return requested.filter((release) => !skipped.includes(release));
 }
 
 async function findOrFetch(version: EtcdVersion): Promise<EtcdBinary> {
-  const named = process.env[versionVariable(version)];
-  if (named !== undefined && named !== '') {
-    const binary = await inspect(await etcdPath(named));
+  const explicitPath = process.env[toEnvName(version)];
+  if (explicitPath !== undefined && explicitPath !== '') {
+    const binary = await inspectBinary(await resolveEtcdPath(explicitPath));
     if (binary !== undefined && isRelease(binary, version)) return binary;
-    throw new Error(`lab: ${named} is not an etcd ${version}`);
+    throw new Error(`lab: ${explicitPath} is not an etcd ${version}`);
   }
-  const root = rootOf(version);
+  const root = resolveInstallRoot(version);
   return (
     (await etcdHere(version)) ??
     (await withLock(`${root}.lock`, async () => (await etcdHere(version)) ?? (await fetchBinary(version, root))))
   );
 }
 
-async function installed(version: EtcdVersion): Promise<EtcdBinary | undefined> {
-  const named = process.env.ETCD_BIN;
+async function findInstalled(version: EtcdVersion): Promise<EtcdBinary | undefined> {
+  const explicitPath = process.env.ETCD_BIN;
   const candidates = (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, 'etcd'));
-  if (named !== undefined && named !== '') candidates.unshift(await etcdPath(named));
+  if (explicitPath !== undefined && explicitPath !== '') candidates.unshift(await resolveEtcdPath(explicitPath));
   for (const candidate of candidates) {
-    const binary = await matching(candidate, version);
+    const binary = await matchBinary(candidate, version);
     if (binary !== undefined) return binary;
   }
   return undefined;
@@ -72,24 +75,24 @@ async function installed(version: EtcdVersion): Promise<EtcdBinary | undefined> 
 
 async function fetchBinary(version: EtcdVersion, root: string): Promise<EtcdBinary> {
   const failures: string[] = [];
-  for (const { name, bring } of originsOf(version)) {
+  for (const { name, bring } of listOrigins(version)) {
     try {
       await bring(root);
-      const binary = await matching(join(root, 'usr/bin/etcd'), version);
+      const binary = await matchBinary(join(root, 'usr/bin/etcd'), version);
       if (binary !== undefined) return binary;
       failures.push(`${name} has another version`);
     } catch (error) {
-      failures.push(`${name}: ${firstLine(error)}`);
+      failures.push(`${name}: ${summarizeError(error)}`);
     }
   }
   throw new Error(
-    `lab: etcd ${version} is not installed and cannot be fetched (${failures.join('; ')}); set ${versionVariable(version)} to its path`,
+    `lab: etcd ${version} is not installed and cannot be fetched (${failures.join('; ')}); set ${toEnvName(version)} to its path`,
   );
 }
 
 type Origin = { readonly name: string; readonly bring: (root: string) => Promise<void> };
 
-function originsOf(version: EtcdVersion): readonly Origin[] {
+function listOrigins(version: EtcdVersion): readonly Origin[] {
   if (isBuilt(version)) return [{ name: 'Go', bring: (root) => buildServers(version, root) }];
   return suites[version].map((suite) => ({
     name: `Debian ${suite}`,
@@ -97,12 +100,12 @@ function originsOf(version: EtcdVersion): readonly Origin[] {
   }));
 }
 
-async function matching(etcd: string, version: EtcdVersion): Promise<EtcdBinary | undefined> {
-  const binary = await inspect(etcd);
+async function matchBinary(etcd: string, version: EtcdVersion): Promise<EtcdBinary | undefined> {
+  const binary = await inspectBinary(etcd);
   return binary !== undefined && isRelease(binary, version) ? binary : undefined;
 }
 
-async function inspect(etcd: string): Promise<EtcdBinary | undefined> {
+async function inspectBinary(etcd: string): Promise<EtcdBinary | undefined> {
   const etcdctl = join(dirname(etcd), 'etcdctl');
   try {
     await access(etcd, constants.X_OK);
@@ -114,29 +117,29 @@ async function inspect(etcd: string): Promise<EtcdBinary | undefined> {
   }
 }
 
-function versionVariable(version: EtcdVersion): string {
+function toEnvName(version: EtcdVersion): string {
   return `ETCD_BIN_${version.replaceAll('.', '_')}`;
 }
 
-/** Whether it is built with Go, and no package of a distribution. */
 export const isBuilt = (version: EtcdVersion): version is GoRelease =>
   goReleases.some((release) => release === version);
 
-/** Whether this is that release, or a patch release of it. */
+/** Patch releases of `version` match too. */
 const isRelease = (binary: EtcdBinary, version: EtcdVersion): boolean => `${binary.version}.`.startsWith(`${version}.`);
 
-/** Where a release lies that was fetched: one that is built has its whole version in the name, so that a newer one is built anew. */
-const rootOf = (version: EtcdVersion): string => resolveCachePath(isBuilt(version) ? pinnedVersion(version) : version);
+/** A Go build is cached under its full version, so that pinning a newer one triggers a rebuild. */
+const resolveInstallRoot = (version: EtcdVersion): string =>
+  resolveCachePath(isBuilt(version) ? pinnedVersion(version) : version);
 
-async function etcdPath(named: string): Promise<string> {
-  const directory = await stat(named).then(
+async function resolveEtcdPath(explicitPath: string): Promise<string> {
+  const isDirectory = await stat(explicitPath).then(
     (entry) => entry.isDirectory(),
     () => false,
   );
-  return directory ? join(named, 'etcd') : named;
+  return isDirectory ? join(explicitPath, 'etcd') : explicitPath;
 }
 
-function firstLine(error: unknown): string {
+function summarizeError(error: unknown): string {
   const stderr = (error as { stderr?: string }).stderr
     ?.split('\n')
     .find((line) => /^([EW]|go): (?!downloading)/.test(line));

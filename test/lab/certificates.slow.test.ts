@@ -13,32 +13,32 @@ import {
   wrongNameCertificate,
 } from './certificates.ts';
 
-test('client and server trust each other through their authority', async () => {
+test('client and server trust each other through their CA', async () => {
   const authority = await createAuthority();
   const server = await serverCertificate(authority, { names: ['10.0.0.1', 'etcd-1.example'] });
   expect(await handshake(authority, server, await clientCertificate(authority))).toBe('etcdoc-lab');
-  const read = new X509Certificate(server.cert);
-  for (const name of ['localhost', 'etcd-1.example']) expect(read.checkHost(name)).toBe(name);
-  for (const ip of ['127.0.0.1', '::1', '10.0.0.1']) expect(read.checkIP(ip)).toBe(ip);
+  const parsed = new X509Certificate(server.cert);
+  for (const name of ['localhost', 'etcd-1.example']) expect(parsed.checkHost(name)).toBe(name);
+  for (const ip of ['127.0.0.1', '::1', '10.0.0.1']) expect(parsed.checkIP(ip)).toBe(ip);
 });
 
-test('each faulty certificate fails with the fault it is made for', async () => {
+test('each invalid certificate fails with the intended error', async () => {
   const authority = await createAuthority();
   const client = await clientCertificate(authority);
-  const failing = async (server: Pem) => handshake(authority, server, client);
-  await expect(failing(await serverCertificate(authority, expired()))).rejects.toMatchObject({
+  const connectTo = async (server: Pem) => handshake(authority, server, client);
+  await expect(connectTo(await serverCertificate(authority, expired()))).rejects.toMatchObject({
     code: 'CERT_HAS_EXPIRED',
   });
-  await expect(failing(await wrongNameCertificate(authority))).rejects.toMatchObject({
+  await expect(connectTo(await wrongNameCertificate(authority))).rejects.toMatchObject({
     code: 'ERR_TLS_CERT_ALTNAME_INVALID',
   });
-  const stranger = await createAuthority('another CA');
-  await expect(failing(await serverCertificate(stranger))).rejects.toMatchObject({
+  const untrustedCa = await createAuthority('another CA');
+  await expect(connectTo(await serverCertificate(untrustedCa))).rejects.toMatchObject({
     code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
   });
 });
 
-test('a soon-expiring, a nameless and a server-only certificate', async () => {
+test('issues certificates that expire soon, have no common name or are server-only', async () => {
   const authority = await createAuthority();
   const soon = new X509Certificate((await clientCertificate(authority, expiresSoon(3))).cert);
   expect(Math.round((soon.validToDate.getTime() - Date.now()) / 86_400_000)).toBe(3);
@@ -50,7 +50,7 @@ test('a soon-expiring, a nameless and a server-only certificate', async () => {
   ]);
 });
 
-/** A mutual handshake over loopback; gives the client's common name as the server saw it. */
+/** Performs an mTLS handshake on loopback, and returns the client's common name as the server saw it. */
 async function handshake(authority: Authority, serverPem: Pem, clientPem: Pem): Promise<string> {
   const options: TlsOptions = { ...serverPem, ca: authority.pem, requestCert: true, rejectUnauthorized: true };
   const server = createServer(options, (socket) => {

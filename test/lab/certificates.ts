@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
-const day = 86_400_000;
+const dayMs = 86_400_000;
 
 x509.cryptoProvider.set(webcrypto as never);
 
@@ -16,27 +16,26 @@ export type Authority = { readonly pem: string; readonly name: string; readonly 
 export type Usage = 'server' | 'client';
 
 export type CertificateOptions = {
-  /** Common name of the subject; the empty string leaves it out. */
+  /** An empty string omits the subject's common name. */
   readonly commonName?: string | undefined;
-  /** DNS names and IP addresses; by default the loopback ones. */
+  /** DNS names and IP addresses. A server certificate always has the loopback names too. */
   readonly names?: readonly string[] | undefined;
   readonly usage?: readonly Usage[] | undefined;
-  /** Days from now at which validity begins and ends; negative is past. */
+  /** The validity period, in days from now. Negative values are in the past. */
   readonly fromDays?: number | undefined;
   readonly untilDays?: number | undefined;
 };
 
-/** The names a server on loopback is called by. */
 const loopbackNames: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
-/** A new certificate authority (EC P-256). Two of them do not trust each other: that is the wrong-CA case. */
+/** Creates an EC P-256 CA. Create a second one to test an untrusted issuer. */
 export async function createAuthority(name = 'etcdoc lab CA'): Promise<Authority> {
   const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: `CN=${name}`,
     keys,
-    notBefore: new Date(Date.now() - 30 * day),
-    notAfter: new Date(Date.now() + 3650 * day),
+    notBefore: new Date(Date.now() - 30 * dayMs),
+    notAfter: new Date(Date.now() + 3650 * dayMs),
     signingAlgorithm: algorithm,
     extensions: [
       new x509.BasicConstraintsExtension(true, undefined, true),
@@ -46,28 +45,26 @@ export async function createAuthority(name = 'etcdoc lab CA'): Promise<Authority
   return { pem: `${certificate.toString('pem')}\n`, name: certificate.subject, keys };
 }
 
-/** A server certificate for loopback and `names`; may also act as a client, as etcd's JSON gateway needs, unless `usage` says otherwise. */
+/** Valid for loopback and `names`. By default it also allows client auth, which etcd's JSON gateway needs. */
 export function serverCertificate(authority: Authority, options: CertificateOptions = {}): Promise<Pem> {
   const names = [...loopbackNames, ...(options.names ?? [])];
   return issue(authority, { usage: ['server', 'client'], commonName: 'etcd', ...options, names });
 }
 
-/** A client certificate; its common name is what etcd takes for the user when authentication is on. */
+/** With authentication enabled, etcd uses the common name as the user name. */
 export function clientCertificate(authority: Authority, options: CertificateOptions = {}): Promise<Pem> {
   return issue(authority, { usage: ['client'], commonName: 'etcdoc-lab', names: [], ...options });
 }
 
-/** The same certificate, over since `daysAgo` days. */
 export function expired(daysAgo = 1): CertificateOptions {
   return { fromDays: -daysAgo - 30, untilDays: -daysAgo };
 }
 
-/** The same certificate, ending in `days` days. */
 export function expiresSoon(days = 3): CertificateOptions {
   return { untilDays: days };
 }
 
-/** A server certificate that is good in all but its names. */
+/** Issues a server certificate that is valid except for its names. */
 export function wrongNameCertificate(authority: Authority): Promise<Pem> {
   return issue(authority, {
     usage: ['server', 'client'],
@@ -76,7 +73,7 @@ export function wrongNameCertificate(authority: Authority): Promise<Pem> {
   });
 }
 
-/** Writes `<name>.crt` and `<name>.key` (0600) and gives their paths. */
+/** Writes `<name>.crt` and `<name>.key` (0600), and returns their paths. */
 export function writePem(directory: string, name: string, pem: Pem): PemFiles {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const files = { cert: join(directory, `${name}.crt`), key: join(directory, `${name}.key`) };
@@ -85,7 +82,7 @@ export function writePem(directory: string, name: string, pem: Pem): PemFiles {
   return files;
 }
 
-/** Writes the authority's certificate and gives its path. */
+/** Writes the CA certificate and returns its path. */
 export function writeAuthority(directory: string, authority: Authority, name = 'ca'): string {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const file = join(directory, `${name}.crt`);
@@ -96,8 +93,8 @@ export function writeAuthority(directory: string, authority: Authority, name = '
 async function issue(authority: Authority, options: CertificateOptions): Promise<Pem> {
   const { commonName = '', names = [], usage = ['client'], fromDays = -1, untilDays = 365 } = options;
   const keys = await generateKeys();
-  const purposes = usage.map((one) =>
-    one === 'server' ? x509.ExtendedKeyUsage.serverAuth : x509.ExtendedKeyUsage.clientAuth,
+  const purposes = usage.map((purpose) =>
+    purpose === 'server' ? x509.ExtendedKeyUsage.serverAuth : x509.ExtendedKeyUsage.clientAuth,
   );
   const extensions: x509.Extension[] = [
     new x509.BasicConstraintsExtension(false, undefined, true),
@@ -105,8 +102,8 @@ async function issue(authority: Authority, options: CertificateOptions): Promise
     new x509.ExtendedKeyUsageExtension(purposes),
   ];
   if (names.length > 0) {
-    const general = [...new Set(names)].map((value) => ({ type: isIP(value) > 0 ? 'ip' : 'dns', value }) as const);
-    extensions.push(new x509.SubjectAlternativeNameExtension(general));
+    const altNames = [...new Set(names)].map((value) => ({ type: isIP(value) > 0 ? 'ip' : 'dns', value }) as const);
+    extensions.push(new x509.SubjectAlternativeNameExtension(altNames));
   }
   const certificate = await x509.X509CertificateGenerator.create({
     subject: [{ O: ['etcdoc lab'] }, ...(commonName === '' ? [] : [{ CN: [commonName] }])],
@@ -114,8 +111,8 @@ async function issue(authority: Authority, options: CertificateOptions): Promise
     publicKey: keys.publicKey,
     signingKey: authority.keys.privateKey,
     signingAlgorithm: algorithm,
-    notBefore: new Date(Date.now() + fromDays * day),
-    notAfter: new Date(Date.now() + untilDays * day),
+    notBefore: new Date(Date.now() + fromDays * dayMs),
+    notAfter: new Date(Date.now() + untilDays * dayMs),
     extensions,
   });
   const key = await webcrypto.subtle.exportKey('pkcs8', keys.privateKey);

@@ -3,25 +3,25 @@ import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 
 const children = new Set<ChildProcess>();
 const directories = new Set<string>();
-// The kernel kills the child when this process goes, even by SIGKILL.
+// With setpriv, the kernel kills the child when this process dies, even from SIGKILL.
 const setpriv = ['/usr/bin/setpriv', '/bin/setpriv'].find((path) => existsSync(path));
-let hooked = false;
+let hasExitHooks = false;
 
-/** Starts a program in a process group of its own, stdout and stderr appended to `logFile`; it never outlives this process. */
+/** Starts a program in its own process group and appends its output to `logFile`. It never outlives this process. */
 export function startChild(
   command: string,
   args: readonly string[],
   logFile: string,
 ): ChildProcess & { readonly pid: number } {
-  hookExit();
+  installExitHooks();
   const log = openSync(logFile, 'a');
-  const guarded = setpriv === undefined ? [command, ...args] : [setpriv, '--pdeathsig', 'KILL', command, ...args];
-  const [program = command, ...rest] = guarded;
+  const argv = setpriv === undefined ? [command, ...args] : [setpriv, '--pdeathsig', 'KILL', command, ...args];
+  const [program = command, ...rest] = argv;
   // Dozens of Go servers share the cores. With more threads each one spends its time spinning.
-  const env = { GOMAXPROCS: '1', ...plainEnvironment() };
+  const env = { GOMAXPROCS: '1', ...buildCleanEnv() };
   const child = spawn(program, rest, { detached: true, stdio: ['ignore', log, log], env });
   closeSync(log);
-  // A failed spawn shows as a child that has exited; its reader looks at the exit code.
+  // A failed spawn looks like an exited child, and callers check the exit code.
   child.once('error', () => children.delete(child));
   child.once('exit', () => children.delete(child));
   if (child.pid === undefined) throw new Error(`lab: cannot start ${command}`);
@@ -29,60 +29,57 @@ export function startChild(
   return child as ChildProcess & { readonly pid: number };
 }
 
-/** Sends a signal (SIGKILL by default) and resolves when the child has gone. */
+/** Sends a signal and waits for the child to exit. */
 export async function endChild(child: ChildProcess, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
   if (hasExited(child)) return;
-  const gone = new Promise((resolve) => child.once('exit', resolve));
+  const exited = new Promise((resolve) => child.once('exit', resolve));
   child.kill(signal);
-  // A frozen process gets its signal when it wakes.
+  // A stopped process handles the signal only after it is resumed.
   if (signal !== 'SIGKILL') child.kill('SIGCONT');
-  await gone;
+  await exited;
 }
 
-/** Whether the child has ended, by itself or by a signal. */
 export function hasExited(child: ChildProcess): boolean {
   return child.exitCode !== null || child.signalCode !== null;
 }
 
-/** Has a directory removed when this process ends, in case nobody removes it earlier. */
 export function removeAtExit(directory: string): void {
-  hookExit();
+  installExitHooks();
   directories.add(directory);
 }
 
-/** Removes a directory now. */
 export function removeDirectory(directory: string): void {
   rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   directories.delete(directory);
 }
 
-function hookExit(): void {
-  if (hooked) return;
-  hooked = true;
-  process.on('exit', endEverything);
+function installExitHooks(): void {
+  if (hasExitHooks) return;
+  hasExitHooks = true;
+  process.on('exit', cleanUpAll);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     const onSignal = () => {
-      endEverything();
+      cleanUpAll();
       process.off(signal, onSignal);
-      // Nobody else handles it: let it do what it would have done.
+      // Without another handler, re-raise the signal to get its default action.
       if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
     };
     process.on(signal, onSignal);
   }
 }
 
-function endEverything(): void {
+function cleanUpAll(): void {
   for (const child of children) {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
     } catch {
-      // Gone already.
+      // The child has already exited.
     }
   }
   for (const directory of directories) rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
 }
 
-// etcd 3.4 refuses to start when a variable of its own repeats a flag.
-function plainEnvironment(): NodeJS.ProcessEnv {
+// etcd 3.4 refuses to start if an ETCD_ variable duplicates a flag.
+function buildCleanEnv(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(ETCD_|.*_proxy$)/i.test(name)));
 }

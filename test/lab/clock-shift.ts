@@ -4,19 +4,19 @@ import { type Listening, listen } from './listen.ts';
 export type ShiftedClock = Listening & { readonly setSeconds: (seconds: number) => void };
 
 /**
- * The real metrics page of a member behind a clock that is `seconds` off, until it is set: all comes from etcd, only the Date header is moved. A clock of
- * one process alone cannot be set: Go reads it without libc and without a system call, and a time namespace leaves the wall clock as it is.
+ * Proxies a member's metrics page and shifts only its Date header by `seconds`. The clock of a single etcd process
+ * cannot be faked, because Go reads it without libc or a system call, and time namespaces do not affect the wall clock.
  */
 export async function shiftClock(endpoint: string, seconds: number): Promise<ShiftedClock> {
-  let off = seconds;
+  let offsetSeconds = seconds;
   const server = createServer(async (_, response) => {
     try {
-      const real = await fetch(`${endpoint}/metrics`);
-      const page = Buffer.from(await real.arrayBuffer());
-      const stated = Date.parse(real.headers.get('date') ?? '');
-      response.writeHead(real.status, {
-        'content-type': real.headers.get('content-type') ?? 'text/plain',
-        date: new Date(stated + off * 1000).toUTCString(),
+      const upstream = await fetch(`${endpoint}/metrics`);
+      const page = Buffer.from(await upstream.arrayBuffer());
+      const upstreamDate = Date.parse(upstream.headers.get('date') ?? '');
+      response.writeHead(upstream.status, {
+        'content-type': upstream.headers.get('content-type') ?? 'text/plain',
+        date: new Date(upstreamDate + offsetSeconds * 1000).toUTCString(),
       });
       response.end(page);
     } catch {
@@ -25,8 +25,8 @@ export async function shiftClock(endpoint: string, seconds: number): Promise<Shi
   });
   return {
     ...(await listen(server)),
-    setSeconds: (set) => {
-      off = set;
+    setSeconds: (newOffset) => {
+      offsetSeconds = newOffset;
     },
   };
 }

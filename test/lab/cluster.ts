@@ -12,7 +12,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LabClu
       const initialCluster = cluster.members.map((member) => `${member.name}=${member.peerUrl}`).join(',');
       for (const member of cluster.members) {
         await launchMember(member, { initialCluster, state: 'new' });
-        // A new member asks its peers first, and loses a second on each that listens but does not serve yet.
+        // A new member queries its peers first, and waits a second for each one that is listening but not yet serving.
         await untilServesPeers(member);
       }
       await untilReady(cluster.members);
@@ -20,7 +20,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LabClu
       return cluster;
     } catch (error) {
       await cluster.stop();
-      // Another process took a port between the choice and the bind.
+      // Retry if another process took a port before etcd could bind it.
       if (attempt === 3 || !String(error).includes('address already in use')) throw error;
     }
   }

@@ -1,10 +1,9 @@
 import type { ConnectionHere } from '../../src/collector/write-log/connection-here.ts';
 import type { LabCluster } from './lab-cluster.ts';
 
-/** How to reach a lab cluster; anything may be replaced. */
 export function connectionTo(
   cluster: Pick<LabCluster, 'endpoints' | 'tls'>,
-  change: Partial<ConnectionHere> = {},
+  overrides: Partial<ConnectionHere> = {},
 ): ConnectionHere {
   return {
     endpoints: cluster.endpoints,
@@ -13,6 +12,6 @@ export function connectionTo(
     commandTimeoutMs: 5_000,
     metricsUrls: [],
     expand: true,
-    ...change,
+    ...overrides,
   };
 }

@@ -1,28 +1,28 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import type { LabMember } from './member.ts';
 
-/** A control group with a CPU limit. */
+/** A cgroup with a CPU limit. */
 export type CpuLimit = {
   readonly putOn: (member: LabMember) => void;
-  /** Takes the limit off; the members stay in the group. */
+  /** Removes the limit. The members stay in the cgroup. */
   readonly lift: () => void;
-  /** Removes the group; who still runs in it goes to the group above. */
+  /** Moves the remaining processes to the parent cgroup and deletes this one. */
   readonly remove: () => void;
 };
 
-let groups = 0;
+let groupCount = 0;
 
-/** A new control group with this share of one processor, a hundredth at least; undefined where the machine lets us make none. */
+/** `share` is a fraction of one core, at least 0.01. Returns undefined if no cgroup can be created. */
 export function createCpuLimit(share: number): CpuLimit | undefined {
-  const isFirstVersion = existsSync('/sys/fs/cgroup/cpu/cpu.cfs_quota_us');
-  const above = `/sys/fs/cgroup${isFirstVersion ? '/cpu' : ''}`;
-  groups += 1;
-  const group = `${above}/etcdoc-lab-${process.pid}-${groups}`;
-  const quotaFile = `${group}/${isFirstVersion ? 'cpu.cfs_quota_us' : 'cpu.max'}`;
+  const isCgroupV1 = existsSync('/sys/fs/cgroup/cpu/cpu.cfs_quota_us');
+  const parent = `/sys/fs/cgroup${isCgroupV1 ? '/cpu' : ''}`;
+  groupCount += 1;
+  const group = `${parent}/etcdoc-lab-${process.pid}-${groupCount}`;
+  const quotaFile = `${group}/${isCgroupV1 ? 'cpu.cfs_quota_us' : 'cpu.max'}`;
   const remove = () => {
     if (!existsSync(group)) return;
     const pids = readFileSync(`${group}/cgroup.procs`, 'utf8').match(/\d+/g) ?? [];
-    for (const pid of pids) writeFileSync(`${above}/cgroup.procs`, pid);
+    for (const pid of pids) writeFileSync(`${parent}/cgroup.procs`, pid);
     rmdirSync(group);
   };
   try {
@@ -34,7 +34,7 @@ export function createCpuLimit(share: number): CpuLimit | undefined {
   }
   return {
     putOn: ({ pid }) => writeFileSync(`${group}/cgroup.procs`, String(pid)),
-    lift: () => writeFileSync(quotaFile, isFirstVersion ? '-1' : 'max'),
+    lift: () => writeFileSync(quotaFile, isCgroupV1 ? '-1' : 'max'),
     remove,
   };
 }

@@ -1,7 +1,7 @@
 import type { Channel } from './grpc.ts';
 import { decodeMessage, encodeMessage, type Field, integer, type Message, messages, text, texts } from './protobuf.ts';
 
-/** What one member answered to Status; ids in hex, as etcd prints them. */
+/** A Status response. IDs are in hex, as etcd prints them. */
 export type LabStatus = {
   readonly clusterId: string;
   readonly memberId: string;
@@ -15,7 +15,6 @@ export type LabStatus = {
   readonly isLearner: boolean;
 };
 
-/** One row of the member list. */
 export type LabListed = {
   readonly id: string;
   readonly name: string;
@@ -29,11 +28,13 @@ export type Alarm = 'NOSPACE' | 'CORRUPT';
 
 const alarmNumbers: Record<Alarm, number> = { NOSPACE: 1, CORRUPT: 2 };
 
-/** The calls the lab makes on one member, writing ones included; `token` gives the one of authentication when that is on. */
-export function etcdApi(channel: Channel, token: () => string | undefined) {
+/** Creates the lab's read-write client for one member. `getToken` returns undefined unless auth is enabled. */
+export function etcdApi(channel: Channel, getToken: () => string | undefined) {
   const call = async (method: string, fields: readonly Field[] = [], deadlineMs?: number): Promise<Message> =>
-    decodeMessage(await channel.call(`etcdserverpb.${method}`, encodeMessage(fields), { deadlineMs, token: token() }));
-  const alarm = (action: number, member: string, kind: Alarm) =>
+    decodeMessage(
+      await channel.call(`etcdserverpb.${method}`, encodeMessage(fields), { deadlineMs, token: getToken() }),
+    );
+  const callAlarm = (action: number, member: string, kind: Alarm) =>
     call('Maintenance/Alarm', [
       [1, action],
       [2, BigInt(`0x${member}`)],
@@ -41,8 +42,8 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
     ]);
   return {
     status: async (deadlineMs?: number): Promise<LabStatus> =>
-      statusOf(await call('Maintenance/Status', [], deadlineMs)),
-    memberList: async (): Promise<LabListed[]> => messages(await call('Cluster/MemberList'), 2).map(listed),
+      decodeStatus(await call('Maintenance/Status', [], deadlineMs)),
+    memberList: async (): Promise<LabListed[]> => messages(await call('Cluster/MemberList'), 2).map(decodeMember),
     memberAdd: async (peerUrl: string, learner: boolean): Promise<LabListed> => {
       const added = messages(
         await call('Cluster/MemberAdd', [
@@ -52,13 +53,13 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
         2,
       )[0];
       if (added === undefined) throw new Error('lab: MemberAdd named no member');
-      return listed(added);
+      return decodeMember(added);
     },
     memberRemove: (id: string) => call('Cluster/MemberRemove', [[1, BigInt(`0x${id}`)]]),
     memberPromote: (id: string) => call('Cluster/MemberPromote', [[1, BigInt(`0x${id}`)]]),
     moveLeader: (id: string) => call('Maintenance/MoveLeader', [[1, BigInt(`0x${id}`)]]),
-    raiseAlarm: (member: string, kind: Alarm) => alarm(1, member, kind),
-    disarmAlarm: (member: string, kind: Alarm) => alarm(2, member, kind),
+    raiseAlarm: (member: string, kind: Alarm) => callAlarm(1, member, kind),
+    disarmAlarm: (member: string, kind: Alarm) => callAlarm(2, member, kind),
     put: (key: string, value: string | Uint8Array, deadlineMs?: number) =>
       call(
         'KV/Put',
@@ -68,7 +69,7 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
         ],
         deadlineMs,
       ),
-    /** Many puts at once, 128 at most. */
+    /** Writes up to 128 keys in one transaction. */
     putAll: (puts: readonly (readonly [key: string | Uint8Array, value: string | Uint8Array])[]) =>
       call(
         'KV/Txn',
@@ -81,11 +82,11 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
         }),
         20_000,
       ),
-    /** Reads up to 100 keys that begin with `prefix`, or that one key. */
+    /** Reads one key or, with `prefix`, up to 100 keys that start with it. */
     range: (key: string, options: { readonly prefix?: boolean; readonly serializable?: boolean } = {}) =>
       call('KV/Range', [
         [1, key],
-        ...(options.prefix === true ? ([[2, endOf(key)]] as const) : []),
+        ...(options.prefix === true ? ([[2, toRangeEnd(key)]] as const) : []),
         [3, 100],
         [7, options.serializable ?? false],
       ]),
@@ -93,10 +94,10 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
     deleteRange: (prefix: string) =>
       call('KV/DeleteRange', [
         [1, prefix],
-        [2, endOf(prefix)],
+        [2, toRangeEnd(prefix)],
       ]),
     leaseGrant: async (seconds: number): Promise<bigint> => integer(await call('Lease/LeaseGrant', [[1, seconds]]), 2),
-    /** Renews a lease once; a member that does not lead asks the leader. */
+    /** Renews a lease once. A follower forwards the request to the leader. */
     leaseKeepAlive: (lease: bigint, deadlineMs?: number) => call('Lease/LeaseKeepAlive', [[1, lease]], deadlineMs),
     compact: (revision: bigint) =>
       call(
@@ -107,7 +108,7 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
         ],
         10_000,
       ),
-    /** Has what was written so far stored in the database at once, as etcd does before it computes this. */
+    /** Forces a backend commit, because etcd commits pending writes before it computes the hash. */
     hash: () => call('Maintenance/Hash', [], 20_000),
     defragment: () => call('Maintenance/Defragment', [], 20_000),
     authenticate: async (user: string, password: string) =>
@@ -134,7 +135,7 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
       const permission = encodeMessage([
         [1, 2],
         [2, prefix],
-        [3, endOf(prefix)],
+        [3, toRangeEnd(prefix)],
       ]);
       return call('Auth/RoleGrantPermission', [
         [1, role],
@@ -147,16 +148,16 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
   };
 }
 
-function statusOf(message: Message): LabStatus {
+function decodeStatus(message: Message): LabStatus {
   const header = messages(message, 1)[0] ?? new Map();
   const leader = integer(message, 4);
   return {
-    clusterId: hex(integer(header, 1)),
-    memberId: hex(integer(header, 2)),
+    clusterId: toHex(integer(header, 1)),
+    memberId: toHex(integer(header, 2)),
     revision: integer(header, 3),
     version: text(message, 2),
     dbSize: integer(message, 3),
-    leader: leader === 0n ? undefined : hex(leader),
+    leader: leader === 0n ? undefined : toHex(leader),
     raftIndex: integer(message, 5),
     term: integer(message, 6),
     errors: texts(message, 8),
@@ -164,9 +165,9 @@ function statusOf(message: Message): LabStatus {
   };
 }
 
-function listed(message: Message): LabListed {
+function decodeMember(message: Message): LabListed {
   return {
-    id: hex(integer(message, 1)),
+    id: toHex(integer(message, 1)),
     name: text(message, 2),
     peerUrls: texts(message, 3),
     clientUrls: texts(message, 4),
@@ -174,12 +175,12 @@ function listed(message: Message): LabListed {
   };
 }
 
-function hex(id: bigint): string {
+function toHex(id: bigint): string {
   return id.toString(16);
 }
 
-/** The first key after all those that begin with `prefix` (whose last byte is not 0xff). */
-function endOf(prefix: string): Uint8Array {
+/** Returns the range end for a prefix, whose last byte must not be 0xff. */
+function toRangeEnd(prefix: string): Uint8Array {
   const bytes = Buffer.from(prefix);
   const last = bytes.length - 1;
   bytes[last] = (bytes[last] ?? 0) + 1;

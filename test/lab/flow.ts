@@ -1,90 +1,91 @@
 import type { Socket } from 'node:net';
 
-/** What can be done to the bytes that travel one way between two ends. */
+/** Injects faults into one direction of a network link. */
 export type Flow = {
-  /** Nothing arrives any more, connections stay open, as with packets dropped. */
+  /** Stops delivery but keeps connections open, like dropped packets. */
   readonly cut: () => void;
-  /** Everything arrives this many milliseconds later. */
   readonly delay: (milliseconds: number) => void;
-  /** Loses pieces of more than so many bytes, as a tunnel does whose MTU is too small: that connection is silent from then on. */
+  /** Drops larger chunks, like a tunnel whose MTU is too small. The affected connection then stays silent. */
   readonly loseAbove: (bytes: number) => void;
-  /** Ends all faults; what was held back arrives. A connection that has lost something ends. */
+  /** Clears all faults and delivers buffered data. A connection that lost data is closed at its next chunk. */
   readonly heal: () => void;
   readonly isCut: () => boolean;
-  /** Carries what `source` sends to `sink`, under the rules of this flow. */
+  /** Pipes `source` to `sink`, subject to this flow's faults. */
   readonly carry: (source: Socket, sink: Socket) => void;
 };
 
-type Item = { readonly due: number; readonly what: Buffer | 'end' | 'close' };
+type QueuedItem = { readonly due: number; readonly what: Buffer | 'end' | 'close' };
 
-const highWater = 1 << 20;
+const highWaterBytes = 1 << 20;
 
-/** A flow without faults. */
 export function openFlow(): Flow {
   let cut = false;
   let delayMs = 0;
-  let mostBytes = Number.POSITIVE_INFINITY;
-  const moves = new Set<() => void>();
-  const change = (nowCut: boolean, nowDelayMs: number) => {
-    cut = nowCut;
-    delayMs = nowDelayMs;
-    for (const move of moves) move();
+  let maxChunkBytes = Number.POSITIVE_INFINITY;
+  const flushers = new Set<() => void>();
+  const setFaults = (nextCut: boolean, nextDelayMs: number) => {
+    cut = nextCut;
+    delayMs = nextDelayMs;
+    for (const flush of flushers) flush();
   };
   return {
-    cut: () => change(true, delayMs),
-    delay: (milliseconds) => change(cut, milliseconds),
+    cut: () => setFaults(true, delayMs),
+    delay: (milliseconds) => setFaults(cut, milliseconds),
     loseAbove: (bytes) => {
-      mostBytes = bytes;
+      maxChunkBytes = bytes;
     },
     heal: () => {
-      mostBytes = Number.POSITIVE_INFINITY;
-      change(false, 0);
+      maxChunkBytes = Number.POSITIVE_INFINITY;
+      setFaults(false, 0);
     },
     isCut: () => cut,
     carry: (source, sink) => {
-      const held: Item[] = [];
-      let heldBytes = 0;
+      const queue: QueuedItem[] = [];
+      let queuedBytes = 0;
       let timer: NodeJS.Timeout | undefined;
       let hasLost = false;
-      const move = () => {
+      const deliver = (payload: QueuedItem['what']) => {
+        if (payload === 'close') {
+          flushers.delete(flush);
+          sink.destroy();
+        } else if (payload === 'end') sink.end();
+        else {
+          queuedBytes -= payload.length;
+          if (!sink.destroyed) sink.write(payload);
+        }
+      };
+      const flush = () => {
         clearTimeout(timer);
         while (!cut) {
-          const item = held[0];
+          const item = queue[0];
           if (item === undefined) break;
-          const wait = item.due - performance.now();
-          if (wait > 0.5) {
-            timer = setTimeout(move, wait);
+          const waitMs = item.due - performance.now();
+          if (waitMs > 0.5) {
+            timer = setTimeout(flush, waitMs);
             break;
           }
-          held.shift();
-          if (item.what === 'close') {
-            moves.delete(move);
-            sink.destroy();
-          } else if (item.what === 'end') sink.end();
-          else {
-            heldBytes -= item.what.length;
-            if (!sink.destroyed) sink.write(item.what);
-          }
+          queue.shift();
+          deliver(item.what);
         }
-        if (heldBytes < highWater) source.resume();
+        if (queuedBytes < highWaterBytes) source.resume();
       };
-      // An end or a reset travels like data: a cut hides it too.
-      const hold = (what: Item['what']) => {
-        held.push({ due: performance.now() + delayMs, what });
-        move();
+      // A FIN or reset is queued like data, so a cut hides it too.
+      const enqueue = (payload: QueuedItem['what']) => {
+        queue.push({ due: performance.now() + delayMs, what: payload });
+        flush();
       };
-      moves.add(move);
+      flushers.add(flush);
       source.on('data', (chunk: Buffer) => {
-        hasLost ||= chunk.length > mostBytes;
-        if (hasLost && mostBytes === Number.POSITIVE_INFINITY) source.destroy();
+        hasLost ||= chunk.length > maxChunkBytes;
+        if (hasLost && maxChunkBytes === Number.POSITIVE_INFINITY) source.destroy();
         if (hasLost) return;
-        heldBytes += chunk.length;
-        if (heldBytes >= highWater) source.pause();
-        hold(chunk);
+        queuedBytes += chunk.length;
+        if (queuedBytes >= highWaterBytes) source.pause();
+        enqueue(chunk);
       });
-      source.on('end', () => hold('end'));
+      source.on('end', () => enqueue('end'));
       source.on('error', () => undefined);
-      source.on('close', () => hold('close'));
+      source.on('close', () => enqueue('close'));
     },
   };
 }

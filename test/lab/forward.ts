@@ -1,44 +1,44 @@
 import { connect, createServer } from 'node:net';
 import { type Listening, listen } from './listen.ts';
 
-/** An address that leads to another one, as a DNS name or a load balancer does. */
+/** A TCP proxy that stands in for a DNS name or a load balancer. */
 export type Forward = Listening & {
-  /** Ends its connections and leads elsewhere. */
+  /** Closes the open connections and switches to another endpoint. */
   readonly leadTo: (endpoint: string) => void;
-  /** Its present connections stay open and carry nothing any more, as when a firewall has forgotten them; new ones work. */
+  /** Silently drops all traffic on open connections, like a firewall that lost their state. New connections work. */
   readonly forget: () => void;
 };
 
-/** Forwards TCP to the host and port of `endpoint`; a new connection carries nothing for its first `slowMs`. */
-export async function forward(endpoint: string, slowMs = 0): Promise<Forward> {
+/** Proxies TCP to the host and port of `endpoint`. Each new connection stalls for its first `stallMs`. */
+export async function forward(endpoint: string, stallMs = 0): Promise<Forward> {
   let target = new URL(endpoint);
-  let end = new AbortController();
-  let forgetting = new AbortController();
-  const server = createServer((dialled) => {
-    const onward = connect({ host: target.hostname, port: Number(target.port), noDelay: true });
+  let disconnect = new AbortController();
+  let blackhole = new AbortController();
+  const server = createServer((client) => {
+    const upstream = connect({ host: target.hostname, port: Number(target.port), noDelay: true });
     const drop = () => {
-      dialled.destroy();
-      onward.destroy();
+      client.destroy();
+      upstream.destroy();
     };
-    end.signal.addEventListener('abort', drop);
-    for (const socket of [dialled, onward]) socket.on('error', drop).on('close', drop);
-    const carry = () => dialled.pipe(onward).pipe(dialled);
-    if (slowMs === 0) carry();
-    else setTimeout(carry, slowMs);
-    forgetting.signal.addEventListener('abort', () => {
-      for (const socket of [dialled, onward]) socket.unpipe().resume();
+    disconnect.signal.addEventListener('abort', drop);
+    for (const socket of [client, upstream]) socket.on('error', drop).on('close', drop);
+    const startPiping = () => client.pipe(upstream).pipe(client);
+    if (stallMs === 0) startPiping();
+    else setTimeout(startPiping, stallMs);
+    blackhole.signal.addEventListener('abort', () => {
+      for (const socket of [client, upstream]) socket.unpipe().resume();
     });
   });
   return {
     ...(await listen(server)),
-    leadTo: (changed) => {
-      target = new URL(changed);
-      end.abort();
-      end = new AbortController();
+    leadTo: (nextEndpoint) => {
+      target = new URL(nextEndpoint);
+      disconnect.abort();
+      disconnect = new AbortController();
     },
     forget: () => {
-      forgetting.abort();
-      forgetting = new AbortController();
+      blackhole.abort();
+      blackhole = new AbortController();
     },
   };
 }

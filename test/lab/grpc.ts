@@ -5,7 +5,7 @@ import {
   type SecureClientSessionOptions,
 } from 'node:http2';
 
-/** A gRPC status that is not OK, or (code -1) a connection that gave no status. */
+/** A non-OK gRPC status. Code -1 means that the connection failed without a status. */
 export class GrpcError extends Error {
   readonly code: number;
   constructor(code: number, message: string) {
@@ -18,15 +18,15 @@ export class GrpcError extends Error {
 type CallOptions = { readonly deadlineMs?: number | undefined; readonly token?: string | undefined };
 
 export type Channel = {
-  /** One unary call: message bytes in, message bytes out; fails with GrpcError. */
+  /** Makes a unary call with an encoded message. Rejects with GrpcError. */
   readonly call: (method: string, request: Uint8Array, options?: CallOptions) => Promise<Uint8Array>;
   readonly close: () => void;
 };
 
-/** A gRPC channel to one server, connected at the first call and again after a loss. It shares no code with the product, so it can contradict it. */
+/** Connects lazily and reconnects after a failure. It shares no code with etcdoc, so it is an independent check. */
 export function openChannel(url: string, tls: SecureClientSessionOptions | undefined): Channel {
   let session: ClientHttp2Session | undefined;
-  const connected = () => {
+  const ensureSession = () => {
     if (session === undefined || session.closed || session.destroyed) {
       session = connect(url, tls ?? {});
       session.setMaxListeners(0);
@@ -36,17 +36,18 @@ export function openChannel(url: string, tls: SecureClientSessionOptions | undef
     return session;
   };
   return {
-    call: (method, request, options = {}) => unary(connected(), method, request, options, () => session?.destroy()),
+    call: (method, request, options = {}) =>
+      callUnary(ensureSession(), method, request, options, () => session?.destroy()),
     close: () => session?.destroy(),
   };
 }
 
-function unary(
+function callUnary(
   session: ClientHttp2Session,
   method: string,
   request: Uint8Array,
   options: CallOptions,
-  abandon: () => void,
+  dropSession: () => void,
 ): Promise<Uint8Array> {
   const { deadlineMs = 5_000, token } = options;
   return new Promise((resolve, reject) => {
@@ -63,17 +64,18 @@ function unary(
     const timer = setTimeout(() => {
       settle(new GrpcError(4, `no answer within ${deadlineMs} ms`));
       stream.destroy();
-      // A frozen server leaves the connection useless; the next call makes a new one.
-      abandon();
+      // The connection to a frozen server is useless, so the next call reconnects.
+      dropSession();
     }, deadlineMs + 250);
-    const lost = (error?: Error) => settle(new GrpcError(-1, error?.message ?? 'closed without a response'));
+    const onConnectionLost = (error?: Error) =>
+      settle(new GrpcError(-1, error?.message ?? 'closed without a response'));
     const settle = (failure?: GrpcError) => {
       clearTimeout(timer);
-      session.off('error', lost);
+      session.off('error', onConnectionLost);
       if (failure !== undefined) reject(failure);
       else resolve(Buffer.concat(chunks).subarray(5));
     };
-    session.once('error', lost);
+    session.once('error', onConnectionLost);
     stream.on('response', (received) => {
       if (received['grpc-status'] !== undefined) status = received;
     });
@@ -81,10 +83,10 @@ function unary(
       status = received;
     });
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-    stream.on('error', lost);
+    stream.on('error', onConnectionLost);
     stream.on('close', () => {
       const code = status['grpc-status'];
-      if (code === undefined) lost();
+      if (code === undefined) onConnectionLost();
       else if (code === '0') settle();
       else
         settle(

@@ -2,15 +2,14 @@ import { createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from '
 import { pipeline } from 'node:stream';
 import { type Listening, listen } from './listen.ts';
 
-/** What the fake server does with one method. */
 export type GrpcAnswer =
-  /** One message, these bytes whether they are protobuf or not, and status OK. */
+  /** One message, which need not be valid protobuf, and status OK. */
   | { readonly message: Uint8Array }
-  /** These messages, each when the client takes it, and then status OK. */
+  /** A stream of messages that respects backpressure, and then status OK. */
   | { readonly messages: AsyncIterable<Uint8Array> }
-  /** A status and its message, sent as it stands unless it holds bytes that HTTP/2 forbids: encode those with %. */
+  /** `text` is sent verbatim, so percent-encode any bytes that HTTP/2 forbids. */
   | { readonly status: number; readonly text?: string | undefined; readonly trailersOnly?: boolean | undefined }
-  /** These bytes as the body, without a frame around them, and status OK. */
+  /** An unframed body, and status OK. */
   | { readonly raw: Uint8Array }
   | { readonly http: number; readonly contentType?: string | undefined; readonly body?: string | undefined }
   | 'never'
@@ -21,7 +20,10 @@ export type GrpcAnswer =
 export type GrpcAnswers = Record<string, GrpcAnswer | ((headers: IncomingHttpHeaders) => GrpcAnswer)>;
 export type FakeGrpc = Listening & { readonly answers: GrpcAnswers; readonly calls: readonly string[] };
 
-/** A plain-text HTTP/2 server that answers by method, such as 'Maintenance/Status'; the record may be changed while it runs, other methods are unimplemented. */
+/**
+ * Starts a plaintext HTTP/2 server with a response per method, such as 'Maintenance/Status'. The responses can be
+ * changed while it runs. Other methods return UNIMPLEMENTED.
+ */
 export async function startFakeGrpc(answers: GrpcAnswers): Promise<FakeGrpc> {
   const calls: string[] = [];
   const server = createServer();
@@ -29,49 +31,49 @@ export async function startFakeGrpc(answers: GrpcAnswers): Promise<FakeGrpc> {
     const method = String(headers[':path']).replace(/^\/(etcdserverpb\.)?/, '');
     calls.push(method);
     stream.on('error', () => undefined);
-    const found = answers[method] ?? { status: 12, text: `unknown method ${method}` };
-    // The client's message is read first: a reset before that would look like another fault.
+    const handler = answers[method] ?? { status: 12, text: `unknown method ${method}` };
+    // Read the request first, because an earlier reset would look like a different fault.
     stream.resume().on('end', () => {
-      // A client that has gone meanwhile waits for nothing.
-      if (!stream.destroyed) respond(stream, typeof found === 'function' ? found(headers) : found);
+      // The client might have disconnected in the meantime.
+      if (!stream.destroyed) respond(stream, typeof handler === 'function' ? handler(headers) : handler);
     });
   });
   return { ...(await listen(server)), answers, calls };
 }
 
-/** A length-prefixed gRPC frame; `claimed` lies about the length. */
-export function grpcFrame(message: Uint8Array, claimed = message.length, compressed = false): Uint8Array {
+/** Encodes a length-prefixed gRPC frame. `claimedLength` lets a test send a wrong length. */
+export function grpcFrame(message: Uint8Array, claimedLength = message.length, compressed = false): Uint8Array {
   const prefix = Buffer.alloc(5);
   prefix.writeUInt8(compressed ? 1 : 0, 0);
-  prefix.writeUInt32BE(claimed, 1);
+  prefix.writeUInt32BE(claimedLength, 1);
   return Buffer.concat([prefix, message]);
 }
 
-function respond(stream: ServerHttp2Stream, answer: GrpcAnswer): void {
+function respond(stream: ServerHttp2Stream, response: GrpcAnswer): void {
   const head = { ':status': 200, 'content-type': 'application/grpc' };
-  if (answer === 'never') return;
-  if (answer === 'reset') return void stream.close(2);
-  if (answer === 'close') return void stream.session?.destroy();
-  if (answer === 'no-trailers') return void stream.respond(head, { endStream: true });
-  if ('http' in answer) {
-    stream.respond({ ':status': answer.http, 'content-type': answer.contentType ?? 'text/plain' });
-    return void stream.end(answer.body ?? '');
+  if (response === 'never') return;
+  if (response === 'reset') return void stream.close(2);
+  if (response === 'close') return void stream.session?.destroy();
+  if (response === 'no-trailers') return void stream.respond(head, { endStream: true });
+  if ('http' in response) {
+    stream.respond({ ':status': response.http, 'content-type': response.contentType ?? 'text/plain' });
+    return void stream.end(response.body ?? '');
   }
-  if ('status' in answer) {
-    const trailers = { 'grpc-status': String(answer.status), 'grpc-message': answer.text ?? '' };
-    if (answer.trailersOnly === true) return void stream.respond({ ...head, ...trailers }, { endStream: true });
-    return void begin(trailers).end();
+  if ('status' in response) {
+    const trailers = { 'grpc-status': String(response.status), 'grpc-message': response.text ?? '' };
+    if (response.trailersOnly === true) return void stream.respond({ ...head, ...trailers }, { endStream: true });
+    return void sendHeaders(trailers).end();
   }
-  const open = begin({ 'grpc-status': '0' });
-  if ('messages' in answer) pipeline(framesOf(answer.messages), open, () => undefined);
-  else open.end('raw' in answer ? answer.raw : grpcFrame(answer.message));
+  const body = sendHeaders({ 'grpc-status': '0' });
+  if ('messages' in response) pipeline(encodeFrames(response.messages), body, () => undefined);
+  else body.end('raw' in response ? response.raw : grpcFrame(response.message));
 
-  function begin(trailers: Record<string, string>): ServerHttp2Stream {
+  function sendHeaders(trailers: Record<string, string>): ServerHttp2Stream {
     stream.respond(head, { waitForTrailers: true });
     return stream.on('wantTrailers', () => stream.sendTrailers(trailers));
   }
 }
 
-async function* framesOf(messages: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* encodeFrames(messages: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const message of messages) yield grpcFrame(message);
 }

@@ -3,22 +3,22 @@ import type { Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { type Listening, listen } from './listen.ts';
 
-export type HostileKind = keyof typeof behaviours;
+export type HostileKind = keyof typeof behaviors;
 export type HostileServer = Listening & {
-  /** What it does from the next request on. */
+  /** Takes effect from the next request. */
   readonly become: (kind: HostileKind, body?: string) => void;
-  /** How many requests reached it. */
+  /** The number of requests received. */
   readonly requests: () => number;
 };
 
-type Answer = (response: ServerResponse, socket: Socket, body: string) => void;
+type Handler = (response: ServerResponse, socket: Socket, body: string) => void;
 
 const html = '<!DOCTYPE html><html><body><form action="/login">Sign in</form></body></html>';
 const chunk = Buffer.alloc(64 * 1024, 'etcd_server_has_leader 1\n');
 let bomb: Buffer | undefined;
 
-/** Ways a metrics or health endpoint can misbehave; `body` is the page that the truncating and dripping ones begin to serve. */
-const behaviours = {
+/** Ways for a metrics or health endpoint to misbehave. `body` is the page to serve, truncate or drip-feed. */
+const behaviors = {
   good: (response, _socket, body) => void response.end(body),
   empty: (response) => void response.end(),
   'truncated-with-length': (response, socket, body) => {
@@ -26,10 +26,10 @@ const behaviours = {
     response.write(body, () => socket.destroy());
   },
   'truncated-chunked': (response, socket, body) => void response.write(body, () => socket.destroy()),
-  // Without a length the end of the connection is the end of the body: nothing says that it was cut.
+  // Without a length, closing the connection ends the body, so the client cannot detect the truncation.
   'truncated-without-length': (_response, socket, body) => {
-    const cut = body.slice(0, Math.ceil(body.length / 2));
-    socket.end(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\nconnection: close\r\n\r\n${cut}`);
+    const truncated = body.slice(0, Math.ceil(body.length / 2));
+    socket.end(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\nconnection: close\r\n\r\n${truncated}`);
   },
   garbage: (response) =>
     void response.end(Buffer.from(Array.from({ length: 4096 }, (_, index) => (index * 151 + 7) % 256))),
@@ -39,13 +39,13 @@ const behaviours = {
     const timer = setInterval(() => response.write(body[sent++ % body.length] ?? '\n'), 100);
     socket.once('close', () => clearInterval(timer));
   },
-  // Goes on for ever, as fast as it is read.
+  // Streams endlessly, as fast as the client reads.
   huge: (response, socket) => {
-    const more = () => {
+    const writeUntilFull = () => {
       while (!socket.destroyed && response.write(chunk));
     };
-    response.on('drain', more);
-    more();
+    response.on('drain', writeUntilFull);
+    writeUntilFull();
   },
   'long-line': (response) => void response.end(`etcd_x{a="${'y'.repeat(8 << 20)}"} 1\n`),
   'gzip-bomb': (response) => {
@@ -67,23 +67,23 @@ const behaviours = {
     void socket.end(`HTTP/1.1 200 OK\r\nx-big: ${'h'.repeat(64 * 1024)}\r\n\r\nok`),
   'never-answers': () => undefined,
   reset: (_response, socket) => void socket.resetAndDestroy(),
-  // Node's own server refuses to send such a status line; the wire does not.
+  // Node's HTTP server rejects this status line, so it is written directly to the socket.
   'escape-status': (_response, socket) =>
     void socket.end(
       'HTTP/1.1 503 \u001b[2J\u001b]0;owned\u0007\u009b31m gone\r\ncontent-length: 0\r\nconnection: close\r\n\r\n',
       'latin1',
     ),
-} as const satisfies Record<string, Answer>;
+} as const satisfies Record<string, Handler>;
 
-/** An HTTP server on loopback that misbehaves as told, whatever the path. */
+/** Starts an HTTP server on loopback that misbehaves in the same way on every path. */
 export async function startHostileHttp(kind: HostileKind, body = 'etcd_server_has_leader 1\n'): Promise<HostileServer> {
   let current: { readonly kind: HostileKind; readonly body: string } = { kind, body };
   let requests = 0;
   const server = createServer((request, response) => {
     requests += 1;
     response.on('error', () => undefined);
-    const answer: Answer = behaviours[current.kind];
-    answer(response, request.socket, current.body);
+    const handle: Handler = behaviors[current.kind];
+    handle(response, request.socket, current.body);
   });
   const listening = await listen(server);
   return {

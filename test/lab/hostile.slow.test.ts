@@ -9,14 +9,19 @@ import { type HostileKind, startHostileHttp } from './hostile-http.ts';
 import { refusedUrl, startSilentTcp } from './hostile-tcp.ts';
 import { encodeMessage } from './protobuf.ts';
 
-type Seen = { readonly status: number; readonly message: string; readonly bytes: number; readonly complete: boolean };
+type ResponseSummary = {
+  readonly status: number;
+  readonly message: string;
+  readonly bytes: number;
+  readonly complete: boolean;
+};
 
-const open: { close: () => Promise<void> }[] = [];
+const servers: { close: () => Promise<void> }[] = [];
 afterEach(async () => {
-  await Promise.all(open.splice(0).map((one) => one.close()));
+  await Promise.all(servers.splice(0).map((server) => server.close()));
 });
 
-const cases: readonly [HostileKind, Partial<Seen> | RegExp][] = [
+const cases: readonly [HostileKind, Partial<ResponseSummary> | RegExp][] = [
   ['good', { status: 200, bytes: 10, complete: true }],
   ['truncated-with-length', /ECONNRESET/],
   ['truncated-chunked', /ECONNRESET/],
@@ -34,26 +39,27 @@ const cases: readonly [HostileKind, Partial<Seen> | RegExp][] = [
   ['escape-status', { status: 503, message: '\u001b[2J\u001b]0;owned\u0007\u009b31m gone' }],
 ];
 
-test.each(cases)('the hostile HTTP server is %s', async (kind, expected) => {
+test.each(cases)('the hostile HTTP server simulates %s', async (kind, expected) => {
   const server = await startHostileHttp(kind, '0123456789');
-  open.push(server);
-  const endless = expected instanceof RegExp && expected.test('ABORT');
-  if (expected instanceof RegExp) await expect(fetchOnce(server.url, endless ? 400 : 10_000)).rejects.toThrow(expected);
+  servers.push(server);
+  const isEndless = expected instanceof RegExp && expected.test('ABORT');
+  if (expected instanceof RegExp)
+    await expect(fetchOnce(server.url, isEndless ? 400 : 10_000)).rejects.toThrow(expected);
   else expect(await fetchOnce(server.url)).toMatchObject(expected);
   expect(server.requests()).toBe(1);
 });
 
 test('a gzip bomb is small on the wire', async () => {
   const server = await startHostileHttp('gzip-bomb');
-  open.push(server);
+  servers.push(server);
   const { bytes } = await fetchOnce(server.url);
   expect(bytes).toBeGreaterThan(1_000);
   expect(bytes).toBeLessThan(200_000);
 });
 
-test('the silent server accepts and says nothing; a refused address refuses', async () => {
+test('the silent server accepts connections, and an unused port refuses them', async () => {
   const server = await startSilentTcp();
-  open.push(server);
+  servers.push(server);
   const socket = connectTcp(server.port, '127.0.0.1');
   await new Promise((resolve) => socket.once('connect', resolve));
   socket.destroy();
@@ -61,7 +67,7 @@ test('the silent server accepts and says nothing; a refused address refuses', as
   await expect(fetchOnce(await refusedUrl())).rejects.toThrow(/ECONNREFUSED/);
 });
 
-test('the fake gRPC server gives messages, statuses, silence and resets as told', async () => {
+test('the fake gRPC server sends messages and statuses, hangs or resets as configured', async () => {
   const server = await startFakeGrpc({
     'Maintenance/Status': {
       message: encodeMessage([
@@ -71,7 +77,7 @@ test('the fake gRPC server gives messages, statuses, silence and resets as told'
     },
     'Cluster/MemberList': { status: 14, text: '%1b[31mgone%0anext', trailersOnly: true },
   });
-  open.push(server);
+  servers.push(server);
   const channel = openChannel(server.url, undefined);
   const api = etcdApi(channel, () => undefined);
   expect(await api.status()).toMatchObject({ version: '3.9.\u001b[2J', leader: 'ffffffffffffffff' });
@@ -91,9 +97,9 @@ test('the fake gRPC server gives messages, statuses, silence and resets as told'
   api.close();
 });
 
-test('an HTTP answer where gRPC is expected', async () => {
+test('the fake gRPC server can send a plain HTTP error', async () => {
   const server = await startFakeGrpc({ 'KV/Range': { http: 502, contentType: 'text/html', body: '<html>' } });
-  open.push(server);
+  servers.push(server);
   const session = connect(server.url);
   const status = await new Promise((resolve) => {
     const stream = session.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' });
@@ -104,14 +110,14 @@ test('an HTTP answer where gRPC is expected', async () => {
   expect(status).toBe(502);
 });
 
-function fetchOnce(url: string, timeoutMs = 10_000): Promise<Seen> {
+function fetchOnce(url: string, timeoutMs = 10_000): Promise<ResponseSummary> {
   return new Promise((resolve, reject) => {
     const fail = (error: NodeJS.ErrnoException) => reject(new Error(`${error.code ?? ''} ${error.message}`));
-    const sent = request(url, { agent: false, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
+    const clientRequest = request(url, { agent: false, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
       let bytes = 0;
       response.on('data', (chunk: Buffer) => {
         bytes += chunk.length;
-        if (bytes > 4 << 20) sent.destroy(new Error('too much'));
+        if (bytes > 4 << 20) clientRequest.destroy(new Error('too much'));
       });
       response.on('error', fail);
       response.on('end', () => {
@@ -119,7 +125,7 @@ function fetchOnce(url: string, timeoutMs = 10_000): Promise<Seen> {
         resolve({ status: statusCode, message: statusMessage, bytes, complete });
       });
     });
-    sent.on('error', fail);
-    sent.end();
+    clientRequest.on('error', fail);
+    clientRequest.end();
   });
 }

@@ -8,15 +8,15 @@ import { eventually } from './wait.ts';
 
 const run = promisify(execFile);
 
-/** A host with a loopback of its own: a network namespace, linked to the other hosts by a switch. */
+/** A network namespace with its own loopback, connected to the other hosts by a bridge. */
 export type LabHost = {
-  /** Where the other hosts reach it. */
+  /** The IP address on the bridge. */
   readonly address: string;
-  /** The words before a command that make it run there. */
+  /** Prepend these arguments to a command to run it on this host. */
   readonly enter: readonly string[];
-  /** Starts a program there, its output in a file of this name; it ends with the hosts. */
+  /** Starts a program on this host and logs its output under `name`. It is killed when the hosts stop. */
   readonly start: (name: string, command: string, args: readonly string[]) => ChildProcess;
-  /** What a program started there has written. */
+  /** Returns the output of the program that was started as `name`. */
   readonly output: (name: string) => string;
 };
 
@@ -26,8 +26,8 @@ export type LabHosts = {
   readonly stop: () => Promise<void>;
 };
 
-/** Hosts in network namespaces that end with this process and touch nothing of the machine's own network. Needs root and iproute2. */
-export async function openHosts(amount: number): Promise<LabHosts> {
+/** The hosts disappear with this process and do not affect the machine's network. Needs root and iproute2. */
+export async function openHosts(count: number): Promise<LabHosts> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-hosts-'));
   removeAtExit(directory);
   const children: ChildProcess[] = [];
@@ -41,16 +41,16 @@ export async function openHosts(amount: number): Promise<LabHosts> {
     removeDirectory(directory);
   };
   try {
-    const spaces = await Promise.all(
-      Array.from({ length: amount + 1 }, async (_, index) => {
+    const namespacePids = await Promise.all(
+      Array.from({ length: count + 1 }, async (_, index) => {
         const child = start(`space-${index}`, 'unshare', ['--net', 'sleep', 'infinity']);
-        await untilApart(child, join(directory, `space-${index}.log`));
+        await waitForNamespace(child, join(directory, `space-${index}.log`));
         return child.pid ?? 0;
       }),
     );
-    const [middle = 0, ...pids] = spaces;
+    const [bridgePid = 0, ...pids] = namespacePids;
     const addresses = pids.map((_, index) => `10.77.0.${11 + index}`);
-    await configure(middle, [
+    await runIpCommands(bridgePid, [
       'link add switch type bridge',
       'link set switch up',
       ...pids.flatMap((pid, index) => [
@@ -58,19 +58,19 @@ export async function openHosts(amount: number): Promise<LabHosts> {
         `link set port${index} master switch up`,
       ]),
     ]);
-    const own = pids.map((pid, index) =>
-      configure(pid, ['link set lo up', `address add ${addresses[index]}/24 dev eth0`, 'link set eth0 up']),
+    const hostSetups = pids.map((pid, index) =>
+      runIpCommands(pid, ['link set lo up', `address add ${addresses[index]}/24 dev eth0`, 'link set eth0 up']),
     );
-    await Promise.all(own);
+    await Promise.all(hostSetups);
     const hosts = pids.map((pid, index): LabHost => {
       const enter = ['nsenter', `--net=/proc/${pid}/ns/net`];
-      const log = (name: string) => `host-${index + 1}-${name}`;
+      const toLogName = (name: string) => `host-${index + 1}-${name}`;
       return {
         address: addresses[index] ?? '',
         enter,
-        start: (name, command, args) => start(log(name), 'nsenter', [...enter.slice(1), command, ...args]),
+        start: (name, command, args) => start(toLogName(name), 'nsenter', [...enter.slice(1), command, ...args]),
         output: (name) => {
-          const file = join(directory, `${log(name)}.log`);
+          const file = join(directory, `${toLogName(name)}.log`);
           return existsSync(file) ? readFileSync(file, 'utf8') : '';
         },
       };
@@ -82,9 +82,9 @@ export async function openHosts(amount: number): Promise<LabHosts> {
   }
 }
 
-async function untilApart(child: ChildProcess, log: string): Promise<void> {
-  const ours = readlinkSync('/proc/self/ns/net');
-  await eventually(() => readlinkSync(`/proc/${child.pid}/ns/net`) !== ours, {
+async function waitForNamespace(child: ChildProcess, log: string): Promise<void> {
+  const parentNamespace = readlinkSync('/proc/self/ns/net');
+  await eventually(() => readlinkSync(`/proc/${child.pid}/ns/net`) !== parentNamespace, {
     what: 'a network namespace (needs root)',
     unless: () => {
       if (hasExited(child)) throw new Error(`lab: no network namespace (needs root): ${readFileSync(log, 'utf8')}`);
@@ -92,7 +92,7 @@ async function untilApart(child: ChildProcess, log: string): Promise<void> {
   });
 }
 
-async function configure(pid: number, commands: readonly string[]): Promise<void> {
+async function runIpCommands(pid: number, commands: readonly string[]): Promise<void> {
   for (const command of commands) {
     await run('nsenter', [`--net=/proc/${pid}/ns/net`, 'ip', ...command.split(' ')]);
   }

@@ -3,20 +3,20 @@ import type { LabCluster } from './lab-cluster.ts';
 import type { Load } from './load.ts';
 import { sleep } from './wait.ts';
 
-/** One client of Kubernetes: how often it writes which objects. */
+/** The write pattern of one Kubernetes client. */
 export type Writing = {
   readonly writer: string;
   readonly kind: string;
   /** The part of the key after `/registry/`, without the name. */
   readonly place: string;
   readonly perSecond: number;
-  /** How many objects it writes, one after the other. */
+  /** The number of objects that the client cycles through. */
   readonly objects: number;
   readonly bytes?: number | undefined;
 };
 
-/** ★ What a Kubernetes of a dozen nodes writes when nothing happens. */
-const idle: readonly Writing[] = [
+/** The writes of an idle Kubernetes cluster with a dozen nodes. */
+const idleWorkloads: readonly Writing[] = [
   { writer: 'kubelet', kind: 'Lease', place: 'leases/kube-node-lease', perSecond: 1.2, objects: 12 },
   { writer: 'kube-controller-manager', kind: 'Lease', place: 'leases/kube-system', perSecond: 0.5, objects: 1 },
   { writer: 'kube-scheduler', kind: 'Lease', place: 'leases/kube-system', perSecond: 0.5, objects: 1 },
@@ -31,7 +31,7 @@ const idle: readonly Writing[] = [
   },
 ];
 
-/** A client that writes the same config maps again and again. */
+/** A client that keeps rewriting the same ConfigMaps. */
 export const runawayWriting: Writing = {
   writer: 'label-sync',
   kind: 'ConfigMap',
@@ -41,17 +41,20 @@ export const runawayWriting: Writing = {
   bytes: 4_000,
 };
 
-/** Writes objects as the API servers of Kubernetes do, until it is stopped. */
-export function startKubernetesLoad(cluster: LabCluster, writings: readonly Writing[] = idle): Pick<Load, 'stop'> {
+/** Writes objects as kube-apiserver does, until stopped. */
+export function startKubernetesLoad(
+  cluster: LabCluster,
+  workloads: readonly Writing[] = idleWorkloads,
+): Pick<Load, 'stop'> {
   let stopped = false;
   const pending = new Set<Promise<unknown>>();
-  const write = ({ writer, kind, place, objects, bytes = 400 }: Writing, turn: number) => {
-    const member = cluster.members[turn % cluster.members.length];
-    const name = `${kind.toLowerCase()}-${turn % objects}`;
+  const write = ({ writer, kind, place, objects, bytes = 400 }: Writing, sequence: number) => {
+    const member = cluster.members[sequence % cluster.members.length];
+    const name = `${kind.toLowerCase()}-${sequence % objects}`;
     const managers = [{ name: writer, seconds: Math.floor(Date.now() / 1000) }];
     const object = storedAsProtobuf({ kind, name, managers, data: { filling: 'x'.repeat(bytes) } });
     const call = member?.api.put(`/registry/${place}/${name}`, object, 2_000).catch(() => {
-      // A member that the test has stopped: the next write goes to another one.
+      // The test might have stopped this member. The next write goes to another one.
     });
     if (call === undefined) return;
     pending.add(call);
@@ -59,13 +62,13 @@ export function startKubernetesLoad(cluster: LabCluster, writings: readonly Writ
   };
   const run = async () => {
     const start = performance.now();
-    const written = writings.map(() => 0);
+    const written = workloads.map(() => 0);
     while (!stopped) {
       const seconds = (performance.now() - start) / 1000;
-      writings.forEach((one, index) => {
-        for (let turn = written[index] ?? 0; turn < seconds * one.perSecond; turn += 1) {
-          written[index] = turn + 1;
-          if (pending.size < mostPending) write(one, turn);
+      workloads.forEach((workload, index) => {
+        for (let sequence = written[index] ?? 0; sequence < seconds * workload.perSecond; sequence += 1) {
+          written[index] = sequence + 1;
+          if (pending.size < maxPending) write(workload, sequence);
         }
       });
       await sleep(20);
@@ -81,4 +84,4 @@ export function startKubernetesLoad(cluster: LabCluster, writings: readonly Writ
   };
 }
 
-const mostPending = 64;
+const maxPending = 64;

@@ -3,30 +3,30 @@ import type { LabCluster } from './lab-cluster.ts';
 import { currentLeader } from './leadership.ts';
 import { decodeMessage, encodeMessage, type Field } from './protobuf.ts';
 
-/** `lost`: its kubelet no longer answers. */
+/** `lost` means that the kubelet has stopped reporting. */
 export type NodeState = 'ready' | 'cordoned' | 'lost' | 'cordoned-lost';
 
-/** `cordonedAt`, in wall ms, adds the managed field that `kubectl cordon` leaves. Its roles are control-plane and master unless given. */
+/** `cordonedAt` (epoch ms) adds the managed field of `kubectl cordon`. Default roles: control-plane and master. */
 export type NodeOptions = {
   readonly cordonedAt?: number;
   readonly address?: string;
   readonly roles?: readonly string[];
 };
 
-/** `owner` is the kind of what controls it; a pod of `Node` is a mirror pod. `evicted`: it was told to leave. */
+/** `owner` is the controller's kind, where `Node` makes a mirror pod. `evicted` sets a deletion timestamp. */
 export type PodOptions = { readonly owner?: 'ReplicaSet' | 'DaemonSet' | 'Node'; readonly evicted?: boolean };
 
-/** How often a pod of each name was deleted: the next one has another uid. */
+/** Counts deletions per pod name, so that a recreated pod gets a new UID. */
 const deletions = new Map<string, number>();
 
-/** Writes nodes, leases and pods of a real Kubernetes into a cluster, through its leader and under any name. */
+/** Writes nodes, leases and pods through the leader. They are renamed copies of real Kubernetes objects. */
 export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
-  const api = async () => (await currentLeader(cluster)).api;
+  const getLeaderApi = async () => (await currentLeader(cluster)).api;
   const put = async (key: string, value: Uint8Array): Promise<void> => {
-    await (await api()).put(`${prefix}/${key}`, value);
+    await (await getLeaderApi()).put(`${prefix}/${key}`, value);
   };
   const remove = async (key: string): Promise<void> => {
-    await (await api()).delete(`${prefix}/${key}`);
+    await (await getLeaderApi()).delete(`${prefix}/${key}`);
   };
   const putNode = (name: string, state: NodeState, options?: NodeOptions) =>
     put(`minions/${name}`, storedNode(name, state, options));
@@ -37,9 +37,9 @@ export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
     putNode,
     renewLease,
     putPod,
-    /** A lease in kube-system, as a program of the control plane holds it. */
-    holdLease: (name: string, held: HeldLease) => put(`leases/kube-system/${name}`, storedHeldLease(name, held)),
-    /** Ready nodes with their leases; by default one of the name of each member. */
+    /** Writes a lease in kube-system, as held by a control plane component. */
+    holdLease: (name: string, lease: HeldLease) => put(`leases/kube-system/${name}`, storedHeldLease(name, lease)),
+    /** Adds ready nodes with their leases. By default there is one per member, with the member's name. */
     addNodes: async (names: readonly string[] = cluster.members.map(({ name }) => name)): Promise<void> => {
       await Promise.all(names.flatMap((name) => [putNode(name, 'ready'), renewLease(name)]));
     },
@@ -58,22 +58,23 @@ export function storedNode(
   { cordonedAt, address, roles }: NodeOptions = {},
 ): Uint8Array {
   const edits: Edit[] = [[[1, 1], () => [name]]];
-  if (cordonedAt !== undefined) edits.push([[1, 17], (others) => [...others, cordonEntry(cordonedAt)]]);
-  if (address !== undefined) edits.push([[3, 5], () => [pair('InternalIP', address), pair('Hostname', name)]]);
+  if (cordonedAt !== undefined) edits.push([[1, 17], (others) => [...others, encodeCordonEntry(cordonedAt)]]);
+  if (address !== undefined)
+    edits.push([[3, 5], () => [encodePair('InternalIP', address), encodePair('Hostname', name)]]);
   if (roles !== undefined)
-    edits.push([[1, 11], () => roles.map((role) => pair(`node-role.kubernetes.io/${role}`, 'true'))]);
-  // The files of cp-2 have the taints of a lost node in every state.
-  return fixtureWith(`node-cp-1-${state}`, edits);
+    edits.push([[1, 11], () => roles.map((role) => encodePair(`node-role.kubernetes.io/${role}`, 'true'))]);
+  // Uses cp-1, because the cp-2 fixtures have the taints of a lost node in every state.
+  return patchFixture(`node-cp-1-${state}`, edits);
 }
 
 export const storedLease = (name: string, at: number): Uint8Array =>
-  fixtureWith('lease-cp-1', [
+  patchFixture('lease-cp-1', [
     [[1, 1], () => [name]],
     [[2, 1], () => [name]],
-    [[2, 4], () => [time(at)]],
+    [[2, 4], () => [encodeTime(at)]],
   ]);
 
-/** Times are wall ms. */
+/** Timestamps are epoch milliseconds. */
 export type HeldLease = {
   readonly holder: string;
   readonly since?: number;
@@ -86,21 +87,21 @@ export const storedHeldLease = (
   name: string,
   { holder, since, renewedAt, seconds, labels = {} }: HeldLease,
 ): Uint8Array =>
-  fixtureWith('lease-cp-1', [
+  patchFixture('lease-cp-1', [
     [[1, 1], () => [name]],
-    [[1, 11], () => Object.entries(labels).map(([label, value]) => pair(label, value))],
+    [[1, 11], () => Object.entries(labels).map(([label, value]) => encodePair(label, value))],
     [[2, 1], () => [holder]],
     [[2, 2], () => [seconds]],
-    [[2, 3], () => (since === undefined ? [] : [time(since)])],
-    [[2, 4], () => [time(renewedAt)]],
+    [[2, 3], () => (since === undefined ? [] : [encodeTime(since)])],
+    [[2, 4], () => [encodeTime(renewedAt)]],
   ]);
 
 export function storedPod(name: string, node: string, { owner = 'ReplicaSet', evicted }: PodOptions = {}): Uint8Array {
-  return fixtureWith('api-6b4b594df5-2tfzc-on-cp-1', [
+  return patchFixture('api-6b4b594df5-2tfzc-on-cp-1', [
     [[1, 1], () => [name]],
     [[1, 5], () => [`${name}-${deletions.get(name) ?? 0}`]],
-    [[1, 9], () => (evicted ? [time(Date.now() + 30_000)] : [])],
-    [[1, 12], (others) => (owner === 'Node' ? [...others, pair('kubernetes.io/config.mirror', '5f1c')] : others)],
+    [[1, 9], () => (evicted ? [encodeTime(Date.now() + 30_000)] : [])],
+    [[1, 12], (others) => (owner === 'Node' ? [...others, encodePair('kubernetes.io/config.mirror', '5f1c')] : others)],
     [[1, 13, 1], () => [owner]],
     [[2, 10], () => [node]],
   ]);
@@ -108,35 +109,40 @@ export function storedPod(name: string, node: string, { owner = 'ReplicaSet', ev
 
 type Values = readonly Field[1][];
 
-/** The field numbers that lead to a field, and what makes its new values of the old ones. */
+/** A path of protobuf field numbers, and a function that maps the field's old values to new ones. */
 type Edit = readonly [path: readonly number[], change: (values: Values) => Values];
 
-function fixtureWith(file: string, edits: readonly Edit[]): Uint8Array {
+function patchFixture(file: string, edits: readonly Edit[]): Uint8Array {
   const stored = readFileSync(new URL(`../fixtures/kubernetes/objects/${file}.pb`, import.meta.url));
   let envelope: Uint8Array = stored.subarray(4);
-  for (const [path, change] of edits) envelope = edited(envelope, [[2, ...path], change]);
+  for (const [path, change] of edits) envelope = applyEdit(envelope, [[2, ...path], change]);
   return Buffer.concat([stored.subarray(0, 4), envelope]);
 }
 
-function edited(message: Uint8Array, [[number = 0, ...deeper], change]: Edit): Uint8Array {
+function applyEdit(message: Uint8Array, [[number = 0, ...restPath], change]: Edit): Uint8Array {
   const fields = new Map<number, Values>(decodeMessage(message));
   const old = fields.get(number) ?? [];
-  fields.set(number, deeper.length === 0 ? change(old) : old.map((one) => edited(one as Uint8Array, [deeper, change])));
-  return encodeMessage([...fields].flatMap(([at, values]) => values.map((value): Field => [at, value])));
+  fields.set(
+    number,
+    restPath.length === 0 ? change(old) : old.map((child) => applyEdit(child as Uint8Array, [restPath, change])),
+  );
+  return encodeMessage(
+    [...fields].flatMap(([fieldNumber, values]) => values.map((value): Field => [fieldNumber, value])),
+  );
 }
 
-const pair = (first: Field[1], second: Field[1]): Uint8Array =>
+const encodePair = (first: Field[1], second: Field[1]): Uint8Array =>
   encodeMessage([
     [1, first],
     [2, second],
   ]);
 
-const time = (at: number): Uint8Array => pair(Math.floor(at / 1000), Math.floor(at % 1000) * 1e6);
+const encodeTime = (at: number): Uint8Array => encodePair(Math.floor(at / 1000), Math.floor(at % 1000) * 1e6);
 
-const cordonEntry = (at: number): Uint8Array =>
+const encodeCordonEntry = (at: number): Uint8Array =>
   encodeMessage([
     [1, 'kubectl-cordon'],
     [2, 'Update'],
-    [4, time(at - (at % 1000))],
+    [4, encodeTime(at - (at % 1000))],
     [7, encodeMessage([[1, '{"f:spec":{"f:unschedulable":{}}}']])],
   ]);

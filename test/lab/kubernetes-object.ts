@@ -1,12 +1,12 @@
 import { encodeMessage, type Field } from './protobuf.ts';
 
-/** An object of Kubernetes, as far as the tests need one. Times are seconds since epoch. */
+/** The parts of a Kubernetes object that the tests need. Timestamps are epoch seconds. */
 export type KubernetesObject = {
   readonly apiVersion?: string | undefined;
   readonly kind: string;
   readonly name: string;
   readonly namespace?: string | undefined;
-  /** Who changed it; `fields` are those that this manager set, as JSON. */
+  /** Field managers. `fields` is the manager's FieldsV1 JSON. */
   readonly managers?: readonly { readonly name: string; readonly seconds: number; readonly fields?: string }[];
   readonly owner?: { readonly kind: string; readonly name: string } | undefined;
   /** The encoded spec (field 2 of most objects). */
@@ -15,11 +15,14 @@ export type KubernetesObject = {
   readonly data?: Readonly<Record<string, string>> | undefined;
 };
 
-/** The object as kube-apiserver stores it: `k8s\0` and a runtime.Unknown, with the field numbers of k8s.io/apimachinery and k8s.io/api. */
+/**
+ * Encodes an object as kube-apiserver stores it: `k8s\0` followed by a runtime.Unknown. The field numbers are from
+ * k8s.io/apimachinery and k8s.io/api.
+ */
 export function storedAsProtobuf(object: KubernetesObject): Uint8Array {
   const { apiVersion = 'v1', kind, spec, data = {} } = object;
   const raw = encodeMessage([
-    [1, metadataOf(object)],
+    [1, encodeMetadata(object)],
     ...(spec === undefined ? [] : ([[2, spec]] as const)),
     ...Object.entries(data).map(
       ([key, value]): Field => [
@@ -44,7 +47,7 @@ export function storedAsProtobuf(object: KubernetesObject): Uint8Array {
   return Buffer.concat([Buffer.from('k8s\0'), unknown]);
 }
 
-function metadataOf({ name, namespace = '', managers = [], owner }: KubernetesObject): Uint8Array {
+function encodeMetadata({ name, namespace = '', managers = [], owner }: KubernetesObject): Uint8Array {
   return encodeMessage([
     [1, name],
     [2, ''],
@@ -81,7 +84,7 @@ function metadataOf({ name, namespace = '', managers = [], owner }: KubernetesOb
   ]);
 }
 
-/** A custom resource as kube-apiserver stores it: JSON. */
+/** kube-apiserver stores custom resources as JSON. */
 export function storedAsJson(object: KubernetesObject): string {
   const { apiVersion = 'example.com/v1', kind, name, namespace, managers = [], owner } = object;
   const managedFields = managers.map(({ name: manager, seconds }) => ({
@@ -93,6 +96,6 @@ export function storedAsJson(object: KubernetesObject): string {
   return JSON.stringify({ apiVersion, kind, metadata: { name, namespace, managedFields, ownerReferences } });
 }
 
-/** What kube-apiserver stores when it encrypts, by the name of its provider. */
+/** Imitates encryption at rest: the provider prefix followed by opaque bytes. */
 export const storedEncrypted = (bytes: number): Uint8Array =>
   Buffer.concat([Buffer.from('k8s:enc:aescbc:v1:key1:'), Buffer.alloc(bytes, 0xa7)]);

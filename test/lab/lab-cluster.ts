@@ -7,12 +7,11 @@ import type { PeerLinks } from './peer-links.ts';
 /** Paths of the client's PEM files. */
 export type TlsFiles = { readonly ca: string; readonly cert: string; readonly key: string };
 
-/** A running cluster, as the faults, the load and the tests handle it. */
 export type LabCluster = {
   readonly options: ClusterOptions;
-  /** Members in the order they came; adding and removing changes it. */
+  /** In joining order. Adding or removing a member mutates this array. */
   readonly members: LabMember[];
-  /** Client URLs of all members as they really are. */
+  /** The members' actual client URLs, which can differ from the advertised ones. */
   readonly endpoints: string[];
   /** Paths of the client's TLS files; undefined without TLS. */
   readonly tls: TlsFiles | undefined;
@@ -21,9 +20,9 @@ export type LabCluster = {
   readonly layout: Layout;
   /** The connections between peers; undefined without `proxyPeers`. */
   readonly links: PeerLinks | undefined;
-  /** Token of the lab's own calls while authentication is on. */
+  /** The token for the lab's calls while authentication is enabled. */
   token: string | undefined;
-  /** How many members there ever were: directories and hosts are not used twice. */
+  /** Never decreases, so that directories and hosts are not reused. */
   seats: number;
   readonly stop: () => Promise<void>;
 };

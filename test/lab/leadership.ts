@@ -2,14 +2,14 @@ import type { LabCluster } from './lab-cluster.ts';
 import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
-/** The member that says it leads, in the highest term if two do; waits for one. */
+/** Waits for a member that reports itself as leader. If several do, the highest term wins. */
 export function currentLeader(cluster: LabCluster, timeoutMs = 60_000): Promise<LabMember> {
   return eventually(
     async () => {
-      const answers = await Promise.allSettled(cluster.members.map((member) => member.api.status(1_000)));
-      const statuses = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+      const results = await Promise.allSettled(cluster.members.map((member) => member.api.status(1_000)));
+      const statuses = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
       const claims = statuses.filter((status) => status.leader === status.memberId);
-      // A leader that was cut off believes in itself for a while, in an older term.
+      // A partitioned leader keeps claiming leadership for a while, in an older term.
       const newest = claims.sort((a, b) => Number(b.term - a.term))[0];
       return cluster.members.find((member) => member.id === newest?.memberId);
     },
@@ -17,7 +17,7 @@ export function currentLeader(cluster: LabCluster, timeoutMs = 60_000): Promise<
   );
 }
 
-/** A voting member that answers and does not lead. */
+/** Waits for a reachable voter that is not the leader. */
 export function someFollower(cluster: LabCluster): Promise<LabMember> {
   const findFollower = async () => {
     const leader = await currentLeader(cluster);
@@ -31,7 +31,7 @@ export function someFollower(cluster: LabCluster): Promise<LabMember> {
   return eventually(findFollower, { what: 'a follower that answers' });
 }
 
-/** Hands leadership to a member and resolves when it has it. */
+/** Transfers leadership and waits until the transfer is complete. */
 export async function moveLeader(cluster: LabCluster, to: LabMember): Promise<void> {
   const leader = await currentLeader(cluster);
   if (leader !== to) await leader.api.moveLeader(to.id);

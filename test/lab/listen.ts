@@ -2,7 +2,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 
 export type Listening = { readonly port: number; readonly url: string; readonly close: () => Promise<void> };
 
-/** Listens on 127.0.0.1 at a port of the kernel's choice; `close` ends every connection too. */
+/** Listens on an ephemeral port of 127.0.0.1. `close` also destroys open connections. */
 export async function listen(server: Server, scheme = 'http'): Promise<Listening> {
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => {

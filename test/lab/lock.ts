@@ -2,10 +2,10 @@ import { mkdir, rm, stat, utimes } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { sleep } from './wait.ts';
 
-/** Who holds a lock says so again so often; one that has not been heard of for ten times as long was killed. */
+/** The holder renews the lock at this interval. After ten missed renewals, it is presumed dead. */
 const renewMs = 6_000;
 
-/** One process does this, the others wait until it is done. */
+/** Runs `body` under a cross-process lock, which is a directory at the path `lock`. */
 export async function withLock<T>(lock: string, body: () => Promise<T>): Promise<T> {
   await mkdir(dirname(lock), { recursive: true });
   for (;;) {
@@ -14,21 +14,21 @@ export async function withLock<T>(lock: string, body: () => Promise<T>): Promise
       break;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-      const held = await stat(lock).catch(() => undefined);
-      if (held !== undefined && Date.now() - held.mtimeMs > 10 * renewMs) {
+      const stats = await stat(lock).catch(() => undefined);
+      if (stats !== undefined && Date.now() - stats.mtimeMs > 10 * renewMs) {
         await rm(lock, { recursive: true, force: true });
       }
       await sleep(200);
     }
   }
-  const renewing = setInterval(() => {
+  const renewTimer = setInterval(() => {
     const now = new Date();
     utimes(lock, now, now).catch(() => {});
   }, renewMs);
   try {
     return await body();
   } finally {
-    clearInterval(renewing);
+    clearInterval(renewTimer);
     await rm(lock, { recursive: true, force: true });
   }
 }

@@ -3,21 +3,21 @@ import { join } from 'node:path';
 import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
 import { encodeMessage } from './protobuf.ts';
 
-const preallocated = 256 * 1024;
-const hex = (number: number) => number.toString(16).padStart(16, '0');
+const preallocatedBytes = 256 * 1024;
+const toHex = (number: number) => number.toString(16).padStart(16, '0');
 
-/** Writes a log as etcd does, where a test needs one that no etcd would write on demand: cut off, damaged, or with entries written again. */
+/** Writes a WAL in etcd's format, for cases that etcd cannot produce on demand: truncated, corrupt or rewritten. */
 export function createLogWriter(dataDir: string, clusterId = 0xc1n) {
   const directory = join(dataDir, 'member', 'wal');
   mkdirSync(directory, { recursive: true });
-  let [sequence, crc, at, handle] = [0, 0, 0, -1];
+  let [sequence, crc, offset, handle] = [0, 0, 0, -1];
 
   const append = (bytes: Uint8Array) => {
-    at += writeSync(handle, bytes, 0, bytes.length, at);
+    offset += writeSync(handle, bytes, 0, bytes.length, offset);
   };
 
-  /** A record with its length before it, and padded to 8 bytes. */
-  const frame = (type: number, data: Uint8Array): Buffer => {
+  /** Returns a length-prefixed record, padded to a multiple of 8 bytes. */
+  const encodeFrame = (type: number, data: Uint8Array): Buffer => {
     crc = crc32c(data, crc);
     const record = encodeMessage([
       [1, type],
@@ -36,19 +36,19 @@ export function createLogWriter(dataDir: string, clusterId = 0xc1n) {
     handle = -1;
   };
 
-  /** Begins the next file. */
+  /** Starts the next segment. */
   const rotate = () => {
-    if (handle >= 0) ftruncateSync(handle, at);
+    if (handle >= 0) ftruncateSync(handle, offset);
     close();
-    handle = openSync(join(directory, `${hex(sequence)}-${hex(0)}.wal`), 'w');
-    ftruncateSync(handle, preallocated);
-    [sequence, at] = [sequence + 1, 0];
-    append(frame(4, new Uint8Array()));
-    const owner = [[1, 0xa1n] as const, [2, clusterId] as const];
-    append(frame(1, encodeMessage(owner)));
+    handle = openSync(join(directory, `${toHex(sequence)}-${toHex(0)}.wal`), 'w');
+    ftruncateSync(handle, preallocatedBytes);
+    [sequence, offset] = [sequence + 1, 0];
+    append(encodeFrame(4, new Uint8Array()));
+    const metadata = [[1, 0xa1n] as const, [2, clusterId] as const];
+    append(encodeFrame(1, encodeMessage(metadata)));
   };
 
-  /** The record of a put in the entry with this index. */
+  /** Returns the record for a put entry without writing it. */
   const putRecord = (index: number, key: string, value: string | Uint8Array = 'value'): Buffer => {
     const put = encodeMessage([
       [1, key],
@@ -61,7 +61,7 @@ export function createLogWriter(dataDir: string, clusterId = 0xc1n) {
       [3, index],
       [4, request],
     ]);
-    return frame(2, entry);
+    return encodeFrame(2, entry);
   };
 
   rotate();

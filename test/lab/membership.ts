@@ -9,7 +9,7 @@ import { eventually } from './wait.ts';
 export type AddOptions = {
   readonly learner?: boolean | undefined;
   readonly version?: EtcdVersion | undefined;
-  /** false: added to the list, never started, so without a name there. */
+  /** If false, the member is added but never started, so it has no name in the member list. */
   readonly start?: boolean | undefined;
 };
 
@@ -18,7 +18,7 @@ export async function addMember(cluster: LabCluster, name: string, options: AddO
   const existing = cluster.members.map((member) => `${member.name}=${member.peerUrl}`);
   const member = await prepareMember(cluster, name, options.version ?? cluster.members[0]?.version ?? '3.4');
   const added = await eventually(
-    // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
+    // etcd rejects this with "unhealthy cluster" until the peers have been connected for five seconds.
     async () => (await currentLeader(cluster)).api.memberAdd(member.peerUrl, options.learner === true),
     { everyMs: 250, what: `adding ${JSON.stringify(name)}` },
   );
@@ -32,7 +32,7 @@ export function addLearner(cluster: LabCluster, name: string, options: AddOption
   return addMember(cluster, name, { ...options, learner: true });
 }
 
-/** Makes a learner a voter, as soon as it is in sync. */
+/** Promotes a learner as soon as it has caught up. */
 export async function promote(cluster: LabCluster, member: LabMember): Promise<void> {
   await eventually(async () => (await currentLeader(cluster)).api.memberPromote(member.id), {
     everyMs: 250,
@@ -40,7 +40,7 @@ export async function promote(cluster: LabCluster, member: LabMember): Promise<v
   });
 }
 
-/** Removes a member from the cluster and ends its process. */
+/** Removes a member from the cluster and kills its process. */
 export async function removeMember(cluster: LabCluster, member: LabMember): Promise<void> {
   await eventually(async () => (await currentLeader(cluster)).api.memberRemove(member.id), {
     everyMs: 250,
@@ -49,7 +49,7 @@ export async function removeMember(cluster: LabCluster, member: LabMember): Prom
   await endRemoved(cluster, member);
 }
 
-/** Ends the process of a member that the cluster's list has no more. */
+/** Kills a member that is no longer in etcd's member list, and drops it from `cluster.members`. */
 export async function endRemoved(cluster: LabCluster, member: LabMember): Promise<void> {
   member.api.close();
   if (member.child !== undefined) await endChild(member.child);

@@ -1,25 +1,25 @@
 import { createSocket } from 'node:dgram';
 
 export type NameServer = {
-  /** As resolvers are told: address and port. */
+  /** `host:port`, the format that resolvers accept. */
   readonly at: string;
-  /** The names asked for so far, A and AAAA alike. */
+  /** Includes both A and AAAA queries. */
   readonly asked: readonly string[];
   readonly close: () => Promise<void>;
 };
 
-/** What a name stands for: IPv4 addresses (none: there is no such name), or never an answer. */
+/** The IPv4 addresses of a name, or 'never' to leave its queries unanswered. */
 export type NameAnswer = readonly string[] | 'never';
 
-/** A DNS server on 127.0.0.1; names that are not listed do not exist. */
+/** Starts a DNS server on 127.0.0.1. Unlisted names get NXDOMAIN. */
 export async function startNameServer(names: Readonly<Record<string, NameAnswer>>): Promise<NameServer> {
   const socket = createSocket('udp4');
   const asked: string[] = [];
-  socket.on('message', (query, from) => {
-    const { name, type, end } = questionOf(query);
+  socket.on('message', (query, sender) => {
+    const { name, type, end } = parseQuestion(query);
     asked.push(name);
     const answer = names[name] ?? [];
-    if (answer !== 'never') socket.send(answerTo(query, end, type === 1 ? answer : [], names[name]), from.port);
+    if (answer !== 'never') socket.send(encodeResponse(query, end, type === 1 ? answer : [], names[name]), sender.port);
   });
   await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
   return {
@@ -31,20 +31,25 @@ export async function startNameServer(names: Readonly<Record<string, NameAnswer>
 
 const headerBytes = 12;
 
-function questionOf(query: Buffer): { readonly name: string; readonly type: number; readonly end: number } {
+function parseQuestion(query: Buffer): { readonly name: string; readonly type: number; readonly end: number } {
   const labels: string[] = [];
-  let at = headerBytes;
-  for (let length = query[at] ?? 0; length > 0; length = query[at] ?? 0) {
-    labels.push(query.toString('latin1', at + 1, at + 1 + length));
-    at += 1 + length;
+  let offset = headerBytes;
+  for (let length = query[offset] ?? 0; length > 0; length = query[offset] ?? 0) {
+    labels.push(query.toString('latin1', offset + 1, offset + 1 + length));
+    offset += 1 + length;
   }
-  return { name: labels.join('.').toLowerCase(), type: query.readUInt16BE(at + 1), end: at + 5 };
+  return { name: labels.join('.').toLowerCase(), type: query.readUInt16BE(offset + 1), end: offset + 5 };
 }
 
-/** The header (response, recursion available; 3: no such name), the question as it came, and a record per address. */
-function answerTo(query: Buffer, end: number, addresses: readonly string[], known: NameAnswer | undefined): Buffer {
+/** Encodes the header (response, recursion available, 3 for NXDOMAIN), the question and an A record per address. */
+function encodeResponse(
+  query: Buffer,
+  end: number,
+  addresses: readonly string[],
+  configured: NameAnswer | undefined,
+): Buffer {
   const header = Buffer.from(query.subarray(0, headerBytes));
-  header.writeUInt16BE(0x8180 | (known === undefined ? 3 : 0), 2);
+  header.writeUInt16BE(0x8180 | (configured === undefined ? 3 : 0), 2);
   header.writeUInt16BE(addresses.length, 6);
   header.writeUInt32BE(0, 8);
   const records = addresses.map((address) =>

@@ -4,22 +4,22 @@ import { type Flow, openFlow } from './flow.ts';
 import type { LabMember } from './member.ts';
 
 export type PeerLinks = {
-  /** What travels from one member to another, whoever dialled. */
+  /** Returns the traffic from one member to another, regardless of which opened the connection. */
   readonly link: (from: LabMember, to: LabMember) => Flow;
-  /** Cuts both ways between every member of one side and every member of the other. */
+  /** Cuts all links between the two groups, in both directions. */
   readonly partition: (side: readonly LabMember[], other: readonly LabMember[]) => void;
-  /** Of what others send to these members only small packets arrive: heartbeats, and no entry of more than a kilobyte. */
+  /** Lets heartbeats reach these members, but no entries larger than about a kilobyte. */
   readonly loseLargePackets: (to: readonly LabMember[]) => void;
   readonly healAll: () => void;
-  /** Opens the proxy that a member's advertised peer URL names. */
+  /** Starts the proxy at a member's advertised peer URL. */
   readonly serve: (member: LabMember) => Promise<void>;
   readonly close: () => Promise<void>;
 };
 
-/** As a tunnel has it whose MTU is too small. */
-const smallPacketBytes = 1300;
+/** Simulates a tunnel whose MTU is too small. */
+const maxPacketBytes = 1300;
 
-/** A TCP proxy before each member's peer port; TLS passes through unread. `members` may grow later. */
+/** Puts a TCP proxy in front of each member's peer port. TLS passes through. `members` can grow later. */
 export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
   const flows = new Map<string, Flow>();
   const servers: Server[] = [];
@@ -30,31 +30,31 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
     flows.set(key, flow);
     return flow;
   };
-  const accept = (dialled: Socket, to: LabMember) => {
-    const from = dialerOf(dialled, members);
-    if (from === undefined) return void dialled.destroy();
+  const accept = (client: Socket, to: LabMember) => {
+    const from = findDialer(client, members);
+    if (from === undefined) return void client.destroy();
     const { hostname, port } = new URL(to.listenPeerUrl);
-    const onward = connect({ host: hostname, port: Number(port), allowHalfOpen: true, noDelay: true });
-    for (const socket of [dialled, onward]) {
+    const upstream = connect({ host: hostname, port: Number(port), allowHalfOpen: true, noDelay: true });
+    for (const socket of [client, upstream]) {
       sockets.add(socket);
       socket.once('close', () => sockets.delete(socket));
     }
-    link(from, to).carry(dialled, onward);
-    link(to, from).carry(onward, dialled);
+    link(from, to).carry(client, upstream);
+    link(to, from).carry(upstream, client);
   };
   return {
     link,
     partition: (side, other) => {
-      for (const one of side) {
-        for (const two of other) {
-          link(one, two).cut();
-          link(two, one).cut();
+      for (const member of side) {
+        for (const peer of other) {
+          link(member, peer).cut();
+          link(peer, member).cut();
         }
       }
     },
     loseLargePackets: (to) => {
       for (const member of to)
-        for (const other of members) if (other !== member) link(other, member).loseAbove(smallPacketBytes);
+        for (const other of members) if (other !== member) link(other, member).loseAbove(maxPacketBytes);
     },
     healAll: () => {
       for (const flow of flows.values()) flow.heal();
@@ -76,21 +76,21 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
 }
 
 /**
- * The member whose process holds the other end of a connection. All members dial one advertised URL, maybe inside TLS,
- * so the kernel's tables are the only place that says who it is.
+ * Finds the member whose process owns the other end of a connection. All members dial the same URL, possibly over TLS,
+ * so only the kernel's socket tables identify the caller.
  */
-function dialerOf(socket: Socket, members: readonly LabMember[]): LabMember | undefined {
+function findDialer(socket: Socket, members: readonly LabMember[]): LabMember | undefined {
   const { remotePort, localPort } = socket;
   if (remotePort === undefined || localPort === undefined) return undefined;
-  const ends = `:${hexPort(remotePort)} [0-9A-F]+:${hexPort(localPort)} `;
+  const portsPattern = `:${toHexPort(remotePort)} [0-9A-F]+:${toHexPort(localPort)} `;
   const row = readFileSync('/proc/net/tcp', 'utf8')
     .split('\n')
-    .find((line) => new RegExp(ends).test(line));
+    .find((line) => new RegExp(portsPattern).test(line));
   const inode = row?.trim().split(/\s+/)[9];
-  return members.find((member) => inode !== undefined && inode !== '0' && holds(member.pid, `socket:[${inode}]`));
+  return members.find((member) => inode !== undefined && inode !== '0' && hasOpenFile(member.pid, `socket:[${inode}]`));
 }
 
-function holds(pid: number, target: string): boolean {
+function hasOpenFile(pid: number, target: string): boolean {
   try {
     return readdirSync(`/proc/${pid}/fd`).some((fd) => {
       try {
@@ -104,6 +104,6 @@ function holds(pid: number, target: string): boolean {
   }
 }
 
-function hexPort(port: number): string {
+function toHexPort(port: number): string {
   return port.toString(16).toUpperCase().padStart(4, '0');
 }

@@ -1,16 +1,16 @@
 import { createServer } from 'node:net';
 import { threadId } from 'node:worker_threads';
 
-// Below the ephemeral range, so that no outgoing connection sits on a port of ours; each process starts somewhere else.
-const first = 10_000;
-const count = 22_000;
-let next = (process.pid * 97 + threadId * 4_001) % count;
+// Below the ephemeral range, to avoid the ports of outgoing connections. Each process starts at a different offset.
+const minPort = 10_000;
+const portCount = 22_000;
+let nextOffset = (process.pid * 97 + threadId * 4_001) % portCount;
 
-/** A port that nothing listens on at `host` (127.0.0.1 by default); a port is given once per process round. */
+/** Returns a port that is free on all `hosts`. A process reuses a port only after cycling through the range. */
 export async function freePort(hosts: readonly string[] = ['127.0.0.1']): Promise<number> {
-  for (let tries = 0; tries < 1_000; tries += 1) {
-    const port = first + next;
-    next = (next + 1) % count;
+  for (let attempt = 0; attempt < 1_000; attempt += 1) {
+    const port = minPort + nextOffset;
+    nextOffset = (nextOffset + 1) % portCount;
     const free = await Promise.all(hosts.map((host) => isFree(port, host)));
     if (free.every(Boolean)) return port;
   }

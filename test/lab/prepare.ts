@@ -20,7 +20,7 @@ import type { LabMember } from './member.ts';
 import type { ClusterOptions } from './options.ts';
 import { openPeerLinks } from './peer-links.ts';
 
-/** A whole cluster, not started: certificates, proxies and members. */
+/** Creates a cluster's certificates, proxies and members without starting etcd. */
 export async function prepareCluster(options: ClusterOptions): Promise<LabCluster> {
   const directory = mkdtempSync(join(options.inMemory ? '/dev/shm' : tmpdir(), 'etcdoc-lab-'));
   removeAtExit(directory);
@@ -52,17 +52,17 @@ export async function prepareCluster(options: ClusterOptions): Promise<LabCluste
     await prepareMember(
       cluster,
       options.names?.[index] ?? `m${index + 1}`,
-      options.versions?.[index] ?? versionFor(options.version ?? '3.4'),
+      options.versions?.[index] ?? resolveVersion(options.version ?? '3.4'),
     );
   }
   return cluster;
 }
 
-/** The release that this run tests: clusters of one release are of that one, whichever they name. What a run leaves out is played on 3.5. */
-const versionFor = (wanted: EtcdVersion): EtcdVersion =>
-  releases.find((one) => one === process.env.ETCDOC_LAB_VERSION) ?? testedHere(wanted)[0] ?? '3.5';
+/** ETCDOC_LAB_VERSION overrides the version of any single-version cluster. Skipped releases fall back to 3.5. */
+const resolveVersion = (requested: EtcdVersion): EtcdVersion =>
+  releases.find((release) => release === process.env.ETCDOC_LAB_VERSION) ?? testedHere(requested)[0] ?? '3.5';
 
-/** A member for this cluster, not started: addresses, flags, directories. */
+/** Allocates a member's addresses, flags and paths without starting it. */
 export async function prepareMember(cluster: LabCluster, name: string, version: EtcdVersion): Promise<LabMember> {
   const { options, directory } = cluster;
   const index = cluster.seats++;
@@ -80,7 +80,7 @@ export async function prepareMember(cluster: LabCluster, name: string, version: 
     dataDir: join(directory, `data-${index}`),
     logFile: join(directory, `etcd-${index}.log`),
     flags: flagsOf(options, urls, pki, directory.slice(-6)),
-    api: etcdApi(openChannel(urls.clientUrl, sessionTls(cluster.tls)), () => cluster.token),
+    api: etcdApi(openChannel(urls.clientUrl, readTlsOptions(cluster.tls)), () => cluster.token),
   };
   cluster.members.push(member);
   await cluster.links?.serve(member);
@@ -104,7 +104,7 @@ async function writePki(
   return { ca: writeAuthority(directory, authority), ...writePem(directory, 'client', client) };
 }
 
-function sessionTls(tls: TlsFiles | undefined): SecureClientSessionOptions | undefined {
+function readTlsOptions(tls: TlsFiles | undefined): SecureClientSessionOptions | undefined {
   if (tls === undefined) return undefined;
   return { ca: readFileSync(tls.ca), cert: readFileSync(tls.cert), key: readFileSync(tls.key) };
 }

@@ -1,53 +1,53 @@
-/** One protobuf field to write: a number is a varint, text and bytes are length-delimited. */
+/** Numbers are encoded as varints. Strings and bytes are length-delimited. */
 export type Field = readonly [number: number, value: number | bigint | boolean | string | Uint8Array];
 
-/** What a message held: every value of each field number, varints as BigInt, the rest as bytes. */
+/** The decoded values by field number. Varints are bigints, and all other values are bytes. */
 export type Message = ReadonlyMap<number, readonly (bigint | Uint8Array)[]>;
 
-/** Writes a protobuf message. Zero and empty values are written too, so that a test can say what it means. */
+/** Also encodes zero and empty values, so that a test controls the exact bytes. */
 export function encodeMessage(fields: readonly Field[]): Uint8Array {
   return Buffer.concat(
     fields.map(([number, value]) => {
       if (typeof value === 'string' || value instanceof Uint8Array) {
         const bytes = Buffer.from(value as Uint8Array);
-        return Buffer.concat([varint(BigInt(number * 8 + 2)), varint(BigInt(bytes.length)), bytes]);
+        return Buffer.concat([encodeVarint(BigInt(number * 8 + 2)), encodeVarint(BigInt(bytes.length)), bytes]);
       }
-      return Buffer.concat([varint(BigInt(number * 8)), varint(BigInt(value))]);
+      return Buffer.concat([encodeVarint(BigInt(number * 8)), encodeVarint(BigInt(value))]);
     }),
   );
 }
 
-/** Reads a protobuf message; throws on what is none. */
+/** Throws on invalid protobuf. */
 export function decodeMessage(bytes: Uint8Array): Message {
   const message = new Map<number, (bigint | Uint8Array)[]>();
-  let at = 0;
-  const next = (): bigint => {
+  let offset = 0;
+  const readVarint = (): bigint => {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = bytes[at];
+      const byte = bytes[offset];
       if (byte === undefined) break;
-      at += 1;
+      offset += 1;
       value |= BigInt(byte & 127) << shift;
       if (byte < 128) return value;
     }
     throw new Error('protobuf: bad varint');
   };
-  const take = (length: number): Uint8Array => {
-    if (at + length > bytes.length) throw new Error('protobuf: cut short');
-    at += length;
-    return bytes.subarray(at - length, at);
+  const readBytes = (length: number): Uint8Array => {
+    if (offset + length > bytes.length) throw new Error('protobuf: cut short');
+    offset += length;
+    return bytes.subarray(offset - length, offset);
   };
-  while (at < bytes.length) {
-    const tag = Number(next());
-    const wire = tag & 7;
-    const lengths: Record<number, () => bigint | Uint8Array> = {
-      0: next,
-      1: () => take(8),
-      2: () => take(Number(next())),
-      5: () => take(4),
+  while (offset < bytes.length) {
+    const tag = Number(readVarint());
+    const wireType = tag & 7;
+    const readers: Record<number, () => bigint | Uint8Array> = {
+      0: readVarint,
+      1: () => readBytes(8),
+      2: () => readBytes(Number(readVarint())),
+      5: () => readBytes(4),
     };
-    const read = lengths[wire];
-    if (read === undefined) throw new Error(`protobuf: wire type ${wire}`);
+    const read = readers[wireType];
+    if (read === undefined) throw new Error(`protobuf: wire type ${wireType}`);
     const values = message.get(tag >>> 3) ?? [];
     values.push(read());
     message.set(tag >>> 3, values);
@@ -55,32 +55,30 @@ export function decodeMessage(bytes: Uint8Array): Message {
   return message;
 }
 
-/** A varint field, 0 when absent. */
+/** Returns 0 if the field is absent. */
 export function integer(message: Message, number: number): bigint {
   const value = message.get(number)?.at(-1);
   return typeof value === 'bigint' ? value : 0n;
 }
 
-/** A text field, empty when absent. */
+/** Returns an empty string if the field is absent. */
 export function text(message: Message, number: number): string {
   return texts(message, number).at(-1) ?? '';
 }
 
-/** All values of a repeated text field. */
 export function texts(message: Message, number: number): string[] {
-  return chunks(message, number).map((value) => Buffer.from(value).toString('utf8'));
+  return getByteValues(message, number).map((value) => Buffer.from(value).toString('utf8'));
 }
 
-/** All values of a repeated message field. */
 export function messages(message: Message, number: number): Message[] {
-  return chunks(message, number).map(decodeMessage);
+  return getByteValues(message, number).map(decodeMessage);
 }
 
-function chunks(message: Message, number: number): Uint8Array[] {
+function getByteValues(message: Message, number: number): Uint8Array[] {
   return (message.get(number) ?? []).filter((value): value is Uint8Array => typeof value !== 'bigint');
 }
 
-function varint(value: bigint): Buffer {
+function encodeVarint(value: bigint): Buffer {
   const bytes: number[] = [];
   let rest = BigInt.asUintN(64, value);
   while (rest > 127n) {

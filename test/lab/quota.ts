@@ -6,12 +6,12 @@ import { eventually } from './wait.ts';
 
 const prefix = 'etcdoc-lab/fill/';
 const value = new Uint8Array(64 * 1024).fill(120);
-const mostWrites = 2_000;
+const maxWrites = 2_000;
 
-/** Writes until the NOSPACE alarm; the cluster needs a small `quotaBytes` (128 MB of writes is the most). Gives the number of writes. */
+/** Writes until NOSPACE and returns the number of writes. Gives up after 128 MB, so `quotaBytes` must be small. */
 export async function fillQuota(cluster: LabCluster): Promise<number> {
   const { api } = await currentLeader(cluster);
-  for (let written = 0; written < mostWrites; written += 1) {
+  for (let written = 0; written < maxWrites; written += 1) {
     try {
       await api.put(`${prefix}${written}`, value);
     } catch (error) {
@@ -20,44 +20,42 @@ export async function fillQuota(cluster: LabCluster): Promise<number> {
     }
   }
   throw new Error(
-    `lab: no NOSPACE after ${mostWrites} writes of ${value.length} bytes: give the cluster a smaller quotaBytes`,
+    `lab: no NOSPACE after ${maxWrites} writes of ${value.length} bytes: give the cluster a smaller quotaBytes`,
   );
 }
 
-/** Writes until the database of the leader has this share of the quota, which is still short of the alarm. */
+/** Writes until the leader's database reaches this fraction of the quota, without raising the alarm. */
 export async function fillQuotaUpTo(cluster: LabCluster, share: number): Promise<void> {
   const { api } = await currentLeader(cluster);
-  const wanted = (cluster.options.quotaBytes ?? Number.NaN) * share;
+  const targetBytes = (cluster.options.quotaBytes ?? Number.NaN) * share;
   let written = 0;
-  while (written < mostWrites) {
-    // Only then does the size tell of every write.
+  while (written < maxWrites) {
+    // Forces a backend commit, so that the size includes every write.
     await api.hash();
-    const missing = wanted - Number((await api.status()).dbSize);
-    if (missing <= 0) return;
-    for (const end = written + Math.ceil(missing / value.length / 2); written < end; written += 1)
+    const missingBytes = targetBytes - Number((await api.status()).dbSize);
+    if (missingBytes <= 0) return;
+    for (const end = written + Math.ceil(missingBytes / value.length / 2); written < end; written += 1)
       await api.put(`${prefix}${written}`, value);
   }
-  throw new Error(
-    `lab: the quota is not at ${share} after ${mostWrites} writes: give the cluster a smaller quotaBytes`,
-  );
+  throw new Error(`lab: the quota is not at ${share} after ${maxWrites} writes: give the cluster a smaller quotaBytes`);
 }
 
-/** Deletes what filled the quota, compacts, defragments every member and disarms the alarms. */
+/** Deletes the filler keys, compacts, defragments every member and disarms the alarms. */
 export async function recoverQuota(cluster: LabCluster): Promise<void> {
   const { api } = await currentLeader(cluster);
   await api.deleteRange(prefix);
   await api.compact((await api.status()).revision);
-  for (const member of cluster.members) await shrink(member);
+  for (const member of cluster.members) await shrinkDatabase(member);
   for (const member of cluster.members) await api.disarmAlarm(member.id, 'NOSPACE');
 }
 
-/** Defragments until it shows: the leader's answer to a compaction says nothing of how far the other members are with theirs. */
-async function shrink({ name, api }: LabMember): Promise<void> {
-  const full = (await api.status()).dbSize;
+/** Defragments until the size drops, because followers can still be compacting after the leader has responded. */
+async function shrinkDatabase({ name, api }: LabMember): Promise<void> {
+  const initialSize = (await api.status()).dbSize;
   await eventually(
     async () => {
       await api.defragment();
-      return (await api.status()).dbSize < full / 2n;
+      return (await api.status()).dbSize < initialSize / 2n;
     },
     { what: `the database of ${name} is smaller`, everyMs: 200 },
   );

@@ -5,7 +5,7 @@ import { openTlsStore } from '../../src/collector/wire/tls-store.ts';
 import { connectionTo } from './connection-to.ts';
 import type { LabCluster } from './lab-cluster.ts';
 
-/** Reads from the first member without a poller: members can then be given addresses beyond loopback, and nobody dials them. */
+/** Reads from the first member without a poller, so tests can use non-loopback member URLs that are never dialed. */
 export function openReadValues(cluster: LabCluster): Disposable & { readonly read: ReadValues } {
   const { endpoints, tls, dialTimeoutMs, commandTimeoutMs } = connectionTo(cluster);
   const client = createEtcdClient(endpoints[0] ?? '', {
@@ -13,5 +13,5 @@ export function openReadValues(cluster: LabCluster): Disposable & { readonly rea
     tls: openTlsStore(tls),
     tokens: createTokens(undefined),
   });
-  return { read: (wanted) => client.values(wanted, commandTimeoutMs), [Symbol.dispose]: client.close };
+  return { read: (request) => client.values(request, commandTimeoutMs), [Symbol.dispose]: client.close };
 }

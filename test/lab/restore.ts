@@ -11,7 +11,7 @@ import { eventually } from './wait.ts';
 
 const run = promisify(execFile);
 
-/** Makes a new cluster of one member and its own snapshot. For 3.5 and later, without TLS. */
+/** Restores a member from its own snapshot as a single-member cluster. Needs etcd 3.5 or later, without TLS. */
 export async function restoreAlone(cluster: LabCluster, member: LabMember): Promise<void> {
   const { etcdctl } = await etcdBinary(member.version);
   const [file, restored] = [join(cluster.directory, 'backup.db'), `${member.dataDir}.restored`];
@@ -24,7 +24,7 @@ export async function restoreAlone(cluster: LabCluster, member: LabMember): Prom
   await startWith(member, restored);
 }
 
-/** Starts a member again with this directory in the place of its data directory, which is renamed. */
+/** Restarts a member with `directory` as its data. The previous data directory gets the suffix `.old`. */
 export async function startWith(member: LabMember, directory: string): Promise<void> {
   await kill9(member);
   renameSync(member.dataDir, `${member.dataDir}.old`);
@@ -33,18 +33,18 @@ export async function startWith(member: LabMember, directory: string): Promise<v
   await untilReady([member]);
 }
 
-/** Adds a member that has lost its data to those that run, as a learner first. */
+/** Adds a member that lost its data back to the running cluster as a learner, then promotes it. */
 export async function joinAnew(cluster: LabCluster, member: LabMember): Promise<void> {
   const [voter] = cluster.members.filter(isRunning);
-  // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
+  // etcd rejects this with "unhealthy cluster" until the peers have been connected for five seconds.
   await eventually(() => voter?.api.memberAdd(member.peerUrl, true), { what: 'adding a member' });
   await startAdded(cluster, member);
 }
 
 /** Starts a member that was added as a learner, and promotes it. */
 export async function startAdded(cluster: LabCluster, member: LabMember): Promise<void> {
-  const all = [...cluster.members.filter(isRunning), member];
-  const initialCluster = all.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
+  const members = [...cluster.members.filter(isRunning), member];
+  const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   await launchMember(member, { initialCluster, state: 'existing' });
   await untilReady([member]);
   await promote(cluster, member);

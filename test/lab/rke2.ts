@@ -15,23 +15,23 @@ import { eventually } from './wait.ts';
 
 const run = promisify(execFile);
 
-/** Three hosts as RKE2 makes them: gRPC alone on 2379 with mTLS, metrics without TLS on each host's own loopback. */
+/** Three hosts set up like RKE2: only gRPC on 2379 with mTLS, and plain HTTP metrics on each host's loopback. */
 export type Rke2 = {
   readonly hosts: readonly LabHost[];
-  /** The etcd on each. */
+  /** The etcd process of each host. */
   readonly etcds: readonly ChildProcess[];
-  /** Flags to ask the member on one's own host. */
+  /** Connection flags for the local member, valid on any of the hosts. */
   readonly flags: readonly string[];
-  /** Where files may be put, and the CA and a certificate for the hosts' addresses. */
+  /** A scratch directory. It also holds `ca` and `server`, a certificate for the hosts' addresses. */
   readonly directory: string;
   readonly ca: string;
   readonly server: PemFiles;
-  /** Begins writes, some ten a second. */
+  /** Starts about ten writes per second. */
   readonly write: () => void;
   readonly stop: () => Promise<void>;
 };
 
-/** Starts etcd 3.5 on every host and resolves when each takes a write. */
+/** Starts etcd 3.5 on every host and waits until each member accepts a write. */
 export async function startRke2(): Promise<Rke2> {
   const { etcd, etcdctl } = await etcdBinary('3.5');
   const { hosts, directory, stop } = await openHosts(3);
@@ -42,19 +42,19 @@ export async function startRke2(): Promise<Rke2> {
   const server = writePem(pki, 'server', await serverCertificate(authority, { names }));
   const client = writePem(pki, 'client', await clientCertificate(authority));
   const flags = ['--endpoints', 'https://127.0.0.1:2379', '--cacert', ca, '--cert', client.cert, '--key', client.key];
-  const nameOf = (index: number) => `cp-${index + 1}`;
-  const cluster = hosts.map(({ address }, index) => `${nameOf(index)}=https://${address}:2380`).join(',');
+  const toMemberName = (index: number) => `cp-${index + 1}`;
+  const initialCluster = hosts.map(({ address }, index) => `${toMemberName(index)}=https://${address}:2380`).join(',');
   const etcds = hosts.map(({ address, start }, index) =>
     start('etcd', etcd, [
-      `--name=${nameOf(index)}`,
-      `--data-dir=${join(directory, nameOf(index))}`,
+      `--name=${toMemberName(index)}`,
+      `--data-dir=${join(directory, toMemberName(index))}`,
       `--listen-client-urls=https://127.0.0.1:2379,https://${address}:2379`,
       '--listen-client-http-urls=https://127.0.0.1:2382',
       '--listen-metrics-urls=http://127.0.0.1:2381',
       `--advertise-client-urls=https://${address}:2379`,
       `--listen-peer-urls=https://${address}:2380`,
       `--initial-advertise-peer-urls=https://${address}:2380`,
-      `--initial-cluster=${cluster}`,
+      `--initial-cluster=${initialCluster}`,
       '--client-cert-auth',
       '--peer-client-cert-auth',
       `--trusted-ca-file=${ca}`,
@@ -65,9 +65,19 @@ export async function startRke2(): Promise<Rke2> {
       `--peer-key-file=${server.key}`,
     ]),
   );
-  const serving = hosts.map(({ enter: [into = '', ...where] }) =>
+  const serving = hosts.map(({ enter: [nsenter = '', ...nsenterArgs] }) =>
     eventually(
-      () => run(into, [...where, etcdctl, '--dial-timeout=1s', '--command-timeout=2s', ...flags, 'put', 'lab', 'x']),
+      () =>
+        run(nsenter, [
+          ...nsenterArgs,
+          etcdctl,
+          '--dial-timeout=1s',
+          '--command-timeout=2s',
+          ...flags,
+          'put',
+          'lab',
+          'x',
+        ]),
       {
         what: 'an etcd that serves',
       },

@@ -1,10 +1,10 @@
 /**
- * Whether the tests run on Bun (`npm run test:bun`): nothing that a module of the runtime exports can be replaced there, and they run in a
- * thread, which cannot take the rights of another user.
+ * Whether the tests run on Bun (`npm run test:bun`). There, built-in modules cannot be mocked, and tests run in
+ * threads, which cannot switch users.
  */
 export const onBun = 'bun' in process.versions;
 
-/** The words that run a file of this project, or a module after `-e`, in a process of its own on the runtime of the tests. */
+/** The command that runs a project file, or a module passed with `-e`, on the same runtime as the tests. */
 export const runtimeWords: readonly [string, ...string[]] = [
   process.execPath,
   ...(onBun ? [] : ['--disable-warning=ExperimentalWarning']),

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-// Files as people pack and save them, made by the programs that they use.
+// Produces the compressed, archived and re-encoded files that users have, with the real tools.
 
 type Bytes = Buffer | string;
 
@@ -12,7 +12,7 @@ export const compressors = ['gzip', 'zstd', 'xz', 'bzip2', 'lz4'] as const;
 export const compressed = (program: (typeof compressors)[number], input: Bytes): Buffer =>
   execFileSync(program, ['-c', '-1'], { input, maxBuffer: 1 << 30 });
 
-/** An archive of these files, by their paths. `flags` go to the program. */
+/** `files` maps paths to contents. `flags` are passed to the archiver. */
 export function archived(
   program: 'tar' | 'zip',
   files: Readonly<Record<string, Bytes>>,
@@ -31,18 +31,18 @@ export function archived(
   }
 }
 
-const utf16 = (text: string) => Buffer.from(text, 'utf16le');
-const crlf = (text: string) => text.replaceAll('\n', '\r\n');
+const toUtf16 = (text: string) => Buffer.from(text, 'utf16le');
+const toCrlf = (text: string) => text.replaceAll('\n', '\r\n');
 
-/** A text as editors and shells save it. */
+/** The encodings and line endings that editors and shells produce. */
 export const savedTexts: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-8': (text) => Buffer.from(text),
   'UTF-8 with a mark': (text) => Buffer.from(`\ufeff${text}`),
-  'UTF-16 of PowerShell': (text) => utf16(`\ufeff${crlf(text)}`),
-  'UTF-16, high byte first': (text) => utf16(`\ufeff${text}`).swap16(),
-  'UTF-16 without a mark': utf16,
-  'UTF-16, high byte first, without a mark': (text) => utf16(text).swap16(),
-  CRLF: (text) => Buffer.from(crlf(text)),
+  'UTF-16 of PowerShell': (text) => toUtf16(`\ufeff${toCrlf(text)}`),
+  'UTF-16, high byte first': (text) => toUtf16(`\ufeff${text}`).swap16(),
+  'UTF-16 without a mark': toUtf16,
+  'UTF-16, high byte first, without a mark': (text) => toUtf16(text).swap16(),
+  CRLF: (text) => Buffer.from(toCrlf(text)),
   'CR alone': (text) => Buffer.from(text.replaceAll('\n', '\r')),
-  'CRLF, converted twice': (text) => Buffer.from(crlf(crlf(text))),
+  'CRLF, converted twice': (text) => Buffer.from(toCrlf(toCrlf(text))),
 };

@@ -6,7 +6,7 @@ import type { LabMember } from './member.ts';
 
 export type Page = { readonly status: number; readonly body: string };
 
-/** GETs a path from where the member serves /metrics, with the cluster's client certificate where TLS is. */
+/** Requests a path from the member's metrics listener, with the cluster's client certificate if it uses TLS. */
 export function get(cluster: LabCluster, member: LabMember, path: string): Promise<Page> {
   const url = new URL(path, member.metricsUrl);
   const { tls } = cluster;
@@ -27,18 +27,18 @@ export function get(cluster: LabCluster, member: LabMember, path: string): Promi
   });
 }
 
-/** The member's /metrics page. */
+/** Returns the member's /metrics page. */
 export async function scrape(cluster: LabCluster, member: LabMember): Promise<string> {
   return (await get(cluster, member, '/metrics')).body;
 }
 
-/** The value of the series written exactly so (name and labels), undefined when the page has none. */
+/** `series` must match the name and labels exactly. Returns undefined if the page lacks it. */
 export function seriesValue(page: string, series: string): number | undefined {
-  const line = page.split('\n').find((one) => one.startsWith(`${series} `));
+  const line = page.split('\n').find((candidate) => candidate.startsWith(`${series} `));
   return line === undefined ? undefined : Number(line.slice(series.length + 1));
 }
 
-/** How many Range calls all members have answered or refused, and the bytes of all their answers to clients. */
+/** Sums the Range calls (including rejected ones) and all response bytes sent to clients, over all members. */
 export async function readsOf(cluster: LabCluster): Promise<{ readonly ranges: number; readonly bytes: number }> {
   const pages = (await Promise.all(cluster.members.map((member) => scrape(cluster, member)))).join('\n');
   const sum = (series: RegExp) => [...pages.matchAll(series)].reduce((total, [, value]) => total + Number(value), 0);

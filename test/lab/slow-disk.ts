@@ -4,7 +4,7 @@ import { endChild, hasExited, startChild } from './children.ts';
 import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
-/** Makes every fdatasync of a member take this much longer, until the function it gives is called. Needs strace and the right to trace. */
+/** Delays each fdatasync of a member until the returned function is called. Needs strace and ptrace permission. */
 export async function slowDisk(member: LabMember, milliseconds: number): Promise<() => Promise<void>> {
   await assertStrace();
   const delay = `inject=fdatasync:delay_exit=${Math.round(milliseconds * 1000)}`;
@@ -14,19 +14,19 @@ export async function slowDisk(member: LabMember, milliseconds: number): Promise
   await eventually(
     () => {
       if (hasExited(tracer)) throw new Error(readFileSync(log, 'utf8').trim());
-      return threadsOf(member.pid).every((thread) => tracerOf(member.pid, thread) === tracer.pid);
+      return listThreads(member.pid).every((thread) => readTracerPid(member.pid, thread) === tracer.pid);
     },
     { what: `strace on ${JSON.stringify(member.name)}` },
   );
-  // SIGTERM lets strace detach; a killed one would do too, but leaves delayed calls to the kernel.
+  // SIGTERM lets strace detach cleanly. SIGKILL would leave the delayed calls to the kernel.
   return () => endChild(tracer, 'SIGTERM');
 }
 
-function threadsOf(pid: number): string[] {
+function listThreads(pid: number): string[] {
   return readdirSync(`/proc/${pid}/task`);
 }
 
-function tracerOf(pid: number, thread: string): number {
+function readTracerPid(pid: number, thread: string): number {
   try {
     return Number(/^TracerPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8'))?.[1]);
   } catch {
@@ -36,9 +36,9 @@ function tracerOf(pid: number, thread: string): number {
 
 async function assertStrace(): Promise<void> {
   const probe: ChildProcess = spawn('strace', ['-V'], { stdio: 'ignore' });
-  const works = await new Promise<boolean>((resolve) => {
+  const isInstalled = await new Promise<boolean>((resolve) => {
     probe.once('error', () => resolve(false));
     probe.once('exit', (code) => resolve(code === 0));
   });
-  if (!works) throw new Error('lab: a slow disk needs strace (apt-get install strace)');
+  if (!isInstalled) throw new Error('lab: a slow disk needs strace (apt-get install strace)');
 }

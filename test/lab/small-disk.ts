@@ -7,29 +7,29 @@ import type { LabMember } from './member.ts';
 
 export type SmallDisk = {
   readonly dataDir: string;
-  /** Lets another file take all that is free. */
+  /** Uses up all free space with a filler file. */
   readonly fill: () => void;
   readonly makeRoom: () => void;
   readonly close: () => void;
 };
 
-/** Moves a member to a file system of its own, which has room enough until it is filled. Only root can. */
+/** Moves a member to its own tmpfs, which has enough space until `fill` is called. Needs root. */
 export async function moveToSmallDisk(cluster: LabCluster, member: LabMember): Promise<SmallDisk> {
-  const top = join(cluster.directory, `disk-${member.name}`);
-  const [dataDir, other] = [join(top, 'data'), join(top, 'other')];
-  const resize = (bytes: number) => execFileSync('mount', ['-o', `remount,size=${bytes}`, top]);
+  const mountPoint = join(cluster.directory, `disk-${member.name}`);
+  const [dataDir, fillerFile] = [join(mountPoint, 'data'), join(mountPoint, 'other')];
+  const resize = (bytes: number) => execFileSync('mount', ['-o', `remount,size=${bytes}`, mountPoint]);
   // The resize fails if etcd preallocates a WAL segment after the usage was read.
   const shrink = (retries = 20): void => {
-    const { blocks, bfree, bsize } = statfsSync(top);
+    const { blocks, bfree, bsize } = statfsSync(mountPoint);
     try {
-      resize((blocks - bfree) * bsize + otherBytes);
+      resize((blocks - bfree) * bsize + fillerBytes);
     } catch (error) {
       if (retries === 0) throw error;
       shrink(retries - 1);
     }
   };
-  mkdirSync(top);
-  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${roomyBytes}`, 'lab', top]);
+  mkdirSync(mountPoint);
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${diskBytes}`, 'lab', mountPoint]);
   await terminate(member);
   cpSync(member.dataDir, dataDir, { recursive: true });
   member.flags = [...member.flags, `--data-dir=${dataDir}`];
@@ -37,18 +37,18 @@ export async function moveToSmallDisk(cluster: LabCluster, member: LabMember): P
   return {
     dataDir,
     fill: () => {
-      // It lies in memory: a smaller disk costs less than a larger file.
+      // tmpfs uses memory, so shrinking it is cheaper than writing a large file.
       shrink();
-      const { bavail, bsize } = statfsSync(top);
-      writeFileSync(other, Buffer.alloc(bavail * bsize));
+      const { bavail, bsize } = statfsSync(mountPoint);
+      writeFileSync(fillerFile, Buffer.alloc(bavail * bsize));
     },
     makeRoom: () => {
-      rmSync(other);
-      resize(roomyBytes);
+      rmSync(fillerFile);
+      resize(diskBytes);
     },
-    close: () => void execFileSync('umount', ['--lazy', top]),
+    close: () => void execFileSync('umount', ['--lazy', mountPoint]),
   };
 }
 
-const roomyBytes = 2 * 1024 ** 3;
-const otherBytes = 1024 ** 2;
+const diskBytes = 2 * 1024 ** 3;
+const fillerBytes = 1024 ** 2;

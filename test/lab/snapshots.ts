@@ -11,7 +11,7 @@ import { untilReady } from './member.ts';
 const run = (program: string, args: readonly string[]) =>
   promisify(execFile)(program, args, { env: { ETCDCTL_API: '3' } });
 
-/** Saves a snapshot of a cluster without TLS, and gives its path. */
+/** Saves a snapshot and returns its path. The cluster must not use TLS. */
 export async function saveSnapshot(cluster: LabCluster, name: string): Promise<string> {
   const { version, clientUrl } = await currentLeader(cluster);
   const file = join(cluster.directory, name);
@@ -19,23 +19,23 @@ export async function saveSnapshot(cluster: LabCluster, name: string): Promise<s
   return file;
 }
 
-/** Ends all members, and starts them with the data of a snapshot. `flags` are those of `snapshot restore`. */
+/** Kills all members and restarts them from a snapshot. `flags` are passed to `snapshot restore`. */
 export async function restoreSnapshot(cluster: LabCluster, file: string, ...flags: readonly string[]): Promise<void> {
   const { members } = cluster;
-  const all = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
+  const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
   await Promise.all(members.map(kill9));
   for (const { name, peerUrl, dataDir, version } of members) {
     const { etcdctl } = await etcdBinary(version);
     const etcdutl = join(dirname(etcdctl), 'etcdutl');
-    const own = ['--name', name, '--data-dir', dataDir, '--initial-advertise-peer-urls', peerUrl];
+    const memberFlags = ['--name', name, '--data-dir', dataDir, '--initial-advertise-peer-urls', peerUrl];
     rmSync(dataDir, { recursive: true });
     await run(existsSync(etcdutl) ? etcdutl : etcdctl, [
       'snapshot',
       'restore',
       file,
       '--initial-cluster',
-      all,
-      ...own,
+      initialCluster,
+      ...memberFlags,
       ...flags,
     ]);
   }

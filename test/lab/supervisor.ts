@@ -3,20 +3,24 @@ import type { LabCluster } from './lab-cluster.ts';
 import { isRunning, type LabMember } from './member.ts';
 import { sleep } from './wait.ts';
 
-const lookEveryMs = 50;
+const pollIntervalMs = 50;
 
-/** Starts a member again each time it has ended, after a pause, as systemd and kubelet do. What it returns ends that, and leaves the member as it is. */
-export function supervise(cluster: LabCluster, member: LabMember, pauseMs: number): () => Promise<void> {
-  let isOn = true;
+/**
+ * Restarts a member `delayMs` after each exit, like systemd or the kubelet. The returned function stops the supervisor
+ * but not the member.
+ */
+export function supervise(cluster: LabCluster, member: LabMember, delayMs: number): () => Promise<void> {
+  let isActive = true;
   const watch = async () => {
-    for (let ranAt = performance.now(); isOn; await sleep(lookEveryMs)) {
-      if (!isRunning(member) && performance.now() - ranAt >= pauseMs) await restart(cluster, member, { wait: false });
-      if (isRunning(member)) ranAt = performance.now();
+    for (let lastRunningAt = performance.now(); isActive; await sleep(pollIntervalMs)) {
+      if (!isRunning(member) && performance.now() - lastRunningAt >= delayMs)
+        await restart(cluster, member, { wait: false });
+      if (isRunning(member)) lastRunningAt = performance.now();
     }
   };
   const watching = watch();
   return () => {
-    isOn = false;
+    isActive = false;
     return watching;
   };
 }
