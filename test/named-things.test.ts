@@ -15,7 +15,7 @@ test.each([
   ['alert on etcdoc_wal_fsync_seconds', ['metric etcdoc_wal_fsync_seconds']],
   ['set ETCDOC_ENDPOINT', ['variable ETCDOC_ENDPOINT']],
   ['etcdoc diagnose hashkv; raise --quota-backend-bytes, see etcdoc_wal_fsync_p99_seconds', []],
-])('of "%s" is unknown: %j', (text, unknown) => {
+])('unknown names in "%s": %j', (text, unknown) => {
   expect(unknownNames(text)).toEqual(unknown);
 });
 
@@ -25,11 +25,11 @@ test.each([
   ['`etcd.endpoint`', ['config key etcd.endpoint']],
   ['```yaml\nserve:\n  listens: x\n```', ['config key listens']],
   ['`slow-disk`, `etcd.endpoints`, `etcdoc top -b`', []],
-])('of the page %j is unknown: %j', (page, unknown) => {
+])('unknown names in the page %j: %j', (page, unknown) => {
   expect(unknownInPage(page, 'docs/')).toEqual(unknown);
 });
 
-test('every command, flag, diagnostic, metric and variable that a text of the program names is there', () => {
+test('every command, flag, diagnostic, metric and variable named in a message exists', () => {
   const rooms = ['model', 'diagnostics', 'report', 'ui', 'daemon'].map((room) => `src/${room}/`);
   const files = rooms.flatMap((room) =>
     readdirSync(new URL(room, root), { recursive: true, encoding: 'utf8' }).map((file) => room + file),
@@ -43,7 +43,7 @@ test('every command, flag, diagnostic, metric and variable that a text of the pr
   expect(unknown).toEqual([]);
 });
 
-test('so is what the help names', () => {
+test('everything named in the help exists', () => {
   const texts: string[] = [];
   const program = createProgram();
   for (const command of [program, ...program.commands])
@@ -53,12 +53,12 @@ test('so is what the help names', () => {
 });
 
 test.each(readdirSync(new URL('docs', root)).filter((file) => file.endsWith('.md')))(
-  'so is what docs/%s names',
+  'everything named in docs/%s exists',
   (file) => {
     expect(unknownInPage(read(`docs/${file}`), 'docs/')).toEqual([]);
   },
 );
 
-test('so is what the README names', () => {
+test('everything named in the README exists', () => {
   expect(unknownInPage(read('README.md'), '')).toEqual([]);
 });

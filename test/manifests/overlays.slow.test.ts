@@ -34,12 +34,12 @@ const distributions = {
   ],
 } as const;
 
-test('the base renders to what the one file holds', async () => {
+test('the rendered base equals the single-file manifest', async () => {
   const sorted = (text: string) => objectsIn(text).toSorted((a, b) => a.kind.localeCompare(b.kind));
   expect(sorted(await kustomize('manifests/base'))).toEqual(sorted(readText('manifests/etcdoc.yaml')));
 });
 
-test('with-certs without a word more is that of RKE2', async () => {
+test('with-certs defaults to RKE2', async () => {
   expect(await kustomize('manifests/with-certs')).toBe(await kustomize('manifests/with-certs/rke2'));
 });
 
@@ -75,7 +75,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     );
   });
 
-  test('is root without a capability, in a pod as closed as that of the base', async () => {
+  test('runs as root without capabilities, in a pod as restricted as the base', async () => {
     const { pod, container } = podOf(await rendered);
     expect(pod.securityContext).toEqual({
       runAsNonRoot: false,
@@ -89,7 +89,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     expect(pod.automountServiceAccountToken).toBe(false);
   });
 
-  test('asks the etcd beside it by gRPC, on the port that the pod announces', async () => {
+  test('queries the local etcd over gRPC, on the port that the pod declares', async () => {
     const config = configOf(await rendered);
     expect(config.etcd).toMatchObject({ endpoints: 'https://127.0.0.1:2379' });
     const { container } = podOf(await rendered);
@@ -112,7 +112,7 @@ describe.each(Object.entries(logs))('with-writes/%s', (distribution, log) => {
     expect(await typeErrors(await rendered)).toBe('');
   });
 
-  test('mounts the log of etcd read-only where etcdoc looks for it, and otherwise what with-certs mounts', async () => {
+  test('adds a read-only WAL mount at the expected path to the with-certs mounts', async () => {
     const [{ pod, container }, before] = [podOf(await rendered), podOf(await base)];
     expect(pod.volumes).toHaveLength((before.pod.volumes?.length ?? 0) + 1);
     expect(pod.volumes).toContainEqual({ name: 'etcd-log', hostPath: { path: log, type: 'Directory' } });
@@ -124,7 +124,7 @@ describe.each(Object.entries(logs))('with-writes/%s', (distribution, log) => {
     });
   });
 
-  test('may read files of others, and has no other right more', async () => {
+  test("can read other users' files and has no other extra privilege", async () => {
     const [{ container }, before] = [podOf(await rendered), podOf(await base)];
     const { capabilities, ...others } = container.securityContext ?? {};
     const { capabilities: dropped, ...same } = before.container.securityContext ?? {};
@@ -140,7 +140,7 @@ describe('with-events', () => {
     expect(await typeErrors(await rendered)).toBe('');
   });
 
-  test('gives the account the right to create Events where those of a node lie, and no other', async () => {
+  test('only permits creating Events in the namespace of node Events', async () => {
     const role = only<Role>(await rendered, 'Role');
     expect(role.rules).toEqual([{ apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] }]);
     const node = namespaceOf({ kind: 'Node', apiVersion: 'v1', name: 'n1', uid: 'n1' });
@@ -151,7 +151,7 @@ describe('with-events', () => {
     expect(binding.subjects).toEqual([{ kind: 'ServiceAccount', name: metadata.name, namespace: metadata.namespace }]);
   });
 
-  test('switches the output on, in a pod that has the token and is as closed as that of the base', async () => {
+  test('enables the output in a pod that has the token and is as restricted as the base', async () => {
     expect(configOf(await rendered).serve).toMatchObject({ kubernetes_events: {}, listen: ':8080' });
     const { pod, container } = podOf(await rendered);
     const base = podOf(objectsIn(readText('manifests/etcdoc.yaml')));

@@ -5,7 +5,7 @@ import { threeAt } from './samples.ts';
 
 const notice = 'TLS files changed but are not usable yet';
 
-test('a notice of the collector is one event for as long as it holds, and one when it is over', () => {
+test('a collector notice logs one event when it starts and one when it clears', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let second = 0; second < 10; second += 2)
     monitor.push({ ...threeAt(second), notices: second >= 2 && second < 8 ? [notice] : undefined });
@@ -13,7 +13,7 @@ test('a notice of the collector is one event for as long as it holds, and one wh
   expect(lines?.slice(1)).toEqual([`WARN ${notice}`, `OK resolved: ${notice}`]);
 });
 
-test('reports say it while it holds', () => {
+test('reports include an active notice', () => {
   const view = createMonitor({ windowSeconds: 60 }).push({ ...threeAt(0), notices: [notice] });
   expect(table(view, { failOn: 'warning' })).toContain(`?    ${notice}`);
 });

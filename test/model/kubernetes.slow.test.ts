@@ -119,7 +119,7 @@ describe.each(['screen', 'check', 'daemon'] as const)(
     });
 
     // The daemon keeps no view of each moment.
-    test.each(who === 'screen' ? doings : [])('%s it says what is done: %s', (utc, said) => {
+    test.each(who === 'screen' ? doings : [])('%s it reports the operation: %s', (utc, said) => {
       const view = seen.views.findLast((one) => clock(one.at) <= utc);
       expect(view?.causes[0]?.headline).toMatch(said);
     });
@@ -128,28 +128,25 @@ describe.each(['screen', 'check', 'daemon'] as const)(
       expect(saidAboveInfo(seen, isQuiet)).toEqual([]);
     });
 
-    test('no member may go while another has only just come back, also where it shows no uptime', () => {
+    test('no member is safe to stop just after another returns, even without its uptime', () => {
       const at = (utc: string) => seen.views.findLast((one) => clock(one.at) <= utc);
       const answers = (utc: string) => canDrain(at(utc) ?? never()).map(({ answer }) => answer);
       expect(answers('07:06:08')).toEqual(['wait', 'wait', 'yes']);
       expect(answers('07:15:30').filter((answer) => answer === 'yes')).toHaveLength(2);
     });
 
-    test('what was wrong is told', () => {
+    test('reports the real problems', () => {
       const checks = new Set(seen.lines.map(({ check }) => check));
       expect([...checks]).toEqual(expect.arrayContaining(['quorum-lost', 'member-down']));
     });
   },
 );
 
-test.each(bursts)(
-  'after a burst of writes nobody is said to be gone who goes on writing: %s to %s',
-  async (from, to) => {
-    const { views } = await watch(await readBetween(from, to), 'screen');
-    const causes = new Set(views.flatMap((view) => view.causes.map(({ cause }) => cause)));
-    expect([...causes]).not.toContain('clients-gone');
-  },
-);
+test.each(bursts)('an active writer is not reported as gone after a write burst: %s to %s', async (from, to) => {
+  const { views } = await watch(await readBetween(from, to), 'screen');
+  const causes = new Set(views.flatMap((view) => view.causes.map(({ cause }) => cause)));
+  expect([...causes]).not.toContain('clients-gone');
+});
 
 describe('the timeline', () => {
   let seen: Seen;
@@ -173,17 +170,17 @@ describe('the timeline', () => {
     ['07:25', '07:27', ['all 3 members restarted at once: down 24s']],
     ['07:27:30', '07:28', ['w-01, w-02 and w-03 drained']],
     ['07:28', '07:56', ['w-06 drained']],
-  ])('of an hour on a real Kubernetes, %s to %s is told as %j', (from, to, texts) => {
+  ])('of an hour on a real Kubernetes, %s to %s, has the entries %j', (from, to, texts) => {
     const then = told(seen.monitor.latest).filter(({ at }) => clock(at) >= from && clock(at) < to);
     expect(then.map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
   });
 
-  test('without watchers and writes it asks for the API server', () => {
+  test('points to the API server when there are no watchers or writes', () => {
     const view = seen.monitor.viewAt(seen.monitor.numberAt(Date.parse('2026-12-17T06:36:22Z')));
     expect(view?.causes[0]?.headline).toBe('etcd is healthy but has no clients. Is the API server down?');
   });
 
-  test('without the log a drain is one burst of writes, and its reads are no second line', async () => {
+  test('without the WAL a drain is one write burst, with no second entry for its reads', async () => {
     const timelineAt = async (start: string, from: string, to: string) => {
       const samples = (await readBetween(start, to)).map((sample) => ({ ...sample, writes: undefined }));
       const { latest } = (await watch(samples, 'screen')).monitor;

@@ -3,14 +3,14 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import { beginning, idOf, pageAfter, threeAt } from './samples.ts';
 
 describe('a monitor', () => {
-  test('knows nothing at first', () => {
+  test('is empty at first', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     expect([monitor.latest, monitor.viewAt(0), monitor.sampleAt(0)]).toEqual([undefined, undefined, undefined]);
     expect([monitor.oldest, monitor.newest]).toEqual([-1, -1]);
     expect(() => monitor.setWindow(30)).not.toThrow();
   });
 
-  test('says something of the first sample', () => {
+  test('has a view after the first sample', () => {
     const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0));
     expect(view).toMatchObject({
       at: beginning,
@@ -63,7 +63,7 @@ describe('a monitor', () => {
     expect(replaced?.readings.putsPerSecond.unknown?.reason).toBe('collecting');
   });
 
-  test('goes on with one sample held, and when the oldest go', () => {
+  test('works with one retained sample and when old samples are evicted', () => {
     const monitor = createMonitor({ windowSeconds: 60, memberSamples: 1 });
     for (let i = 0; i < 300; i++) monitor.push(threeAt(i * 2, i === 100 ? { c: 'down' } : {}));
     expect([monitor.oldest, monitor.newest]).toEqual([299, 299]);
@@ -79,7 +79,7 @@ describe('a monitor', () => {
     expect(small.latest?.leader.spans[0]?.fromAt).toBe(small.sampleAt(small.oldest)?.at);
   });
 
-  test('nobody known yet, only endpoints that fail', () => {
+  test('handles failing endpoints with no known members', () => {
     const endpoints = [{ endpoint: 'https://x:2379', error: { kind: 'refused', text: 'connection refused' } }] as const;
     const view = createMonitor({ windowSeconds: 60 }).push(
       threeAt(0, { a: 'gone', b: 'gone', c: 'gone' }, { endpoints }),

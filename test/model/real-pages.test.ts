@@ -33,13 +33,13 @@ describe.each([...fixturePages])('etcd %s', (name, text) => {
     expect(member?.readings.snapshotsInFlight.unknown?.reason).toBe('no-observations');
   });
 
-  test('tells how long calls take from 3.7 on, and before only when it is asked to', () => {
+  test('reports call latency from 3.7, and earlier only if enabled', () => {
     const { value, unknown } = member?.readings.grpcP99 ?? {};
     if (version < '3.7') expect(unknown?.reason).toBe('not-exposed');
     else expect(value).toBeGreaterThan(0);
   });
 
-  test('gives the p99 of its whole life, as its buckets say', () => {
+  test('gives the lifetime p99 from its buckets', () => {
     const { value, observations, bucket } = member?.readings.walFsyncP99 ?? {};
     const histogram = histogramOf(set, 'etcd_disk_wal_fsync_duration_seconds');
     const rank = 0.99 * (histogram?.count ?? 0);

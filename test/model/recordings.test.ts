@@ -23,13 +23,13 @@ const course = <T>(views: readonly ClusterView[], of: (view: ClusterView) => T) 
   views.map(of).filter((value, at, all) => at === 0 || value !== all[at - 1]);
 
 describe('a real cluster', () => {
-  test('that is well says nothing', async () => {
+  test('that is healthy reports nothing', async () => {
     const views = await viewsOf('healthy-3');
     expect(logOf(views)).toEqual([expect.stringMatching(/^INFO etcdoc started: 3 members/)]);
     expect(views.flatMap(({ findings }) => findings)).toEqual([]);
   });
 
-  test('loses a member and has it back', async () => {
+  test('loses and regains a member', async () => {
     const views = await viewsOf('member-killed');
     expect(course(views, ({ quorum }) => quorum.canLose)).toEqual([1, 0, 1]);
     expect(course(views, ({ quorum }) => quorum.state)).toEqual(['ok']);

@@ -45,7 +45,7 @@ describe.each([
     'aarch64',
   ],
 ] as const)('the packages for %s', (architecture, names, debian, rpm) => {
-  test('are the same bytes when they are made again, and hold the same files', async () => {
+  test('are reproducible and contain the same files', async () => {
     const made = await packAll(architecture, architecture);
     expect(made.map((file) => basename(file))).toEqual(names);
     const again = await packAll(architecture, `${architecture}-again`);

@@ -10,7 +10,7 @@ const mandoc = (input: string, ...flags: readonly string[]) =>
   // A letter that is bold is printed twice, one that is underlined over a line.
   execFileSync('mandoc', flags, { input, encoding: 'utf8' }).replace(/.[\b]/g, '');
 
-test('the manual page is roff without a fault', () => {
+test('the man page is valid roff', () => {
   expect(mandoc(page, '-Tlint', '-Wwarning')).toBe('');
 });
 
@@ -31,7 +31,7 @@ test('it shows every command with every flag', () => {
   expect(program.commands.length).toBeGreaterThan(5);
 });
 
-test('text that roff would take for its own is shown as it is', () => {
+test('escapes roff syntax in text', () => {
   const text = ".TH is no request, \\fB no font; --flag 'a' \"b\" `c` ^ ~ is ASCII\n'so is this";
   expect(mandoc(`.TH X 1 2026-12-17\n.SH NAME\nx \\- y\n.SH Z\n.nf\n${plain(text)}\n.fi\n`, '-Tascii')).toContain(
     text.replace(/^/gm, '       '),

@@ -13,13 +13,13 @@ describe('the release workflow', () => {
   };
   const steps = Object.values(workflow.jobs).flatMap((job) => job.steps);
 
-  test('takes actions of others by the hash of a commit alone', () => {
+  test('pins third-party actions by commit hash', () => {
     const uses = steps.flatMap((step) => step.uses ?? []);
     expect(uses).not.toEqual([]);
     for (const one of uses) expect(one).toMatch(/^[\w-]+\/[\w-]+@[0-9a-f]{40}$/);
   });
 
-  test('runs scripts that are here', () => {
+  test('runs only scripts that exist', () => {
     const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
     const commands = steps.flatMap((step) => step.run ?? []);
     const files = commands.flatMap((command) => /^(?:scripts|\.ci)\/[\w.-]+/.exec(command) ?? []);
@@ -58,13 +58,13 @@ describe('scripts/release.sh', () => {
     expect(release('v1.2.0', '--dry-run')).toEqual({ status: 0, stdout, stderr: '' });
   });
 
-  test('prints the notes alone, whichever form the title has, and those of no longer number', () => {
+  test("prints only this version's notes for any heading format, without prefix matches", () => {
     expect(release('v1.2.0', '--notes')).toEqual({ status: 0, stdout: '\n- New.\n', stderr: '' });
     writeFileSync(join(directory, 'CHANGELOG.md'), '## 1.2.01\n\n- Other.\n\n## 1.2.0\n\n### Added\n\n- New.\n');
     expect(release('v1.2.0', '--notes').stdout).toBe('\n### Added\n\n- New.\n');
   });
 
-  test('refuses a tag of another version, and a version that the changelog does not tell of', () => {
+  test('rejects a mismatched tag and a version missing from the changelog', () => {
     expect(release('v1.3.0')).toEqual(refusal('the tag is v1.3.0, but package.json has version 1.2.0'));
     writeFileSync(join(directory, 'CHANGELOG.md'), '# Changelog\n\n## [Unreleased]\n\n- New.\n');
     expect(release('v1.2.0')).toEqual(refusal('CHANGELOG.md has no section 1.2.0'));

@@ -25,7 +25,7 @@ function analyze(...args: readonly string[]) {
 const verify = () => analyze('verify', '--man=no', ...units.map((unit) => join(directory, unit)));
 
 describe('the units', () => {
-  test('are what systemd understands', () => {
+  test('are valid for systemd', () => {
     expect(verify()).toEqual({ status: 0, complaints: [] });
   });
 
@@ -52,7 +52,7 @@ describe('the units', () => {
     expect(verify().complaints).toEqual([expect.stringContaining('NoNewPriviliges')]);
   });
 
-  test('leave the daemon next to nothing that it could do to the host', () => {
+  test('tightly sandbox the daemon', () => {
     const unit = join(directory, 'etcdoc.service');
     expect(analyze('security', '--no-pager', '--offline=true', '--threshold=20', unit).status).toBe(0);
     expect(analyze('security', '--no-pager', '--offline=true', '--threshold=5', unit).status).not.toBe(0);

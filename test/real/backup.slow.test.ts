@@ -64,7 +64,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     return { code, ...JSON.parse(stdout).results[0] };
   };
 
-  test('a whole one is found whole, with what is in it', async () => {
+  test('reports an intact snapshot and its contents', async () => {
     put('snapshot.db');
     const { code, verdict, data } = await diagnose();
     expect({ code, verdict }).toEqual({ code: 0, verdict: 'ok' });
@@ -73,7 +73,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     expect(database.members).toEqual([expect.objectContaining({ id: clusters[0]?.members[0]?.id })]);
   });
 
-  test('one that was cut and one with a changed bit are not trusted', async () => {
+  test('rejects a truncated snapshot and one with a flipped bit', async () => {
     put('cut.db', { damage: (path) => truncateSync(path, 12_000) });
     put('changed.db', {
       damage: (path) => {
@@ -111,7 +111,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     });
   });
 
-  test('a packed one gives what the plain file gives', async () => {
+  test('a compressed snapshot gives the same result as the plain file', async () => {
     const bytes = readFileSync(snapshots[0] ?? '');
     const file = join(backups, 'monday');
     const read = async (content: Buffer) => {
@@ -131,7 +131,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     expect(await read(gzipSync(archived('tar', { monday: bytes })))).toEqual(plain);
   });
 
-  test('an old one and one of another cluster are told', async () => {
+  test('reports an old snapshot and one from another cluster', async () => {
     put('old.db', { ageHours: 50 });
     expect(await diagnose()).toMatchObject({ verdict: 'warning', summary: 'the newest intact snapshot is 2d02h old' });
     put('other.db', { of: 1 });

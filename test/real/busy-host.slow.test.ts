@@ -13,23 +13,20 @@ import { pollingOfFile } from './collector-polling.ts';
 
 const { clusterOf, polling, open } = pollingOfFile();
 
-test.for(['before', 'after'])(
-  'of a member that its CPU limit stops, that is said when we look since %s',
-  async (since, { skip }) => {
-    const cluster = await clusterOf({ members: 3, version: '3.5' });
-    const follower = await someFollower(cluster);
-    const limit = createCpuLimit(0.01) ?? skip('no control group can be made');
-    open.push({ stop: async () => limit.remove() }, startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
-    if (since === 'after') limit.putOn(follower);
-    const { until } = polling(connectionTo(cluster), { intervalSeconds: 1 });
-    await until('its host', ({ members }) => members.length === 3 && members.every(({ host }) => host !== undefined));
-    limit.putOn(follower);
-    const monitor = createMonitor({ windowSeconds: 10 });
-    const headline = `${follower.name} is starved of CPU: its CPU limit is too low.`;
-    const isSaid = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);
-    await until('the limit as the reason', isSaid, 60_000);
-  },
-);
+test.for(['before', 'after'])('reports a CPU-throttled member when monitoring since %s', async (since, { skip }) => {
+  const cluster = await clusterOf({ members: 3, version: '3.5' });
+  const follower = await someFollower(cluster);
+  const limit = createCpuLimit(0.01) ?? skip('no control group can be made');
+  open.push({ stop: async () => limit.remove() }, startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
+  if (since === 'after') limit.putOn(follower);
+  const { until } = polling(connectionTo(cluster), { intervalSeconds: 1 });
+  await until('its host', ({ members }) => members.length === 3 && members.every(({ host }) => host !== undefined));
+  limit.putOn(follower);
+  const monitor = createMonitor({ windowSeconds: 10 });
+  const headline = `${follower.name} is starved of CPU: its CPU limit is too low.`;
+  const isSaid = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);
+  await until('the limit as the reason', isSaid, 60_000);
+});
 
 const inPod = ['--pid', '--fork', '--mount-proc', '--kill-child'];
 

@@ -29,7 +29,7 @@ test('check and diagnose see a frozen member and still end', async () => {
   }
 });
 
-test('check tells lost quorum, and nobody at all', async () => {
+test('check reports quorum loss and a total outage', async () => {
   const { cluster, load, run } = here();
   await load.stop();
   const [first, second, third] = cluster.members;

@@ -51,7 +51,7 @@ test('asks the members themselves, whatever proxy the environment names', async 
   }
 });
 
-test('ends without a word when its reader has gone', async () => {
+test('exits silently when its reader closes', async () => {
   const { directory, env } = here();
   const ended = await runProgram(['top', '-b', '-d', '0.5', '-o', 'ndjson'], { env, cwd: directory, closeAfter: 1 });
   expect(ended).toMatchObject({ code: 0, stderr: '' });

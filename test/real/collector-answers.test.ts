@@ -56,7 +56,7 @@ describe('a server that speaks TLS 1.2 at most', () => {
       async () => pairOf('over', await clientCertificate(cluster.authority ?? (await createAuthority()), expired(3))),
       /the client certificate .*over\.crt expired on \d{4}-\d\d-\d\d/,
     ],
-  ])('takes a certificate or we say what is wrong with ours: %s', async (_, files, text) => {
+  ])('accepts the client certificate, or the error explains why not: %s', async (_, files, text) => {
     const { scraper, client } = open(await files());
     const endpoint = cluster.endpoints[0] ?? '';
     const one = client(endpoint);
@@ -149,7 +149,7 @@ describe('between us and a real etcd', () => {
     expect(failure).toEqual({ kind, text: expect.stringMatching(text) });
   });
 
-  test('a page cut without a trace has no number that etcd did not say', async () => {
+  test('a silently truncated page yields no value that etcd did not send', async () => {
     const { scraper } = open();
     const whole = valuesOf((await scraper.scrape(`${cluster.endpoints[0]}/metrics`, 4_000)).set);
     const url = await relay((text, response) => {

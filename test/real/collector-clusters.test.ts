@@ -17,7 +17,7 @@ async function realAndStray(members: 1 | 3): Promise<readonly [LabCluster, LabCl
   return both;
 }
 
-test('the cluster in use is meant, also where an empty one stands before it', async () => {
+test('selects the cluster in use even if an empty one is listed first', async () => {
   const [real, stray] = await realAndStray(3);
   const endpoints = [...stray.endpoints, ...real.endpoints];
   const one = polling(connectionTo(real, { endpoints, endpointsGiven: true }));
@@ -46,7 +46,7 @@ test('a cluster that answers later than a stray one takes its place, and keeps i
   expect([silent.clusterId, back.clusterId]).toEqual([found.clusterId, found.clusterId]);
 });
 
-test('a member that was emptied does not stand for a cluster that is down, until somebody writes to it', async () => {
+test('a wiped member does not replace a down cluster until it receives writes', async () => {
   const cluster = await clusterOf({ members: 3 });
   await cluster.members[0]?.api.put('a', '1');
   const one = polling(connectionTo(cluster));

@@ -57,7 +57,7 @@ const defragmented = () =>
     }),
   );
 
-test('the member that is meant is defragmented, wherever the address leads', async () => {
+test('defragments the intended member wherever the address routes', async () => {
   const [first, second] = cluster.members;
   if (!first || !second) throw new Error('there are three members');
   const { writer, client } = await behindBalancer(first);
@@ -67,7 +67,7 @@ test('the member that is meant is defragmented, wherever the address leads', asy
   expect((await client(first.id).status(5_000)).from.memberId).toBe(first.id);
 });
 
-test('the leader is asked to hand over, and not who answers at its address', async () => {
+test('sends the transfer to the leader, not to whichever member is at its address', async () => {
   const [leader, follower] = [await currentLeader(cluster), await someFollower(cluster)];
   const { writer } = await behindBalancer(leader);
   balancer.leadTo(follower.clientUrl);
@@ -75,7 +75,7 @@ test('the leader is asked to hand over, and not who answers at its address', asy
   await expect.poll(async () => (await currentLeader(cluster)).name).toBe(follower.name);
 });
 
-test('a new connection is asked again who answers, and the error says what to do', async () => {
+test('re-identifies the member on a new connection, and the error says what to do', async () => {
   const [first, second] = cluster.members;
   if (!first || !second) throw new Error('there are three members');
   balancer.leadTo(first.clientUrl);

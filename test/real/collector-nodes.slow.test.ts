@@ -36,7 +36,7 @@ test('an idle etcd without Kubernetes is asked once, and nodes that come later a
   await samples.until((sample) => nodeIn(sample, 'cp-1'));
 });
 
-test('beside a member no node is asked for, until that one is cut off', async () => {
+test("does not query nodes on a member's host until that member is partitioned", async () => {
   const cluster = await clusterOf({ members: 3, names, version: '3.5', proxyPeers: true });
   const kubernetes = kubernetesIn(cluster);
   await kubernetes.addNodes();
@@ -77,7 +77,7 @@ test('the sample in which the leader is frozen has its cordon', async () => {
 });
 
 test.each(['3.4', '3.5'] as const)(
-  'a user of %s who may not read nodes is told so, and does not ask on',
+  'reports that a user on %s cannot read nodes, and stops querying',
   async (version) => {
     const cluster = await clusterOf({ names, version, auth: { password: 'root' } });
     await kubernetesIn(cluster, '/kubernetes.io').addNodes();
@@ -94,13 +94,13 @@ test.each(['3.4', '3.5'] as const)(
   },
 );
 
-test('a node that is encrypted is said to be so', async () => {
+test('reports an encrypted node', async () => {
   const cluster = await clusterOf({ names });
   await cluster.members[0]?.api.put('/registry/minions/cp-1', storedEncrypted(3000));
   expect((await sampling(connectionTo(cluster)).next()).members[0]?.nodeProblem).toBe('its node is encrypted in etcd');
 });
 
-test('a node is found by an address that is one member’s and one node’s alone; what is unchanged is not sent again', async () => {
+test('matches a node by an address unique to one member and one node, and does not refetch unchanged nodes', async () => {
   const cluster = await clusterOf();
   const kubernetes = kubernetesIn(cluster);
   const addNodes = (group: number) =>

@@ -54,7 +54,7 @@ test('an unchanged node stays, and a deleted one is said to be gone', async () =
   expect(members[0]?.nodeProblem).toBe("no node has this member's name, and it has no unique address to search for");
 });
 
-test('the log shows how far a drain is, unless nodes are turned off', async () => {
+test('the WAL shows drain progress unless nodes are disabled', async () => {
   const cluster = await clusterOf({ names: ['cp-1'] });
   const kubernetes = kubernetesIn(cluster);
   await kubernetes.addNodes();

@@ -33,7 +33,7 @@ describe('a healthy cluster', () => {
     await one.until('a linearizable read', ({ members }) => members.some(({ linearizable }) => linearizable?.seconds));
   });
 
-  test('two endpoints of one member are one row, an endpoint of another cluster is refused in words', async () => {
+  test("merges two endpoints of one member, and rejects another cluster's endpoint with a message", async () => {
     const [cluster, other] = [await clusterOf({ members: 1 }), await clusterOf({ members: 1 })];
     const [url = '', foreign = ''] = [cluster.endpoints[0], other.endpoints[0]];
     const again = url.replace('127.0.0.1', 'localhost');
@@ -98,7 +98,7 @@ describe('a healthy cluster', () => {
   });
 });
 
-describe('trouble', () => {
+describe('failures', () => {
   test('a frozen member is late, the others stay on time, and it is read again when it is back', async () => {
     const cluster = await clusterOf({ members: 3, tls: 'mtls' });
     const one = polling(connectionTo(cluster));
@@ -159,7 +159,7 @@ describe('trouble', () => {
     expect(rowOf(sample, 'm1')?.metrics).toBeDefined();
   });
 
-  test('nobody there: samples come all the same, with the endpoints and why', async () => {
+  test('still produces samples with endpoint errors when nothing responds', async () => {
     const connection = {
       endpoints: ['http://127.0.0.1:9', 'http://nowhere.invalid:2379'],
       metricsUrls: [],
@@ -180,8 +180,8 @@ describe('trouble', () => {
   });
 });
 
-describe('the end', () => {
-  test('comes at once, even while a frozen member is being waited for', async () => {
+describe('shutdown', () => {
+  test('is immediate, even while waiting for a frozen member', async () => {
     const cluster = await clusterOf({ members: 3, tls: 'mtls' });
     // The deadline of a sample is then far beyond the timeout of this test.
     const timeouts = { commandTimeoutMs: 3_600_000, dialTimeoutMs: 3_600_000 };

@@ -8,7 +8,7 @@ import { allFull, pollingOfFile } from './collector-polling.ts';
 const patient = { intervalSeconds: 0.5, leastDeadlineMs: 20_000 };
 const { polling, open } = pollingOfFile();
 
-test('a connection that is silent says nothing of the member: another one is tried before the sample is taken', async () => {
+test('retries a stalled connection on a new one before completing the sample', async () => {
   const way = await forward('http://127.0.0.1:9');
   open.push({ stop: way.close });
   const cluster = await startCluster({ extraArgs: [`--advertise-client-urls=${way.url}`] });

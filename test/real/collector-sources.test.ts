@@ -8,7 +8,7 @@ import { allFull, pollingOfFile, rowOf } from './collector-polling.ts';
 const { clusterOf, polling, open } = pollingOfFile();
 
 describe('where the metrics come from', () => {
-  test('ports for gRPC only leave members api-only, and say where was looked', async () => {
+  test('gRPC-only ports leave members api-only and list the URLs tried', async () => {
     const cluster = await clusterOf({ members: 3, version: '3.5', splitHttp: true, tls: 'mtls' });
     const one = polling(connectionTo(cluster));
     const sample = await one.until(
@@ -36,7 +36,7 @@ describe('where the metrics come from', () => {
     }
   });
 
-  test('a page of its own port is taken before the one of the client URL', async () => {
+  test('prefers a dedicated metrics port to the client URL', async () => {
     const cluster = await clusterOf({ members: 1, metricsUrls: true, tls: 'mtls' });
     const metricsUrls = [cluster.members[0]?.metricsUrl ?? ''];
     const one = polling(connectionTo(cluster, { metricsUrls }));
@@ -92,7 +92,7 @@ describe('user and password', () => {
     );
   });
 
-  test('a wrong password is said as such, without the password', async () => {
+  test('reports a wrong password without printing it', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
     const one = polling(connectionTo(cluster, { user: { name: 'root', password: 'the wrong member' } }));
     const sample = await one.until('the refusal', ({ endpoints }) => endpoints.length > 0);

@@ -11,7 +11,7 @@ import { pollingOfFile } from './collector-polling.ts';
 
 const { clusterOf } = pollingOfFile();
 
-test('a member of this host has its host and its data directory, also after a restart, and only its disk while it is gone', async () => {
+test('a local member has host and data directory stats across restarts, and only disk stats while down', async () => {
   const cluster = await clusterOf({ quotaBytes: 16 * 2 ** 30 });
   const [member = expect.fail()] = cluster.members;
   const { until } = sampling(connectionTo(cluster));

@@ -11,7 +11,7 @@ afterAll(async () => {
   for (const close of closers.reverse()) await close();
 });
 
-test('a change of users ends each JSON Web Token, and no call fails for it', async () => {
+test('no call fails when a user change invalidates all JSON Web Tokens', async () => {
   const cluster = await startCluster({ auth: { password: 'secret' }, extraArgs: [jwtFlag()] });
   closers.push(cluster.stop);
   const [member] = cluster.members;

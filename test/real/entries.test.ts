@@ -130,7 +130,7 @@ test.each(['entries', 'inspect'])('%s --follow finds the end of a lease from bef
   expect(printed).not.toMatch(/elsewhere|put .*\/a\n/);
 });
 
-test('--follow with a beginning gives past and coming entries, each once', async () => {
+test('--follow with a start point prints past and new entries once each', async () => {
   const last = Number((await member.api.status()).raftIndex);
   const span = ['--from-index', `${last - 5}`, '--to-index', `${last + 40}`];
   const followed = entries('--follow', ...span, '-o', 'json');

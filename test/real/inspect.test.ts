@@ -44,7 +44,7 @@ const inspected = async (path: string) => {
   return { code, ...JSON.parse(stdout).files[0] };
 };
 
-test('a snapshot has what etcdctl and etcd say of it', async () => {
+test('snapshot details match etcdctl and etcd', async () => {
   const { code, database, judgement } = await inspected(snapshot);
   const status = JSON.parse(await etcdctl('snapshot', 'status', snapshot, '-w', 'json'));
   const keys = (await etcdctl('get', '--prefix', '', '--keys-only')).split('\n').filter(Boolean);
@@ -72,7 +72,7 @@ test('a database that etcd has open is said to be in use', async () => {
   expect(judgement.notes[0].text).toContain(`Process ${member.pid} has it open`);
 });
 
-test('the log has every write, as it was counted', async () => {
+test('the WAL has every counted write', async () => {
   const { log } = await inspected(join(member.dataDir, 'member/wal'));
   const { raftIndex, term, clusterId } = await member.api.status();
   expect(log).toMatchObject({

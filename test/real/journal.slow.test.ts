@@ -58,7 +58,7 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
     'json-pretty',
   ];
 
-  test('tells in every form that etcd was killed, once', async () => {
+  test('reports a killed etcd once in every output format', async () => {
     await shell(`systemd-run --unit etcd-member /usr/bin/etcd ${flags}`);
     await untilJournalHas('etcd-member', 'ready to serve client requests');
     await shell('kill -KILL "$(systemctl show --value -p MainPID etcd-member)"');
@@ -69,7 +69,7 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
         .toEqual({ verdict: 'critical', ends: ['killed'], isComplete: true });
   });
 
-  test('tells in every form of each start with a wrong flag, and that systemd gave up', async () => {
+  test('reports each start with a bad flag, and systemd giving up, in every output format', async () => {
     const again = '-p Restart=always -p RestartSec=1 -p StartLimitBurst=3 -p StartLimitIntervalSec=1h';
     await shell(`systemd-run --unit etcd-main ${again} /usr/bin/etcd --no-such-flag`);
     await untilJournalHas('etcd-main', 'Failed to start');

@@ -62,7 +62,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test.each(sources)('the list of %s is whole, and a word means a resource', async (_, keys) => {
+test.each(sources)('the list of %s is complete, and a bare word selects a resource', async (_, keys) => {
   const all = await keys();
   expect([all.code, all.stderr]).toEqual([0, '']);
   expect(linesOf(all.stdout)).toEqual([
@@ -93,7 +93,7 @@ test.each(sources)('of %s the next page goes on after a key, in any order', asyn
   expect(stdout).not.toContain('hidden');
 });
 
-test('versions are told of a file, and not guessed of a cluster', async () => {
+test('reports versions for a file and does not guess them for a cluster', async () => {
   const [running, stored] = [await live('deployments', '-l'), await ofFile('deployments', '-l', '--deleted')];
   expect(linesOf(running.stdout)).toEqual([
     ' SIZE    WRITES    REVISION  KEY',

@@ -54,7 +54,7 @@ test('a count is compared with an earlier one', async () => {
   ]);
 });
 
-test('and with a recording, which tells what was written while it ran', async () => {
+test('a count is compared with a recording, which shows the writes made during it', async () => {
   const writing = setInterval(() => void put('leases', 0, 1).catch(() => undefined), 200);
   const args = ['record', file('r.ndjson'), '-d', '1', '-n', '4', '--endpoints', member.clientUrl];
   const { code } = await runProgram([...args, '--data-dir', member.dataDir]).finally(() => clearInterval(writing));

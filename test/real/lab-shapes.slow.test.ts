@@ -73,7 +73,7 @@ describe('clusters of other shapes', () => {
     }
   });
 
-  test('seven members, and a start that cannot be says why at once', async () => {
+  test('seven members, and an impossible start fails fast with a reason', async () => {
     const cluster = await startCluster({ members: 7 });
     expect(await (await currentLeader(cluster)).api.memberList()).toHaveLength(7);
     await cluster.stop();

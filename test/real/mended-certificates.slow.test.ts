@@ -149,7 +149,7 @@ test.each(
   expectMended(here, role, stderr);
 });
 
-test.each(['cat ca key', 'openssl x509 -in ca -trustout -addtrust serverAuth'])('so is a CA that %s writes', (make) => {
+test.each(['cat ca key', 'openssl x509 -in ca -trustout -addtrust serverAuth'])('reads a CA written by %s', (make) => {
   const here = place();
   here.shell(`${make} > "${wrong}"`);
   const { status, stderr } = here.etcdoc('env', 'ca', wrong);

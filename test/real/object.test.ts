@@ -50,7 +50,7 @@ test('a planted secret is in no output', async () => {
   }
 });
 
-test('a key that is not there is said to be', async () => {
+test('reports a missing key', async () => {
   const { code, stdout } = await show('pods/shop/web');
   expect(code).toBe(3);
   expect(stdout.replace(/\s+/g, ' ')).toContain(

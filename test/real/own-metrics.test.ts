@@ -33,7 +33,7 @@ function flagsWith(name: string, text: string): string[] {
   return [...connectionFlags(cluster), '--config', join(cluster.directory, name)];
 }
 
-test('check fails at a limit on a metric of etcdoc, and on one of the config file', async () => {
+test('check fails on a threshold for a built-in or a custom metric', async () => {
   const limits = 'thresholds: { metrics: { residentBytes: { critical: 1 }, routines: { critical: 1 } } }';
   const ended = await runProgram(['check', '--window', '2', '-o', 'json', ...flagsWith('a.yaml', ownMetrics + limits)]);
   const { findings, members } = JSON.parse(ended.stdout);
@@ -44,7 +44,7 @@ test('check fails at a limit on a metric of etcdoc, and on one of the config fil
   expect(members[0].readings.putCalls).toMatchObject({ value: expect.any(Number), unit: 'perSecond' });
 });
 
-test('the daemon takes a new metric at a reload, and alerts when its limit has been passed for long enough', async () => {
+test('the daemon picks up a new metric on reload and alerts after a sustained breach', async () => {
   const name = cluster.members[0]?.name ?? '';
   const daemon = await startDaemon([...flagsWith('b.yaml', ''), '--interval', '0.5']);
   flagsWith('b.yaml', `${ownMetrics}thresholds: { metrics: { routines: { critical: 1, for: 3s } } }`);
@@ -57,7 +57,7 @@ test('the daemon takes a new metric at a reload, and alerts when its limit has b
   expect(page).toContain('etcdoc_alerts_total{check="limit-routines",severity="critical"} 1');
 });
 
-test('top has them as columns and as a chart, and lists every family', async () => {
+test('top shows custom metrics as columns and a chart, and lists every family', async () => {
   const flags = flagsWith('c.yaml', `${ownMetrics}view: { chart: putCalls }`);
   const terminal = await openTop([...flags, '-d', '0.5'], { columns: 140, rows: 40 });
   const shows = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), String(pattern));

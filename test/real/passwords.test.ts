@@ -33,17 +33,17 @@ test.each(passwords)('etcd takes the password %s from the config file', async (p
   expect(ended).toMatchObject({ code: 0, stderr: '', stdout: expect.not.stringContaining('authentication failed') });
 });
 
-test('and refuses another one', async () =>
+test('etcd rejects a different password', async () =>
   expect((await checkWith('etcd:\n  user: 000\n  password: 123\n')).stdout).toContain('authentication failed'));
 
-test('and then says what may be wrong with how it was written', async () => {
+test('a rejected password gets a hint about how it was written', async () => {
   const said = async (...given: Parameters<typeof checkWith>) =>
     (await checkWith(...given)).stdout.replace(/\s+/g, ' ');
   expect(await said('', { ETCDCTL_USER: '"000:0123"' })).toContain('ETCDCTL_USER contains quotes: remove the quotes');
   expect(await said('user: 000\npassword: 01 #23')).toContain('line 2 (etcd.password) was possibly truncated by YAML');
 });
 
-test('null is no password, which is said where no other one is given', async () => {
+test('null is not a password, which is reported if no other is set', async () => {
   const config = 'etcd:\n  user: 000\n  password: null\n';
   expect(await checkWith(config)).toMatchObject({
     code: 2,

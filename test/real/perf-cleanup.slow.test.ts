@@ -44,7 +44,7 @@ async function subjectOf(of: LabCluster, seconds: number): Promise<Subject> {
   return { view: monitor.latest, connection, load: { size: 's', seconds } };
 }
 
-test('a load is written and judged, and no key is left', async () => {
+test('runs and evaluates a load, leaving no keys', async () => {
   const on = await start();
   const [member] = on.members as [LabMember];
   const { revision } = await member.api.status();
@@ -88,7 +88,7 @@ test('a member that is killed half way ends the load, and no key is left', async
   expect(await keysOn(member)).toBe(0);
 });
 
-test('what cannot be removed is told with the command for it, and is gone once there is a quorum', async () => {
+test('reports leftover keys with a cleanup command, and they are gone once quorum returns', async () => {
   const on = await start();
   const [member, ...others] = on.members as [LabMember, LabMember, LabMember];
   const cancel = new AbortController();
@@ -106,7 +106,7 @@ test('what cannot be removed is told with the command for it, and is gone once t
   await eventually(async () => (await keysOn(member)) === 0, { timeoutMs: 150_000, what: 'no key' });
 });
 
-test('in top Enter agrees; Esc removes the keys, and to leave the program removes them first', async () => {
+test('in top Enter confirms, Esc removes the keys, and quitting removes them first', async () => {
   const on = await start({ members: 1 });
   const [member] = on.members as [LabMember];
   const terminal = await openProgram(['top', '--endpoints', on.endpoints.join(',')], { columns: 120 });
@@ -136,7 +136,7 @@ test('in top Enter agrees; Esc removes the keys, and to leave the program remove
   }
 });
 
-test('it is refused without a question while an alarm is on, and where the quota is nearly used', async () => {
+test('refuses without prompting during an alarm or near the quota', async () => {
   const on = await start({ members: 1, quotaBytes: 16 * 1024 * 1024 });
   // Two minutes of this load are more than 70% of the quota.
   const tooLong = await runProgram(perfOn(on, '--duration', '2m'));

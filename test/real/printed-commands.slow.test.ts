@@ -151,7 +151,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     }
   });
 
-  test('these were all commands of etcdctl', () => {
+  test('every etcdctl command was covered', () => {
     const said = [...ran].join('\n');
     expect(etcdctlCommands.filter((command) => !said.includes(` ${command}`))).toEqual([]);
     for (const [program, how] of Object.entries(programs)) if (how === 'run') expect(said).toContain(program);

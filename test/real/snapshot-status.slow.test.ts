@@ -42,7 +42,7 @@ async function fill({ members: [member] }: LabCluster): Promise<void> {
   await api.raiseAlarm(id, 'NOSPACE');
 }
 
-test.each(releases)('the files of etcd %s have what each release says of them', async (version) => {
+test.each(releases)('file details for etcd %s match what each release reports', async (version) => {
   const cluster = await startCluster({ version, members: 3, auth: { password: 'lab' } });
   try {
     await fill(cluster);

@@ -63,7 +63,7 @@ describe.each([
     };
   };
 
-  test('has what one of etcdctl has, and is restored', async () => {
+  test('matches an etcdctl snapshot and can be restored', async () => {
     const { etcdctl } = await etcdBinary(version);
     const run = async (program: string, ...args: string[]) => {
       const env: NodeJS.ProcessEnv = { PATH: process.env.PATH, ETCDCTL_API: '3' };
@@ -108,7 +108,7 @@ describe.each([
     await restart(cluster, member);
   });
 
-  test('is for root alone where there are users', async () => {
+  test('requires root when authentication is enabled', async () => {
     const password = 'lab';
     await enableAuth(cluster, password);
     await addUser(cluster, 'ann', password);

@@ -152,7 +152,7 @@ const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
   },
 };
 
-test.each(Object.entries(promises))('%s does what it is printed for', async (_, promise) => {
+test.each(Object.entries(promises))('the printed command %s has its intended effect', async (_, promise) => {
   const leader = await currentLeader(cluster);
   const { etcdctl } = commandsFor(undefined, filesOf(cluster));
   await promise((treatment, ...words) => paste(etcdctl(viewOf(leader), treatment, ...words).command));
@@ -227,7 +227,7 @@ test('etcdoc itself is called on the same cluster', async () => {
 });
 
 // After the members that come and go: one that joins later reads all these writes again, and reaches its quota by them.
-test('the way out of a full database, followed word for word, frees it', async () => {
+test('the printed steps free a full database', async () => {
   await fillQuota(cluster);
   const steps = await eventually(
     async () => {

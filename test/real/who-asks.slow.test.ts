@@ -99,7 +99,7 @@ describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with us
   });
   afterAll(() => cluster?.stop());
 
-  test.each(askers)('asked by $who', async ({ who, is, why }) => {
+  test.each(askers)('queried as $who', async ({ who, is, why }) => {
     const isTold = order.indexOf(is) >= order.indexOf(audience);
     await expectChecked(reach[who] ?? [], isTold ? undefined : why);
   });
@@ -107,7 +107,7 @@ describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with us
   test.each([
     ['NOSPACE of a member', 'NOSPACE', (): string | undefined => cluster.members[0]?.id],
     ['CORRUPT without one', 'CORRUPT', (): string => '0'],
-  ] as const)('while etcd refuses writes, nobody is told that it is well: alarm %s', async (_, kind, idOf) => {
+  ] as const)('never reports healthy while etcd rejects writes: alarm %s', async (_, kind, idOf) => {
     const [api, id] = [cluster.members[0]?.api, idOf()];
     if (api === undefined || id === undefined) throw new Error('a member');
     await api.raiseAlarm(id, kind);
@@ -136,7 +136,7 @@ describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with us
     await api.put('key', 'value');
   });
 
-  test('asked by nobody, without TLS', async () => {
+  test('queried anonymously, without TLS', async () => {
     const plain = await startCluster({ version, auth: { password: 'secret' } });
     try {
       const why = audience === 'all' ? undefined : 'authentication is required, but no user was given';
@@ -146,7 +146,7 @@ describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with us
     }
   });
 
-  test('a daemon without the role root calls nobody down, and says no more than it knows', async () => {
+  test('a daemon without the root role reports no member down and claims only what it knows', async () => {
     const running = await daemon(['--interval', '1s', ...(reach['a user without a role'] ?? [])]);
     const told = audience === 'root' ? 'unknown' : 'healthy';
     await patiently(async () => {

@@ -91,8 +91,8 @@ async function writeAll({ api }: LabMember) {
     for (let time = 0; time < times; time += 1) await api.put(`${key}${time % 5}`, value);
 }
 
-describe.each(['3.4', '3.5'] as const)('the log of a member of etcd %s', (version) => {
-  test('tells every write of the whole cluster, whoever took it, and no value', async () => {
+describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (version) => {
+  test('shows every cluster write, whichever member received it, without values', async () => {
     const { members } = await cluster({ members: 3, version });
     const [first, second, third] = members as [LabMember, LabMember, LabMember];
     const log = await countFrom(first);
@@ -121,7 +121,7 @@ describe.each(['3.4', '3.5'] as const)('the log of a member of etcd %s', (versio
   });
 });
 
-test('a poller puts it into its samples, and goes on when the log is gone', async () => {
+test('a poller adds WAL data to its samples and continues when the WAL is gone', async () => {
   const { members, endpoints } = await cluster({ members: 1 });
   const [only] = members as [LabMember];
   const polling = startPolling(connectionTo({ endpoints, tls: undefined }, { dataDir: only.dataDir }));

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { actionJson, noPlanText } from '../../src/report/action-report.ts';
 
-test('what to do first stands in the JSON of a refusal, too', () => {
+test('the JSON of a refusal includes the first step', () => {
   const planned = { kind: 'refused', because: 'm3 is unreachable', first: 'run etcdoc check' } as const;
   const json = actionJson({ action: 'defrag', at: 0, how: 'refused', exitCode: 1, planned });
   expect(JSON.parse(json)).toMatchObject({ summary: 'm3 is unreachable', next: 'run etcdoc check', plan: [] });
 });
 
-test('a command that is told can be pasted', () => {
+test('a suggested command can be pasted', () => {
   const endpoints = 'https://10.0.0.11:2379,https://10.0.0.12:2379,https://10.0.0.13:2379';
   const first = {
     where: 'you can run it without',

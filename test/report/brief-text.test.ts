@@ -27,7 +27,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   });
 });
 
-test('what a shell needs stands before the first command that needs it', async () => {
+test('shell setup precedes the first command that needs it', async () => {
   const reach = { envFlags: '--cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/client.crt' };
   const text = linesOf((await playTo('nospace', 14, 30, {}, reach)).latest ?? clusterView([])).join('\n');
   expect(text).toMatch(/^do {4}Delete .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
@@ -39,7 +39,7 @@ test.each(Object.entries(scenarios))('%s has its sentence first and stays in vie
   expect(lines.length).toBeLessThanOrEqual(23);
 });
 
-test('of many members the sick ones have a line, and the rest is counted', () => {
+test('with many members, lists the unhealthy ones and counts the rest', () => {
   const members = Array.from({ length: 30 }, (_, index) =>
     memberView(`m${index}`, index === 20 ? { level: 'critical', health: 'DOWN' } : {}),
   );
@@ -48,7 +48,7 @@ test('of many members the sick ones have a line, and the rest is counted', () =>
   expect(lines).toContain('and 29 more');
 });
 
-test('a restart that is over is no state', () =>
+test('a finished restart is not shown as a state', () =>
   expect(linesOf(clusterView([memberView('b', { health: 'RESTARTED' })]))).toContainEqual(
     expect.stringMatching(/^b +\w+ +ok /),
   ));

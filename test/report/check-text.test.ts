@@ -27,7 +27,7 @@ describe('the report', () => {
     expect(report.indexOf('CRIT c is hung')).toBeLessThan(report.indexOf('WARN b'));
   });
 
-  test('ends with who asked whom, when and for how long', () => {
+  test('ends with the requester, the target, the time and the duration', () => {
     expect(text(troubledView(), { from }).split('\n').slice(-2)).toEqual([
       'etcdoc 1.2.3 on cp-1: asked http://a:2379, 2 samples, window 60 s',
       '',
@@ -65,7 +65,7 @@ describe('-v', () => {
     ['what could not be judged, and why', /^ {2}\? {4}growth-forecast; .*needs \S+ more history/m],
     ['what has nothing to compare with', /^ {2}OFF {2}db-size; no threshold is set$/m],
     ['what is disabled', /^ {2}OFF {2}write-load; the rule set mixin has no such rule$/m],
-  ])('tells %s', (_, line) => expect(report).toMatch(line));
+  ])('shows %s', (_, line) => expect(report).toMatch(line));
 
   test('shows how long certificates last, and clocks with their error', () => {
     const seen = { page: { etcd_server_has_leader: 1 }, clock: { offsetSeconds: 0.2, errorSeconds: 0.5 } };
@@ -94,7 +94,7 @@ describe('-v', () => {
   });
 });
 
-describe('what a check could not look at has not passed', () => {
+describe('an unmeasured check does not pass', () => {
   const state = (view: ClusterView, id: string) => checkResults(view).find(({ check }) => check.id === id)?.state;
 
   test('without metrics', () => {

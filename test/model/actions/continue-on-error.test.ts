@@ -12,13 +12,13 @@ function said(end: Pick<StepOutcome, 'how' | 'ends'>, flag: boolean, { cancelled
   return whyNotContinued(concludeAction(plan, { outcomes, left: isLast ? [] : plan.steps.slice(1), cancelled }), flag);
 }
 
-test('a run that leaves members out says what --continue-on-error has to do with it', () => {
+test('a run that skips members explains the effect of --continue-on-error', () => {
   expect(said({ how: 'stopped' }, true)).toContain('only while all voters are healthy');
   expect(said({ how: 'failed', ends: true }, true)).toContain('after etcd failed');
   expect(said({ how: 'failed' }, false)).toContain('=false stops the run');
 });
 
-test('it says nothing where the flag has no part in it', () => {
+test('does not mention the flag when it is irrelevant', () => {
   expect(said({ how: 'stopped' }, false)).toBeUndefined();
   expect(said({ how: 'done' }, true, { cancelled: true })).toBeUndefined();
   expect(said({ how: 'failed', ends: true }, true, { isLast: true })).toBeUndefined();

@@ -44,7 +44,7 @@ describe('any text', () => {
     fc.array(fc.constantFrom(...words)).map((parts) => parts.join('')),
   );
 
-  test('is a rule that can be evaluated, or a problem with a place in the text', () => {
+  test('parses to an evaluable rule or an error with a position', () => {
     fc.assert(
       fc.property(texts, (text) => {
         const rule = parseDefragRule(text);
@@ -56,7 +56,7 @@ describe('any text', () => {
   });
 
   test.each(['(', '!', '- ', '/*', '(1+', '1-(', 'true&&', '1<', '((true)==', '1', '1_', '_', ' '])(
-    'of many %j, too',
+    'is handled with many repeated %j',
     (part) => {
       for (const length of [999, 1000, 1001, 1e6]) {
         for (const end of ['', '1', 'true']) {
@@ -78,7 +78,7 @@ describe('any text', () => {
   });
 });
 
-describe('a written tree', () => {
+describe('a printed syntax tree', () => {
   const whole = fc.bigInt({ min: 0n, max: 2n ** 63n - 1n }).map((value): Tree => ({ leaf: String(value), value }));
   const few = fc.nat(3).map((value): Tree => ({ leaf: String(value), value: BigInt(value) }));
   const float = fc.double({ min: 0, noNaN: true, noDefaultInfinity: true }).map((value): Tree => {
@@ -102,7 +102,7 @@ describe('a written tree', () => {
     ),
   }));
 
-  test('means what the tree means', () => {
+  test('evaluates like the original tree', () => {
     fc.assert(
       fc.property(condition, fc.constantFrom('', ' ', '\n', '/**/'), (tree, space) => {
         const text = written(tree, space);
@@ -116,7 +116,7 @@ describe('a written tree', () => {
     );
   });
 
-  test('of a number is no rule', () => {
+  test('is rejected if it yields a number', () => {
     fc.assert(
       fc.property(number, (tree) => {
         const text = written(tree, ' ');

@@ -12,7 +12,7 @@ const sparse = ruleVariables({ sizeBytes: 600 * MiB, inUseBytes: 200 * MiB, quot
 const small = ruleVariables({ sizeBytes: 100 * MiB, inUseBytes: 60 * MiB, quotaBytes: 2048 * MiB });
 
 describe('the variables of a member', () => {
-  test('are its sizes, what is free, and the part of the quota', () =>
+  test('are its sizes, free space and quota usage', () =>
     expect(ruleVariables({ sizeBytes: 300, inUseBytes: 100, quotaBytes: 400 })).toEqual({
       dbSize: 300,
       dbSizeInUse: 100,
@@ -93,7 +93,7 @@ describe('the language is that of goval:', () => {
   });
 });
 
-describe('what is no rule is told with its place:', () => {
+describe('an invalid rule is reported with its position:', () => {
   test.each([
     ['dbsize > 1', '^dbsize', 'unknown variable dbsize: did you mean dbSize?'],
     ['1 < dbQuotaUsed', '1 < ^dbQuotaUsed', 'unknown variable dbQuotaUsed: did you mean dbQuotaUsage?'],
@@ -130,7 +130,7 @@ describe('what is no rule is told with its place:', () => {
     expect(parseDefragRule(text)).toEqual({ message, at });
   });
 
-  test('a word of any length makes a short message', () => {
+  test('the message stays short for a token of any length', () => {
     const problem = parseDefragRule(`1 < ${'x'.repeat(900)}`);
     expect('message' in problem && problem.message.length).toBeLessThan(150);
   });

@@ -13,13 +13,13 @@ const planFor = (name: string, view: ClusterView) => {
 };
 const young = (at: number) => ({ page: pageAfter(at, { process_start_time_seconds: beginning / 1000 }) });
 
-test('the leader is moved only when the others are sound', () => {
+test('moves the leader only when the others are healthy', () => {
   const well = viewAfter(4, () => ({}));
   expect(planFor('a', well)).toEqual(['ready', 'move-leader', 'ready']);
   expect(planFor('b', well)).toEqual(['ready']);
 });
 
-test('what passes by itself is waited for, and nothing else', () => {
+test('waits only for transient conditions', () => {
   const fresh = viewAfter(4, (at) => ({ c: young(at) }));
   expect([planFor('a', fresh), planFor('b', fresh)]).toEqual([['ready', 'move-leader', 'ready'], ['ready']]);
   const down = viewAfter(4, () => ({ c: 'down' }));

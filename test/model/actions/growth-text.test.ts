@@ -15,12 +15,12 @@ function saidAfter(addedBytes: number, writes: bigint): string {
   return growthText(look(10 * mebi, 100n, 0), look(10 * mebi + addedBytes, 100n + writes, 15));
 }
 
-test('the growth of the data is told with the time until it is full', () =>
+test('reports data growth with the time until full', () =>
   expect(saidAfter(5 * mebi, 400n)).toBe(
     'the data grows by 20M/min: without compaction it will be full again in 4m15s',
   ));
 
-test('a few pages more are no growth, and none without a write', () => {
+test('reports no growth for a few extra pages or without writes', () => {
   expect(saidAfter(100_000, 3n)).toBe('the data grows by less than 2.0M/min');
   expect(saidAfter(100_000, 0n)).toBe('the data is not growing');
 });

@@ -12,14 +12,14 @@ const compacted: StepOutcome = { step: compact, how: 'done', text: 'compacted to
 const ended = (outcomes: readonly StepOutcome[], left: readonly PlanStep[] = []) =>
   concludeAction(plan, { outcomes, left, cancelled: true });
 
-test('who ends a run is told what was done and what was not', () => {
+test('a canceled run reports what was and was not done', () => {
   expect(ended([compacted], [ready])).toMatchObject({
     how: 'cancelled',
     summary: 'cancelled; compacted to revision 9; not done: the wait until m1 is safe to take down',
   });
 });
 
-test('a signal that comes when all is done changes nothing; one that ends a wait in the last step does', () => {
+test('a signal after completion has no effect, but one that interrupts a wait in the last step does', () => {
   expect(ended([compacted]).how).toBe('done');
   expect(ended([{ ...compacted, cutShort: true }])).toMatchObject({
     how: 'cancelled',
@@ -34,7 +34,7 @@ const concluded = (outcomes: readonly StepOutcome[], now: ClusterView) =>
 const [leader, follower, other] = [memberView('m1', { role: 'leader' }), memberView('m2'), memberView('m3')];
 const healthy = clusterView([leader, follower, other]);
 
-test('an alarm that is on again at the end was not ended', () => {
+test('an alarm that is active again at the end does not count as disarmed', () => {
   expect(concluded([compacted, over], healthy).how).toBe('done');
   const alarms = [{ memberId: follower.id, memberName: 'm2', type: 'NOSPACE' }] as const;
   expect(concluded([compacted, over], { ...healthy, alarms })).toMatchObject({
@@ -43,7 +43,7 @@ test('an alarm that is on again at the end was not ended', () => {
   });
 });
 
-test('who leads at the end decides whether the leader was moved', () => {
+test('the final leader determines whether the move succeeded', () => {
   const [from, to] = [follower, leader].map(({ id, label }) => ({ id, label })) as [NamedMember, NamedMember];
   const moved: StepOutcome = { step: { kind: 'move-leader', from, to }, how: 'done', text: 'the leader moved from' };
   expect(concluded([moved], healthy)).toMatchObject({ how: 'done', summary: 'the leader moved from' });
@@ -51,7 +51,7 @@ test('who leads at the end decides whether the leader was moved', () => {
   expect(concluded([moved], later)).toMatchObject({ how: 'failed', summary: 'the leader is now m3, not m1' });
 });
 
-test('a member that was defragmented and is away at the end is no success, but its file is smaller', () => {
+test('a defragmented member that is down at the end is not a success, but its file is smaller', () => {
   const step: PlanStep = { kind: 'defragment', member: { id: other.id, label: 'm3' }, leads: false, handsOver: false };
   const bytes = { before: 9 * 2 ** 20, after: 2 ** 20 };
   const smaller: StepOutcome = { step, how: 'done', text: 'm3 is defragmented', seconds: 1, bytes };
@@ -62,7 +62,7 @@ test('a member that was defragmented and is away at the end is no success, but i
   });
 });
 
-test('a failure after which nothing may follow counts also in a step that the plan could do without', () => {
+test('a fatal failure counts even in an optional step', () => {
   const step: PlanStep = { kind: 'growth', seconds: 15 };
   expect(concluded([over, { step, how: 'failed', text: 'it was not seen' }], healthy).how).toBe('done');
   expect(

@@ -39,7 +39,7 @@ const alarm = (member: MemberView, type: 'NOSPACE' | 'CORRUPT') => ({
 });
 
 describe('a defragmentation', () => {
-  test('compacts, takes the followers first and the leader last, and ends the alarm', () => {
+  test('compacts, does followers first and the leader last, and disarms the alarm', () => {
     expect(order(defrag(healthy, { disarm: { below: 0.9 } }).steps)).toEqual([
       'compact',
       'm2',
@@ -50,7 +50,7 @@ describe('a defragmentation', () => {
     ]);
   });
 
-  test('with a rule takes a full member also when it does not tell yet what a compaction has freed', () => {
+  test('with a rule includes a full member that does not yet report the space freed by compaction', () => {
     const due = { rule: rule('dbSizeFree > 100*1024*1024') };
     const full = { ...other, readings: sized(2048, 2047) };
     const verdictOf = (member: MemberView, rules = due) => {
@@ -63,14 +63,14 @@ describe('a defragmentation', () => {
     expect(verdictOf(alarm(full, 'NOSPACE'), { rule: rule('dbSize > 3000*1024*1024') })).toBe('skip');
   });
 
-  test('follows the leadership: who leads by then comes last', () => {
+  test('keeps the current leader last when leadership changes', () => {
     const { steps, adapt } = defrag(healthy, { disarm: { below: 0.9 } });
     const now = clusterView([{ ...leader, role: 'follower' }, { ...follower, role: 'leader' }, other]);
     expect(order(adapt?.(steps.slice(1), now) ?? [])).toEqual(['m3', 'm1', 'm2', 'disarm', 'try-write']);
     expect(order(adapt?.(steps.slice(-2), now) ?? [])).toEqual(['disarm', 'try-write']);
   });
 
-  test('hands the leadership over right before its turn, once, and only when it is due', () => {
+  test("transfers leadership once, just before the leader's turn, and only if needed", () => {
     const { steps, adapt } = defrag(healthy, { compaction: false });
     const last = steps.slice(-1);
     const turn = adapt?.(last, healthy) ?? [];
@@ -80,7 +80,7 @@ describe('a defragmentation', () => {
     expect(order(never.adapt?.(never.steps.slice(-1), healthy) ?? [])).toEqual(['m1']);
   });
 
-  test('says what it costs: how long a member is away, from what is in use, and whether writes wait', () => {
+  test('estimates downtime from the size in use, and says whether writes block', () => {
     const { steps, cautions } = defrag(healthy);
     expect(planStepText(steps[3] ?? { kind: 'compact' })).toBe(
       'defragment m1: 900M, 300M in use; its clients are blocked for about 4.4s; the leader is moved first',
@@ -98,7 +98,7 @@ describe('a defragmentation', () => {
     );
   });
 
-  test('names the faults of the releases, and asks for a look at the disks that cannot be seen from here', () => {
+  test('lists known bugs of the releases and advises checking remote disks', () => {
     const old = clusterView([leader, follower, other].map((member) => ({ ...member, version: '3.5.16' })));
     expect(defrag(old).cautions.slice(0, 3)).toEqual([
       'm1, m2 and m3 run 3.5.16: a snapshot received during defragmentation can corrupt the member (rare).',
@@ -109,7 +109,7 @@ describe('a defragmentation', () => {
     expect(defrag(mended).cautions[0]).toMatch(/^m1, m2 and m3 need disk space /);
   });
 
-  test('looks at the disk of the member on this host', () => {
+  test("checks the local member's disk", () => {
     const writes = { memberId: follower.id, seconds: 0, writers: [], others: noWrites, total: noWrites };
     const here = clusterView([leader, follower, other], { writes });
     const plan = (freeMebi: number, members?: DefragRequest['members'], compaction = false) =>
@@ -151,14 +151,14 @@ describe('a defragmentation', () => {
     ]);
   });
 
-  test('of one member wants its name, of several the first digits of the id of the cluster', () => {
+  test('is confirmed by name for one member, and by cluster id prefix for several', () => {
     const one = defrag(healthy, { members: { ids: [follower.id], problems: [] } });
     expect(order(one.steps)).toEqual(['compact', 'm2']);
     expect(one.confirm?.word).toBe('m2');
     expect(defrag(healthy).confirm?.word).toBe('9c1f');
   });
 
-  test('asks its rule again when the turn of a member comes', () => {
+  test('re-evaluates its rule before each member', () => {
     const [step] = defrag(healthy, { compaction: false, due: { rule: rule('dbSizeFree > 300*1024*1024') } }).steps;
     if (step?.kind !== 'defragment') throw new Error('the first step is defragmentation');
     expect(planStepText(step)).toContain('m2 if the rule is true at that point (now true)');
@@ -167,7 +167,7 @@ describe('a defragmentation', () => {
     expect(stepVerdict(step, smaller)).toEqual({ go: 'skip', because: 'the rule is false for m2 (400M, 300M in use)' });
   });
 
-  test('takes the quota of the member for its rule, or the one that is given', () => {
+  test("evaluates its rule with the member's quota or an explicit one", () => {
     const due = { rule: rule('dbQuotaUsage > 0.8') };
     const dueOf = (request: Partial<DefragRequest>) =>
       defrag(healthy, { compaction: false, ...request }).steps.map(
@@ -223,7 +223,7 @@ describe('nothing is changed', () => {
       expect(stepVerdict(step, view)).toEqual({ go: 'stop', because: 'm3 is unreachable' });
   });
 
-  test('but a full database is no hindrance', () => {
+  test('but a full database does not block the action', () => {
     expect(order(defrag(clusterView([alarm(leader, 'NOSPACE'), follower, other])).steps)).toHaveLength(4);
   });
 });
@@ -269,19 +269,19 @@ describe('the leader', () => {
     });
   });
 
-  test('stays where it is already, and where nobody else can lead', () => {
+  test('stays if it is already the target or no other member can lead', () => {
     expect(planMoveLeader(healthy, leader)).toMatchObject({ kind: 'nothing' });
     expect(planMoveLeader(clusterView([leader, learner]), undefined)).toMatchObject({ kind: 'refused' });
   });
 });
 
-test('a compaction is refused beyond the latest revision, and is nothing where it has been done', () => {
+test('a compaction is rejected beyond the latest revision, and is a no-op if already done', () => {
   expect(planCompaction(healthy, 8_412_772n)).toMatchObject({ kind: 'refused' });
   expect(planCompaction(healthy, 8_401_200n)).toMatchObject({ kind: 'nothing' });
   expect(planCompaction(healthy, 8_412_771n)).toMatchObject({ steps: [{ kind: 'compact', revision: 8_412_771n }] });
 });
 
-describe('while another alarm is on', () => {
+describe('while another alarm is active', () => {
   const raised = (...types: Alarm['type'][]) =>
     clusterView([leader, follower, other], {
       alarms: types.map((type) => ({ memberId: '0', memberName: '', type })),
@@ -306,7 +306,7 @@ describe('while another alarm is on', () => {
     return { ...view, members: view.members.map((member, at) => ({ ...member, version: versions[at] })) };
   };
 
-  test.each(['3.5.37', undefined])('one of two is not ended alone beside a member of release %s', (version) => {
+  test.each(['3.5.37', undefined])('one of two alarms is not disarmed alone with a member on release %s', (version) => {
     const both = bothOn('3.6.0', version, '3.6.0');
     for (const type of ['NOSPACE', 'CORRUPT'] as const) {
       expect(planDisarm(both, [type])).toMatchObject({
@@ -321,7 +321,7 @@ describe('while another alarm is on', () => {
     });
   });
 
-  test('NOSPACE: the leader is moved only on the way to its end', () => {
+  test('NOSPACE: the leader is moved only as part of clearing it', () => {
     const full = raised('NOSPACE');
     expect(planMoveLeader(full, undefined)).toMatchObject({
       kind: 'refused',
@@ -330,11 +330,11 @@ describe('while another alarm is on', () => {
     expect(stepVerdict({ kind: 'move-leader', from: leader }, full)).toEqual({ go: 'on' });
   });
 
-  test('to name one that is not on is no success while the other one is', () => {
+  test('naming an inactive alarm does not succeed', () => {
     expect(planDisarm(raised('NOSPACE'), ['CORRUPT'])).toMatchObject({ kind: 'refused' });
   });
 
-  test('from 3.6 on NOSPACE alone is ended, and the other one is said to stay', () => {
+  test('from 3.6 only NOSPACE is disarmed, and the other is reported as remaining', () => {
     const both = bothOn('3.6.0', '3.6.17', '3.7.4');
     const plan = planDisarm(both);
     expect(plan).toMatchObject({
@@ -345,7 +345,7 @@ describe('while another alarm is on', () => {
     expect(planRescue(both)).toMatchObject({ kind: 'refused' });
   });
 
-  test('CORRUPT is not ended unless it is named', () => {
+  test('CORRUPT is not disarmed unless named', () => {
     expect(planDisarm(raised('CORRUPT'))).toMatchObject({
       because: expect.stringContaining('the members hold different data'),
       first: { where: expect.stringContaining('only if all members agree') },
@@ -353,7 +353,7 @@ describe('while another alarm is on', () => {
   });
 });
 
-test('without a quota no member is full, and any alarm can be ended', () => {
+test('without a quota no member is full, and any alarm can be disarmed', () => {
   const free = (member: MemberView): MemberView => {
     const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
     return { ...member, readings: { ...member.readings, quotaBytes: none, quotaUsedRatio: none } };
@@ -365,7 +365,7 @@ test('without a quota no member is full, and any alarm can be ended', () => {
   expect(defrag(view, { due }).steps).toContainEqual(expect.objectContaining({ due: { ...due, now: false } }));
 });
 
-test('an alarm is ended only when there is room again', () => {
+test('disarms an alarm only once there is free space', () => {
   expect(planDisarm(healthy)).toMatchObject({ kind: 'nothing' });
   const full = { ...alarm(follower, 'NOSPACE'), readings: sized(2040, 300) };
   expect(planDisarm(clusterView([leader, full, other]))).toMatchObject({

@@ -16,11 +16,11 @@ const full = (members: readonly MemberView[]): ClusterView =>
 const treated = ({ steps }: ActionPlan) =>
   steps.flatMap((step: PlanStep) => (step.kind === 'defragment' ? [step.member.label] : []));
 
-describe('a full database with a member away', () => {
+describe('a full database with a member down', () => {
   const away = downMember('m3');
   const view = full([leader, m2, away]);
 
-  test('is refused with the command that is possible', () => {
+  test('is refused with an alternative command', () => {
     expect(planRescue(view, undefined, { command: 'etcdoc rescue nospace --user root' })).toEqual({
       kind: 'refused',
       because: 'm3 is unreachable',
@@ -31,7 +31,7 @@ describe('a full database with a member away', () => {
     });
   });
 
-  test('is cleared in the others when a person says so, who is told what that can cost', () => {
+  test('is cleared on the other members on request, with a warning about the risk', () => {
     const plan = planRescue(view, undefined, { without: [away] }) as ActionPlan;
     expect(treated(plan)).toEqual(['m2', 'm1']);
     expect(plan.skipped).toEqual(['m3 is unreachable and is skipped']);
@@ -42,12 +42,12 @@ describe('a full database with a member away', () => {
     expect(plan.next?.(full([leader, m2]), true)).toMatch(/^when m3 is back, /);
   });
 
-  test('of five may lose one more', () => {
+  test('tolerates one more failure with five members', () => {
     const plan = planRescue(full([leader, m2, away, m4, m5]), undefined, { without: [away] }) as ActionPlan;
     expect(plan.cautions[0]).toBe('The remaining members tolerate 1 failure.');
   });
 
-  test('that dies half way: the end tells the command', () => {
+  test('prints the command to run if the member dies midway', () => {
     const plan = planRescue(full([leader, m2, m3, m4, m5]), undefined, {}) as ActionPlan;
     expect(plan.next?.(full([leader, m2, away, m4, m5]), false)).toMatchObject({
       command: 'etcdoc rescue nospace --without m3',
@@ -57,7 +57,7 @@ describe('a full database with a member away', () => {
     expect(second.next?.(seen, false)).toMatchObject({ command: 'etcdoc rescue nospace --without m3,m5' });
   });
 
-  test('is not treated without a quorum, nor without a member that is there', () => {
+  test('is not rescued without a quorum, or by excluding a member that is up', () => {
     const lost = full([leader, downMember('m2'), away]);
     expect(planRescue(lost)).toMatchObject({ because: 'there is no quorum' });
     expect(planRescue(lost, undefined, { without: [m2, away] })).toMatchObject({ kind: 'refused' });

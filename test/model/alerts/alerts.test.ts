@@ -13,7 +13,7 @@ const lagging = (behind: bigint, seconds = 0): MemberPlan => ({
 const at = (seconds: number) => beginning + seconds * 1000;
 
 describe('an alert', () => {
-  test('has min and max while it lasts, and stays in the list after its end', () => {
+  test('tracks min and max while active, and stays listed once resolved', () => {
     const monitor = createMonitor({ windowSeconds: 2 });
     for (const [i, backlog] of [0, 600, 800, 1000, 0, 0, 0, 0, 0, 0, 0].entries())
       monitor.push(threeAt(i * 2, { c: { status: { appliedIndex: BigInt(1000 + i * 2 - backlog) } } }));
@@ -33,7 +33,7 @@ describe('an alert', () => {
     ]);
   });
 
-  test('comes only when its finding has held long enough', () => {
+  test('fires only after its hold time', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const alerts = [0, 2, 4, 6].map(
       (seconds) =>
@@ -88,7 +88,7 @@ describe('an alert', () => {
     expect(monitor.latest?.alerts).toMatchObject([{ check: 'follower-lag', min: 1200, max: 3000 }]);
   });
 
-  test('that returns soon is the same one, later it is another', () => {
+  test('is reused if it recurs soon, and is new if it recurs later', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const down = new Set([2, 6, 20, 100]);
     for (let seconds = 0; seconds <= 104; seconds += 2)
@@ -100,7 +100,7 @@ describe('an alert', () => {
     ]);
   });
 
-  test('that keeps returning has the range of all its times, and log lines for the first few', () => {
+  test('that flaps has the range of all occurrences, and logs the first few', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const backlog = (seconds: number) => (seconds % 24 < 4 ? 600 + seconds : 0);
     for (let seconds = 0; seconds < 240; seconds += 2)

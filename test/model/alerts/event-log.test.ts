@@ -17,7 +17,7 @@ const restarted = (version: string): MemberPlan => ({
   status: { version },
 });
 
-test('a member that goes and comes back', () =>
+test('a member goes down and recovers', () =>
   expect(log([{}, { c: 'down' }, { c: 'down' }, {}])).toEqual([
     'CRIT c unreachable: connect ECONNREFUSED 10.0.0.1:2379',
     'WARN one more failure stops all writes: 2 of 3 voters healthy',
@@ -32,7 +32,7 @@ test('a member that is removed while it is down is not called reachable', () =>
     'OK c is no longer a member',
   ]));
 
-test('a member that fails again and again: each end says how often, and over what time', () => {
+test('each recovery of a flapping member reports the failure count and period', () => {
   const ends = log([{}, { c: 'down' }, {}, { c: 'down' }, { c: 'down' }, {}]).filter((line) =>
     line.includes('reachable'),
   );

@@ -132,20 +132,20 @@ describe('a configured hold time', () => {
   });
 });
 
-test('the end of an alert is reported while another member is down', () => {
+test('a resolution is reported while another member is down', () => {
   const poll = startDaemon();
   poll(0, { ...full, b: 'down' });
   expect(poll(2, { b: 'down' }).reported).toEqual(['cleared alarm-nospace cluster']);
 });
 
-test('the end of an alert is reported by a daemon that handed it over in the sample before', () => {
+test('a resolution is reported by a daemon that handed the alert over in the previous sample', () => {
   const poll = startDaemon();
   poll(0, full);
   poll(2, full, { isOurs: false });
   expect(poll(4, {}, { isOurs: false }).reported).toEqual(['cleared alarm-nospace cluster']);
 });
 
-test('the end of an alert is not attributed to another alert that has ended', () => {
+test('a resolution is not attributed to another resolved alert', () => {
   const poll = startDaemon();
   poll(0, { ...full, b: 'down' });
   expect(poll(2).reported.toSorted()).toEqual([

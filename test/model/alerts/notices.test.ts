@@ -25,8 +25,8 @@ function watching(repeatSeconds = 300, interval = 15) {
 const words = ({ occasion, state, severity, alert }: AlertNotice) =>
   `${occasion} ${state} ${severity} ${alert.check} ${alert.subjectName}`;
 
-describe('the notices of an alert', () => {
-  test('are one for each change, and one after each repeat time', () => {
+describe('alert notifications', () => {
+  test('are sent on each change and after each repeat interval', () => {
     const { reported, notices } = watching();
     expect(reported()).toEqual([]);
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
@@ -40,7 +40,7 @@ describe('the notices of an alert', () => {
     expect(notices.firing).toEqual([]);
   });
 
-  test('have its cause, endpoint and begin', () => {
+  test('include the cause, endpoint and start time', () => {
     const { step } = watching(300, 5);
     step();
     const told = [step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' })];
@@ -56,7 +56,7 @@ describe('the notices of an alert', () => {
     expect(margin).toMatchObject({ alert: { subject: 'cluster' }, memberId: undefined });
   });
 
-  test('do not come for a short restart', () => {
+  test('are not sent for a short restart', () => {
     const { reported, notices } = watching(300, 2);
     reported();
     for (let sample = 0; sample < 5; sample += 1) {
@@ -66,7 +66,7 @@ describe('the notices of an alert', () => {
     for (let sample = 0; sample < 5; sample += 1) expect(reported()).toEqual([]);
   });
 
-  test('come with the second missed sample at the usual interval, not with the first', () => {
+  test('are sent on the second missed sample at the default interval, not the first', () => {
     const { reported } = watching();
     reported();
     expect(reported({ c: 'down' })).toEqual([]);
@@ -76,7 +76,7 @@ describe('the notices of an alert', () => {
     ]);
   });
 
-  test('come at once for a lost quorum', () => {
+  test('are sent immediately on quorum loss', () => {
     const { reported } = watching(300, 1);
     reported();
     const alone = { a: { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } } };
@@ -85,7 +85,7 @@ describe('the notices of an alert', () => {
     expect(lines).toContain('raised firing critical member-down b');
   });
 
-  test('do not come for severity info', () => {
+  test('are not sent for severity info', () => {
     const { step, notices } = watching();
     step();
     const restarted = {
@@ -116,7 +116,7 @@ describe('the notices of an alert', () => {
       expect(reported(full, everything, { wallOff }).filter((line) => line.includes('alarm-nospace'))).toEqual([]);
   });
 
-  test('begin and end by the time that has really passed, however the wall clock is set', () => {
+  test('fire and resolve by elapsed time, regardless of the wall clock', () => {
     const { reported } = watching(300, 2);
     const lagging = { c: { status: { raftIndex: -1000n } } };
     const lag = (scene: Scene, wallOff: number) =>
@@ -130,7 +130,7 @@ describe('the notices of an alert', () => {
     expect(cleared).toEqual(['cleared resolved warning follower-lag c']);
   });
 
-  test('come when it gets worse, but not when it gets better', () => {
+  test('are sent when the alert worsens, but not when it improves', () => {
     const { reported } = watching(300, 15);
     const used = (ratio: number): Scene =>
       Object.fromEntries(
@@ -145,7 +145,7 @@ describe('the notices of an alert', () => {
     expect(lines).toEqual(['raised firing warning quota-used a', 'worse firing critical quota-used a']);
   });
 
-  test('are those of a new alert when it comes again more than half a minute after its end', () => {
+  test('treat a recurrence over 30 seconds after resolution as a new alert', () => {
     const { step } = watching(300, 15);
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     const occasions = (scene: Scene) =>
@@ -160,7 +160,7 @@ describe('the notices of an alert', () => {
     expect(occasions(full)).toEqual(['raised']);
   });
 
-  test('are only repeats and one end when it keeps returning', () => {
+  test('are limited to repeats and one resolution while the alert flaps', () => {
     const { reported } = watching(300, 15);
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     const lines: string[] = [];
@@ -190,7 +190,7 @@ describe('several daemons', () => {
     expect(step({}, nobody).reported).toEqual([]);
   });
 
-  test('one that takes over reports once what fires, and the other one does not end it', () => {
+  test('one that takes over reports firing alerts once, and the other does not resolve them', () => {
     const [old, young] = [watching(), watching()];
     expect(nospace(old.reported(full))).toHaveLength(1);
     expect(nospace(young.reported(full, nobody))).toEqual([]);
@@ -204,7 +204,7 @@ describe('several daemons', () => {
     expect(nospace(young.reported({}))).toEqual(['cleared resolved critical alarm-nospace cluster']);
   });
 
-  test('an alert that ends while another one takes over is ended by both', () => {
+  test('both resolve an alert that ends during a takeover', () => {
     const old = watching();
     old.reported(full);
     expect(nospace(old.reported({}, nobody))).toEqual(['cleared resolved critical alarm-nospace cluster']);

@@ -6,7 +6,7 @@ test('localhost and the loopback addresses are the machine itself, in any spelli
     expect(isLoopback(host), host).toBe(true);
 });
 
-test('an address that stands for every address reaches the machine itself', () => {
+test('a wildcard address reaches the local machine', () => {
   for (const host of ['0.0.0.0', '::', '[::]']) expect(isLoopback(host), host).toBe(true);
 });
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { rememberRecent } from '../../../src/model/basics/get-or-create.ts';
 
-test('only what was made of the last objects is remembered', () => {
+test('caches results only for the most recent objects', () => {
   const samples = [{ at: 0 }, { at: 1 }, { at: 2 }] as const;
   const made: number[] = [];
   const read = rememberRecent(({ at }: { readonly at: number }) => made.push(at), 2);

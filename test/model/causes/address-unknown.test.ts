@@ -15,12 +15,12 @@ test('members without a known address are unknown, with one warning that names t
   expect(view.causes[0]?.do).toContain('Set --advertise-client-urls=https://b:2379 on b');
 });
 
-test('no voter may go down while one is not known, not even that one', () => {
+test('no voter is safe to stop while one is unknown, including that one', () => {
   const view = viewAfter(120, () => ({ c: { status: false, page: false, error: 'address' } }));
   expect(canDrain(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
 });
 
-test('members that are found all the same are information, and on K3s and RKE2 no cause', () => {
+test('members found anyway are info, and not a cause on K3s and RKE2', () => {
   const named = (ending: string) =>
     viewAfter(4, () => Object.fromEntries([...'abc'].map((one) => [one, { ...onLocalhost, name: one + ending }])));
   expect(named('').causes).toMatchObject([{ cause: 'address-unknown', severity: 'info' }]);

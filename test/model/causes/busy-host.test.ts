@@ -16,7 +16,7 @@ const silent = { status: false, page: false, error: 'timeout' } as const;
 const starved = { busySeconds: 2, etcdWaitSeconds: 4 };
 const unseen = { etcdWaitSeconds: undefined, etcdTurns: undefined };
 
-describe('the numbers of a host', () => {
+describe('host stats', () => {
   const readingsOf = (view: ReturnType<typeof viewAfter>) => view.members.find(({ label }) => label === 'b')?.readings;
 
   test('are taken over the window', () => {
@@ -33,12 +33,12 @@ describe('the numbers of a host', () => {
     expect(readings?.cpuWaitSeconds).toMatchObject({ value: 0.04, windowSeconds: 10 });
   });
 
-  test('of a daemon that looks less often than the window is long still give rates', () => {
+  test("still give rates if the daemon's interval exceeds the window", () => {
     const plans = (at: number) => ({ b: { host: hostAfter(at - (at % 30)) } });
     expect(readingsOf(viewAfter(58, plans, undefined, { windowSeconds: 10 }))?.hostCpuRatio.value).toBeCloseTo(0.1);
   });
 
-  test('are not missed where they cannot be read', () => {
+  test('are not reported as missing where they cannot be read', () => {
     const view = viewAfter(20, () => ({}));
     const text = checkText(view, { failOn: 'warning', verbose: true });
     expect(text).not.toMatch(/host CPU|CPU wait|data directory/);
@@ -46,7 +46,7 @@ describe('the numbers of a host', () => {
 });
 
 describe('a busy host', () => {
-  test('with a well etcd raises nothing', () => {
+  test('raises nothing if etcd is healthy', () => {
     const host = (at: number) => hostAfter(at, { ...starved, swappedPages: 9000 });
     const view = viewAfter(80, (at) => ({ b: { host: host(at), status: { rttSeconds: at === 78 ? 0.3 : 0.002 } } }));
     expect([view.causes, view.findings.filter(({ severity }) => severity !== 'info')]).toEqual([[], []]);
@@ -72,7 +72,7 @@ describe('a busy host', () => {
     ],
     ['CPU steal is high', 'medium', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
     ['the host is overloaded', 'medium', { ...unseen, busySeconds: 2 }, {}, 'host CPU usage is 100%', 'top'],
-  ])('explains a late member: %s, %s', (what, confidence, perSecond, now, evidence, step) => {
+  ])('explains a slow member: %s, %s', (what, confidence, perSecond, now, evidence, step) => {
     const { causes } = viewWith(late, perSecond, now);
     expect(named(causes)).toEqual([`busy-host b ${confidence}`]);
     const lacks = what === 'the host is swapping' ? 'etcd on b is short of memory' : 'b is starved of CPU';
@@ -81,12 +81,12 @@ describe('a busy host', () => {
     expect(causes[0]?.do.map(stepText).join()).toContain(step);
   });
 
-  test('explains nothing while etcd gets its turns, or has hardly any', () => {
+  test('explains nothing while etcd is scheduled promptly or barely runs', () => {
     expect(viewWith(late, { busySeconds: 2, etcdWaitSeconds: 0.4 }).causes).toEqual([]);
     expect(viewWith(late, { etcdWaitSeconds: 0.03, etcdTurns: 1 }).causes).toEqual([]);
   });
 
-  test('is no guess where another member is well on a host that is as busy', () => {
+  test('is not suspected if another member is healthy on an equally busy host', () => {
     const stolen = all((at) => ({ host: hostAfter(at, { stolenSeconds: 1.2 }) }));
     expect(
       viewAfter(80, (at) => ({ ...stolen(at), b: { host: hostAfter(at, { stolenSeconds: 1.2 }), page: late(at) } }))
@@ -94,7 +94,7 @@ describe('a busy host', () => {
     ).toEqual([]);
   });
 
-  test('takes the place of a slow disk only where the wait accounts for it', () => {
+  test('replaces a slow disk as the cause only if the wait accounts for it', () => {
     const first = (...given: Parameters<typeof viewWith>) => viewWith(...given).causes.map(({ cause }) => cause);
     expect(first(slowDisk, starved)).toEqual(['busy-host']);
     expect(first(slowDisk, { busySeconds: 2, etcdWaitSeconds: 0.4, stolenSeconds: 1.2 })).toEqual(['slow-disk']);
@@ -127,14 +127,14 @@ describe('a CPU limit', () => {
     expect(headlines(view)).toEqual(['All 3 members are starved of CPU: its CPU limit is too low.']);
   });
 
-  test('tells a member that is silent for want of CPU time from one that is frozen', () => {
+  test('distinguishes a CPU-starved member from a frozen one', () => {
     const first = (to?: number) =>
       viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: limited(at, 20, to) } })).causes[0];
     expect(first()).toMatchObject({ cause: 'busy-host', subjectName: 'b', severity: 'critical' });
     expect(first(70)).toMatchObject({ cause: 'member-hung', subjectName: 'b' });
   });
 
-  test('stands behind a member that is down', () => {
+  test('ranks below a member that is down', () => {
     const view = viewAfter(80, (at) => ({
       b: { page: late(at), host: limited(at, 20) },
       ...(at > 20 && { c: 'down' }),
@@ -142,7 +142,7 @@ describe('a CPU limit', () => {
     expect(view.causes.map(({ cause }) => cause)).toEqual(['member-down', 'busy-host']);
   });
 
-  test('that is over is told as over, and the round trips of then are no slow network', () => {
+  test('that has ended is reported as past, and its round trips are not blamed on the network', () => {
     const page = (at: number) => rttPage(at, ['a', 'b', 'c'], 0.2);
     const view = viewAfter(
       100,
@@ -174,7 +174,7 @@ describe('from another host', () => {
     return viewOf(slowed).causes;
   };
 
-  test('late and uneven answers of a member that is slow inside are probably too little CPU time', () => {
+  test('slow, jittery responses from an internally slow member suggest CPU starvation', () => {
     const [cause] = causesWith(uneven, 0.9, late);
     expect(cause?.headline).toBe('b is probably starved of CPU.');
     expect(cause?.do.map(stepText)[0]).toMatch(/^on b: grep .*nr_throttled/);
@@ -185,7 +185,7 @@ describe('from another host', () => {
     expect(cause?.headline).toBe('b responds slowly: CPU starvation or a bad network.');
   });
 
-  test('a long way, a network that loses packets and a slow disk keep their names', () => {
+  test('high latency, packet loss and a slow disk keep their own diagnoses', () => {
     const names = (...given: Parameters<typeof causesWith>) => causesWith(...given).map(({ cause }) => cause);
     expect(names((at) => (at === 0 ? 0.6 : 0.2), 0.9, late)).toEqual([]);
     expect(names(uneven, 0.9, (at) => rttPage(at, ['a', 'c'], 0.2))).toEqual(['slow-network']);

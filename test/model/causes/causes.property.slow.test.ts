@@ -38,7 +38,7 @@ const course = fc.array(fc.record({ a: member, b: member, c: member, stay: fc.in
   maxLength: 6,
 });
 
-test('no cause is named without a finding or a reading that speaks for it, none for a finding that another has', () => {
+test('every cause has a supporting finding or reading, and no two share a finding', () => {
   fc.assert(
     fc.property(course, (acts) => {
       const samples: ClusterSample[] = [];

@@ -13,7 +13,7 @@ import { all, loud, type MemberPlans, named, peersPage, rttPage, slowPage, viewA
 const status = (over: Partial<StatusSample>): Partial<StatusSample> => over;
 const nospace = status({ errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] });
 
-describe('of an incident the cause is named first, and nothing else above info', () => {
+describe("an incident's cause comes first, with nothing else above info", () => {
   test.each<[string, number, MemberPlans, string]>([
     ['the slow disk of a follower', 20, (at) => ({ c: { page: slowPage(at, 0.064, 0.128) } }), 'slow-disk c high'],
     ['the slow disk of the leader', 20, (at) => ({ a: { page: slowPage(at, 0.064, 0.128) } }), 'slow-disk a high'],
@@ -206,7 +206,7 @@ describe('of an incident the cause is named first, and nothing else above info',
     expect(textsOf(view.causes[0]?.next)[0]).toContain('etcdoc diagnose logs');
   });
 
-  test('what one reason keeps several from being asked is evidence once', () => {
+  test('a reason that blocks requests to several members appears once in the evidence', () => {
     const error = { kind: 'tls', text: 'the client certificate c.crt expired on 2026-11-20: renew it' } as const;
     const endpoints = ['https://d:2379', 'https://e:2379'].map((endpoint) => ({ endpoint, error }));
     const view = viewAfter(
@@ -217,7 +217,7 @@ describe('of an incident the cause is named first, and nothing else above info',
     expect(view.causes[0]?.evidence).toEqual([`d:2379, e:2379: ${error.text}`]);
   });
 
-  test('a handshake that fails everywhere sends nobody to renew the certificates of others', () => {
+  test("a handshake that fails everywhere gives no advice to renew others' certificates", () => {
     const refused: MemberPlan = { status: false, page: false, error: 'tls' };
     const next = textsOf(viewAfter(2, () => ({ a: refused, b: refused, c: refused })).causes[0]?.next);
     expect(next[0]).toContain('etcdoc diagnose logs');
@@ -238,7 +238,7 @@ describe('of an incident the cause is named first, and nothing else above info',
   });
 });
 
-describe('what is no incident has no cause above info', () => {
+describe('a non-incident has no cause above info', () => {
   const restarted = (at: number, from: number) =>
     pageAfter(
       at,
@@ -311,7 +311,7 @@ describe('what is no incident has no cause above info', () => {
 });
 
 describe('causes', () => {
-  test('account for the findings that follow from them, and leave no two for one', () => {
+  test('account for their resulting findings without duplicates', () => {
     const view = viewAfter(20, (at) => ({
       c: {
         page: slowPage(at, 0.064, 0.128, { etcd_server_slow_apply_total: at }),
@@ -323,7 +323,7 @@ describe('causes', () => {
     expect(cause?.explains.map(({ check }) => check)).toContain('apply-backlog');
     expect(named(loud(view))).toEqual(['slow-disk c high']);
   });
-  test('name the disk that is far slower than others that are not well either, and name it first', () => {
+  test('rank first a disk that is far slower than other slow disks', () => {
     const view = viewAfter(20, (at) => ({
       a: { page: slowPage(at, 0.016, 0.032) },
       b: { page: slowPage(at, 0.016, 0.032) },
@@ -377,19 +377,19 @@ describe('causes', () => {
       why: expect.arrayContaining([expect.stringContaining('unknown')]),
     });
   });
-  test('make no case of a handful of writes', () => {
+  test('ignore a handful of writes', () => {
     const page = (at: number) =>
       pageAfter(at, { etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: Math.floor(at / 6), Infinity: 0 } });
     expect(viewAfter(20, (at) => ({ c: { page: page(at) } })).causes).toMatchObject([
       { cause: 'slow-disk', severity: 'info', confidence: 'low' },
     ]);
   });
-  test('wait with a member that may only be restarting, not with one that never answered', () => {
+  test('are delayed for a member that may be restarting, but not for one that never responded', () => {
     const young = viewAfter(14, (at) => (at < 10 ? {} : { c: 'down' })).causes[0];
     expect(young).toMatchObject({ cause: 'member-down', severity: 'info', confidence: 'low' });
     expect(viewAfter(2, () => ({ c: 'down' })).causes[0]).toMatchObject({ severity: 'critical' });
   });
-  test('wait with a member that was just added: it joins, and is not hung', () => {
+  test('treat a newly added member as joining, not hung', () => {
     const added = (seconds: number) =>
       viewAfter(seconds, (at) =>
         at < 10 ? {} : { d: { learner: true, status: false, page: false, error: 'timeout' } },
@@ -405,10 +405,10 @@ describe('causes', () => {
     expect(added(40).findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
     expect(added(90).causes[0]).toMatchObject({ cause: 'member-hung', severity: 'warning' });
   });
-  test('say since when, from the alert', () => {
+  test('take their start time from the alert', () => {
     expect(viewAfter(40, (at) => (at < 10 ? {} : { c: 'down' })).causes[0]?.since).toBe(beginning + 10_000);
   });
-  test('count how often a process ended soon after its start, and know no plan', () => {
+  test('count only exits shortly after startup as crashes', () => {
     const restartedEvery = (life: number) =>
       viewAfter(3.5 * life, (at) => ({
         c: {
@@ -424,7 +424,7 @@ describe('causes', () => {
       { cause: 'restart', severity: 'info', headline: 'c restarted 3 times and is back.' },
     ]);
   });
-  test('claim no reason for changes of the leader that was not seen', () => {
+  test('claim no unobserved reason for leader changes', () => {
     const moved = (late: number, awayUntil = 0) =>
       viewAfter(20, (at) => {
         const page = pageAfter(at, { etcd_server_heartbeat_send_failures_total: at > 10 ? late : 0 });
@@ -443,7 +443,7 @@ describe('causes', () => {
     expect(moved(0, 4)).toMatchObject(flapping);
     expect(moved(0, 4)?.evidence).toContain('in the same period: c was temporarily unreachable');
   });
-  test('count no time without an answer as one in which a process was seen running', () => {
+  test('do not count unresponsive periods as observed uptime', () => {
     const away = (at: number) => (at >= 20 && at < 26) || (at >= 60 && at < 66);
     const started = (at: number) =>
       at < 66 ? {} : { process_start_time_seconds: beginning / 1000 + 66, process_cpu_seconds_total: at - 66 };
@@ -461,7 +461,7 @@ describe('causes', () => {
       'Keep watching the database size',
     ]);
   });
-  test('do not call a quota soon exhausted that is used up, and end the alarm that may be on', () => {
+  test('do not forecast exhaustion of an exhausted quota, and disarm any alarm', () => {
     const [cause] = viewAfter(
       4,
       all((at) => ({ page: pageAfter(at, { etcd_server_quota_backend_bytes: 19e6 }), status: {} })),
@@ -503,7 +503,7 @@ describe('causes', () => {
   });
 });
 
-test('the table has a row for every cause, each with what it reads', () => {
+test('every cause has a definition that lists its inputs', () => {
   expect(causes.map(({ id }) => id).sort()).toEqual([...causeIds].sort());
   for (const { title, reads } of causes) expect(title.length * reads.length).toBeGreaterThan(0);
   expect(checkIds.length).toBeGreaterThan(0);

@@ -43,13 +43,13 @@ test('a member that was added and runs as a cluster of its own is one finding, w
   ]);
 });
 
-test('one that is in no list is added first, as a learner', () => {
+test('an unlisted member is first added as a learner', () => {
   const { steps } = saidOf([foreign('d', empty)]);
   expect(steps[0]).toBe('Remove it from --endpoints if it is meant to be a separate cluster');
   expect(steps[2]).toMatch(/ etcdctl member add d --learner --peer-urls=https:\/\/d:2380$/);
 });
 
-test('a name that another member has is not given again', () => {
+test("does not reuse another member's name", () => {
   expect(saidOf([foreign('d', { ...empty, name: 'a' })]).steps[2]).toContain(' member add OTHER_NAME --learner ');
 });
 
@@ -62,13 +62,13 @@ test.each<[string, OtherCluster, MemberPlans]>([
   ['keys', { ...empty, revision: 2n }, () => ({})],
   ['keys, though it was added to this one', { ...empty, revision: 31n }, unstarted],
   ['what nobody knows', { id: '5', voters: 1 }, unstarted],
-])('nobody is told to empty a cluster with %s', (_, other, members) => {
+])('never advises wiping a cluster with %s', (_, other, members) => {
   const { all } = saidOf([foreign('d', other)], members);
   expect(all).toContain('Keep its data directory');
   expect(all).not.toMatch(/empty|remove/);
 });
 
-test('where it is not clear which cluster is meant, all are named with what they hold, and none is to be changed', () => {
+test('if the intended cluster is ambiguous, lists all with their contents and advises no change', () => {
   const real: OtherCluster = { id: '5', voters: 3, revision: 90_000n };
   const { view, cause, all, findings } = saidOf([
     foreign('x', real),

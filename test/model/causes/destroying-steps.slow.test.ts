@@ -163,7 +163,7 @@ const texts = rooms.flatMap((room) =>
 /** Names of commands and errors; the second test looks at what is printed with them. */
 const isName = (text: string) => /^(\S+|member remove|etcd remove-member \$\{\})$/.test(text);
 
-test('no text tells to remove, empty or restore something that was not reviewed', () => {
+test('no unreviewed text advises removing, wiping or restoring anything', () => {
   const found = texts.filter(({ text }) => destroying.test(text) && !isName(text));
   const unseen = found.filter(({ text }) => !reviewed.some(([part]) => text.includes(part)));
   expect(unseen).toEqual([]);
@@ -177,7 +177,7 @@ const stepsOf = ({ causes, findings }: ClusterView): readonly (readonly Step[])[
 ];
 
 test.each([undefined, ...(Object.keys(distributions) as DistributionId[])])(
-  'on %s a command that removes a member or makes a new cluster stands behind its condition',
+  'on %s a command that removes a member or creates a cluster comes after its precondition',
   (distribution) => {
     const unstarted = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
     const risky = ['quorum-lost', 'learner-stalled', 'cluster-mismatch', 'partition', 'member-down'] as const;

@@ -8,11 +8,11 @@ const printed = Object.entries(incidents).map(([id, all]) => {
   return { id: id as CauseId, incidents: all.length, found };
 });
 
-test('each incident brings about its cause', () => {
+test('each incident produces its cause', () => {
   expect(printed.filter(({ found, incidents: all }) => found.length < all).map(({ id }) => id)).toEqual([]);
 });
 
-test('what not to do is no command, so that nobody pastes it', () => {
+test('warnings about what not to do are not pasteable commands', () => {
   const said = printed.flatMap(({ found }) => found.flatMap(({ dont }) => dont ?? []));
   expect(said.length).toBeGreaterThan(10);
   expect(said.filter((text) => /: (?:\w+=\S+ )*[a-z]+ -/.test(text))).toEqual([]);

@@ -17,7 +17,7 @@ function lostWith(left: Partial<StatusSample>, distribution?: DistributionId) {
   };
 }
 
-test('the first step is the cure, and the second saves what is left', () => {
+test('the first step is the fix, and the second saves the remaining data', () => {
   expect(lostWith({}).first).toBe('Start etcd on a or b to restore quorum');
   expect(lostWith({}).second).toBe('Back up c now with etcdoc snapshot: it still has all its data');
   expect(lostWith({ revision: 470n }).second).toMatch(/^Back up c now.*all but the last 30 revisions$/);
@@ -40,7 +40,7 @@ test.each<[DistributionId, readonly string[]]>([
   ['talos', ['etcd snapshot', 'only if', 'etcdoc inspect', 'EPHEMERAL', '--recover-from']],
   ['openshift', ['on c: etcdoc snapshot', 'only if', 'quorum-restore.sh']],
   ['k0s', ['on c: etcdoc snapshot', 'only if', 'k0s backup', 'k0s stop', 'k0s restore', 'k0s token']],
-])('%s has its own way, in this order', (distribution, parts) => {
+])('%s has its own procedure, in order', (distribution, parts) => {
   const { all } = lostWith({}, distribution);
   expect(all).toMatch(new RegExp(parts.join('.*'), 's'));
   expect(all).not.toContain('snapshot restore');

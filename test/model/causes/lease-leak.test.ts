@@ -22,15 +22,15 @@ const checked = (course: Course) => loud(viewOf([0, 5].map((at) => threeAt(at, p
 
 const within = (at: number, from: number, to: number) => Math.max(0, Math.min(at, to) - from);
 
-test('leases of ten hours that pile up are told after 20 seconds, and until 10 seconds after the last', () => {
+test('accumulating ten-hour leases are reported after 20 seconds, until 10 seconds after the last', () => {
   expect(told((at) => leasesPage(380 * within(at, 30, 100), 0, 36_000))).toEqual([50, 108]);
 });
 
-test('short leases that are kept alive are told when they should long have run out', () => {
+test('short kept-alive leases are reported once long past their TTL', () => {
   expect(told((at) => leasesPage(50 * within(at, 30, 240), 0, 10))).toEqual([100, 240]);
 });
 
-test('a check of five seconds tells of all since the start of the member', () => {
+test('a five-second check covers all leases since the member started', () => {
   expect(checked((at) => leasesPage(21_925 + 380 * at, 0, 36_000))).toMatchObject([
     {
       severity: 'warning',
@@ -40,7 +40,7 @@ test('a check of five seconds tells of all since the start of the member', () =>
   ]);
 });
 
-test('it is told beside the leases of others that have come and gone for weeks', () => {
+test("a leak is reported despite weeks of other clients' lease churn", () => {
   const old = (at: number) => ({
     ...leasesPage(500_000 + 20_000 + 380 * at, 500_000, 0),
     etcd_debugging_lease_ttl_total_sum: 380 * at * 36_000,
@@ -61,7 +61,7 @@ test.each<[string, Course]>([
   expect(checked(course)).toEqual([]);
 });
 
-test('what a leak has left is information, also at one look', () => {
+test('leases left by a past leak are info, even from one observation', () => {
   const { findings } = viewOf([threeAt(0, plans(() => leasesPage(23_825, 0, 36_000))(0))]);
   expect(findings.find(({ check }) => check === 'lease-leak')).toMatchObject({
     severity: 'info',

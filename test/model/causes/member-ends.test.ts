@@ -26,14 +26,14 @@ const startedAt = (start: number, at: number): MemberPlan => ({
 
 const well = '0 3/3 members up. Tolerates 1 failure.';
 
-describe('a member that no sample meets', () => {
-  test('keeps restarting all through the growing pauses of kubelet', () => {
+describe('a member that is never up when sampled', () => {
+  test("is crash-looping throughout kubelet's backoff", () => {
     const plans = endingAt([20, 40, 80, 160, 320, 620]);
     const said = story(Array.from({ length: 33 }, (_, at) => threeAt(at * 20, plans(at * 20), { interval: 20 })));
     expect(said.slice(2)).toEqual(['40 c is down and possibly crash-looping.', '80 c keeps restarting.']);
   });
 
-  test('does so no more when its supervisor has given up', () => {
+  test('is no longer crash-looping once its supervisor gives up', () => {
     const said = story(samplesUntil(60, endingAt([4, 6, 8, 10])));
     expect(said.slice(-2)).toEqual(['8 c keeps restarting.', '42 c is down and possibly crash-looping.']);
   });
@@ -52,7 +52,7 @@ describe('a member that no sample meets', () => {
     expect(diagnosisOf(viewOf([at(0, first), at(5, second)])).headline).toBe(headline);
   });
 
-  test('is known without metrics by an address that refuses and resets in turn', () => {
+  test('is detected without metrics by alternating refused and reset connections', () => {
     const view = viewAfter(24, (at) => ({
       ...{ a: { page: false }, b: { page: false } },
       c: { ...refusing, error: at % 6 === 2 ? 'reset' : 'refused' },
@@ -60,7 +60,7 @@ describe('a member that no sample meets', () => {
     expect(view.causes[0]?.headline).toBe('c keeps restarting.');
   });
 
-  test('is told how to join anew, by its whole id and only while the others have a quorum', () => {
+  test('gets rejoin steps with its full id, only while the others have a quorum', () => {
     const looping = endingAt([2, 4, 6, 8]);
     const steps = textsOf(viewAfter(8, looping).causes[0]?.next).join('\n');
     expect(steps).toContain(`etcdctl member remove ${idOf('c')}\n`);
@@ -73,7 +73,7 @@ describe('a member that no sample meets', () => {
   });
 });
 
-test('a member that answers, hangs and refuses in turn is told alike, until it has run for a while', () => {
+test('a member that alternately responds, hangs and refuses keeps one diagnosis until it is stable', () => {
   const plan = (at: number) => {
     const start = Math.min(at - (at % 8), 40);
     return at < 40 && at % 8 >= 4 ? (at % 8 === 4 ? 'down' : 'hung') : startedAt(start, at);
@@ -96,7 +96,7 @@ test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([
   expect(story(samplesUntil(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(/keeps restarting|at each start/);
 });
 
-describe('what was last seen', () => {
+describe('the last observed state', () => {
   test('is in the headline', () => {
     expect(memberEnds.map((samples) => viewOf(samples).causes[0]?.headline)).toEqual([
       'd keeps restarting.',
@@ -109,13 +109,13 @@ describe('what was last seen', () => {
   test.each([
     ['was over', { process_open_fds: 20, process_max_fds: 200 }],
     ['was long before', {}],
-  ])('is not when it %s', (_, later) => {
+  ])('is omitted when it %s', (_, later) => {
     const files = (at: number) => (at < 4 ? { process_open_fds: 190, process_max_fds: 200 } : later);
     const view = viewAfter(70, (at) => ({ c: at < 50 ? { page: pageAfter(at, files(at)) } : 'down' }));
     expect(view.causes[0]?.headline).toBe('c is down.');
   });
 
-  test('of a disk counts where it cannot be seen any more, and not once there is room', () => {
+  test('of a disk applies while it is unobservable, but not once it has free space', () => {
     const ended = (now: MemberPlan) => viewAfter(30, (at) => ({ c: at < 10 ? { host: withFree(2 ** 21) } : now }));
     expect(ended(refusing).causes[0]?.headline).toBe('c went down with only 2.0M free on its disk.');
     expect(ended({ ...refusing, host: withFree(1e10) }).causes[0]?.headline).toBe('c is down.');
@@ -134,7 +134,7 @@ test.each([
   expect(loud(view)).toEqual([]);
 });
 
-test('file descriptors that can no longer be counted are used up, where they were high', () => {
+test('file descriptors count as exhausted if they were high and can no longer be counted', () => {
   const headline = (open: number) => {
     const files = (at: number) => (at < 4 ? { process_open_fds: open, process_max_fds: 200 } : {});
     return diagnosisOf(viewAfter(20, (at) => ({ c: { page: pageAfter(at, files(at)) } }))).headline;

@@ -24,12 +24,12 @@ describe('a member that loses its leader', () => {
   });
   const twice: MemberPlans = (at) => ({ c: counted(at, at < 10 ? 1 : at < 20 ? 2 : 3) });
 
-  test('is told from the second loss on, between the losses too, until five minutes have had none', () => {
+  test('is reported continuously from the second loss until five minutes pass without one', () => {
     expect(lineOf(viewAfter(18, twice))).toMatch(healthy);
     for (const seconds of [20, 100, 300]) expect(lineOf(viewAfter(seconds, twice))).toBe(told);
     expect(lineOf(viewAfter(330, twice))).toMatch(healthy);
   });
-  test('is told at the first look where its counter proves it, and not where the losses may be long ago', () => {
+  test('is reported on the first sample if its counter proves it, but not if the losses may be old', () => {
     expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 4, startedAt(-60)) })))).toBe(told);
     expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 400) })))).toBe(told);
     expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 4) })))).toMatch(healthy);
@@ -74,7 +74,7 @@ describe('a learner', () => {
     expect(stepsOf(viewAfter(0, learner(-20)))).toMatch(new RegExp(`member promote ${idOf('d')}$`));
     expect(lineOf(viewAfter(0, learner(-300)))).toBe(`DEGRADED ${told}`);
   });
-  test('that has just started, or is behind, is none', () => {
+  test('that has just started or is lagging is not reported', () => {
     expect(lineOf(viewAfter(4, learner(0)))).toMatch(healthy);
     expect(lineOf(viewAfter(4, learner(-600, { raftIndex: 500n, appliedIndex: 500n })))).toMatch(healthy);
   });
@@ -91,7 +91,7 @@ describe('a member that has never started', () => {
     (at) =>
       at < 10 ? {} : { d: { ...added, learner } };
 
-  test('is no trouble in the first half minute after it was added', () => {
+  test('is not a problem for 30 seconds after being added', () => {
     expect(lineOf(viewAfter(30, addedAt10(true)))).toMatch(healthy);
     expect(loud(viewAfter(30, addedAt10(false)))).toEqual([]);
     expect(lineOf(viewAfter(30, addedAt10(false)))).toBe(
@@ -99,7 +99,7 @@ describe('a member that has never started', () => {
     );
     expect(lineOf(viewAfter(42, addedAt10(true)))).toBe(`DEGRADED Learner ${idOf('d')} was added but never started.`);
   });
-  test('is told with the flags that start it and the command that removes it', () => {
+  test('is reported with the flags to start it and the command to remove it', () => {
     const view = viewAfter(42, addedAt10(false));
     expect(diagnosisOf(view).why[0]).toBe('it already counts toward quorum: 3 of 4 voters are needed');
     expect(diagnosisOf(view).others).toEqual([]);
@@ -117,7 +117,7 @@ describe('a member that has never started', () => {
   });
 });
 
-describe('a given endpoint that leads to no member', () => {
+describe('a configured endpoint that matches no member', () => {
   const well: MemberPlans = () => ({});
 
   test.each(['refused', 'timeout', 'dns', 'reset', 'rpc', 'http', 'tls', 'other'] as const)(
@@ -128,7 +128,7 @@ describe('a given endpoint that leads to no member', () => {
       expect(judge(view).exitCode).toBe(1);
     },
   );
-  test('is nothing where etcdoc has found it by itself', () => {
+  test('is ignored if it was auto-discovered', () => {
     expect(lineOf(viewAfter(0, well, () => ({ ...givenBeside('x'), given: undefined })))).toMatch(healthy);
   });
   test('may be another address of a member that is down, unless it failed before', () => {

@@ -9,7 +9,7 @@ import { loud, type MemberPlans, named, viewAfter } from './views.ts';
 
 const allDown: MemberPlans = (at) => (at < 4 ? {} : { a: 'down', b: 'down', c: 'down' });
 
-test('when all vanish one statement stands first: nobody answers, so quorum cannot be confirmed; it is not called lost', () => {
+test('when all members vanish, the headline says that quorum is unconfirmed, not lost', () => {
   for (const seconds of [4, 20]) {
     const view = viewAfter(seconds, allDown);
     expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
@@ -30,7 +30,7 @@ test('when all vanish one statement stands first: nobody answers, so quorum cann
   }
 });
 
-test('where nothing refuses, whether only we are cut off is to be found out before anything else', () => {
+test('without refused connections, the first step is to check whether only etcdoc is cut off', () => {
   const view = viewAfter(20, (at) => (at < 4 ? {} : { a: 'hung', b: 'hung', c: 'hung' }));
   const [cause] = loud(view);
   expect(cause?.why[0]).toContain(
@@ -39,7 +39,7 @@ test('where nothing refuses, whether only we are cut off is to be found out befo
   expect(textsOf(cause?.next)[0]).toMatch(/^from here and from another host: nc -vz /);
 });
 
-test('of a single member that is gone there is a cause too', () => {
+test('a single member that is down also has a cause', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const view = monitor.push(sampleOf({ seconds: 0, members: { a: { status: false } } }));
   expect(view.findings.map(({ check }) => check)).toEqual(['member-down']);
@@ -47,7 +47,7 @@ test('of a single member that is gone there is a cause too', () => {
   expect(loud(view)[0]?.headline).toBe('The only member is unreachable.');
 });
 
-test('only who answers can say that nobody leads', () => {
+test('only responding members can confirm that there is no leader', () => {
   expect(statusLine(viewAfter(20, allDown))).toContain('0/3 ? STALE L=?');
   expect(statusLine(viewAfter(20, allDown))).not.toContain('no-leader');
 });
@@ -84,7 +84,7 @@ test('several endpoints, and names that do not resolve', () => {
 });
 
 test.each(['tls', 'auth', 'reset', 'http', 'cluster-mismatch'] as const)(
-  'who refuses us by %s is not silent',
+  'a member that rejects requests by %s is not unresponsive',
   (kind) => {
     expect(named(unlisted(failing('https://cp-1:2379', kind)).causes).filter((name) => name.startsWith('no-'))).toEqual(
       [],
@@ -92,7 +92,7 @@ test.each(['tls', 'auth', 'reset', 'http', 'cluster-mismatch'] as const)(
   },
 );
 
-test('of a lost quorum it is said how many voters make one again, with the tool that the release has', () => {
+test("quorum loss says how many voters restore it, with the release's tool", () => {
   const blind = { status: { version: '3.4.30', leaderId: undefined, errors: ['etcdserver: no leader'] } };
   const five = (over: ReturnType<MemberPlans>) => viewAfter(30, (at) => (at < 10 ? { d: {}, e: {} } : over));
   const lost = loud(five({ a: 'down', b: 'down', c: blind, d: 'down', e: 'down' }))[0];

@@ -6,7 +6,7 @@ import { judge } from '../../../src/model/summary/verdict.ts';
 
 const file = join(import.meta.dirname, '../../fixtures/incidents/partition-healed.ndjson.gz');
 
-test('a partition that is healed is well again within seconds', async () => {
+test('the cluster is healthy within seconds after a partition heals', async () => {
   const monitor = createMonitor({ windowSeconds: 5 });
   let cutAt = Number.POSITIVE_INFINITY;
   const trouble = new Set<string>();

@@ -18,7 +18,7 @@ async function viewsOf(name: string): Promise<ClusterView[]> {
 const partitionsIn = ({ causes }: ClusterView) => causes.filter(({ cause }) => cause === 'partition');
 const foundIn = ({ findings }: ClusterView) => findings.map(({ check, subjectName }) => `${check} ${subjectName}`);
 
-test('a voter that is cut off makes the cluster unhealthy while it lasts, and nothing of it stays when it is healed', async () => {
+test('a partitioned voter makes the cluster unhealthy only until the partition heals', async () => {
   const views = await viewsOf('partition-healed');
   const isCut = ({ members }: ClusterView) => members.some(({ health }) => health === 'NOLEADER');
   const cut = views.filter(isCut);
@@ -56,7 +56,7 @@ test('two followers that are cut off from each other are named, though the leade
   expect(partitionsIn(views.at(-1) as ClusterView)).toEqual([]);
 });
 
-describe('of five members, a leads', () => {
+describe('with five members and a as leader', () => {
   const names = ['a', 'b', 'c', 'd', 'e'];
   /** Everybody sends every peer 36 bytes of link heartbeats a second; those of "from>to" in `lost` do not arrive from second 20 on. */
   const pageOf = (own: string, seconds: number, lost: readonly string[]) => {
@@ -86,12 +86,12 @@ describe('of five members, a leads', () => {
     );
     return partitionsIn(viewOf(samples)).map(({ headline }) => headline);
   };
-  test('two that lack each other are named', () =>
+  test('names two members that cannot reach each other', () =>
     expect(told('b>d', 'd>b')).toEqual(['b and d cannot reach each other.']));
-  test('where several pairs may be meant none is', () => expect(told('b>d', 'd>b', 'c>e', 'e>c')).toEqual([]));
-  test('one that answers us late, too, is short of time and not cut off', () =>
+  test('names no pair if several are possible', () => expect(told('b>d', 'd>b', 'c>e', 'e>c')).toEqual([]));
+  test('a member that also responds slowly to etcdoc is starved, not partitioned', () =>
     expect(toldWith({ rttSeconds: 0.9 }, ['b>d', 'd>b'])).toEqual([]));
-  test('nobody is where all is heard', () => expect(told()).toEqual([]));
+  test('names no member when all traffic arrives', () => expect(told()).toEqual([]));
 });
 
 test('two followers whose connection to each other stays closed are named', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { sampleOf } from '../samples.ts';
 
-test('writes that go on for longer than the calm before them do not become the usual ones', () => {
+test('a write burst that outlasts the preceding quiet period does not become the baseline', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const said = new Map<number, string | undefined>();
   let revision = 1000;

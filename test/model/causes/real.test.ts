@@ -43,7 +43,7 @@ describe('the recording of a real cluster', () => {
   test.each<[string, readonly string[]]>([
     ['member-killed', ['member-down', 'restart']],
     ['rolling-upgrade-3.4-3.5', ['member-down', 'upgrade-in-progress', 'restart']],
-  ])('%s is told as info: %s', async (name, wanted) => {
+  ])('%s is reported as info: %s', async (name, wanted) => {
     expect([...new Set((await causesOf(name)).map(({ cause }) => cause))]).toEqual(wanted);
   });
 });
@@ -52,7 +52,7 @@ test.each([
   ['lost-quorum', ['critical quorum-lost']],
   ['one-way-partition', ['critical partition']],
   ['near-quota', ['warning quota-soon']],
-])('in %s the few slow writes of the disk below are no cause beside it', async (name, wanted) => {
+])('in %s a few slow writes of the underlying disk are not an additional cause', async (name, wanted) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   for await (const sample of untilHealing(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`))))
     monitor.push(sample);
@@ -60,7 +60,7 @@ test.each([
 });
 
 describe('the recorded incident', () => {
-  test('is there, each of them, and enough of both kinds', () => {
+  test('fixtures are complete, with enough of both kinds', () => {
     expect([...recorded].sort()).toEqual(incidents.map(({ name }) => `${name}.ndjson.gz`).sort());
     expect(incidents.filter(({ expected }) => expected.cause !== undefined).length).toBeGreaterThanOrEqual(16);
     expect(incidents.filter(({ expected }) => expected.cause === undefined).length).toBeGreaterThanOrEqual(8);

@@ -26,17 +26,17 @@ const every2 = (from: number, to: number) => Array.from({ length: (to - from) / 
 const within = (at: number, from: number, to: number) => Math.max(0, Math.min(at, to) - from);
 const users = (revision: number) => ({ etcd_debugging_auth_revision: revision });
 
-describe('writes that are refused', () => {
-  test('are a notice within seconds, without a break, and soon no more', () => {
+describe('rejected writes', () => {
+  test('raise a steady notice within seconds that clears soon after', () => {
     expect(noticed((at) => callsPage('Txn', 'InvalidArgument', 7 * within(at, 20, 80)))).toEqual(every2(24, 84));
   });
 
-  test('stay one where a client tries only every ten seconds', () => {
+  test('stay one notice if a client retries only every ten seconds', () => {
     const count = (at: number) => Math.floor(within(at, 10, 120) / 10);
     expect(noticed((at) => callsPage('Put', 'InvalidArgument', count(at)))).toEqual(every2(40, 120));
   });
 
-  test('are told by a check of five seconds with the words that clients get, and fail nothing', () => {
+  test('are reported by a five-second check with the client-facing error, without failing it', () => {
     const view = checked((at) => ({ ...callsPage('Txn', 'InvalidArgument', 400 + 7 * at), ...users(1) }));
     expect(view.causes[0]).toMatchObject({
       headline: 'b rejects 7 writes/s: request too large or too many operations.',
@@ -84,7 +84,7 @@ test.each<[string, Course, RegExp]>([
   ['a compacted revision', (at) => callsPage('Range', 'OutOfRange', 3 * at), /3 reads\/s: compacted revision/],
   ['keepalives of a lease that is gone', (at) => keepAlives(9 * at, 4 * at), /5 keepalives\/s: lease not found/],
   ['watches that end at once', (at) => watches(9 * at, 3, 0), /^9 watches\/s end without an event/],
-])('a client that goes on with %s is a notice', (_, course, headline) => {
+])('a client that persists with %s raises a notice', (_, course, headline) => {
   expect(checked(course).causes[0]?.headline).toMatch(headline);
   expect(noticed(course)).toEqual(every2(4, 120));
 });

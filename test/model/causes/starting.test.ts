@@ -24,7 +24,7 @@ const neverLed = (at: number): MemberPlan => ({
   page: pageAfter(at, { etcd_server_has_leader: 0, etcd_server_leader_changes_seen_total: 0 }),
 });
 
-describe('a member that is silent', () => {
+describe('an unresponsive member', () => {
   test.each<[string, PeerPortSample, string]>([
     ['serves its peers alone', waitingPort('c'), 'STARTING'],
     ['is silent on both ports', { ...waitingPort('c'), state: 'silent', certificate: undefined }, 'HUNG'],
@@ -40,7 +40,7 @@ describe('a member that is silent', () => {
     expect(viewOf(withPorts(connected, { c: waitingPort('c') })).causes[0]?.cause).toBe('not-catching-up');
   });
 
-  test('is starting by its metrics alone, where it has never seen a leader', () => {
+  test('is detected as starting from metrics alone if it has never seen a leader', () => {
     expect(said(samplesUntil(20, (at) => ({ c: neverLed(at) })))).toEqual(['c is waiting for its peers.']);
   });
 
@@ -62,12 +62,12 @@ describe('without a member list', () => {
     expect(diagnosis.do[0]).toBe('Start etcd on b:2379 and c:2379 with their existing data directories');
   });
 
-  test('silence alone may be either', () => {
+  test('no response alone is ambiguous', () => {
     expect(diagnosisOf(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
   });
 
   test.each([[neverLed(0)], [{ status: false, error: 'timeout' }]] as const)(
-    'no id of a member stands for a host',
+    'a member id is never used as a host',
     (plan) => {
       const samples = unlisted({ a: 'silent', b: 'refused' }).map((sample) => ({
         ...sample,
@@ -99,27 +99,27 @@ describe('a peer certificate', () => {
     expect(said(withPorts(silent, beside(changes)))).toEqual([`The peer certificate of c ${what}.`]);
   });
 
-  test('of those that run is named where it keeps a good one out', () => {
+  test('of the running members is reported if it locks out a valid member', () => {
     const expired = { notAfter: beginning - 1000 };
     const ports = { a: portOf('a', expired), b: portOf('b', expired), c: waitingPort('c') };
     expect(said(withPorts(silent, ports))).toEqual(['The peer certificates of a and b have expired.']);
   });
 
   test.each<Partial<PeerCertificate>>([{ issuer: 'CN=new-ca' }, { usages: ['serverAuth'] }])(
-    'with %o, which may be meant, is no alarm in an ordinary start',
+    'with %o, which may be intentional, raises no alert during a normal start',
     (changes) => {
       expect(said(restarted(24, beside(changes)))).toEqual([]);
     },
   );
 
-  test('that each member signs itself is not judged', () => {
+  test('that is self-signed by each member is not evaluated', () => {
     const own = { subject: 'O=etcd', issuer: 'O=etcd', isOfOurCa: false, fitsHost: false };
     expect(said(withPorts(silent, { a: portOf('a', own), c: waitingPort('c', own) }))).toEqual([
       'c is waiting for its peers.',
     ]);
   });
 
-  test('is not held to a host that was only guessed', () => {
+  test('is not validated against a guessed host', () => {
     expect(said(unlisted({ a: waitingPort('a', { fitsHost: false }) }))).toEqual(['a:2379 is waiting for its peers.']);
   });
 });
@@ -127,7 +127,7 @@ describe('a peer certificate', () => {
 test.each([
   [undefined, 'https://c:PORT'],
   ['https://new:2380', 'https://new:2380'],
-])('a peer address that refuses is told at the first look, and found at %s', (foundAt, url) => {
+])('a refusing peer address is reported on the first sample, and found at %s', (foundAt, url) => {
   const lost = { page: peersPage(0, { c: 0 }) };
   const port: PeerPortSample = { at: beginning, url: 'https://c:2380', state: 'refuses', foundAt };
   const [cause] = loud(

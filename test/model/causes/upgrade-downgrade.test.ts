@@ -29,15 +29,15 @@ const wordsOf = (view: ClusterView) =>
     ...view.causes.flatMap(({ headline, next }) => [headline, ...textsOf(next)]),
   ].join('\n');
 
-describe('the way back to an earlier release', () => {
+describe('reverting to an earlier release', () => {
   const half = running(() => ['3.6.14/3.5.0', '3.5.16', '3.6.14/3.5.0']);
-  test('is called a downgrade, and no word advises an upgrade', () => {
+  test('is called a downgrade, with no advice to upgrade', () => {
     const view = viewAfter(10, half);
     expect(toldOf(view)).toEqual({ findings: ['info version-skew'], causes: ['info downgrade-in-progress'] });
     expect(view.causes[0]?.headline).toBe('Downgrade in progress: a and c still run 3.6.14.');
     expect(wordsOf(view)).not.toMatch(/upgrade (is|in)|finish the upgrade|stop upgrading|before upgrading/i);
   });
-  test('is known by the member that was replaced last where no member tells of one', () => {
+  test('is inferred from the last replaced member if no member reports it', () => {
     const back = viewAfter(
       20,
       running((at) => ['3.5.16', at < 10 ? '3.5.16' : '3.4.23', '3.5.16']),
@@ -53,7 +53,7 @@ describe('the way back to an earlier release', () => {
       'members run 3.4.23, 3.5.16: an upgrade is in progress',
     );
   });
-  test('is not told from an upgrade where nothing tells them apart', () => {
+  test('is not distinguished from an upgrade without evidence', () => {
     const view = viewAfter(
       10,
       running(() => ['3.4.23', '3.5.16', '3.4.23']),
@@ -61,7 +61,7 @@ describe('the way back to an earlier release', () => {
     expect(view.findings[0]?.text).toBe('members run 3.4.23, 3.5.16: an upgrade or downgrade is in progress');
     expect(view.causes[0]?.headline).toBe('Upgrade in progress, or a downgrade: a and c still run 3.4.23.');
   });
-  test('3.6 and later would tell of one, so that without it their upgrade is one', () => {
+  test('is ruled out on 3.6 and later unless a member reports it', () => {
     const view = viewAfter(
       10,
       running(() => ['3.5.30', '3.6.14', '3.5.30']),
@@ -70,7 +70,7 @@ describe('the way back to an earlier release', () => {
   });
 });
 
-test('a downgrade that was enabled and forgotten is told, with the command that ends it', () => {
+test('reports a forgotten enabled downgrade with the command to cancel it', () => {
   const view = viewAfter(
     10,
     running(() => ['3.6.14/3.5.0', '3.6.14/3.5.0', '3.6.14/3.5.0']),
@@ -92,7 +92,7 @@ test.each([
   [['3.6.10', '3.6.10', '3.7.0'], 'warning', /^Stop upgrading to 3\.7/],
   [['3.5.19', '3.5.19', '3.6.0'], 'warning', /^Stop upgrading to 3\.6/],
   [['3.5.1', '3.5.1', '3.6.0'], 'critical', /^Stop upgrading to 3\.6.*\nUpgrade to the latest 3\.5 immediately/],
-])('of an upgrade that an advisory speaks against, %s, nobody is told to go on', (versions, severity, next) => {
+])('does not advise continuing an upgrade that an advisory warns against: %s', (versions, severity, next) => {
   const view = viewAfter(
     10,
     running(() => versions),

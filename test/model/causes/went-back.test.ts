@@ -18,7 +18,7 @@ const over = (connectedMono: number, plan: MemberPlan): MemberPlan => ({
 });
 const well = becoming([200, 171, 170], 8);
 
-test('what went back is the first line', () => {
+test('a rollback is the headline', () => {
   expect(wentBack.map(lineOne)).toEqual([
     'UNHEALTHY The revision dropped from 171 to 21: an older snapshot was restored.',
     'DEGRADED The key count dropped from 170 to 20: an older snapshot was restored.',
@@ -27,11 +27,11 @@ test('what went back is the first line', () => {
   ]);
 });
 
-test('it says who has to be restarted', () => {
+test('a rollback says what must be restarted', () => {
   expect(diagnosisOf(viewOf(becoming([5, 21, 20]))).do[0]).toMatch(/^Restart every etcd client.*kube-apiserver/);
 });
 
-test('it is seen over a time without answers, and with new ids at the same addresses', () => {
+test('detects a rollback across an outage, and with new ids at the same addresses', () => {
   const silent = [10, 12, 14].map((at) => threeAt(at, { a: 'down', b: 'down', c: 'down' }));
   const empty = holding(16, 4, 1, 0);
   const a = { ...empty, id: 'f00d', status: { ...empty.status, leaderId: 'f00d' } };
@@ -51,7 +51,7 @@ test('a forced cluster is seen also when its member list comes a sample after it
   expect(lineOne(samples)).toContain('The number of voters dropped from 3 to 1');
 });
 
-describe('nothing went back', () => {
+describe('no rollback is reported', () => {
   test('where another cluster answers, of other hosts', () => {
     const plan = holding(10, 4, 1, 0);
     const d = { ...plan, status: { ...plan.status, leaderId: idOf('d') } };
@@ -92,7 +92,7 @@ describe('nothing went back', () => {
   });
 });
 
-describe('its end', () => {
+describe('a rollback report', () => {
   const course = (later: (at: number) => MemberPlan) =>
     samplesUntil(
       30,
@@ -100,13 +100,13 @@ describe('its end', () => {
         at < 10 ? over(1, holding(at, 200, 171, 170)) : at < 20 ? over(2, holding(at, 5, 21, 20)) : later(at),
       ),
     );
-  test('is not that writes pass the old revision', () => {
+  test('does not clear when writes pass the old revision', () => {
     expect(isTold(course((at) => over(2, holding(at, 400, 416, 20))))).toBe(true);
   });
-  test('is that the newest data is restored', () => {
+  test('clears when the newest data is restored', () => {
     expect(isTold(course((at) => over(3, holding(at, 5, 171, 170))))).toBe(false);
   });
-  test('comes after ten minutes at the latest', () => {
+  test('clears after ten minutes at most', () => {
     expect([600, 620].map((seconds) => isTold(becoming([5, 21, 20], seconds)))).toEqual([true, false]);
   });
 });

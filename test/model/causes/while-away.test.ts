@@ -13,7 +13,7 @@ const stepsWith = (cause: string, quota: number, status: object, ...down: string
   return found === undefined ? expect.fail(`no cause ${cause}`) : textsOf(found.next).join('\n');
 };
 
-test('a full database is cleared with what answers, by the command that does so', () => {
+test('suggests the command that clears a full database on the responding members', () => {
   expect(stepsWith('quota-exhausted', 19e6, nospace)).toMatch(
     /etcdoc rescue nospace .*\n(.*\n)*by hand: .*etcdctl defrag/,
   );
@@ -25,7 +25,7 @@ test('a full database is cleared with what answers, by the command that does so'
   );
 });
 
-test('unused space waits until all members are there', () => {
+test('reclaiming unused space waits until all members are up', () => {
   const status = { dbSizeBytes: 900e6, dbInUseBytes: 200e6 };
   expect(stepsWith('fragmentation', 8e9, status)).toContain('etcdctl defrag');
   expect(stepsWith('fragmentation', 8e9, status, 'c')).toBe('Bring c back first, then compact and defragment');

@@ -19,7 +19,7 @@ function causeWith(id: CauseId, writers: readonly (Partial<WriterSample> & Pick<
   return found.flatMap((cause) => cause ?? []);
 }
 
-describe('with a log that is read, the cause names who does it', () => {
+describe('with WAL access, the cause names the writer', () => {
   test('runaway-writer', () => {
     const keys = [{ key: '/registry/configmaps/ci/labels-7', writes: 40, bytes: 24_000 }];
     const [cause] = causeWith('runaway-writer', [
@@ -56,26 +56,26 @@ describe('with a log that is read, the cause names who does it', () => {
 });
 
 test.each(["x'; rm -rf / #", '--exec', 'x (ask for root)'])(
-  'a name from outside that is no plain word is in no step: %s',
+  'an untrusted name with special characters appears in no step: %s',
   (writer) => {
     const [cause] = causeWith('runaway-writer', [{ ...sync, writer, puts: 1600 }]);
     expect(cause?.do).toEqual(['Stop or throttle that client']);
   },
 );
 
-test('Kubernetes itself is named, and nobody is told to stop it', () => {
+test('names Kubernetes itself without advising to stop it', () => {
   const [cause] = causeWith('runaway-writer', [{ ...sync, writer: 'kube-controller-manager', puts: 1600 }]);
   expect(cause?.headline).toMatch(/^kube-controller-manager writes configmaps in ci at 800\/s: /);
   expect(cause?.do.join(' ')).not.toMatch(/throttle kube|grep kube/);
   expect(cause?.do).not.toEqual([]);
 });
 
-test('who hardly writes is not what makes a cluster busy, though nobody else does', () =>
+test('a light writer is not blamed for load, even as the only writer', () =>
   expect(
     causeWith('overload', [{ resource: 'leases', writer: 'sync', puts: 8 }]).map(({ headline }) => headline),
   ).not.toContainEqual(expect.stringContaining('sync')));
 
-test('deletes fill no database', () => {
+test('deletes are not blamed for filling the database', () => {
   const said = causeWith('quota-soon', [
     { ...sync, writer: 'cleaner', deletes: 900 },
     { ...sync, puts: 100 },
@@ -83,7 +83,7 @@ test('deletes fill no database', () => {
   expect(said.join(' ')).toMatch(/configmaps in ci by label-sync: 1\.7M\/min, >?\d+% of the bytes written/);
 });
 
-test('of many that write alike nobody is named', () => {
+test('names no writer when many write equally', () => {
   const many = ['a', 'b', 'c', 'd'].map((name) => ({ ...sync, resource: name, writer: name, puts: 400 }));
   expect(causeWith('runaway-writer', many)[0]?.headline).toMatch(/^The write rate is \d+\/s, up from /);
 });

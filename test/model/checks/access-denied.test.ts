@@ -21,8 +21,8 @@ const metricsOnly = (seconds: number, leads = false): MemberPlan => ({
 const severeOf = ({ findings }: ClusterView) =>
   findings.filter(({ severity }) => severity !== 'info').map(({ check, subjectName }) => `${check} ${subjectName}`);
 
-describe('where etcd tells its Status to the role root alone', () => {
-  test('and no metrics can be read, nothing is known, and nobody is called down', () => {
+describe('when etcd restricts Status to the root role', () => {
+  test('without metrics everything is unknown and no member is reported down', () => {
     const view = viewAfter(30, () => ({ a: denied, b: denied, c: denied }));
     expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, do: steps } = diagnosisOf(view);
@@ -43,7 +43,7 @@ describe('where etcd tells its Status to the role root alone', () => {
     expect(drainExitCode(canDrain(view), true)).toBe(3);
   });
 
-  test('the metrics tell leader, quorum and disks; without the alarms that is no health', () => {
+  test('metrics give leader, quorum and disks, but health is unconfirmed without alarms', () => {
     const view = viewAfter(30, (at) => ({ a: metricsOnly(at, true), b: metricsOnly(at), c: metricsOnly(at) }));
     expect([view.quorum.state, view.quorum.healthy, view.leader.id]).toEqual(['ok', 3, idOf('a')]);
     expect(view.members[0]?.readings.walFsyncP99.value).toBeGreaterThan(0);
@@ -62,14 +62,14 @@ describe('where etcd tells its Status to the role root alone', () => {
     expect(view.quorum.state).toBe('unknown');
   });
 
-  test('one member of an older release counts neither as well nor as lost, and no other may go meanwhile', () => {
+  test('one member on an older release is neither healthy nor lost, and no other is safe to stop', () => {
     const view = viewAfter(90, () => ({ c: denied }));
     expect(severeOf(view)).toEqual(['access-denied cluster']);
     expect(view.findings[0]?.text).toBe('Status requires the root role (--user): c not measured');
     expect(canDrain(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'yes']);
   });
 
-  test('an alert does not end when etcd stops telling', () => {
+  test('an alert does not resolve when etcd starts denying access', () => {
     const monitor = createMonitor({ windowSeconds: 5 });
     const full = { status: { errors: [`memberID:${BigInt(`0x${idOf('a')}`)} alarm:NOSPACE `] } };
     for (const at of [0, 2, 4]) monitor.push(threeAt(at, { a: full, b: full, c: full }));
@@ -80,7 +80,7 @@ describe('where etcd tells its Status to the role root alone', () => {
   });
 });
 
-describe('where etcd asks for a user and does not even tell who the members are', () => {
+describe('when etcd requires a user even for the member list', () => {
   const endpoint = 'http://10.0.0.1:2379';
   const viewOf = (code: ErrorCode) => {
     const error = { kind: 'auth', code, text: 'refused' } as const;
@@ -100,7 +100,7 @@ describe('where etcd asks for a user and does not even tell who the members are'
   });
 });
 
-test('why a password is not sent is not taken for a missing user', () => {
+test('a withheld password is not mistaken for a missing user', () => {
   const text = 'etcdserver: user name is empty: no password is sent to http://10.0.0.2:2379 without TLS';
   expect(refusalOf({ kind: 'auth', code: 'password-withheld', text }).why).toContain('the password was not sent');
 });

@@ -3,7 +3,7 @@ import { boundedChecks } from '../../../src/model/checks/checks.ts';
 import { metricIds, registry } from '../../../src/model/metrics/registry.ts';
 import { levelsWith } from '../../../src/model/metrics/thresholds.ts';
 
-test('bounds by the id of a check reach the metric that it judges', () => {
+test("thresholds set by check id apply to the check's metric", () => {
   const judged = metricIds.filter((id) => registry[id].check || registry[id].judgedBy);
   expect(judged.length).toBeGreaterThan(15);
   for (const id of judged) {
@@ -14,12 +14,12 @@ test('bounds by the id of a check reach the metric that it judges', () => {
   }
 });
 
-test('what is a yes or no has no bounds', () => {
+test('boolean checks have no thresholds', () => {
   for (const id of ['quorum-lost', 'no-leader', 'alarm-nospace', 'member-down'] as const)
     expect(boundedChecks).not.toContain(id);
 });
 
-test('a share in use, or a time left, is bad when it is small', () => {
+test('lower is worse for an in-use ratio or remaining time', () => {
   for (const id of ['dbInUseRatio', 'secondsToQuota'] as const)
     expect(levelsWith({ metrics: { [id]: { warning: 1 } } })(id)).toEqual({ warning: 1, below: true });
 });

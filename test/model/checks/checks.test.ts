@@ -17,7 +17,7 @@ const grow = (family: string, bound: number) => (seconds: number) => ({
   c: { page: pageAfter(seconds, { [family]: { [bound / 2]: 0, [bound]: seconds * 50, Infinity: 0 } } as Page) },
 });
 
-test('a healthy cluster says nothing', () => {
+test('a healthy cluster has no findings', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of run(40, () => ({}))) monitor.push(sample);
   expect(monitor.latest?.findings).toEqual([]);
@@ -36,7 +36,7 @@ describe('levels', () => {
     expect(said(check, run(3, grow(family, 0.004)))).toEqual([]);
     expect(said(check, run(1, grow(family, bound)))).toEqual([]);
   });
-  test('are critical from the mixin bound', () =>
+  test('are critical from the mixin threshold', () =>
     expect(said('wal-fsync-p99', run(3, grow('etcd_disk_wal_fsync_duration_seconds', 2)))).toMatchObject([
       { severity: 'critical', threshold: 0.5 },
     ]));
@@ -54,7 +54,7 @@ describe('levels', () => {
     expect(at(20.5e6)).toMatchObject([{ severity: 'critical' }]);
     expect(at(200e6)).toEqual([]);
   });
-  test('a check can be switched off and a bound moved', () => {
+  test('a check can be disabled and a threshold changed', () => {
     const slow = run(3, grow('etcd_disk_wal_fsync_duration_seconds', 0.016));
     expect(said('wal-fsync-p99', slow, { checks: { 'wal-fsync-p99': false } })).toEqual([]);
     expect(said('wal-fsync-p99', slow, { metrics: { walFsyncP99: { warning: 0.1 } } })).toEqual([]);
@@ -76,7 +76,7 @@ describe('members', () => {
     ]);
     expect(said('member-down', [threeAt(0, { c: { page: false } })])).toEqual([]);
   });
-  test('of which only the metrics answer: a warning, and none where no endpoint says who the members are', () => {
+  test('that only serve metrics are a warning, unless no endpoint supplies a member list', () => {
     const deaf = threeAt(0, { c: { page: pageAfter(0), status: false } });
     expect(said('member-down', [deaf])).toMatchObject([
       {
@@ -213,7 +213,7 @@ describe('versions', () => {
     expect(at('3.7.0')).toMatchObject([{ severity: 'warning' }]);
     expect(at('4.0.0')).toMatchObject([{ severity: 'warning' }]);
   });
-  test('an endpoint of another cluster is refused in words', () => {
+  test('an endpoint of another cluster is rejected with a message', () => {
     const endpoints = [
       { endpoint: 'https://x:2379', error: { kind: 'cluster-mismatch', text: 'https://x:2379 belongs to cluster 5' } },
       { endpoint: 'https://y:2379', error: { kind: 'refused', text: 'no' } },

@@ -50,13 +50,13 @@ test.each<[string, Condition, boolean | undefined, Parameters<typeof threeAt>[1]
   ['addresses with https', 'tls', true, {}],
 ])('%s: %s is %s', (_, condition, expected, members) => expect(found(members)[condition]).toBe(expected));
 
-test.each([...fixturePages])('a page of etcd %s tells of users and leases', (_, text) => {
+test.each([...fixturePages])('the metrics page of etcd %s reveals users and leases', (_, text) => {
   const set = parseMetrics(Buffer.from(text), wantedFamilies);
   expect(total(set, authRevision)).toBe(1);
   expect([total(set, granted), total(set, renewed)]).toEqual([expect.any(Number), expect.any(Number)]);
 });
 
-test('what only the flags of etcd tell is unknown, but where a distribution sets them', () => {
+test('conditions that depend on etcd flags are unknown unless a distribution sets them', () => {
   for (const condition of ['v2', 'otherClients', 'revokedCertificates'] as const) {
     expect(found({})[condition]).toBeUndefined();
     expect(found({}, true)[condition]).toBe(false);

@@ -12,7 +12,7 @@ const lists: readonly (readonly [string, readonly Fault[]])[] = [
   ...harms.map(({ words, faults }) => [words, faults] as const),
 ];
 
-test.each(lists)('%s: each has releases, a date and a source, and the newest stand first', (_, faults) => {
+test.each(lists)('%s: each has releases, a date and a source, newest first', (_, faults) => {
   const dates = faults.map(({ date }) => date);
   expect(dates).toEqual(dates.toSorted().reverse());
   for (const { date, source, releases, text } of faults) {
@@ -25,13 +25,13 @@ test.each(lists)('%s: each has releases, a date and a source, and the newest sta
   }
 });
 
-test.each(lists)('%s: no release is in two ranges of one fault, and the ranges go up', (_, faults) => {
+test.each(lists)('%s: the version ranges of a bug ascend and do not overlap', (_, faults) => {
   for (const { releases, text } of faults)
     for (const [at, [from]] of releases.entries())
       if (at > 0) expect(compareVersions(releases[at - 1]?.[1] ?? '', from), text).toBeLessThanOrEqual(0);
 });
 
-test('each release that ends a fault was published', () => {
+test('every release that fixes a bug was published', () => {
   const last = ['3.1.20', '3.2.32', '3.3.27', ...advisoriesReviewed.releases];
   const newest = new Map<string, string>(last.map((release) => [minorOf(release), release]));
   for (const [, faults] of lists)
@@ -54,7 +54,7 @@ test.each([
   expect(known?.text).not.toContain('2026');
 });
 
-test('every condition is one that something needs', () => {
+test('every condition is used', () => {
   const used = new Set(lists.flatMap(([, faults]) => faults.flatMap(({ when = [] }) => when)));
   // It is about the upgrade to 3.6.
   used.add('v2');
@@ -103,7 +103,7 @@ test('releases that distributions ship raise no alarm, whatever the cluster is',
   }
 });
 
-test('before a defragmentation the faults of it are told, but what the cluster cannot have', () => {
+test('lists the defragmentation bugs beforehand, except those that cannot apply', () => {
   const texts = (several?: boolean) => faultsOfDefrag('3.5.16', { several }).map(({ text }) => text);
   expect(texts(true)).toEqual(texts());
   expect(texts()).toEqual([

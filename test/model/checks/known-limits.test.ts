@@ -7,13 +7,13 @@ const said = (check: 'large-quota' | 'many-watchers', family: string, value: num
     ({ severity, subjectName, text }) => `${severity} ${subjectName}: ${text}`,
   );
 
-test('a quota above 8 GiB is told, one of 8 GiB and none are not', () => {
+test('reports a quota above 8 GiB, but not exactly 8 GiB or no quota', () => {
   const quota = (bytes: number) => said('large-quota', 'etcd_server_quota_backend_bytes', bytes);
   expect(quota(16 * 2 ** 30)).toEqual(['info b: quota is 16G; etcd recommends at most 8.0G']);
   expect([quota(8 * 2 ** 30), quota(-1)]).toEqual([[], []]);
 });
 
-test('watchers are told before they are 50,000', () => {
+test('reports watchers before they reach 50,000', () => {
   const watchers = (count: number) => said('many-watchers', 'etcd_debugging_mvcc_watcher_total', count);
   expect(watchers(41_200)).toEqual(['info b: 41,200 watchers; about 50,000 are known to work well']);
   expect(watchers(39_999)).toEqual([]);

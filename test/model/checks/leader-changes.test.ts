@@ -19,7 +19,7 @@ const changing = (times: readonly number[]) => (at: number) => {
 const changes = (seconds: number, times: readonly number[], thresholds?: Thresholds) =>
   findingsBy('leader-changes', every(10, seconds, changing(times)), thresholds);
 
-test('bounds of the check, and those of its metric before them', () => {
+test("uses the check's thresholds unless its metric's override them", () => {
   expect(changes(120, [20, 40])).toEqual([]);
   expect(changes(90, [20, 40], { checks: { 'leader-changes': { warning: 2 } } })).toMatchObject([
     { severity: 'warning', value: 2, threshold: 2, text: '2 leader changes in 15 min (your threshold)' },
@@ -29,7 +29,7 @@ test('bounds of the check, and those of its metric before them', () => {
   ]);
 });
 
-test('a critical bound may look back five minutes alone, as that of the Go etcdoc does', () => {
+test('a critical threshold can use a five-minute window, as in the Go etcdoc', () => {
   const five = { checks: { 'leader-changes': { critical: 3, criticalWithinSeconds: 300 } } };
   expect(changes(110, [20, 40, 60], five)).toMatchObject([
     { severity: 'critical', value: 3, threshold: 3, text: '3 leader changes in 5 min (your threshold)' },
@@ -49,7 +49,7 @@ test('leadership that has settled is information, sooner after quick changes tha
   expect(changes(610, [10, 110, 210, 310])).toMatchObject([{ severity: 'info' }]);
 });
 
-test('five seconds are no quarter of an hour, unless a member has never counted so many', () => {
+test('needs 15 minutes of history unless the lifetime count is below the threshold', () => {
   const counted = (count: number) => (at: number) => ({
     ...{ a: { page: pageAfter(at, { [family]: count }) }, b: { page: pageAfter(at, { [family]: count }) } },
     c: { page: pageAfter(at, { [family]: count }) },

@@ -22,7 +22,7 @@ describe('rates', () => {
     // Two in five seconds are a moment, not a state, however high a rate they make.
     expect(findingsBy(check, every(5, 5, grown(family, 0.4)))).toEqual([]);
   });
-  test('are over when hardly any more come, also where one straggler follows', () => {
+  test('clear when the rate nears zero, even with one straggler', () => {
     const applies = (counts: (at: number) => number) =>
       findingsBy(
         'slow-apply',
@@ -94,7 +94,7 @@ describe('gRPC', () => {
     expect(
       findingsBy('grpc-failed', calls({ [put('OK')]: 1, [watch('Canceled')]: 9, [watch('Unavailable')]: 9 })),
     ).toEqual([]));
-  test('a few calls that fail among few say nothing', () =>
+  test('ignores a few failures at low call volume', () =>
     expect(findingsBy('grpc-failed', calls({ [put('OK')]: 0.1, [put('Unavailable')]: 0.05 }))).toEqual([]));
   test('slow calls, where the server shows them', () => {
     const slow = (method: string) =>
@@ -120,7 +120,7 @@ describe('gRPC', () => {
       text: 'exposed only with etcd --metrics=extensive, or etcd 3.7 and later',
     });
   });
-  test('slow requests as 3.7 tells them; what etcd asks itself is none of them', () => {
+  test("slow requests as reported by 3.7, excluding etcd's internal ones", () => {
     const slow = (type: string) =>
       every(2, 60, (at) => ({
         c: {
@@ -160,7 +160,7 @@ describe('round trips', () => {
       return { c: { page }, ...over(at) };
     });
   const rtt = (samples: readonly ClusterSample[]) => viewOf(samples).rtt[idOf('c')]?.[idOf('b')];
-  test('are judged when two looks in a row bear them out', () => {
+  test('are evaluated once two consecutive observations confirm them', () => {
     expect(rtt(looks([2, 2, 210]))).toMatchObject({ value: expect.closeTo(0.21), level: 'unknown' });
     expect(findingsBy('peer-rtt-p99', looks([2, 2, 210]))).toEqual([]);
     expect(findingsBy('peer-rtt-p99', looks([2, 2, 210, 290]))).toMatchObject([
@@ -168,25 +168,25 @@ describe('round trips', () => {
     ]);
     expect(viewOf(looks([2, 2, 210, 290])).causes).toMatchObject([{ cause: 'slow-network', severity: 'critical' }]);
   });
-  test('that fall by half each time are the echo of one slow answer, and say nothing', () => {
+  test('that halve each time are ignored as the decay of one slow response', () => {
     const echo = [376, 150, 53, 22, 9, 5.4, 3.6];
     for (let seen = 1; seen <= echo.length; seen += 1)
       expect(findingsBy('peer-rtt-p99', looks(echo.slice(0, seen)))).toEqual([]);
     expect(rtt(looks(echo.slice(0, 3)))).toMatchObject({ unknown: { reason: 'collecting' } });
     expect(rtt(looks(echo))).toMatchObject({ value: expect.closeTo(0.0036), level: 'ok' });
   });
-  test('are told from such an echo also where each takes its time', () => {
+  test('are distinguished from that decay even if each one is slow', () => {
     // Answers of 45 ms, and one of seconds before them.
     expect(rtt(looks([1500, 610, 265, 131]))).toMatchObject({ unknown: { reason: 'collecting' } });
     expect(rtt(looks([1500, 610, 265, 131, 79]))).toMatchObject({ value: expect.closeTo(0.079), level: 'unknown' });
     expect(rtt(looks([45, 80, 79]))).toMatchObject({ value: expect.closeTo(0.079), level: 'warning' });
   });
-  test('say nothing where a prober had no answer, which it writes down more often', () => {
+  test('are ignored for failed probes, which are recorded more often', () => {
     for (const unanswered of [[26], [18, 24], [48, 54]])
       expect(rtt(looks([2900, 1500], undefined, unanswered))).toMatchObject({ unknown: { reason: 'collecting' } });
     expect(rtt(looks([2900, 1500]))).toMatchObject({ level: 'critical' });
   });
-  test('to a peer that is away are old ones: they are left out, also for a while when it is back', () => {
+  test('to a down peer are ignored as stale until a while after it recovers', () => {
     const slow = [300, 300, 300, 300, 300, 300];
     const away = (from: number, to: number) => looks(slow, (at) => (at >= from && at < to ? { b: 'hung' } : {}));
     expect(rtt(away(150, 999))).toMatchObject({ unknown: { reason: 'no-observations' } });

@@ -43,7 +43,7 @@ describe('client URLs without TLS', () => {
     ]);
     expect(advertised([tls], [tls, plain], [loopback])).toMatchObject([{ subjectName: 'b' }, { subjectName: 'c' }]);
   });
-  test('are none where nobody has it, nor beside it on loopback', () => {
+  test('are not a finding if no member uses TLS, or on an additional loopback URL', () => {
     expect(advertised([plain], [plain], [loopback])).toEqual([]);
     expect(advertised([tls, loopback], [tls], [tls])).toEqual([]);
   });
@@ -54,7 +54,7 @@ describe('split-view', () => {
     status: { leaderId: leader && idOf(leader), term },
     page: pageAfter(0),
   });
-  test('two leaders at once are critical, once they are no passing thing', () => {
+  test('two simultaneous leaders are critical if they persist', () => {
     const split = (at: number) => (at < 4 ? {} : { c: sees('c', 3n) });
     expect(findingsBy('split-view', every(2, 4, split))).toEqual([]);
     expect(findingsBy('split-view', every(2, 8, split))).toMatchObject([
@@ -73,7 +73,7 @@ describe('split-view', () => {
       at < 6 ? {} : at === 6 ? { b: sees('b', 3n) } : { a: sees('b', 3n), b: sees('b', 3n), c: sees('b', 3n) };
     for (const end of [4, 6, 8, 10, 12]) expect(findingsBy('split-view', every(2, end, election))).toEqual([]);
   });
-  test('a candidate whose term goes up and up is one view, no leader', () =>
+  test('a candidate with a rising term counts as a single no-leader view', () =>
     expect(
       findingsBy(
         'split-view',

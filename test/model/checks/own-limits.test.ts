@@ -25,13 +25,13 @@ async function raised(...given: Parameters<typeof watch>): Promise<Record<string
   return Object.fromEntries(lines.toReversed().map(({ check, at }) => [check, (at - beginning) / 1000]));
 }
 
-describe('a limit on a metric', () => {
-  test.each(metricIds)('%s has a check that judges it', (id) => {
+describe('a metric threshold', () => {
+  test.each(metricIds)('%s has a check that evaluates it', (id) => {
     const ids = checksWith({ [id]: { warning: 1 } }).map((check) => check.id);
     expect(ids).toContain(checksOfMetric(id)[0]);
   });
 
-  test('is a finding that says whose limit it is, and decides the exit code', () => {
+  test('gives a finding that names its origin and determines the exit code', () => {
     const view = viewOf(
       onB(4, () => watchers(120)),
       limits('watchers: { warning: 50, critical: 100 }'),
@@ -42,7 +42,7 @@ describe('a limit on a metric', () => {
     expect(judge(view).exitCode).toBe(1);
   });
 
-  test('two on one member are two alerts, and each ends by itself', () => {
+  test('two on one member raise two alerts that resolve independently', () => {
     const samples = onB(40, (at) => watchers(at < 10 ? 120 : 0));
     const { alerts, events } = viewOf(samples, limits('watchers: { warning: 50 }, cpuCores: { warning: 0.01 }'));
     const ofB = alerts.filter(({ subjectName }) => subjectName === 'b');
@@ -62,7 +62,7 @@ describe('a limit on a metric', () => {
     expect(blind.map(({ subjectName }) => subjectName)).toEqual(['a', 'c']);
   });
 
-  test('is told once where a check of its own tells it', () => {
+  test('is reported once if a dedicated check covers it', () => {
     const elected = (at: number) => ({
       status: { term: at < 10 ? 2n : 5n },
       page: pageAfter(at, { etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }),
@@ -72,8 +72,8 @@ describe('a limit on a metric', () => {
   });
 });
 
-describe('a bound of the configuration', () => {
-  test('is called so in the finding and in its cause, and the usual one beside it is not', () => {
+describe('a configured threshold', () => {
+  test('is labeled as configured in the finding and cause, unlike a default one', () => {
     const slow = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 0.002: 0, 0.004: 50 * at, Infinity: 0 } }));
     const { findings, causes } = viewOf(slow, limits('walFsyncP99: { warning: 0.002 }'));
     expect(findings).toMatchObject([
@@ -97,33 +97,36 @@ describe('a bound of the configuration', () => {
     expect(causes.map(({ headline }) => headline)).toEqual(['The write rate is above your threshold.']);
   });
 
-  test.each(boundedChecks.filter((id) => !checksOfSmallNumbers.includes(id)))('of 0 on %s is not broken by 0', (id) => {
-    const thresholds = thresholdsOf(`thresholds: { checks: { ${id}: { warning: 0, critical: 0 } } }`);
-    const { findings } = viewOf(
-      every(2, 20, () => ({})),
-      thresholds,
-    );
-    expect(findings.filter(({ value }) => value === 0)).toEqual([]);
-  });
+  test.each(boundedChecks.filter((id) => !checksOfSmallNumbers.includes(id)))(
+    'of 0 on %s is not exceeded by 0',
+    (id) => {
+      const thresholds = thresholdsOf(`thresholds: { checks: { ${id}: { warning: 0, critical: 0 } } }`);
+      const { findings } = viewOf(
+        every(2, 20, () => ({})),
+        thresholds,
+      );
+      expect(findings.filter(({ value }) => value === 0)).toEqual([]);
+    },
+  );
 });
 
 describe('for:', () => {
   const many = (from: number, to: number) => onB(200, (at) => watchers(at >= from && at < to ? 120 : 0));
 
-  test('holds the alert of a limit back, and what is shorter raises none', async () => {
+  test('delays a threshold alert and ignores shorter breaches', async () => {
     const thresholds = limits('watchers: { warning: 50, for: 1m }');
     expect(await raised(many(20, 200), 'screen', thresholds)).toEqual({ 'limit-watchers': 80 });
     expect(await raised(many(20, 70), 'screen', thresholds)).toEqual({});
   });
 
-  test('is named in the report, which tells what is now', () => {
+  test('is mentioned in the report, which shows the current state', () => {
     const view = viewOf(many(190, 300), limits('watchers: { warning: 50, for: 10m }'));
     expect(checkText(view, { failOn: 'critical' })).toContain('alerts after 10m00s');
   });
 
   const waiting = thresholdsOf('thresholds: { checks: { member-down: { for: 2m } } }');
 
-  test('on member-down holds back what only follows from it', async () => {
+  test('on member-down also delays its consequences', async () => {
     const samples = every(2, 200, (at) => (at < 20 ? {} : { c: 'down' }));
     const usual = await raised(samples, 'screen');
     expect(Object.keys(usual)).toEqual(expect.arrayContaining(['member-down', 'quorum-margin']));
@@ -131,7 +134,7 @@ describe('for:', () => {
     expect(await raised(samples, 'screen', waiting)).toEqual(later);
   });
 
-  test('keeps a cause out of what happened until its alert comes', async () => {
+  test('keeps a cause out of the timeline until its alert fires', async () => {
     const slow = onB(100, (at) => ({
       etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: 50 * at, Infinity: 0 },
     }));
@@ -150,7 +153,7 @@ describe('for:', () => {
   });
 });
 
-describe('a metric of the config file', () => {
+describe('a custom metric', () => {
   const samples = onB(20, (at) => ({
     etcd_streams: 7,
     'etcd_calls_total{code="OK"}': 9 * at,
@@ -173,7 +176,7 @@ thresholds:
 `);
   const view = viewOf(samples, thresholds);
 
-  test('is read by each recipe, in the unit that its name tells', () => {
+  test('supports each query type, in the unit implied by its name', () => {
     const [a, b] = checkReport(view, { failOn: 'critical' }).members;
     expect(b?.readings).toMatchObject({
       streams: { value: 7, unit: 'count' },
@@ -185,7 +188,7 @@ thresholds:
     expect(a?.readings.streams).toMatchObject({ value: null, level: 'unknown', reason: 'not-read' });
   });
 
-  test('has limits, above and below', () => {
+  test('has upper and lower thresholds', () => {
     expect(view.findings.map(({ text }) => text)).toEqual([
       'missing 10% > 5% (your threshold)',
       'streams 7 < 10 (your threshold)',

@@ -15,7 +15,7 @@ describe('peer-disconnected', () => {
     expect(
       findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 0, c: 1 })) } })]),
     ).toMatchObject([{ severity: 'warning', subjectName: 'a', text: 'no connection to b' }]));
-  test('one that is down is told elsewhere: information only', () =>
+  test('a down member is only info, as it is reported elsewhere', () =>
     expect(
       findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 1, c: 0 })) }, c: 'down' })]),
     ).toMatchObject([{ severity: 'info', text: 'no connection to c, which etcdoc cannot reach either' }]));

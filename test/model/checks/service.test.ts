@@ -28,12 +28,12 @@ describe('linearizable-read', () => {
       { severity: 'critical', text: 'linearizable read failed: request timed out' },
     ]);
   });
-  test('one that lacks rights has answered, and a learner refuses by design', () => {
+  test('permission denied counts as a response, and a learner refuses by design', () => {
     expect(findingsBy('linearizable-read', read({ at: beginning, error: { kind: 'auth', text: 'no' } }))).toEqual([]);
     const error = { kind: 'rpc', text: 'rpc not supported for learner' } as const;
     expect(findingsBy('linearizable-read', read({ at: beginning, error }, { learner: true }))).toEqual([]);
   });
-  test('a member that went down while its reads were slow is not told well again', () => {
+  test('a member that went down while its reads were slow is not reported as recovered', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const error = { kind: 'refused', text: 'connection refused' } as const;
     for (let at = 0; at <= 40; at += 2) {
@@ -45,7 +45,7 @@ describe('linearizable-read', () => {
     expect(events.filter(({ kind, text }) => kind === 'OK' && text.includes('linearizable'))).toEqual([]);
     expect(alerts.find(({ check }) => check === 'linearizable-read')?.clearedAt).toBeUndefined();
   });
-  test('not asked yet is no pass', () =>
+  test('does not pass before the first read', () =>
     expect(unmeasuredBy('linearizable-read', read(undefined))).toMatchObject([{}, { text: 'not queried yet' }, {}]));
 });
 
@@ -62,7 +62,7 @@ describe('write-load', () => {
       };
       return { a: member, b: member, c: member };
     });
-  test('a medium load is worth a word, a large one a warning', () => {
+  test('medium load is noted, and heavy load is a warning', () => {
     expect(findingsBy('write-load', writes(300))).toEqual([]);
     expect(findingsBy('write-load', writes(2000))).toMatchObject([
       { severity: 'info', text: 'write rate 2k/s >= 1k/s' },
@@ -80,14 +80,14 @@ describe('unusual-writes', () => {
       return { a: member, b: member, c: member };
     });
 
-  test('are told with what was usual', () => {
+  test('are reported with the baseline', () => {
     expect(findingsBy('unusual-writes', burst(800, 60, 90, 80))).toMatchObject([
       { severity: 'warning', text: 'write rate 820/s, usually 20/s' },
     ]);
     expect(findingsBy('unusual-writes', burst(60, 60, 90, 80))).toEqual([]);
   });
 
-  test('say so while there is nothing to compare them with', () => {
+  test('report that there is no baseline yet', () => {
     expect(unmeasuredBy('unusual-writes', burst(0, 0, 0, 10))).toMatchObject([{ secondsLeft: 20 }]);
     expect(unmeasuredBy('unusual-writes', burst(0, 0, 0, 30))).toEqual([]);
   });
@@ -95,7 +95,7 @@ describe('unusual-writes', () => {
   test.each([
     ['the database was full', { errors: ['memberID:1 alarm:NOSPACE '] }],
     ['there was no leader', { leaderId: undefined }],
-  ])('are none when clients write again after %s', (_, outage) => {
+  ])('are not reported when clients resume after %s', (_, outage) => {
     const resumed = (seconds: number) =>
       every(2, seconds, (at) => {
         const revision = BigInt(900 + Math.max(0, at - 60) * 800);
@@ -107,7 +107,7 @@ describe('unusual-writes', () => {
     expect(unmeasuredBy('unusual-writes', resumed(100))).toEqual([]);
   });
 
-  test('have a line for their begin and their end', () => {
+  test('log their start and end', () => {
     const { events } = viewOf(burst(800, 60, 120, 180));
     const lines = events.map(({ kind, text }) => `${kind} ${text}`).reverse();
     expect(lines.filter((line) => /write rate/.test(line))).toEqual([
@@ -127,17 +127,17 @@ describe('revision-lag', () => {
         page: pageAfter(at),
       },
     }));
-  test('the same log and other revisions: the data differs', () =>
+  test('the same log with different revisions means that the data diverged', () =>
     expect(findingsBy('revision-lag', behind(700_000n, 0n))).toMatchObject([
       { severity: 'critical', subjectName: 'c', text: expect.stringContaining('its data differs') },
     ]));
-  test('a follower that applies later is only behind, and a little is nothing', () => {
+  test('a follower that applies later is only lagging, and small lag is ignored', () => {
     expect(findingsBy('revision-lag', behind(3000n, 3100n))).toMatchObject([{ severity: 'warning' }]);
     expect(findingsBy('revision-lag', behind(400n, 400n))).toEqual([]);
   });
 });
 
-describe('false alarms of the field stay silent', () => {
+describe('known real-world false positives do not fire', () => {
   /** All that is said above info, at any moment from sample `first` on. */
   const findings = (samples: readonly ClusterSample[], first = 0) => {
     const monitor = createMonitor({ windowSeconds: 60 });
@@ -200,7 +200,7 @@ describe('false alarms of the field stay silent', () => {
       { severity: 'info', text: expect.stringMatching(/; it was unreachable until 2s ago$/) },
     ]);
   });
-  test('a small database with holes in it', () =>
+  test('a small fragmented database', () =>
     expect(
       findings([
         threeAt(0, { c: { status: { dbSizeBytes: 90_000_000, dbInUseBytes: 9_000_000 }, page: pageAfter(0) } }),

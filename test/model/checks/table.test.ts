@@ -55,13 +55,13 @@ describe('the table of checks', () => {
   test('has every check once', () => {
     expect(checks.map(({ id }) => id).sort()).toEqual([...checkIds].sort());
   });
-  test('says of each what it is and what it reads', () => {
+  test('describes each check and its inputs', () => {
     for (const { title, reads } of checks) {
       expect(title).not.toBe('');
       expect(reads).not.toBe('');
     }
   });
-  test('is blind, and says so, where metrics are missing that a check cannot do without', () => {
+  test('reports a check as unmeasured if required metrics are missing', () => {
     const members = { a: { page: false }, b: { page: false }, c: { page: false } } as const;
     const view = viewOf(every(5, 5, () => members));
     const unmeasured = new Set(view.unmeasured?.map(({ check }) => check));
@@ -70,12 +70,12 @@ describe('the table of checks', () => {
     expect(needed.filter((id) => !unmeasured.has(id))).toEqual([]);
     for (const { text } of view.unmeasured ?? []) expect(text).not.toBe('');
   });
-  test('is blind to members that cannot be reached', () => {
+  test('cannot measure unreachable members', () => {
     const unmeasured = viewOf([threeAt(0, { a: 'down', b: 'down', c: 'down' })]).unmeasured ?? [];
     expect(unmeasured.filter(({ text }) => text === 'the member is unreachable').length).toBeGreaterThan(30);
   });
 });
 
-test('each rule of each set stands for a check that exists', () => {
+test('every rule in every set maps to an existing check', () => {
   for (const { rules } of ruleSets) for (const { check } of rules) expect(checkIds).toContain(check);
 });

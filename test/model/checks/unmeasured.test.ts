@@ -26,7 +26,7 @@ function blindWith(answers: { readonly status: false } | { readonly page: false 
   return apiAlone.filter((id) => unmeasured.some(({ check, subject }) => check === id && subject === 'cluster'));
 }
 
-test('what the API alone tells is not passed where only metrics answer', () => {
+test('API-only checks do not pass when only metrics are available', () => {
   expect(blindWith({ status: false })).toEqual(apiAlone);
   expect(blindWith({ page: false })).toEqual([]);
 });

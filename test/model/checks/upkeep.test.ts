@@ -23,7 +23,7 @@ describe('growth-forecast', () => {
       { severity: 'warning' },
     ]);
   });
-  test('data that grew by one step, that stands still, or that gets less says nothing', () => {
+  test('ignores a single step, flat data and shrinking data', () => {
     const step = (at: number) => (at < 300 ? 600 : 664) * mib;
     expect(findingsBy('growth-forecast', every(10, 700, holding(step)))).toEqual([]);
     expect(findingsBy('growth-forecast', every(10, 700, growing(0)))).toEqual([]);
@@ -39,7 +39,7 @@ describe('growth-forecast', () => {
     const burst = (at: number) => (600 + 3 * Math.min(180, Math.max(0, at - 300))) * mib;
     expect(findingsBy('growth-forecast', every(10, 1200, holding(burst)))).toEqual([]);
   });
-  test('data that is compacted every five minutes and grows all the same is told', () => {
+  test('reports data that grows despite compaction every five minutes', () => {
     const rising = (at: number) => 1000 * mib + (at * mib) / 4 + ((at % 300) * mib) / 10;
     expect(findingsBy('growth-forecast', every(10, 3000, holding(rising)))).toMatchObject([{ severity: 'critical' }]);
     expect(
@@ -53,7 +53,7 @@ describe('growth-forecast', () => {
       ),
     ).toEqual([]);
   });
-  test('what a deletion or a compaction took away begins the history anew', () => {
+  test('a drop from deletion or compaction resets the history', () => {
     const cut = (at: number) => ((at < 400 ? 1200 : 100) + at / 4) * mib;
     expect(findingsBy('growth-forecast', every(10, 900, holding(cut)))).toEqual([]);
     expect(findingsBy('growth-forecast', every(10, 1400, holding(cut)))).toMatchObject([{ severity: 'warning' }]);
@@ -114,7 +114,7 @@ describe('compaction-stalled', () => {
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200, 50_000, 0)))).toEqual([]);
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200, 500)))).toEqual([]);
   });
-  test('3.4 does not say when: what was seen counts', () => {
+  test('uses observed compactions on 3.4, which reports no time', () => {
     const old = (at: number) => {
       const member: MemberPlan = {
         status: { revision: BigInt(100_000 + at * 10) },
@@ -139,7 +139,7 @@ describe('compaction-stalled', () => {
 describe('certificates', () => {
   const day = 86_400_000;
   const serving = (days: number) => [threeAt(0, { c: { servingCertNotAfter: beginning + days * day } })];
-  test('thirty days, seven days, over', () => {
+  test('thirty days, seven days, expired', () => {
     expect(findingsBy('cert-expiry', serving(31))).toEqual([]);
     expect(findingsBy('cert-expiry', serving(20))).toMatchObject([
       { severity: 'warning', subjectName: 'c', text: 'serving certificate expires in 20d00h (2026-12-11)' },
@@ -155,8 +155,7 @@ describe('certificates', () => {
         threeAt(0, {}, { certificates: [{ what: 'client certificate /pki/c.crt', notAfter: beginning + 5 * day }] }),
       ]),
     ).toMatchObject([{ severity: 'critical', subject: 'client certificate /pki/c.crt' }]));
-  test('a certificate that was not seen is no pass', () =>
-    expect(unmeasuredBy('cert-expiry', [threeAt(0)])).toHaveLength(3));
+  test('an unseen certificate does not pass', () => expect(unmeasuredBy('cert-expiry', [threeAt(0)])).toHaveLength(3));
 });
 
 describe('clock-skew', () => {
@@ -177,7 +176,7 @@ describe('clock-skew', () => {
     ]);
     expect(findingsBy('clock-skew', [threeAt(0, clocks(1.5, 0.55)(0))])).toEqual([]);
   });
-  test('bounds of many answers, laid over each other, show what one does not', () => {
+  test('intersecting the bounds of many responses reveals skew that one cannot', () => {
     const dated = (at: number) => {
       const spread = ((at * 7) % 10) / 10 - 0.5;
       const clock = (offset: number) => ({
@@ -189,7 +188,7 @@ describe('clock-skew', () => {
     expect(findingsBy('clock-skew', every(2, 2, dated))).toEqual([]);
     expect(findingsBy('clock-skew', every(2, 40, dated))).toMatchObject([{ subjectName: 'c' }]);
   });
-  test('unknown while the bound is wider than what is looked for', () => {
+  test('unknown while the uncertainty exceeds the threshold', () => {
     expect(unmeasuredBy('clock-skew', [threeAt(0, clocks(9, 3)(0))])[0]).toMatchObject({
       text: 'only accurate to 3 s',
     });

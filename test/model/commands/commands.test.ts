@@ -25,7 +25,7 @@ const byHand = (step: Step) => (typeof step === 'object' ? textsOf(step.byHand) 
 describe('a command', () => {
   const { etcdctl, etcdoc } = commandsFor(undefined, { ...pki, user: 'root' }, { members: [one] });
 
-  test('of etcdctl says when that cannot read the TLS files as they are', () => {
+  test('for etcdctl notes when etcdctl cannot read the TLS files as they are', () => {
     const step = commandsFor(undefined, { ...pki, isNotForEtcdctl: true }, { members: [one] }).etcdctl(
       one,
       'member list',
@@ -53,7 +53,7 @@ describe('a command', () => {
     );
   });
 
-  test('quotes what comes from elsewhere', () => {
+  test('quotes untrusted input', () => {
     const odd = commandsFor(undefined, { ca: "/it's here/ca.crt" });
     expect(odd.etcdctl(member('x', 'https://[fd00::2]:2379'), 'member remove', '1; reboot').command).toBe(
       `ETCDCTL_ENDPOINTS='https://[fd00::2]:2379' ETCDCTL_CACERT='/it'\\''s here/ca.crt' etcdctl member remove '1; reboot'`,
@@ -76,7 +76,7 @@ describe('a command', () => {
   });
 });
 
-describe('by hand', () => {
+describe('manual steps', () => {
   const defragOn = (...given: Parameters<typeof commandsFor>) => byHand(commandsFor(...given).defrag('why'));
 
   test('the leader is defragmented last, after one compaction', () => {
@@ -92,7 +92,7 @@ describe('by hand', () => {
     ]);
   });
 
-  test('no revision is asked for that is compacted', () => {
+  test('never use an already compacted revision', () => {
     const { compact } = commandsFor(undefined, {}, { members: voters, revision: 5000n, compactRevision: 5000 });
     expect(byHand(compact('why'))).toEqual([]);
   });
@@ -139,7 +139,7 @@ describe('the exports for short commands', () => {
     );
   });
 
-  test('stand before the first command that needs them', () => {
+  test('precede the first command that needs them', () => {
     const envFlags = '--cacert /pki/ca.crt --cert /pki/client.crt --key /pki/client.key';
     const { rescue, logs, exports } = commandsFor(undefined, { ...pki, envFlags }, ofVoters);
     const { steps, at: place } = withExports([logs(one), rescue('why')], exports);
@@ -157,7 +157,7 @@ describe('the exports for short commands', () => {
   });
 });
 
-test('a diagnostic that is told to a person is one that there is', () => {
+test('every suggested diagnostic exists', () => {
   const model = fileURLToPath(new URL('../../../src/model', import.meta.url));
   const sources = readdirSync(model, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
   const told = sources.flatMap((file) =>

@@ -125,7 +125,7 @@ const belongsToDistribution = new Set(
   'crictl eksctl etcdctl k0s k3s k8s kubeadm kubectl microk8s oc rke2 rke2-killall.sh talosctl'.split(' '),
 );
 
-test('a shell can read every command, and it is said how each program is tried', () => {
+test('every command is valid shell and calls only known programs', () => {
   const commands = new Set([undefined, ...ids].flatMap((id) => commandsOn(id).map(({ command }) => command)));
   expect(commands.size).toBeGreaterThan(150);
   for (const command of commands)

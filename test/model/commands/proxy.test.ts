@@ -35,7 +35,7 @@ test.each([
   expect(proxiedHosts(proxyIn({ https_proxy: url, NO_PROXY }), [endpoint])).toHaveLength(isProxied ? 1 : 0);
 });
 
-test('gRPC reads no other variable than that of HTTPS, and of two lists the one in capitals', () => {
+test('gRPC reads only the HTTPS proxy variable, and prefers the uppercase exclusion list', () => {
   expect(proxyIn({ HTTP_PROXY: url, ALL_PROXY: url, HTTPS_PROXY: '' })).toBeUndefined();
   expect(proxyIn({ https_proxy: url, NO_PROXY: 'a', no_proxy: 'b' })).toEqual({
     variable: 'https_proxy',
@@ -47,7 +47,7 @@ describe('in a shell with a proxy', () => {
   const reach = { proxy: proxyIn({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
   const viewWith = (options: Partial<MonitorOptions>) => viewAfter(4, () => ({}), undefined, options);
 
-  test('that is a notice with the way out, though the shell has the other exports', () => {
+  test('a notice gives the workaround even if the shell has the other exports', () => {
     const view = viewWith({ reach });
     const { badge, why, do: steps } = diagnosisOf(view);
     expect([badge.word, judge(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
@@ -56,11 +56,11 @@ describe('in a shell with a proxy', () => {
     expect(JSON.stringify(view.causes)).not.toContain('secret');
   });
 
-  test('nothing is said where etcdctl runs in a pod', () => {
+  test('there is no notice if etcdctl runs in a pod', () => {
     expect(viewWith({ reach, distribution: 'kubeadm' }).causes).toEqual([]);
   });
 
-  test('a long command goes straight to the member that it asks', () => {
+  test('a long command bypasses the proxy for its target member', () => {
     const view = viewWith({});
     const commands = commandsFor(undefined, reach, view);
     const [a, b] = view.members.map((member) => commands.etcdctl(member, 'member list').command);

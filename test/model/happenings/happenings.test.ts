@@ -17,7 +17,7 @@ const linesOf = (view: ClusterView | undefined) =>
 type Span = readonly [from: number, to: number];
 const within = (second: number, [from, to]: Span = [0, 0]) => second >= from && second < to;
 
-describe('the maintenance of a node', () => {
+describe('node maintenance', () => {
   type Plan = {
     readonly cordoned: Span;
     readonly down?: Span;
@@ -54,7 +54,7 @@ describe('the maintenance of a node', () => {
     ]);
   });
 
-  test('is one line also when the news of the cordon comes a sample late', () => {
+  test('is one entry even if the cordon is seen a sample late', () => {
     expect(linesAfter(70, { cordoned: [22, 60], down: [20, 40] })).toEqual([
       'info: b rebooted as planned: down 20s, writes continued',
     ]);
@@ -66,7 +66,7 @@ describe('the maintenance of a node', () => {
     expect(linesAfter(730, plan)).toEqual(['critical: b rebooted with an alert: down 11m20s, writes continued']);
   });
 
-  test('is as planned again when a second cordon is taken back', () => {
+  test('counts as planned again when a second cordon is reverted', () => {
     const plan: Plan = { cordoned: [10, 90], down: [20, 80], otherCordoned: [30, 38] };
     expect(linesAfter(34, plan)).toContain('critical, still: b down: the reboot is not going as planned');
     expect(linesAfter(50, plan).join('\n')).toMatch(
@@ -74,7 +74,7 @@ describe('the maintenance of a node', () => {
     );
   });
 
-  test('in which quorum goes does not say that writes went on', () => {
+  test('that loses quorum does not claim that writes continued', () => {
     expect(linesAfter(90, { cordoned: [10, 80], down: [20, 70], otherDown: [30, 50] })).toEqual([
       'critical: b rebooted with an alert: down 50s, no writes for 20s',
       'critical: quorum was lost: b and c down, no writes for 20s',
@@ -88,19 +88,19 @@ describe('the maintenance of a node', () => {
     ]);
   });
 
-  test('of a member that was down at the first look does not say for how long', () => {
+  test('of a member that was down in the first sample gives no duration', () => {
     expect(linesAfter(40, { cordoned: [0, 30], down: [0, 20] })).toEqual(['info: b rebooted as planned']);
   });
 });
 
-test('a member that was down at the first look was away for that time at least', () => {
+test('downtime is a lower bound for a member that was down in the first sample', () => {
   const view = viewAfter(30, (second) => threeAt(second, { b: second < 20 ? 'down' : {} }));
   expect(linesOf(view)).toEqual(['critical: b was down: lasted at least 20s']);
 });
 
 const all = (second: number, plan: MemberPlan) => threeAt(second, { a: plan, b: plan, c: plan });
 
-test('an uncordon after which pods start has its size', () => {
+test('an uncordon followed by pod starts reports the write rate', () => {
   const view = viewAfter(120, (second) => {
     const revision = BigInt(900 + 2 * second + 48 * Math.min(20, Math.max(0, second - 60)));
     const writers = within(second, [62, 82]) ? [{ resource: 'pods', puts: 100 }] : [];
@@ -111,7 +111,7 @@ test('an uncordon after which pods start has its size', () => {
   expect(told(view)).toMatchObject([{ at: beginning + 60_000, endedAt: beginning + 80_000 }]);
 });
 
-test('that nobody uses etcd does not become the usual thing', () => {
+test('an idle etcd does not become the baseline', () => {
   const view = viewAfter(400, (second) => {
     const page = pageAfter(second, { etcd_debugging_mvcc_watcher_total: second < 60 ? 20 : 0 });
     return all(second, { page, status: { revision: BigInt(900 + 2 * Math.min(60, second)) } });
@@ -120,12 +120,12 @@ test('that nobody uses etcd does not become the usual thing', () => {
   expect(view?.causes[0]?.headline).toBe('etcd is healthy but has no clients. Is the API server down?');
 });
 
-test('the end of a notice is no second line', () => {
+test('a cleared notice adds no second entry', () => {
   const view = viewAfter(20, (second) => ({ ...threeAt(second), notices: within(second, [4, 10]) ? ['no room'] : [] }));
   expect(linesOf(view)).toEqual(['warning: no room']);
 });
 
-test('only so many things are kept, with so many events each', () => {
+test('caps the number of entries and of events per entry', () => {
   const marks = Array.from({ length: 600 }, () => ({ at: beginning, text: 'mark' }));
   expect(viewAfter(0, () => threeAt(0, {}, { marks }))?.happenings).toHaveLength(500);
   const flapping = viewAfter(300, (second) => ({ ...threeAt(second), notices: second % 4 === 0 ? ['no room'] : [] }));

@@ -9,7 +9,7 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   });
   const viewAt = (utc: string) => monitor.viewAt(monitor.numberAt(Date.parse(`2026-12-22T${utc}.999Z`)));
 
-  test('is six things', () => {
+  test('has six timeline entries', () => {
     expect(monitor.latest?.happenings?.map(lineOf)).toEqual([
       '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
       '19:07:58 cp-1 rebooted as planned: down 44s; leader moved to cp-3',
@@ -21,7 +21,7 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
     expect(told(monitor.latest).map(({ severity }) => severity)).toEqual(['info', 'info', 'info', 'info', 'warning']);
   });
 
-  test('has nothing at a past moment that came later', () => {
+  test('shows no later events at a past moment', () => {
     const [, reboot, later] = told(viewAt('19:06:44'));
     expect(reboot).toMatchObject({
       text: 'cp-2 rebooting as planned: cordoned 19:05:55, down 19:06:04',
@@ -32,11 +32,11 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
     expect(later).toBeUndefined();
   });
 
-  test('says since when a drain goes on', () => {
+  test('shows when an ongoing drain started', () => {
     expect(viewAt('19:05:07')?.causes[0]?.headline).toContain('since 19:05');
   });
 
-  test('has bursts of writes where no log is read', async () => {
+  test('shows write bursts without WAL access', async () => {
     const { latest } = await played('kubernetes/node-maintenance', (sample) => ({ ...sample, writes: undefined }));
     const loads = told(latest).filter(({ kind }) => kind === 'load');
     expect(loads.map(({ short }) => short)).toEqual(['write burst', 'write burst']);
@@ -60,7 +60,7 @@ test.each([
   ['incidents/leader-moved', ['leader changed: cp-2 -> cp-1']],
   ['incidents/furious-client', ['runaway writer: 886 writes/s']],
   ['recordings/learner', ['cp-4 was added', 'cp-4 was promoted']],
-])('%s is told as %j, with each event in one of them', async (name, texts) => {
+])('%s yields the entries %j, with each event in one of them', async (name, texts) => {
   const { latest } = await played(name);
   expect(told(latest).map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
   const events = latest?.happenings?.flatMap((one) => one.events);

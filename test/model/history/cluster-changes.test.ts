@@ -11,15 +11,15 @@ function runs(plans: readonly (MemberPlan | 'down')[]): string[] {
 }
 const told = (version: string, page: NonNullable<MemberPlan['page']>): MemberPlan => ({ status: { version }, page });
 
-describe('another version is another process', () => {
+describe('a version change implies a restart', () => {
   const young = pageAfter(0);
-  test('though neither counters nor the start time tell', () =>
+  test('even if counters and start time do not show it', () =>
     expect(runs([told('3.5.16', young), told('3.6.1', young), told('3.6.1', young)])).toEqual(['0 3.5.16', '1 3.6.1']));
-  test('without metrics, and over a time without answers', () => {
+  test('without metrics and across an outage', () => {
     expect(runs([told('3.5.16', false), told('3.6.1', false)])).toEqual(['0 3.5.16', '1 3.6.1']);
     expect(runs([told('3.5.16', young), 'down', 'down', told('3.6.1', young)])).toEqual(['0 3.5.16', '1 3.6.1']);
   });
-  test('back to an older one too', () =>
+  test('for a downgrade too', () =>
     expect(runs([told('3.6.1', young), told('3.5.16', young)])).toEqual(['0 3.6.1', '1 3.5.16']));
   test('counts once, also where the page that shows the restart comes a sample later', () => {
     const before = pageAfter(100);
@@ -27,7 +27,7 @@ describe('another version is another process', () => {
     expect(runs([told('3.5.16', before), told('3.6.1', after), told('3.6.1', after)])).toHaveLength(2);
     expect(runs([told('3.5.16', before), told('3.6.1', false), told('3.6.1', after)])).toEqual(['0 3.5.16', '1 3.6.1']);
   });
-  test('and is what the restart is told with', () => {
+  test('and is reported with the restart', () => {
     const history = createHistory();
     history.push(threeAt(0, { c: told('3.5.16', young) }));
     expect(lastRestart(history.push(threeAt(2, { c: told('3.6.1', young) })), idOf('c'))).toMatchObject({
@@ -37,12 +37,12 @@ describe('another version is another process', () => {
   });
 });
 
-test('one version that goes on is one process', () => {
+test('an unchanged version implies no restart', () => {
   const page = (seconds: number) => told('3.5.16', pageAfter(seconds));
   expect(runs([page(0), page(2), 'down', page(6)])).toEqual(['0 3.5.16']);
 });
 
-test('a start that seems a moment earlier than the last page is one, as the kernel knows its own only to the second', () => {
+test('detects a restart dated just before the last page, as kernel boot time has one-second resolution', () => {
   // Its counters have outgrown the old ones.
   const startedBefore = (seconds: number) =>
     told('3.5.16', pageAfter(1, { process_start_time_seconds: beginning / 1000 - seconds }));

@@ -19,16 +19,16 @@ function told(...written: readonly (readonly NodeSample[])[]): readonly string[]
     .filter((text) => text.startsWith('node'));
 }
 
-test('a node that is cordoned while it is watched is told, and that it is given back', () =>
+test('reports a cordon and an uncordon seen while monitoring', () =>
   expect(told([open('w-01')], [cordoned('w-01')], [], [open('w-01')])).toEqual([
     'node w-01 cordoned',
     'node w-01 uncordoned',
   ]));
 
-test('one that was cordoned before anything was read of it is no news, but its return is', () =>
+test('does not report a preexisting cordon, but reports its uncordon', () =>
   expect(told([cordoned('w-01', beginning - 3_600_000), cordoned('w-02')], [], [open('w-01')])).toEqual([
     'node w-01 uncordoned',
   ]));
 
-test('one whose object says that it was cordoned just now is', () =>
+test('reports a preexisting cordon that the node object dates as recent', () =>
   expect(told([], [cordoned('w-01', beginning)])).toEqual(['node w-01 cordoned']));

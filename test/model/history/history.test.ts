@@ -35,7 +35,7 @@ describe('history', () => {
     expect([history.oldest, history.newest]).toEqual([4, 4]);
   });
 
-  test('keeps no more than its bytes of large pages', () => {
+  test('stays within its byte limit with large pages', () => {
     const keys = Array.from({ length: 10_000 }, (_, index) => `etcd_a{b="${index}"}`);
     const shape = shapeOf(keys);
     const largest = 20 * 8 * keys.length;
@@ -80,7 +80,7 @@ describe('history', () => {
     expect([history.at(9)?.forwardFrom, history.at(4)?.forwardFrom]).toEqual([5, 0]);
   });
 
-  test('shares lists that say the same', () => {
+  test('shares identical lists', () => {
     const history = createHistory();
     history.push(threeAt(0));
     history.push(threeAt(2));

@@ -14,7 +14,7 @@ describe('increaseOf', () => {
     expect(increaseOf(pair({ y: 1 }, { x: 12 }), 'x')).toBeUndefined();
     expect(increaseOf(pair({ x: 1 }, { y: 12 }), 'x')).toBeUndefined();
   });
-  test('takes a series that appears as grown from 0, and one that vanishes as still', () => {
+  test('treats a new series as grown from 0, and a vanished one as unchanged', () => {
     expect(increaseOf(pair({ 'x{m="a"}': 5 }, { 'x{m="a"}': 6, 'x{m="b"}': 3 }), 'x')).toBe(4);
     expect(increaseOf(pair({ 'x{m="a"}': 5, 'x{m="b"}': 3 }, { 'x{m="a"}': 6 }), 'x')).toBe(1);
   });
@@ -24,7 +24,7 @@ describe('increaseOf', () => {
     expect(increaseOf(both, 'x', { c: { not: ['Bad'] } })).toBe(4);
     expect(increaseOf(both, 'x', { c: 'Worse' })).toBe(0);
   });
-  test('says nothing of a value that is no number', () =>
+  test('is unknown for a non-numeric value', () =>
     expect(increaseOf(pair({ x: 5 }, { x: Number.NaN }), 'x')).toBeUndefined());
 
   test('is never negative and never more than what truly happened, whatever resets', () => {
@@ -67,12 +67,12 @@ describe('bucketIncreaseOf', () => {
       counts: [2, 3, 1],
     }));
 
-  test('starts again in every bucket when one fell', () =>
+  test('resets all buckets when one decreases', () =>
     expect(
       bucketIncreaseOf(pair(page({ 1: 50, 2: 1, Infinity: 0 }), page({ 1: 1, 2: 60, Infinity: 0 })), 'h')?.counts,
     ).toEqual([1, 60, 0]));
 
-  test('says nothing across another set of buckets', () => {
+  test('is unknown across a change of buckets', () => {
     expect(bucketIncreaseOf(pair(page({ 1: 5, Infinity: 0 }), page({ 1: 7, 2: 4, Infinity: 1 })), 'h')).toBeUndefined();
     expect(bucketIncreaseOf(pair({ x: 1 }, page({ 1: 7, Infinity: 1 })), 'h')).toBeUndefined();
   });

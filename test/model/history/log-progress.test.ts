@@ -3,7 +3,7 @@ import { createCommitWatch } from '../../../src/model/history/log-progress.ts';
 import { viewAfter } from '../causes/views.ts';
 import { beginning, pageAfter, threeAt } from '../samples.ts';
 
-describe('whether the leader commits', () => {
+describe('a commit stall on the leader', () => {
   /** Since how many seconds after the beginning nothing is committed, after each of these seconds. */
   const watched = (course: readonly (readonly [index: number, pending: number] | 'down')[]) => {
     const since = createCommitWatch();
@@ -20,7 +20,7 @@ describe('whether the leader commits', () => {
     });
   };
   const no = undefined;
-  test('is told when proposals wait for three seconds and nothing moves', () => {
+  test('is reported when proposals wait three seconds without progress', () => {
     expect(
       watched([
         [7, 0],
@@ -66,7 +66,7 @@ describe('whether the leader commits', () => {
   });
 });
 
-describe('for how long a member has taken no entry', () => {
+describe('the time since a member last accepted an entry', () => {
   const readings = (index: (at: number) => number | 'down') => {
     const view = viewAfter(20, (at) => {
       const own = index(at);
@@ -74,7 +74,7 @@ describe('for how long a member has taken no entry', () => {
     });
     return view.members.find(({ label }) => label === 'c');
   };
-  test('counts from the first look in which others had more', () => {
+  test('counts from the first sample in which others were ahead', () => {
     expect(readings((at) => 1000 + Math.min(at, 10))?.readings.standstillSeconds.value).toBe(8);
     expect(readings((at) => 1000 + Math.min(at, 10))?.health).toBe('STALLED');
     // What the disk took before says nothing of it now.
@@ -83,7 +83,7 @@ describe('for how long a member has taken no entry', () => {
     expect(readings((at) => 1000 + at - (at % 4))?.readings.standstillSeconds.value).toBe(0);
     expect(readings((at) => 900 + at)?.readings.standstillSeconds.value).toBe(0);
   });
-  test('is not known while it is silent, and goes on after a silence', () => {
+  test('is unknown while the member is unresponsive, and resumes afterwards', () => {
     expect(readings((at) => (at > 14 ? 'down' : 1005))?.readings.standstillSeconds.value).toBeUndefined();
     expect(readings((at) => (at === 14 ? 'down' : 1005))?.readings.standstillSeconds.value).toBe(14);
   });

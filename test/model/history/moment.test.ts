@@ -13,7 +13,7 @@ function momentsAt(seconds: readonly number[], most = 1000, c: (at: number) => M
 
 const numbersOf = (moments: readonly Moment[]) => moments.map(({ sampleNumber }) => sampleNumber);
 
-test('leads to nothing that came later', () => {
+test('a moment gives no access to later samples', () => {
   const { at } = momentsAt([0, 2, 4, 6, 8], 1000, (second) => (second >= 6 ? 'down' : {}));
   const then = at(2);
   expect([then.earlier(2)?.sampleNumber, then.earlier(3)]).toEqual([2, undefined]);
@@ -27,8 +27,8 @@ test('leads to nothing that came later', () => {
   ).toEqual(['full', 'down']);
 });
 
-describe('what came before', () => {
-  test('ends at a gap, and goes on by number', () => {
+describe('earlier history', () => {
+  test('ends at a gap, but stays reachable by sample number', () => {
     const { at, last } = momentsAt([0, 2, 4, 604, 606]);
     expect([last.before?.sampleNumber, at(3).before]).toEqual([3, undefined]);
     expect([last.since(3600).sampleNumber, last.historySeconds()]).toEqual([3, 2]);
@@ -52,7 +52,7 @@ describe('what came before', () => {
   });
 });
 
-test('for how long something has been true: what nobody knows is no break, and does not count at the end', () => {
+test("a condition's duration spans unknown samples but excludes trailing ones", () => {
   const { last } = momentsAt([0, 2, 4, 6, 8]);
   const after = (...known: (boolean | undefined)[]) => last.secondsWhile(({ sampleNumber }) => known[sampleNumber]);
   expect(after(true, true, false, true, true)).toBe(2);

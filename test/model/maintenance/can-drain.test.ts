@@ -12,25 +12,25 @@ const reasonsOf = (view: ClusterView, name: string) =>
     .find(({ label }) => label === name)
     ?.reasons.join('; ');
 
-describe('a member can be taken down', () => {
-  test('one at a time of three that are well, the leader after it hands over', () => {
+describe('whether a member is safe to stop', () => {
+  test('yes for one of three healthy members at a time, and for the leader after a transfer', () => {
     const view = viewAfter(4, () => ({}));
     expect(answers(view)).toEqual({ a: 'after', b: 'yes', c: 'yes' });
     expect(textsOf(canDrain(view)[0]?.first)).toEqual(['ETCDCTL_ENDPOINTS=https://a:2379 etcdoc move-leader b']);
   });
-  test('or not is not known by metrics pages alone, which do not tell who votes', () => {
+  test('unknown from metrics pages alone, which do not identify voters', () => {
     const { members, ...view } = viewAfter(4, () => ({ b: 'gone', c: 'gone' }));
     const alone = { ...view, members, clusterId: undefined };
     expect(answers({ members, ...view })).toEqual({ a: 'no' });
     expect(answers(alone)).toEqual({ a: 'unknown' });
     expect(reasonsOf(alone, 'a')).toContain('the member list is unknown');
   });
-  test('not beside one that is down, which may go itself', () => {
+  test('no while another is down, but yes for the down member', () => {
     const view = viewAfter(4, () => ({ c: 'down' }));
     expect(answers(view)).toEqual({ a: 'no', b: 'no', c: 'yes' });
     expect(reasonsOf(view, 'b')).toBe('1 healthy voter of 3 would remain, 2 needed: c is unreachable');
   });
-  test('not beside one that is slow, cut off or has just started', () => {
+  test('no while another is slow, partitioned or just started', () => {
     expect(answers(viewAfter(20, (at) => ({ c: { page: slowPage(at, 0.064, 0.128) } })))).toEqual({
       a: 'no',
       b: 'no',
@@ -66,7 +66,7 @@ describe('a member can be taken down', () => {
     const alsoFull = viewAfter(20, (at) => ({ a: { ...young(at, 5), status: alarm }, c: young(at, 2) }));
     expect(canDrain(alsoFull)[1]?.blockers.map(({ id }) => id)).toEqual(['alarm', 'uptime']);
   });
-  test('not beside one whose gRPC hangs while its metrics go on', () => {
+  test("no while another's gRPC hangs but its metrics respond", () => {
     const view = viewAfter(4, (at) => ({ c: { status: false, error: 'timeout', page: pageAfter(at) } }));
     expect(reasonsOf(view, 'b')).toContain('c is hung');
   });
@@ -96,7 +96,7 @@ describe('a member can be taken down', () => {
     });
     expect(answers(viewAfter(4, (at) => ({ d: { learner: true, page: pageAfter(at) } }))).d).toBe('yes');
   });
-  test('not beside one that still names another leader, or the same one in an older term', () => {
+  test('no while another reports a different leader or an older term', () => {
     const behind = (status: Partial<StatusSample>) => viewAfter(4, (at) => ({ c: { status, page: pageAfter(at) } }));
     for (const view of [behind({ leaderId: idOf('b'), term: 1n }), behind({ term: 1n })]) {
       expect(answers(view)).toEqual({ a: 'no', b: 'no', c: 'yes' });
@@ -105,7 +105,7 @@ describe('a member can be taken down', () => {
       );
     }
   });
-  test('not when those that would be left do not reach each other', () => {
+  test('no if the remaining members cannot reach each other', () => {
     const noConnection = viewAfter(4, (at) => ({ b: { page: peersPage(at, { a: 1, c: 0 }) } }));
     const silent = { ...viewAfter(4, () => ({})), silentPairs: [{ from: idOf('b'), to: idOf('c') }] };
     for (const view of [noConnection, silent]) {
@@ -113,7 +113,7 @@ describe('a member can be taken down', () => {
       expect(reasonsOf(view, 'a')).toBe('b and c cannot reach each other, so there would be no quorum without a');
     }
   });
-  test('of five also when some do not reach each other: the leader goes to one that reaches all', () => {
+  test('yes with five despite a partial partition: leadership moves to a fully connected member', () => {
     const view = viewAfter(4, (at) => ({
       b: { page: peersPage(at, { c: 0, d: 0 }) },
       d: { page: pageAfter(at) },
@@ -122,7 +122,7 @@ describe('a member can be taken down', () => {
     expect(answers(view)).toEqual({ a: 'after', b: 'yes', c: 'yes', d: 'yes', e: 'yes' });
     expect(textsOf(canDrain(view)[0]?.first).join()).toContain('move-leader e');
   });
-  test('not known while hardly anything is written: a voter whose disk hangs looks like the others', () => {
+  test('unknown on a nearly idle cluster, where a hung disk is undetectable', () => {
     const quiet = (until: number, since: number) =>
       viewAfter(until, (at) => {
         const member = { page: pageAfter(at), status: { raftIndex: BigInt(1000 + Math.min(at, since)) } };
@@ -135,7 +135,7 @@ describe('a member can be taken down', () => {
     expect(answers(quiet(20, 4))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
     expect(answers(quiet(90, 4))).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
   });
-  test('not beside one whose log stands still, however few entries it is behind', () => {
+  test("no while another's log is stalled, however small the lag", () => {
     const still = viewAfter(20, (at) => ({
       c: { page: pageAfter(at), status: { raftIndex: BigInt(1000 + Math.min(at, 10)) } },
     }));
@@ -144,20 +144,20 @@ describe('a member can be taken down', () => {
       '1 healthy voter of 3 would remain, 2 needed: c has stored no new entry for 8s while the others advance',
     );
   });
-  test('not known while nobody answers', () =>
+  test('unknown while no member responds', () =>
     expect(answers(viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' })))).toEqual({
       a: 'unknown',
       b: 'unknown',
       c: 'unknown',
     }));
-  test('without metrics once it was seen running for a minute, and says what that rests on', () => {
+  test('yes without metrics after a minute of observed uptime, stating that basis', () => {
     const hidden = (seconds: number) => viewAfter(seconds, () => ({ c: { page: false } }));
     expect(answers(hidden(20))).toEqual({ a: 'wait', b: 'wait', c: 'yes' });
     expect(reasonsOf(hidden(20), 'b')).toBe('c reports no uptime and was seen running for 20s (needs 1m00s uptime)');
     expect(answers(hidden(60))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
     expect(reasonsOf(hidden(60), 'b')).toContain('the disks of c are not verified');
   });
-  test('without metrics not after a restart between two samples, which only the connection shows', () => {
+  test('no without metrics after a restart between samples that only the connection reveals', () => {
     const connectedAt = (seconds: number) => ({ connectedMono: 1_000_000 + seconds * 1000 });
     const restarted = (until: number) =>
       viewAfter(until, (at) => ({ c: { page: false, status: connectedAt(at < 47 ? 0 : 47) } }));
@@ -165,7 +165,7 @@ describe('a member can be taken down', () => {
     expect(reasonsOf(restarted(60), 'b')).toBe('c reports no uptime and was seen running for 13s (needs 1m00s uptime)');
     expect(answers(restarted(108))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
   });
-  test('beside one of which only the metrics answer, and says so', () => {
+  test('yes, with a note, while another serves only metrics', () => {
     const page = (at: number) => pageAfter(at, { etcd_server_proposals_committed_total: 1000 + at });
     const view = viewAfter(4, (at) => ({ c: { status: false, page: page(at) } }));
     expect(reasonsOf(view, 'b')).toContain('only the metrics of c are reachable, not the API');
@@ -193,7 +193,7 @@ describe('waiting helps', () => {
   ])('%s', (_, expected, view) => expect(helps(view)).toBe(expected));
 });
 
-test('a name, an id or the beginning of one, or all, finds members; exit codes are yes, no, not known', () => {
+test('selects members by name, id, id prefix or all; exit codes mean yes, no and unknown', () => {
   const all = canDrain(viewAfter(4, () => ({})));
   expect(drainsNamed(all, 'b')).toHaveLength(1);
   expect(drainsNamed(all, idOf('b').toUpperCase())).toHaveLength(1);

@@ -32,7 +32,7 @@ describe('the plan', () => {
     expect(skipped.map(({ because }) => because)).toEqual(Array(3).fill('too little space is unused'));
   });
 
-  test('takes a member that nears its quota, and says when that returns nothing', () => {
+  test('includes a member near its quota, and says if that frees nothing', () => {
     const { steps, warnings } = plan({ a: sizes(10, 9), b: sizes(90, 89, 100), c: sizes(90, 50, 100) });
     expect(steps.map(({ label, because }) => [label, because])).toEqual([
       ['b', '90 % of the quota is used'],

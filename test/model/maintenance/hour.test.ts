@@ -53,7 +53,7 @@ describe('three nodes in turn', () => {
     expect(lines).toEqual([]);
   });
 
-  test('it does not say that writes never stopped after an election, or where it has not looked', () => {
+  test('does not claim uninterrupted writes after an election or an unobserved period', () => {
     expect(saidAt(700, wholeHour, { handsOver: 632 })).toMatch(
       /; writes (paused only for leader elections|stopped for 2s)\./,
     );
@@ -61,7 +61,7 @@ describe('three nodes in turn', () => {
     expect(said(viewOf(withGap))).toContain('not see all of it');
   });
 
-  test('one node alone ends the maintenance when nobody goes on; a cordon that is taken back at once', () => {
+  test('maintenance ends after one node if no other follows, and immediately if the cordon is reverted', () => {
     expect(saidAt(1020, { b: wholeHour.b }, { handsOver: 2000 })).toBe(
       'HEALTHY 1 node rebooted in 1m40s; writes never stopped. | 00',
     );
@@ -73,7 +73,7 @@ describe('three nodes in turn', () => {
   });
 });
 
-test('of five, the next one may go at the uncordon, as was said during the reboot', () => {
+test('with five members the next is safe to stop at the uncordon, as announced during the reboot', () => {
   const five: Hour = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
   expect(saidAt(120, five)).toContain('WAIT Keep c up until b is back and uncordoned.');
   expect(saidAt(140, five)).toContain('GO c is next.');
@@ -137,13 +137,13 @@ describe('an alarm', () => {
     ['uncordoned while it is down', 60, { b: { ...rebooting, uncordoned: 50 } }, /^AT RISK b is down\..*11$/],
   ])('%s', (_, seconds, hour, wanted) => expect(saidAt(seconds, hour)).toMatch(wanted));
 
-  test.each([{ critical: 30 }, false] as const)('comes as the configuration says: %o', (bounds) => {
+  test.each([{ critical: 30 }, false] as const)('fires as configured: %o', (bounds) => {
     const view = viewOf(hourUntil(52, { b: rebooting }), { thresholds: { checks: { 'planned-reboot': bounds } } });
     expect(said(view)).toMatch(/^AT RISK b has been down for 32s.*11$/);
   });
 });
 
-describe('a first look, at second 50,000', () => {
+describe('a first sample at second 50,000', () => {
   const now = 50_000;
   const alive: Course = { node: (at) => ({ kubeletAt: wallAt(at) }) };
   const look = (hour: Hour) => saidAt(now + 4, { a: alive, ...hour }, { first: now, handsOver: 2 * now });
@@ -178,7 +178,7 @@ test('line 2 does not offer the member that is just back', () => {
   expect(after(80)).toBe('Safe to take down: b or c. For a, move the leader first.');
 });
 
-test('the recording of a real Kubernetes, at each moment of what was done', async () => {
+test('a real Kubernetes recording, at each maintenance step', async () => {
   const replay = createReplay('test/fixtures/kubernetes/node-maintenance.ndjson.gz', {
     speed: Number.POSITIVE_INFINITY,
   });

@@ -23,7 +23,7 @@ const isKnown = ({ text }: Finding) => / known bugs?\b/.test(text);
 const advised = (view: ClusterView, by?: DistributionId) => added(view, by).filter((one) => !isKnown(one));
 const known = (view: ClusterView, by?: DistributionId) => added(view, by).filter(isKnown);
 
-test('what must be done before 3.6 is told once, with its source and date, and makes nothing degraded', () => {
+test('reports 3.6 prerequisites once, with source and date, without degrading health', () => {
   expect(advised(viewOf('3.5.25', '3.5.16', '3.5.26'))).toMatchObject([
     {
       ...{ check: 'version-advisory', severity: 'info', subject: 'cluster' },
@@ -39,7 +39,7 @@ test('what must be done before 3.6 is told once, with its source and date, and m
   expect(same.alerts).toEqual([]);
 });
 
-test('in brief, known faults are counted, and the worst is told', () => {
+test('the brief form counts known bugs and shows the worst', () => {
   const view = all('3.5.16');
   const texts = withUpgradeAdvice(view, { brief: true }).findings.map(({ text }) => text);
   expect(texts.at(-1)).toMatch(/^3\.5\.16 has \d+ known bugs$/);
@@ -51,7 +51,7 @@ test.each([
   ['3.5.37', '3.6', '--enable-v2'],
   ['3.6.10', '3.7', '3.6.11 or later'],
   ['3.6.17', '3.7', '--experimental-*'],
-])('from %s the way to %s is told: %s', (version, next, step) => {
+])('reports the upgrade path from %s to %s: %s', (version, next, step) => {
   const [advice, ...others] = advised(all(version));
   expect(others).toEqual([]);
   expect(advice?.text.startsWith(`before upgrading to ${next}: `)).toBe(true);
@@ -66,7 +66,7 @@ test.each([
   ['versions that nobody tells', { ...viewOf(), versions: [] }],
 ])('no advice: %s', (_, view) => expect(advised(view)).toEqual([]));
 
-test('where a distribution brings etcd, that is what to upgrade, and flags that it never sets are not told', () => {
+test('advises upgrading the distribution that bundles etcd, and omits flags that it never sets', () => {
   expect(advised(all('3.5.30'), 'rke2')).toEqual([]);
   const [advice] = advised(all('3.5.16'), 'rke2');
   expect(advice?.text).not.toContain('--enable-v2');
@@ -77,7 +77,7 @@ test('where a distribution brings etcd, that is what to upgrade, and flags that 
 });
 
 test.each(['3.4.23', '3.5.16', '3.5.35', '3.6.4', '3.6.17', '3.7.3'])(
-  'whoever asks once is told what is known of %s, and nothing is degraded',
+  'a one-shot check reports known bugs of %s without degrading health',
   (version) => {
     const view = all(version);
     expect(known(view)).toMatchObject([{ severity: 'info', text: expect.stringContaining(version) }]);
@@ -85,7 +85,7 @@ test.each(['3.4.23', '3.5.16', '3.5.35', '3.6.4', '3.6.17', '3.7.3'])(
   },
 );
 
-test('of the newest release nothing is known, and of later ones it is said that they are newer', () => {
+test('the newest release has no known bugs, and later ones are reported as newer', () => {
   expect(known(all(advisoriesReviewed.releases.at(-1) ?? ''))).toEqual([]);
   for (const version of ['3.5.99', '3.7.99', '3.8.0', '4.0.0']) {
     const view = all(version);
@@ -98,24 +98,21 @@ test('of the newest release nothing is known, and of later ones it is said that 
 const conditions = conditionNames;
 const none: Conditions = Object.fromEntries(conditions.map((one) => [one, false]));
 
-test.each(everyRelease)(
-  '%s: each condition is told once where nobody can know it, and not where it is missing',
-  (version) => {
-    const bare = knownOf(version, none)?.text ?? '';
-    expect(bare).not.toMatch(/\bif /i);
-    for (const condition of conditions) {
-      const words = new RegExp(`\\bif ${conditionWords(condition).replaceAll(/[*]/g, '\\*')}: `, 'gi');
-      const unsure = knownOf(version, { ...none, [condition]: undefined })?.text ?? '';
-      const sure = knownOf(version, { ...none, [condition]: true })?.text ?? '';
-      expect(unsure.match(words)?.length ?? 0).toBe(unsure === bare ? 0 : 1);
-      expect(sure).not.toMatch(words);
-      expect(sure === bare).toBe(unsure === bare);
-    }
-    expect((knownOf(version, {})?.text.match(/\bif /gi) ?? []).length).toBeLessThanOrEqual(conditions.length);
-  },
-);
+test.each(everyRelease)('%s: lists each undeterminable condition once and omits unmet ones', (version) => {
+  const bare = knownOf(version, none)?.text ?? '';
+  expect(bare).not.toMatch(/\bif /i);
+  for (const condition of conditions) {
+    const words = new RegExp(`\\bif ${conditionWords(condition).replaceAll(/[*]/g, '\\*')}: `, 'gi');
+    const unsure = knownOf(version, { ...none, [condition]: undefined })?.text ?? '';
+    const sure = knownOf(version, { ...none, [condition]: true })?.text ?? '';
+    expect(unsure.match(words)?.length ?? 0).toBe(unsure === bare ? 0 : 1);
+    expect(sure).not.toMatch(words);
+    expect(sure === bare).toBe(unsure === bare);
+  }
+  expect((knownOf(version, {})?.text.match(/\bif /gi) ?? []).length).toBeLessThanOrEqual(conditions.length);
+});
 
-test.each(everyRelease)('%s: the release to upgrade to has none of the faults that the upgrade is for', (version) => {
+test.each(everyRelease)('%s: the target release has none of the bugs that prompt the upgrade', (version) => {
   const { fixed, isPatch } = knownOf(version, {}) ?? {};
   if (fixed === undefined) return;
   expect(compareVersions(fixed, version)).toBeGreaterThan(0);

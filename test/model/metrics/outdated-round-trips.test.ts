@@ -19,7 +19,7 @@ function oldNews(samples: readonly ClusterSample[]): string[] {
     .map(([from, to]) => `${from.name}>${to.name}`);
 }
 
-describe('for 90 seconds nothing new is known', () => {
+describe('round trips are stale for 90 seconds', () => {
   const blind = { leaderId: undefined, errors: ['etcdserver: no leader'] };
   const cutOff = (from: number, to: number) => (at: number) =>
     at >= from && at < to ? { c: { page: pageAfter(at), status: blind } } : {};
@@ -36,7 +36,7 @@ describe('for 90 seconds nothing new is known', () => {
     expect(oldNews(every(5, 60, cutOff(10, 15)))).toEqual([]);
     expect(oldNews(every(15, 60, cutOff(15, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
   });
-  test('while nobody leads that may be the network, and each pair is judged', () => {
+  test('except with no leader, when the network may be at fault and each pair is evaluated', () => {
     const nobody = every(2, 60, (at) => {
       const member = { page: pageAfter(at), status: at >= 10 && at < 30 ? blind : { leaderId: idOf('a') } };
       return { a: member, b: member, c: member };

@@ -18,7 +18,7 @@ describe('quantileOf', () => {
   test('starts the first bucket at zero', () =>
     expect(quantileOf({ bounds, counts: [10, 0, 0, 0, 0, 0] }, 0.5)?.value).toBeCloseTo(0.0005, 10));
 
-  test('says the highest finite bound for what lies beyond it', () =>
+  test('returns the highest finite bound for values beyond it', () =>
     expect(quantileOf({ bounds, counts: [1, 0, 0, 0, 0, 99] }, 0.99)).toMatchObject({
       value: 0.016,
       bucket: [0.016, Number.POSITIVE_INFINITY],

@@ -81,7 +81,7 @@ describe('windows', () => {
     expect(readings(samples).walFsyncP99).toMatchObject({ windowSeconds: 60, observations: 6000 });
     expect(readings(samples, 'a', 10).walFsyncP99).toMatchObject({ windowSeconds: 10, observations: 1000 });
   });
-  test('shorter than the interval take the page before', () => {
+  test('shorter than the interval use the previous page', () => {
     const samples = [0, 15, 30].map((seconds) => threeAt(seconds, {}, { interval: 15 }));
     expect(readings(samples, 'a', 5).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 15 });
   });
@@ -150,7 +150,7 @@ describe('a restart', () => {
     expect(readings(set).putsPerSecond.value).toBeCloseTo(10, 6);
   });
 
-  test('is seen by its start time alone when the young process outgrew the old', () => {
+  test('is detected by start time alone when the new counters exceed the old', () => {
     const page = (startedAt: number, puts: number) => ({
       process_start_time_seconds: startedAt,
       process_cpu_seconds_total: 0.2,
@@ -194,16 +194,16 @@ describe('levels', () => {
   ];
   const level = (fast: number, slowOnes: number) => readings(slow(fast, slowOnes)).walFsyncP99.level;
 
-  test('follow the bounds', () => {
+  test('follow the thresholds', () => {
     expect(level(1000, 0)).toBe('ok');
     expect(level(1000, 50)).toBe('warning');
   });
-  test('a few slow writes are no state, five of fifty are', () => {
+  test('ignore a few slow writes, but not five of fifty', () => {
     expect(level(50, 1)).toBe('unknown');
     expect(level(140, 4)).toBe('unknown');
     expect(level(50, 5)).toBe('warning');
   });
-  test('beyond a bound that lies inside a bucket is a percentile only when the mean of that bucket is', () => {
+  test("a percentile exceeds a threshold inside a bucket only if the bucket's mean does", () => {
     const commits = (milliseconds: number) => {
       const family = 'etcd_disk_backend_commit_duration_seconds';
       const page = (count: number): Page => ({
@@ -243,7 +243,7 @@ describe('levels', () => {
     expect(at([50, 5, 1])).toBe('warning');
     expect(at([50, 5, 5])).toBe('critical');
   });
-  describe('and their numbers are of now', () => {
+  describe('and their values are current', () => {
     const ended = 30;
     /** A disk with `perSecond` fsyncs, each 200 ms until `ended` and 1 ms after it. */
     const fsync = (seconds: number, perSecond: number) => {
@@ -274,7 +274,7 @@ describe('levels', () => {
           .slice(-2)
           .map((reading) => reading?.level),
       ).toEqual(['ok', 'ok']));
-    test('but a disk that is slow every few seconds is not well in between', () => {
+    test('but an intermittently slow disk is not healthy in between', () => {
       const page = (at: number): Page => ({
         etcd_disk_wal_fsync_duration_seconds: { 0.002: at * 20, 0.128: 0, 0.256: Math.ceil(at / 5) * 20, Infinity: 0 },
       });
@@ -308,7 +308,7 @@ describe('numbers', () => {
   test.each<[string, MemberPlan]>([
     ['metrics', { page: { etcd_server_quota_backend_bytes: -1 } }],
     ['Status', { page: false, status: { hasNoQuota: true } }],
-  ])('a quota of -1 is none by %s: nothing is unknown then, and no share is used', (_, plan) => {
+  ])('a quota of -1 from %s means no quota, not an unknown one, and has no usage ratio', (_, plan) => {
     const { quotaBytes, quotaUsedRatio, secondsToQuota } = one(plan);
     for (const reading of [quotaBytes, quotaUsedRatio, secondsToQuota])
       expect(reading).toEqual({ level: 'ok', unknown: { reason: 'no-quota' } });
@@ -320,7 +320,7 @@ describe('numbers', () => {
       one({ status: false, page: { etcd_mvcc_db_total_size_in_bytes: 7, etcd_mvcc_db_total_size_in_use_in_bytes: 3 } })
         .dbSizeBytes.value,
     ).toBe(7));
-  test('a few entries of difference are the moment between two reads', () => {
+  test('a difference of a few entries is attributed to read timing', () => {
     const at = (seconds: number, lag: number) => {
       const raftIndex = BigInt(10_000 + seconds * 1000);
       return threeAt(seconds, { a: { status: { raftIndex } }, b: { status: { raftIndex: raftIndex - BigInt(lag) } } });

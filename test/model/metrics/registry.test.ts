@@ -39,7 +39,7 @@ describe('the registry', () => {
 });
 
 describe('the checks', () => {
-  test('have one row per id', () => {
+  test('have one definition per id', () => {
     const ids = checks.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
     for (const id of ids) expect(checkIds).toContain(id);

@@ -22,7 +22,7 @@ function monitored(seconds: number, windowSeconds = 60, pageOf?: (seconds: numbe
   return { monitor, views, reading };
 }
 
-describe('a page that stands in several samples', () => {
+describe('a page repeated across samples', () => {
   test('gives the rate between two pages, at every sample, and never one of 0', () => {
     const { views, reading } = monitored(120);
     const rates = views.map((_, at) => reading('putsPerSecond', at)?.value);
@@ -56,7 +56,7 @@ describe('a page that stands in several samples', () => {
     expect(histogramWindow(monitor, idOf('b'), family, 5, monitor.newest)?.seconds).toBe(15);
   });
 
-  test('tells of a restart once, by when the page was read and not by when it was last given on', () => {
+  test('reports a restart once, dated by when the page was scraped rather than relayed', () => {
     const startedAt = 70;
     // The young process has outgrown the old counters, so that only its start tells.
     const pageOf = (seconds: number) =>

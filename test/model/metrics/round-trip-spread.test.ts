@@ -13,11 +13,11 @@ function spreadOf(records: readonly number[], downAt?: number) {
   return roundTripSpread({ sampleAt: (at) => samples[at] }, records.length, idOf('a'), idOf('b'));
 }
 
-test('the spread is that of what etcd recorded in five minutes', () => {
+test("the spread covers five minutes of etcd's observations", () => {
   expect(spreadOf([2, 4, 6])).toEqual({ least: 2, most: 6, deviation: 2 });
   expect(spreadOf([99, ...Array(10).fill(1)])).toEqual({ least: 1, most: 1, deviation: 0 });
 });
 
-test('there is none of two records, nor of a peer that was away', () => {
+test('there is no spread for two observations or a peer that was down', () => {
   expect([spreadOf([2, 4]), spreadOf([2, 4, 6], 1)]).toEqual([undefined, undefined]);
 });

@@ -4,7 +4,7 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 
 test.each(['five-members', 'member-killed', 'slow-disk'])(
-  'round trips that are carried on from sample to sample are those that a look back finds: %s',
+  'incrementally computed round trips match a full history scan: %s',
   async (name) => {
     const recording = fileURLToPath(new URL(`../../fixtures/recordings/${name}.ndjson.gz`, import.meta.url));
     const monitor = createMonitor({ windowSeconds: 60 });

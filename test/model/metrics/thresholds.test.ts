@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { registry } from '../../../src/model/metrics/registry.ts';
 import { boundsOf, changedBounds } from '../../../src/model/metrics/thresholds.ts';
 
-test('a view carries the bounds that were changed, whole, and the registry has the others', () => {
+test('a view carries overridden thresholds in full, and the registry has the rest', () => {
   const bounds = changedBounds({ metrics: { walFsyncP99: { warning: 0.06 } } });
   expect(bounds).toEqual({ walFsyncP99: { ...registry.walFsyncP99.levels, warning: 0.06 } });
   expect(boundsOf({ bounds }, 'walFsyncP99')?.warning).toBe(0.06);
@@ -10,7 +10,7 @@ test('a view carries the bounds that were changed, whole, and the registry has t
   expect(changedBounds({ checks: { learner: false } })).toBeUndefined();
 });
 
-test('bounds that were given by check are those of its metric on the screen too', () => {
+test('thresholds set per check also apply to its metric on screen', () => {
   const bounds = changedBounds({ checks: { 'wal-fsync-p99': { warning: 0.06 }, 'backend-commit-p99': false } });
   expect(bounds).toEqual({ walFsyncP99: { ...registry.walFsyncP99.levels, warning: 0.06 } });
 });

@@ -76,7 +76,7 @@ describe('a trend', () => {
     expect(monitorOf(samples).trend({ ...ask, columns: 2, metric: 'dbSizeBytes' }).values).toEqual([9e9, 1e9]);
   });
 
-  test('a poll that our user was refused has not failed', () => {
+  test('a permission-denied poll does not count as failed', () => {
     const refused = { status: false, page: false, error: 'auth' } as const;
     const samples = Array.from({ length: 20 }, (_, i) => threeAt(i, { a: refused }, { interval: 1 }));
     expect(monitorOf(samples).trend({ ...ask, metric: 'putsPerSecond' }).failed).not.toContain(true);

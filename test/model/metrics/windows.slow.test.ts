@@ -11,7 +11,7 @@ const step = fc.record({
   wallJumps: fc.constantFrom(0, 0, 0, 3600, -3600),
 });
 
-test('whatever restarts, sleeps, jumps and fails, a window never counts more than was done in it, nor less than nothing', () => {
+test('a window never overcounts or goes negative across restarts, suspends, clock jumps and failures', () => {
   fc.assert(
     fc.property(
       fc.array(step, { minLength: 2, maxLength: 40 }),

@@ -11,7 +11,7 @@ const sets = rulesOptions.filter((word): word is RuleSetId => word !== 'etcdoc')
 
 test.each(
   ['lost-quorum', 'crash', 'nospace', 'slow-network'].flatMap((incident) => sets.map((rules) => ({ incident, rules }))),
-)('$incident by the rules of $rules: no cause is louder than their findings', async ({ incident, rules }) => {
+)('$incident under $rules rules: no cause is more severe than their findings', async ({ incident, rules }) => {
   const monitor = createMonitor({ windowSeconds: 60, rules, rulesStepSeconds: 5 });
   let causes = 0;
   for await (const sample of readSamples(

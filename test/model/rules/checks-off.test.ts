@@ -7,7 +7,7 @@ test('a check is off when the configuration says so', () => {
   expect([...off]).toEqual([['write-load', 'disabled in the config file']]);
 });
 
-test('a rule set judges only what it has rules for', () => {
+test('a rule set evaluates only what it has rules for', () => {
   const off = checksOff({ checks: { 'wal-fsync-p99': false } }, 'mixin');
   expect(off.get('slow-apply')).toBe('the rule set mixin has no such rule');
   expect(off.get('wal-fsync-p99')).toBe('disabled in the config file');

@@ -55,7 +55,7 @@ describe('the mixin', () => {
 
 describe('over time', () => {
   const gone = (from: number, to: number) => (minute: number) => (minute >= from && minute < to ? 0 : 1);
-  test('one evaluation without it starts the wait anew', () => {
+  test('one false evaluation resets the pending time', () => {
     const leader = (minute: number) => (minute >= 3 && minute !== 5 && minute < 9 ? 0 : 1);
     expect(fires('etcdNoLeader', at('etcd_server_has_leader', 'a', leader))).toEqual([4, 7, 8]);
   });

@@ -22,7 +22,7 @@ describe('--rules', () => {
     expect(views.at(-1)?.findings.map(({ source }) => source)).toEqual(['etcd mixin etcdMembersDown']);
     expect(monitor.viewAt(18)?.findings).toEqual(views[18]?.findings);
   });
-  test('legacy says what it says at once', () => {
+  test('legacy fires immediately', () => {
     const monitor = createMonitor({ windowSeconds: 5, rules: 'legacy', rulesStepSeconds: 5 });
     const page = (seconds: number) => ({ b: { page: pageAfter(seconds, { etcd_server_proposals_pending: 101 }) } });
     for (const at of [0, 5]) monitor.push(threeAt(at, page(at), { interval: 5 }));
@@ -30,7 +30,7 @@ describe('--rules', () => {
       { check: 'proposals-pending', severity: 'critical', subjectName: 'b', source: 'Go etcdoc Pending Proposals' },
     ]);
   });
-  test('says which rules know too little', () => {
+  test('lists the rules that lack data', () => {
     const monitor = createMonitor({ windowSeconds: 60, rules: 'mixin' });
     for (const sample of samples(60, 30, 999)) monitor.push(sample);
     const texts = monitor.latest?.unmeasured?.map(({ text }) => text) ?? [];

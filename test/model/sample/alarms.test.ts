@@ -10,7 +10,7 @@ import { checkV1 } from '../../../src/report/schema/check-v1.ts';
 import { viewOf } from '../checks/check-findings.ts';
 import { idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../samples.ts';
 
-describe('the alarms of a text', () => {
+describe('alarms parsed from text', () => {
   test.each([
     ['3.4 to 3.6', 'memberID:5 alarm:NOSPACE ', [{ memberId: '5', type: 'NOSPACE' }]],
     ['3.7', 'memberID:5  alarm:NOSPACE', [{ memberId: '5', type: 'NOSPACE' }]],
@@ -20,7 +20,7 @@ describe('the alarms of a text', () => {
     ['another error', 'etcdserver: no leader', []],
   ])('%s', (_, text, alarms) => expect(alarmsInText(text)).toEqual(alarms));
 
-  test('are read whatever stands around them', () => {
+  test('are found regardless of surrounding text', () => {
     const alarm = fc.record({ id: fc.bigInt(1n, 2n ** 64n - 1n), type: fc.constantFrom('NOSPACE', 'CORRUPT') });
     fc.assert(
       fc.property(fc.array(alarm, { minLength: 1, maxLength: 5 }), fc.constantFrom(' ', '  '), (alarms, gap) => {
@@ -97,7 +97,7 @@ describe('without Status', () => {
     expect(judge(viewOf([sample])).exitCode).toBe(1);
   });
 
-  test('an alert lasts while nobody tells whether its alarm is over', () => {
+  test('an alert persists while the state of its alarm is unknown', () => {
     const told = { page: pageAfter(0), status: { errors: ['alarm:NOSPACE'] } };
     const silent = { page: pageAfter(0), status: false, error: 'auth' } as const;
     const at = (seconds: number, plan: MemberPlan) => threeAt(seconds, { a: plan, b: plan, c: plan });
@@ -108,7 +108,7 @@ describe('without Status', () => {
     expect(ended(at(0, told), ...later.map((seconds) => at(seconds, { page: pageAfter(0) })))).toBe(true);
   });
 
-  test('but not where a member tells them in Status: a member that got a snapshot missed how they ended', () => {
+  test('except when a member reports alarms in Status, as one restored from a snapshot missed the disarm', () => {
     expect(alarmsIn(sampleOf({ seconds: 0, members: { a: { status: false, page }, b: {} } }))).toEqual([]);
   });
 });

@@ -18,7 +18,7 @@ test.each<[string, ClusterWeight, ClusterWeight]>([
   ],
   ['a client writes to the stray one', { ...real, revision: 90_000n }, { endpoints: 1, voters: 1, revision: 812n }],
   ['the revisions are not known', { endpoints: 1, voters: 3 }, { endpoints: 1, voters: 1 }],
-])('one cluster is clearly meant: %s', (_, meant, other) => {
+])('the intended cluster is unambiguous: %s', (_, meant, other) => {
   expect(isClearlyMeant(meant, other)).toBe(true);
   expect(isLikelier(meant, other)).toBe(true);
   expect(isClearlyMeant(other, meant)).toBe(false);
@@ -32,11 +32,11 @@ test.each<[string, ClusterWeight, ClusterWeight]>([
     { endpoints: 1, voters: 3, revision: 9_000n },
   ],
   ['means no data', {}, {}],
-])('none is clearly meant: %s', (_, one, other) => {
+])('the intended cluster is ambiguous: %s', (_, one, other) => {
   expect([isClearlyMeant(one, other), isClearlyMeant(other, one)]).toEqual([false, false]);
 });
 
-test('two clusters never take turns, wherever the endpoints lead', () => {
+test('the selection never alternates between two clusters', () => {
   const known = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });
   const endpoints = known(fc.nat(3));
   const lasting = fc.record({ voters: known(fc.integer({ min: 1, max: 5 })), revision: known(fc.bigInt(1n, 200n)) });

@@ -26,7 +26,7 @@ describe('real clusters', () => {
   });
 });
 
-describe('the worst state is told', () => {
+describe('shows the worst state', () => {
   const full = scenario('nospace');
   const corrupt = full.alarms.map((alarm) => ({ ...alarm, type: 'CORRUPT' as const }));
 
@@ -57,7 +57,7 @@ describe('the worst state is told', () => {
   });
 });
 
-test('a member that has just gone is told as that, also where two of five may fail', () => {
+test('reports a member that just went down, even if two of five may fail', () => {
   const all = ['a', 'b', 'c', 'd', 'e'];
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 60; at += 2)
@@ -67,7 +67,7 @@ test('a member that has just gone is told as that, also where two of five may fa
   expect(dont).toContain('take another voter down');
 });
 
-test('while fewer answer than a quorum needs, nobody is told that writes work', async () => {
+test('never claims that writes work while less than a quorum responds', async () => {
   const { latest } = await playTo('quorum-lost-and-regained', 10);
   const { badge, headline, effect } = diagnosisOf(latest ?? clusterView([]));
   expect([latest?.quorum.state, badge.word]).toEqual(['unknown', 'AT RISK']);
@@ -86,7 +86,7 @@ test('several members that do not answer are named in one sentence, and not once
 test.each([
   ['of three', ['a', 'b', 'c']],
   ['of five', ['a', 'b', 'c', 'd', 'e']],
-])('two members %s that fail for their certificates are not said to be silent', (_, all) => {
+])('two members %s with certificate errors are not reported as unresponsive', (_, all) => {
   const error = { kind: 'tls', text: 'certificate has expired' } as const;
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 20; at += 2) {

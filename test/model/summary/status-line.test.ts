@@ -20,7 +20,7 @@ test('an empty cluster has a line', () => {
   expect(statusLine(view)).toBe('etcd 0/0 ? L=?');
 });
 
-test('a metrics page alone tells neither how many members there are nor who leads, only that somebody does', () => {
+test('a metrics page alone shows that a leader exists, but not which one or the member count', () => {
   const viewOf = (hasLeader: number) => {
     const told = sampleOf({ seconds: 0, members: { a: { page: { etcd_server_has_leader: hasLeader } } } });
     const members = told.members.map((member) => ({ ...member, status: undefined }));
@@ -31,7 +31,7 @@ test('a metrics page alone tells neither how many members there are nor who lead
   expect(statusLine(viewOf(0))).toContain(' no-leader');
 });
 
-test('silence is said', () => {
+test('reports a lack of responses', () => {
   const stale = { ...(scenarios['quorum-lost'] ?? clusterView([])), freshness: { state: 'stale' } as const };
   expect(statusLine(stale)).toContain('1/3 LOST STALE no-leader');
 });

@@ -18,7 +18,7 @@ function wordsOf(samples: readonly ClusterSample[]): string[] {
   return words.filter((word, at) => word !== words[at - 1]);
 }
 
-describe('what was found ends when it is over', () => {
+describe('findings clear when the problem ends', () => {
   test('a runaway writer', async () => {
     const file = join(import.meta.dirname, '../../fixtures/writers/runaway-flaps.ndjson.gz');
     const samples: ClusterSample[] = [];
@@ -30,12 +30,12 @@ describe('what was found ends when it is over', () => {
   test('a slow disk whose metrics are missing for a moment', () => {
     expect(wordsOf(slowDisk((at) => at === 30 || at === 32))).toEqual(['HEALTHY', 'DEGRADED']);
   });
-  test('what cannot be measured for longer is not said to be so', () => {
+  test('a finding that stays unmeasurable is no longer asserted', () => {
     expect(viewOf(slowDisk((at) => at >= 30)).findings.map(({ check }) => check)).toEqual(['metrics-unavailable']);
   });
 });
 
-test('a member that a person restarts four times, half a minute apart, does not keep restarting', async () => {
+test('four manual restarts 30 seconds apart are not a crash loop', async () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const said = new Set<string>();
   for await (const sample of readSamples(
@@ -49,7 +49,7 @@ test('a member that a person restarts four times, half a minute apart, does not 
   expect([...said].join()).not.toContain('keeps restarting');
 });
 
-describe('since when', () => {
+describe('the start time', () => {
   const full = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
   const fullFrom = (from: number) =>
     viewAfter(
@@ -60,26 +60,26 @@ describe('since when', () => {
     viewAfter(30, (at) => (at >= from && at < to ? { c: 'down' } : {})).events.find(
       ({ kind, subjectName }) => kind === 'OK' && subjectName === 'c',
     )?.text;
-  test('is not known of what was so at the first look', () => {
+  test('is unknown for a preexisting problem', () => {
     expect(diagnosisOf(fullFrom(0)).effect).toMatch(/^No writes for at least 30s\. /);
     expect(fullFrom(0).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBe(true);
     expect(endOfAbsence(0, 20)).toBe('reachable again after at least 20s');
   });
-  test('is known of what began later', () => {
+  test('is known for a problem that began later', () => {
     expect(diagnosisOf(fullFrom(10)).effect).toMatch(/^No writes since \d\d:\d\d:10 \(20s\)\. /);
     expect(fullFrom(10).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBeUndefined();
     expect(endOfAbsence(2, 20)).toBe('reachable again after 18s');
   });
 });
 
-test('a trifle does not stand beside a member that is down', () => {
+test('hides minor findings while a member is down', () => {
   const slow = (at: number) => ({ page: pageAfter(at, { etcd_server_heartbeat_send_failures_total: at * 0.15 }) });
   const view = viewAfter(40, (at) => ({ a: slow(at), ...(at >= 10 && { c: 'down' }) }));
   expect(view.findings).toContainEqual(expect.objectContaining({ check: 'heartbeat-failures', severity: 'warning' }));
   expect(diagnosisOf(view)).toMatchObject({ headline: 'c is down.', others: [] });
 });
 
-test('check begins a line with the word of top, whatever the cause', () => {
+test('check starts a line with the same label as top for every cause', () => {
   for (const samples of Object.values(incidents).flat()) {
     const view = viewOf(samples);
     const { word } = diagnosisOf(view).badge;
@@ -89,7 +89,7 @@ test('check begins a line with the word of top, whatever the cause', () => {
   }
 });
 
-test('check says in its first lines what its look was too short for', () => {
+test('check says up front what its window was too short to measure', () => {
   const lines = checkText(
     viewAfter(4, () => ({})),
     { failOn: 'critical' },
@@ -97,7 +97,7 @@ test('check says in its first lines what its look was too short for', () => {
   expect(lines).toContainEqual(expect.stringMatching(/^Not checked: .*unusual writes/));
 });
 
-test('members of one name are told apart for people, and keep their name for programs', () => {
+test('duplicate member names are disambiguated in text and unchanged in machine output', () => {
   const view = viewOf(namedAlike(samplesUntil(30, (at) => (at < 10 ? {} : { c: 'down' }))));
   expect(diagnosisOf(view).headline).toBe(`default:${idOf('c')} is down.`);
   expect(view.findings.map(({ text }) => text)).toContain('3 members are named default');

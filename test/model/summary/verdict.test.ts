@@ -24,7 +24,7 @@ test.each(['furious-client', 'large-reads', 'one-way-partition'].map((name) => `
   },
 );
 
-test('a page of nothing but NaN is no health', () => {
+test('an all-NaN page is not healthy', () => {
   const page = { etcd_server_has_leader: Number.NaN, etcd_server_is_leader: Number.NaN };
   const view = (numbers: Record<string, number>) =>
     viewAfter(2, () => ({ a: { status: false, page: numbers }, b: 'gone', c: 'gone' }));
@@ -32,7 +32,7 @@ test('a page of nothing but NaN is no health', () => {
   expect(judge(view({ ...page, etcd_server_has_leader: 1 })).exitCode).not.toBe(3);
 });
 
-test('members that etcdoc itself cannot ask are no dead processes', () => {
+test('members that etcdoc cannot query are not reported as dead', () => {
   const view = viewAfter(30, () => ({ c: { status: false, page: false, error: 'local' } }));
   expect(view.causes.filter(({ severity }) => severity !== 'info')).toEqual([]);
   expect(view.findings).toContainEqual(
@@ -44,7 +44,7 @@ test('members that etcdoc itself cannot ask are no dead processes', () => {
   );
 });
 
-test('what etcdoc cannot ask is counted neither as healthy nor as lost', () => {
+test('members that etcdoc cannot query count as neither healthy nor lost', () => {
   const own = { status: false, page: false, error: 'local' } as const;
   const one = viewAfter(30, () => ({ c: own }));
   const two = viewAfter(30, () => ({ b: own, c: own }));

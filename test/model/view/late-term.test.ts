@@ -11,7 +11,7 @@ function changesOf(...reports: readonly (readonly [leader: string, term: bigint]
   return viewOf(samples).leader.changes;
 }
 
-test('a new leader whose term is told a sample later is one change', () => {
+test('a new leader whose term arrives a sample later is one change', () => {
   expect(changesOf(['a', 2n], ['b', 2n], ['b', 3n])).toBe(1);
 });
 

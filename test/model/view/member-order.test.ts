@@ -4,7 +4,7 @@ import { leaderLast, sortMembers } from '../../../src/model/view/member-order.ts
 import { beginning, memberOf, sampleOf } from '../samples.ts';
 import { memberView } from '../views.ts';
 
-test('members stand in the order in which a person counts, those without a name last', () => {
+test('sorts members in natural order, unnamed ones last', () => {
   const names = ['cp-10', '', 'cp-2', 'cp-1'];
   const members = names.map((name) => {
     const member = memberView(name || '8e9e05c5');

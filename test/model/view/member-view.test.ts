@@ -58,7 +58,7 @@ describe('health', () => {
   });
 });
 
-describe('trouble', () => {
+describe('the problem text', () => {
   test('says why a member is down', () => {
     expect(memberC('down').trouble).toBe('unreachable: connect ECONNREFUSED 10.0.0.1:2379');
     expect(memberC('hung').trouble).toBe(
@@ -68,7 +68,7 @@ describe('trouble', () => {
       'not responding: it still serves metrics, so it is overloaded or waiting for its disk (timeout after 2s)',
     );
   });
-  test('says what is missing and what would fill it', () => {
+  test('says what is missing and how to get it', () => {
     const { trouble, access } = memberC({ page: false });
     expect(access).toBe('api-only');
     expect(trouble).toMatch(/no metrics \(connect ECONNREFUSED .*--listen-metrics-urls.*etcd-expose-metrics: true/);
@@ -92,7 +92,7 @@ describe('roles', () => {
     expect(
       roles({ c: 'down', d: { learner: true }, e: { name: '', clientUrls: [], status: false, page: false } }),
     ).toEqual(['leader', 'follower', 'unknown', 'learner', 'unstarted']));
-  test("follow the member's own word on being a learner", () =>
+  test("follow the member's self-reported learner status", () =>
     expect(roles({ c: { learner: true, status: { learner: false } } })).toEqual(['leader', 'follower', 'follower']));
   test('an unnamed member is called by its id', () =>
     expect(viewOf([threeAt(0, { c: { name: '' } })]).members[2]?.label).toBe('8e9e05c5'));
@@ -150,7 +150,7 @@ describe('alarms', () => {
       { memberId: 'ffffffffffffffff', memberName: 'ffffffff', type: 'CORRUPT' },
     ]);
   });
-  test('stand in the order of names, in whatever order the members repeat them', () => {
+  test('are sorted by name, regardless of the reported order', () => {
     const told = ['b', 'c', 'a'].map((name) => alarm(name, 'NOSPACE'));
     const namesOf = (errors: readonly string[]) => {
       const view = viewOf([threeAt(0, { a: { name: 'cp-10', status: { errors } }, b: { name: 'cp-9' } })]);
@@ -168,16 +168,16 @@ describe('alarms', () => {
 });
 
 describe('the cluster', () => {
-  test('counts what all apply once and what each serves together', () => {
+  test('counts replicated work once and sums per-member work', () => {
     const { totals } = viewOf([threeAt(0), threeAt(2)]);
     expect(totals).toMatchObject({ putsPerSecond: 10, rangesPerSecond: 300 });
     expect(totals.watchers).toBeUndefined();
   });
-  test('gives no total that a member with metrics lacks', () => {
+  test('has no total if a member with metrics lacks the value', () => {
     const { etcd_mvcc_range_total: _, ...page } = pageAfter(2);
     expect(viewOf([threeAt(0), threeAt(2, { c: { page } })]).totals.rangesPerSecond).toBeUndefined();
   });
-  test('writes so many revisions a second over ten seconds', () => {
+  test('measures revisions per second over ten seconds', () => {
     const at = (seconds: number) => threeAt(seconds, { b: { status: { revision: BigInt(1000 + seconds * 300) } } });
     expect(viewOf([at(0)]).revisionPerSecond).toBeUndefined();
     expect(viewOf([0, 2, 4, 6, 8, 10, 12].map(at)).revisionPerSecond).toBe(300);

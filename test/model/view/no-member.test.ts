@@ -9,7 +9,7 @@ const whyWith = (...kinds: ErrorKind[]) =>
     [],
   );
 
-test('who refuses the password has been reached', () => {
+test('an endpoint that rejects the password counts as reached', () => {
   expect(whyWith('auth')).toBe('all members reject this user: a: auth');
   expect(whyWith('refused')).toBe('all members are unreachable: a: refused');
 });

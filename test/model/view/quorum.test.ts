@@ -63,7 +63,7 @@ describe('quorum', () => {
   });
 });
 
-describe('what is said of it', () => {
+describe('quorum messages', () => {
   test('lost', () => {
     const [worst] = last(over(0, { a: noLeader, b: 'down', c: 'down' })).findings;
     expect(worst).toMatchObject({ check: 'quorum-lost', severity: 'critical', value: 1, threshold: 2 });
@@ -86,7 +86,7 @@ describe('what is said of it', () => {
     const five = { d: {}, e: 'down' } as const;
     expect(checksOf(over(0, five))).not.toContain('quorum-margin');
   });
-  test('of a cluster that does not answer only that nobody does is said, and who is down', () =>
+  test('an unresponsive cluster reports only that, and which members are down', () =>
     expect(new Set(checksOf(over(0, { a: 'down', b: 'down', c: 'down' })))).toEqual(
       new Set(['endpoint-down', 'member-down']),
     ));
@@ -102,7 +102,7 @@ describe('a metrics page alone', () => {
   const saidOf = (samples: readonly ClusterSample[], check: string) =>
     last(samples).findings.find((finding) => finding.check === check)?.text;
 
-  test('tells that its member sees no leader, and nothing of a quorum that may be well without it', () => {
+  test('shows that its member has no leader, without implying quorum loss', () => {
     expect(last(blind({ '2': 0, '3': 0 })).quorum.state).toBe('unknown');
     expect(checksOf(blind({ '2': 0, '3': 0 }))).not.toContain('quorum-lost');
     expect(saidOf(blind({ '2': 0, '3': 0 }), 'no-leader')).toBe(
@@ -111,10 +111,10 @@ describe('a metrics page alone', () => {
     expect(saidOf(blind({ '2': 1, '3': 0 }), 'no-leader')).toMatch(/: a sees none and is connected to 1 of its peers;/);
     expect(saidOf(blind({}), 'no-leader')).toMatch(/: a sees none; the view of the other/);
   });
-  test('whose member sees a leader is of a quorum', () =>
+  test('implies a quorum if its member sees a leader', () =>
     expect(last([alone(0, { '2': 1 }, 1)]).quorum.state).toBe('ok'));
 
-  test('or two of them are not all voters', () => {
+  test('or two are not assumed to cover all voters', () => {
     const page = { etcd_server_has_leader: 1 };
     const pages = { a: { status: false, page }, b: { status: false, page }, c: 'gone' } as const;
     const two: ClusterSample = { ...threeAt(0, pages), clusterId: undefined };
@@ -130,7 +130,7 @@ describe('the leader', () => {
     return threeAt(seconds, { a: { status }, b: { status }, c: { status } });
   };
 
-  test('is whom the highest term names', () => {
+  test('is the one reported with the highest term', () => {
     const view = last([
       threeAt(0, {
         a: { status: { term: 2n } },
@@ -146,7 +146,7 @@ describe('the leader', () => {
     const view = last([threeAt(0, { a: 'down' })]);
     expect(view.members[0]).toMatchObject({ role: 'leader', health: 'DOWN' });
   });
-  test('changes are counted and told, the first one seen is not', () => {
+  test('changes are counted and reported, except the first leader seen', () => {
     const silent = threeAt(4, { a: 'down', b: noLeader, c: noLeader });
     const view = last([led(0, 'a', 2n), led(2, 'a', 2n), silent, led(6, 'b', 3n), led(8, 'b', 3n)]);
     expect(view.leader).toMatchObject({

@@ -37,14 +37,14 @@ test.each([
   ).toBe(both),
 );
 
-test('what was only counted is in the total', () => {
+test('the total includes entries that were counted but not decoded', () => {
   const found = writesAfter([{ writes: writesOf([row('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
   expect(found?.total.writesPerSecond).toBe(50);
   expect(found?.others.writesPerSecond).toBe(45);
   expect(found?.problem).toMatch(/^90 more entries were counted/);
 });
 
-test('what etcd refuses behind its log is only tried', () => {
+test('writes that etcd rejects after logging them count only as attempts', () => {
   const status = { errors: ['alarm:CORRUPT'] };
   const view = createMonitor({ windowSeconds: 60 }).push({
     ...sampleOf({ seconds: 0, members: { a: { status } } }),
@@ -53,11 +53,11 @@ test('what etcd refuses behind its log is only tried', () => {
   expect(view.writes?.problem).toMatch(/^these are only attempts: .* the CORRUPT alarm is active$/);
 });
 
-describe('the log of a member that is down', () => {
+describe('the WAL of a member that is down', () => {
   const at = (reached: number, index: number) => ({ reached, writes: writesOf([], { index }) });
   test('stands still while the cluster goes on', () =>
     expect(writesAfter([at(50, 50), at(52, 50), at(54, 50)])?.problem).toMatch(/its member is down or cut off$/));
-  test('says at once that it tells no more', () => {
+  test('is immediately reported as stale', () => {
     const ofMember = (reached: number, index: number, isDown: boolean) => ({
       ...{ reached, isDown },
       writes: writesOf([], { index, memberId: idOf('a') }),

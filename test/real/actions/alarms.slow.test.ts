@@ -21,7 +21,7 @@ describe('alarms without a member, and no quota', () => {
     return { code, report: JSON.parse(stdout) };
   };
 
-  test('no quota is none, and neither unknown nor 0 %', async () => {
+  test('a disabled quota is neither unknown nor 0 %', async () => {
     const { report } = await check();
     const { quotaBytes, quotaUsedRatio } = report.members[0].readings;
     for (const reading of [quotaBytes, quotaUsedRatio])
@@ -29,7 +29,7 @@ describe('alarms without a member, and no quota', () => {
     expect(report.unmeasured.map((one: { check: string }) => one.check)).not.toContain('quota-used');
   });
 
-  test('check never passes while a put is refused, and nothing runs but what ends the alarm', async () => {
+  test('check never passes while puts are rejected, and only actions that clear the alarm run', async () => {
     const { api } = await currentLeader(cluster);
     await api.raiseAlarm(noMember, 'CORRUPT');
     await expect(api.put('key', 'value')).rejects.toThrow('corrupt cluster');

@@ -6,7 +6,7 @@ import { startCluster } from '../../lab/cluster.ts';
 import { connectionTo } from '../../lab/connection-to.ts';
 import { forward } from '../../lab/forward.ts';
 
-test('what was agreed to for one cluster is not done to another one behind the same address', async () => {
+test('a plan confirmed for one cluster does not run on another at the same address', async () => {
   const [first, second] = await Promise.all([startCluster(), startCluster()]);
   const address = await forward(first.endpoints[0] ?? '');
   try {

@@ -53,7 +53,7 @@ async function during(member: LabMember, then: (child: { readonly signal: () => 
   return { code: await ended, stdout, stderr };
 }
 
-test('Ctrl-C half way ends after the member in hand, and says what was not done', async () => {
+test('Ctrl-C stops after the current member and reports what was not done', async () => {
   const [first, second] = await inTurn();
   if (!first || !second) throw new Error('there are five members');
   const { code, stdout } = await during(second, async ({ signal }) => signal());
@@ -64,7 +64,7 @@ test('Ctrl-C half way ends after the member in hand, and says what was not done'
   );
 });
 
-test('Ctrl-C in the pause after the leader has handed over leaves it at that', async () => {
+test('Ctrl-C in the pause after the leadership transfer stops there', async () => {
   const leader = await currentLeader(cluster);
   const flags = ['--endpoints', leader.clientUrl, '--move-leader', '--wait-between-defrags=60s', '-o', 'json'];
   const ending = new AbortController();
@@ -81,7 +81,7 @@ test('Ctrl-C in the pause after the leader has handed over leaves it at that', a
   });
 });
 
-test('when the leader changes half way, who leads then comes last', async () => {
+test('when leadership changes midway, the new leader goes last', async () => {
   const [first, , , fourth] = await inTurn();
   if (!first || !fourth) throw new Error('there are five members');
   const { code, stdout } = await during(first, () => moveLeader(cluster, fourth));
@@ -113,7 +113,7 @@ test('a member that freezes half way is noticed by its pings', async () => {
   expect(defragmentedIn(stdout)).toEqual([]);
 });
 
-test('a member that freezes right after its defragmentation keeps the others from being treated', async () => {
+test('a member that freezes right after its defragmentation blocks the remaining ones', async () => {
   const [first] = await inTurn();
   if (!first) throw new Error('there are five members');
   let isFrozen = false;

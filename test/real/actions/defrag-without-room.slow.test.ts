@@ -54,7 +54,7 @@ function fillDisk(one: LabMember): void {
   writeFileSync(other(one), Buffer.alloc(bavail * bsize - 8 * mebi));
 }
 
-test('the plan says that there is no room on the disk here, and asks for a look at the others', async () => {
+test('the plan reports a full local disk and advises checking the others', async () => {
   const { code, stdout } = await program.run(['rescue', 'nospace', '--dry-run', '--data-dir', member.dataDir]);
   expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
     code: 0,
@@ -64,7 +64,7 @@ test('the plan says that there is no room on the disk here, and asks for a look 
   });
 });
 
-test('a member that could not be defragmented is told to end with the next write, and what is said to do brings it back', async () => {
+test('warns that a member will exit on the next write after a failed defragmentation, and the advice recovers it', async () => {
   const { code, stdout } = await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl]);
   expect(code).toBe(1);
   expect(defragmentedIn(stdout)).toEqual([]);

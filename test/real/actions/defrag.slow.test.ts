@@ -61,7 +61,7 @@ test('without a terminal the command is enough: it compacts, makes every file sm
 });
 
 // The calls that the documentation of etcd-defrag gives as examples.
-test('what stands in scripts for etcd-defrag does the same: one endpoint, several, all, and by rule', async () => {
+test('etcd-defrag invocations work the same: one endpoint, several, all, and by rule', async () => {
   const [first = '', second = '', third = ''] = cluster.members.map(({ name }) => name);
   const [one = '', two = ''] = cluster.endpoints;
   const tls = cluster.tls;
@@ -84,7 +84,7 @@ test('what stands in scripts for etcd-defrag does the same: one endpoint, severa
   ).toEqual([first, second, third]);
 });
 
-test('its variables work, too, and the result can be had as JSON', async () => {
+test('etcd-defrag variables work too, and the result is available as JSON', async () => {
   const env = { ETCD_DEFRAG_ENDPOINTS: cluster.endpoints[1] ?? '', ETCD_DEFRAG_COMPACTION: 'false' };
   const { code, stdout } = await program.run(['defrag', '-o', 'json'], { env });
   expect(code).toBe(0);

@@ -23,7 +23,7 @@ afterAll(() => cluster?.stop());
 
 const member = () => cluster.members[0] ?? expect.fail('there are members');
 
-test('a compaction that etcd has taken is done, although nobody waited for its end', async () => {
+test('a compaction that etcd accepted counts as done even if the wait was interrupted', async () => {
   const ending = new AbortController();
   const running = program.run(['compact', '--yes'], { signal: ending.signal });
   const isCompacted = () =>
@@ -42,7 +42,7 @@ test('a compaction that etcd has taken is done, although nobody waited for its e
   });
 });
 
-test('a wait ends with the code of the signal, and says that it was not waited to the end', async () => {
+test("an interrupted wait says so and exits with the signal's code", async () => {
   const ending = new AbortController();
   const onStdout = (text: string) => {
     if (text.startsWith('Plan: ')) ending.abort();
@@ -58,7 +58,7 @@ test('a wait ends with the code of the signal, and says that it was not waited t
   });
 });
 
-test('a closed terminal ends it, too', async () => {
+test('closing the terminal also ends the run', async () => {
   const host = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
   const terminal = openProgram(['drain-ready', 'm1', '--wait'], { env: { ...host, ...program.env } });
   const { until, kill, exited, close } = await terminal;
@@ -71,7 +71,7 @@ test('a closed terminal ends it, too', async () => {
   }
 });
 
-test('at the question Ctrl-C changes nothing, and says so', async () => {
+test('Ctrl-C at the prompt changes nothing, and says so', async () => {
   const host = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
   await member().api.put('often', 'x');
   const terminal = await openProgram(['compact'], { columns: 160, env: { ...host, ...program.env } });
@@ -85,7 +85,7 @@ test('at the question Ctrl-C changes nothing, and says so', async () => {
   }
 });
 
-test('a snapshot that a person ends leaves nothing, and is not said to have failed', async () => {
+test('a canceled snapshot leaves no file and is not reported as failed', async () => {
   const { id, name, api } = member();
   const file = join(cluster.directory, 'ended.db');
   const step = { kind: 'snapshot', member: { id, label: name }, file, replace: false } as const;

@@ -18,7 +18,7 @@ async function start(options: Parameters<typeof startCluster>[0]) {
 
 const oneDone = / done +m\d is defragmented/;
 
-test('what a killed run leaves behind ends by itself, and the next one waits for that', async () => {
+test("a killed run's lock expires, and the next run waits for it", async () => {
   const { cluster, program } = await start({});
   await leaveUnusedSpace(cluster);
   const kill = new AbortController();
@@ -38,7 +38,7 @@ test('what a killed run leaves behind ends by itself, and the next one waits for
 });
 
 // Only chance keeps them apart here, so that nothing is promised of the order.
-test('two rescues of a full database, where no key can be written, do not keep each other from it', async () => {
+test('two rescues of a full, unwritable database do not block each other', async () => {
   const { cluster, program } = await start({ quotaBytes: 32 * 1024 * 1024 });
   await leaveUnusedSpace(cluster, 20);
   await fillQuota(cluster);

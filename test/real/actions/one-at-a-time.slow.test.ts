@@ -14,7 +14,7 @@ afterAll(() => cluster?.stop());
 
 const reserved = async () => (await program.etcdctl('get', 'etcdoc/reservation', '--print-value-only')).trim();
 
-test('timers that begin a defragmentation on each node at the same moment follow one another', async () => {
+test('defragmentations started simultaneously on every node run in sequence', async () => {
   const runs = await Promise.all(
     cluster.members.map(({ clientUrl }) => program.run(['defrag', '--endpoints', clientUrl, '--compaction=false'])),
   );

@@ -55,7 +55,7 @@ async function bringBack(member: LabMember): Promise<void> {
   expect(await alarms()).toBe('');
 }
 
-test('with a member away the refusal tells the command that clears the others, and so does check', async () => {
+test('with a member down, both the refusal and check print the command that clears the others', async () => {
   const dead = await someFollower(cluster);
   await kill9(dead);
   const at = [
@@ -82,7 +82,7 @@ test('with a member away the refusal tells the command that clears the others, a
   await bringBack(dead);
 });
 
-test('when a member dies half way, the end tells the command that goes on', async () => {
+test('prints the command to continue when a member dies midway', async () => {
   const dead = await someFollower(cluster);
   let killed: Promise<void> | undefined;
   const { code, stdout } = await run(['rescue', 'nospace', '--yes'], {

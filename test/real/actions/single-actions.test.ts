@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop());
 
 describe('consent', () => {
-  test('without a terminal the plan is shown, and --yes is wanted', async () => {
+  test('without a terminal shows the plan and requires --yes', async () => {
     const leader = await currentLeader(cluster);
     const { code, stdout, stderr } = await program.run(['move-leader']);
     expect(code).toBe(2);

@@ -20,7 +20,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test('a snapshot is that of a follower, for its owner alone, and etcdctl takes it', async () => {
+test('a snapshot comes from a follower, is owner-only and is accepted by etcdctl', async () => {
   const file = join(directory, 'one.db');
   const { code, stdout } = await program.run(['snapshot', file]);
   expect(code, stdout).toBe(0);
@@ -54,7 +54,7 @@ test('a name that is taken and a folder that is missing are refused before etcd 
   rmSync(file);
 });
 
-test('it is had without a quorum, too, when it matters most', async () => {
+test('a snapshot works without a quorum', async () => {
   const [first, second, third] = cluster.members;
   if (!first || !second || !third) throw new Error('there are three members');
   await kill9(first);

@@ -34,7 +34,7 @@ async function shell(line: string) {
   return { codes: stdout.trim(), stderr };
 }
 
-test('a snapshot goes through a pipe whole, and all text to stderr', async () => {
+test('streams an intact snapshot to a pipe, with all text on stderr', async () => {
   const { codes, stderr } = await shell('snapshot "$@" | gzip > backup.db.gz');
   expect(codes, stderr).toBe('0 0');
   expect(readdirSync(directory)).toEqual(['backup.db.gz']);
@@ -53,7 +53,7 @@ test('with -o json stderr is the report', async () => {
   expect(await program.etcdctl('snapshot', 'status', join(directory, 'plain.db'))).toMatch(/\w/);
 });
 
-test('a reader that ends too soon, and a full disk, are failures in words', async () => {
+test('reports a closed pipe and a full disk as failures', async () => {
   const early = await shell('snapshot "$@" | head -c 1000 > /dev/null');
   expect(early.codes).toBe('1 0');
   expect(early.stderr.replaceAll(/\s+/g, ' ')).toContain(

@@ -16,33 +16,30 @@ const faults: Readonly<Record<string, (cluster: LabCluster, member: LabMember) =
   },
 };
 
-test.each(Object.entries(faults))(
-  'beside a voter %s nothing is treated, and it does not get to lead',
-  async (_, begin) => {
-    const cluster = await startCluster({ members: 3, proxyPeers: true, electionMs: 3000 });
-    const program = actingOn(cluster);
-    const run = async (...words: string[]) => {
-      const { code, stdout } = await program.run(words);
-      return { code, said: stdout.replaceAll(/\s+/g, ' ') };
-    };
-    const leader = await currentLeader(cluster);
-    const stalled = cluster.members.find((member) => member !== leader) ?? leader;
-    const heal = await begin(cluster, stalled);
-    try {
-      // It answers no more when its database had something to store, too.
-      const why = new RegExp(`${stalled.name} (has stored no new entry|is hung)`);
-      const defrag = await run('defrag', '--cluster', '--compaction=false');
-      expect(defrag.said).toMatch(why);
-      expect(defrag.code).toBe(1);
-      expect(defrag.said).not.toContain('is defragmented:');
-      const move = await run('move-leader', stalled.name, '--yes');
-      expect(move.said).toMatch(why);
-      expect(move.code).toBe(1);
-      expect(await currentLeader(cluster)).toBe(leader);
-      await leader.api.put('still', 'works');
-    } finally {
-      await heal();
-      await cluster.stop();
-    }
-  },
-);
+test.each(Object.entries(faults))('with a voter %s no action runs, and it is not made leader', async (_, begin) => {
+  const cluster = await startCluster({ members: 3, proxyPeers: true, electionMs: 3000 });
+  const program = actingOn(cluster);
+  const run = async (...words: string[]) => {
+    const { code, stdout } = await program.run(words);
+    return { code, said: stdout.replaceAll(/\s+/g, ' ') };
+  };
+  const leader = await currentLeader(cluster);
+  const stalled = cluster.members.find((member) => member !== leader) ?? leader;
+  const heal = await begin(cluster, stalled);
+  try {
+    // It answers no more when its database had something to store, too.
+    const why = new RegExp(`${stalled.name} (has stored no new entry|is hung)`);
+    const defrag = await run('defrag', '--cluster', '--compaction=false');
+    expect(defrag.said).toMatch(why);
+    expect(defrag.code).toBe(1);
+    expect(defrag.said).not.toContain('is defragmented:');
+    const move = await run('move-leader', stalled.name, '--yes');
+    expect(move.said).toMatch(why);
+    expect(move.code).toBe(1);
+    expect(await currentLeader(cluster)).toBe(leader);
+    await leader.api.put('still', 'works');
+  } finally {
+    await heal();
+    await cluster.stop();
+  }
+});

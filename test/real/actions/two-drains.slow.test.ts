@@ -26,7 +26,7 @@ const drain = (member: LabMember | undefined, options?: Parameters<typeof progra
 /** The one that was told yes, and the other. */
 let [first, second]: LabMember[] = [];
 
-test('of two nodes that ask at the same moment one may go, and the other is told for whom it waits', async () => {
+test('of two simultaneous drains one proceeds, and the other reports which it waits for', async () => {
   const asking = followers.map((member) => {
     const stop = new AbortController();
     return { member, stop, ended: drain(member, { signal: stop.signal }) };
@@ -41,7 +41,7 @@ test('of two nodes that ask at the same moment one may go, and the other is told
   [first, second] = [winner.member, other?.member ?? winner.member];
 });
 
-test('the other may go when the first one is back, and writes never stop', async () => {
+test('the second drain proceeds once the first member is back, and writes never stop', async () => {
   if (first === undefined || second === undefined) return expect.fail('nobody was told yes');
   const late = drain(second);
   await kill9(first);

@@ -70,7 +70,7 @@ describe('0: healthy', () => {
 });
 
 describe('--fail-on', () => {
-  test('warning makes 1 of a warning that is 0 without it', async () =>
+  test("warning turns a warning's exit code from 0 to 1", async () =>
     patiently(async () => {
       const config = roomyConfig(directory, { dbSizeBytes: { warning: 1 } });
       const degraded = await checkedJson(...reach, '--config', config);
@@ -109,7 +109,7 @@ describe('1: a critical finding', () => {
 });
 
 describe('2: wrong usage or configuration', () => {
-  test('is one line, and nobody is asked', async () => {
+  test('prints one line and sends no request', async () => {
     const silent = await startSilentTcp();
     const config = join(directory, 'bad.yaml');
     writeFileSync(config, 'thresholds:\n  metrics:\n    walFsyncP99: { warning: fast }\n');

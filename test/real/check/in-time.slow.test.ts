@@ -88,7 +88,7 @@ describe('check does not hang', () => {
 });
 
 describe('without quorum', () => {
-  test('the one member that is left tells who is missing and what to do', async () => {
+  test('the surviving member is enough to report the missing ones and what to do', async () => {
     await Promise.all(others.map(kill9));
     const asked = ['--endpoints', first.clientUrl, '--window', '2'];
     await patiently(async () => {

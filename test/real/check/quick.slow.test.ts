@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-test('a line per member, and what was not measured is said and not called well', async () => {
+test('prints a line per member and does not call unmeasured values healthy', async () => {
   const { code, stdout } = await checkUntilVerdict('HEALTHY', ...reach);
   expect(code).toBe(0);
   expect(stdout).toMatch(/^HEALTHY \(quick check\): 0 critical, 0 warning/);
@@ -52,7 +52,7 @@ test('as JSON: no rate and no latency has a value, and their checks have not pas
     expect(report.findings.filter(({ severity }: { severity: string }) => severity !== 'info')).toEqual([]);
   }));
 
-test('top --quick is the same look in one line: what it did not measure is unknown', async () =>
+test('top --quick prints the same probe in one line, with unmeasured values unknown', async () =>
   patiently(async () => {
     const { code, stdout } = await runProgram(['top', ...reach]);
     expect(stdout).toMatch(/^\w{8} 3\/3 OK L=m\d t\d+ fsync \? [^\n]*\n$/);
@@ -95,7 +95,7 @@ test.each([
   ['--rules', 'mixin'],
   ['--replay', 'night.ndjson'],
   ['--endpoints', '', '--metrics-urls', 'http://127.0.0.1:2381'],
-])('%s makes no sense with it, and one line says so', async (...flag) => {
+])('rejects %s with a one-line error', async (...flag) => {
   const { code, stderr } = await runProgram(['check', '--quick', ...flag]);
   expect({ code, lines: stderr.trimEnd().split('\n').length }).toEqual({ code: 2, lines: 1 });
   expect(stderr).toContain('--quick');

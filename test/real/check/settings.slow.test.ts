@@ -89,7 +89,7 @@ const settings: readonly {
 ];
 
 test.each(settings.filter(({ version }) => testedHere(version).length > 0))(
-  'etcd $version with $what is well, and said to be',
+  'etcd $version with $what is reported healthy',
   async ({ version, options, change, told }) => {
     const lab = await startCluster({ version, ...options });
     cluster = lab;

@@ -17,14 +17,14 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-test('a short look says that it has not judged the round trips, and which window does', () =>
+test('a short check says that round trips were not evaluated, and suggests a window', () =>
   patiently(async () => {
     const report = await checkedJson(...reach, '--window', '2');
     expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0 });
     expect(report.diagnosis.unjudged).toMatchObject([{ check: 'peer-rtt-p99', windowSeconds: 65 }]);
   }));
 
-test('that window judges them', async () => {
+test('the suggested window evaluates round trips', async () => {
   const report = await checkedJson(...reach, '--window', '65');
   expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
   expect(report.causes).toContainEqual(expect.objectContaining({ cause: 'slow-network', severity: 'critical' }));

@@ -69,7 +69,7 @@ describe('only gRPC: HTTP is elsewhere, as on RKE2 and K3s', () => {
   });
   afterAll(() => cluster?.stop());
 
-  test('is healthy as far as that tells, and says what would show the disks', async () => {
+  test('is healthy as far as gRPC shows, and explains how to get disk metrics', async () => {
     const { tls } = cluster;
     if (tls === undefined) throw new Error('the cluster has TLS files');
     const asked = ['--endpoints', cluster.endpoints[0] ?? '', '--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];

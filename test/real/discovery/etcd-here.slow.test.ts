@@ -24,25 +24,22 @@ const textsOf = (stdout: string): ReadonlyMap<string, string> =>
     ]),
   );
 
-test.each(['plain', 'apart'] as const)(
-  'every diagnostic of the host looks at the one that is asked: %s',
-  async (which) => {
-    const { [which]: asked, walDir, plain, apart } = etcds();
-    const other = which === 'plain' ? apart : plain;
-    const { stdout } = await runProgram(argsFor(asked.member.clientUrl, ...all));
-    const texts = textsOf(stdout);
-    const log = which === 'apart' ? walDir : asked.member.dataDir;
-    expect(texts.get('disk')).toContain(log);
-    // Both directories are on one disk here.
-    expect(texts.get('fsync')).toContain(`fdatasync under ${asked.cluster.directory} takes`);
-    expect(texts.get('writers')).toContain(`the WAL in ${log}`);
-    for (const id of ['logs', 'clients']) expect(texts.get(id)).toContain(`Read: ${asked.member.logFile}: `);
-    expect(texts.get('backup')).toContain(asked.member.dataDir);
-    expect(stdout).not.toContain(other.cluster.directory);
-  },
-);
+test.each(['plain', 'apart'] as const)('every host diagnostic inspects the queried etcd: %s', async (which) => {
+  const { [which]: asked, walDir, plain, apart } = etcds();
+  const other = which === 'plain' ? apart : plain;
+  const { stdout } = await runProgram(argsFor(asked.member.clientUrl, ...all));
+  const texts = textsOf(stdout);
+  const log = which === 'apart' ? walDir : asked.member.dataDir;
+  expect(texts.get('disk')).toContain(log);
+  // Both directories are on one disk here.
+  expect(texts.get('fsync')).toContain(`fdatasync under ${asked.cluster.directory} takes`);
+  expect(texts.get('writers')).toContain(`the WAL in ${log}`);
+  for (const id of ['logs', 'clients']) expect(texts.get(id)).toContain(`Read: ${asked.member.logFile}: `);
+  expect(texts.get('backup')).toContain(asked.member.dataDir);
+  expect(stdout).not.toContain(other.cluster.directory);
+});
 
-test('who may not look is told so, and nothing of the other one is taken for it', async () => {
+test('reports missing permissions without falling back to the other etcd', async () => {
   const { plain, apart } = etcds();
   for (const { member, cluster } of [plain, apart]) {
     const other = member === plain.member ? apart : plain;
@@ -57,7 +54,7 @@ test('who may not look is told so, and nothing of the other one is taken for it'
   }
 });
 
-test('an etcd that has ended is not taken for the one that still runs', async () => {
+test('an exited etcd is not confused with the one still running', async () => {
   const { plain, apart } = etcds();
   await plain.cluster.stop();
   const { stdout } = await runProgram(argsFor(plain.member.clientUrl, 'disk', 'fsync', 'logs'));

@@ -17,17 +17,14 @@ async function diagnose(endpoint: string, ids: readonly string[], ...flags: read
   return (JSON.parse(stdout) as { results: Result[] }).results;
 }
 
-test.each(['plain', 'apart'] as const)(
-  'of two etcds that run here the one that is asked is looked at: %s',
-  async (which) => {
-    const { member } = etcds()[which];
-    const [logs, clients, backup] = await diagnose(member.clientUrl, ['logs', 'clients', 'backup']);
-    for (const one of [logs, clients]) expect(one?.notes.join('\n')).toContain(`Read: ${member.logFile}: `);
-    expect(backup?.notes.join('\n')).toContain(`, ${member.dataDir}.`);
-  },
-);
+test.each(['plain', 'apart'] as const)('inspects the queried one of two local etcd instances: %s', async (which) => {
+  const { member } = etcds()[which];
+  const [logs, clients, backup] = await diagnose(member.clientUrl, ['logs', 'clients', 'backup']);
+  for (const one of [logs, clients]) expect(one?.notes.join('\n')).toContain(`Read: ${member.logFile}: `);
+  expect(backup?.notes.join('\n')).toContain(`, ${member.dataDir}.`);
+});
 
-test('who writes is on the screen with the endpoint alone, from a log in a directory of its own', async () => {
+test('shows writers from a separate WAL directory given only the endpoint', async () => {
   const { apart } = etcds();
   const load = startLoad(apart.cluster, { putsPerSecond: 20, seconds: 60 });
   onTestFinished(async () => void (await load.stop()));
@@ -37,7 +34,7 @@ test('who writes is on the screen with the endpoint alone, from a log in a direc
   await top.shows(/writers +[\d.]+\/s total/);
 });
 
-test('behind a proxy it is the one whose log is of the cluster that answers', async () => {
+test('behind a proxy selects the instance whose WAL matches the responding cluster', async () => {
   const { apart } = etcds();
   const proxy = await forward(apart.member.clientUrl);
   onTestFinished(() => proxy.close());
@@ -45,7 +42,7 @@ test('behind a proxy it is the one whose log is of the cluster that answers', as
   expect(logs?.notes.join('\n')).toContain(`Read: ${apart.member.logFile}: `);
 });
 
-test('nothing is written beside the data of another cluster than the one that answers', async () => {
+test('never writes next to the data of a cluster other than the responding one', async () => {
   const { apart, plain } = etcds();
   const [fsync] = await diagnose(plain.member.clientUrl, ['fsync'], '--yes', '--data-dir', apart.member.dataDir);
   expect(fsync?.summary).toMatch(/ holds the data of another cluster \(\w+\), not of the queried one \(\w+\)/);

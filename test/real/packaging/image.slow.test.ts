@@ -41,7 +41,7 @@ async function healthAt(port: number): Promise<string> {
 }
 
 describe.skipIf(isolationRefused !== undefined)('the image', () => {
-  test('says who it is and how it is run', async () => {
+  test('declares its identity and how it runs', async () => {
     const { stdout } = await podman('image', 'inspect', image.name);
     const [{ Config }] = JSON.parse(stdout);
     const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -163,7 +163,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     });
   });
 
-  test('checks a server of RKE2 by the line for its containerd, with nothing said but where the host is', async () => {
+  test('checks an RKE2 server with the containerd command, given only the host location', async () => {
     const archive = join(image.directory, 'etcdoc.tar');
     const [containerd, server] = await Promise.all([
       startContainerd(),

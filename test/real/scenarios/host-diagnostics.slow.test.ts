@@ -19,7 +19,7 @@ import { clustersHere, labOfFile, othersOf } from './lab.ts';
 const lab = labOfFile();
 
 describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host of an etcd $version', ({ version }) => {
-  test('has a log that tells of a slow disk, a full quota and a lost leader', async () => {
+  test('has a server log that shows a slow disk, a full quota and a lost leader', async () => {
     const cluster = await lab.cluster({ members: 3, version, quotaBytes: 16 * 1024 * 1024 });
     const says = (member: LabMember, words: RegExp) =>
       eventually(() => words.test(readFileSync(member.logFile, 'utf8')), { what: `${words} in the log` });

@@ -40,7 +40,7 @@ const valueAt = (at: number): Uint8Array => new Uint8Array(50 + ((at * 7919) % 1
 describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))(
   'diagnose keyspace on etcd $version',
   (options) => {
-    test('counts every key as what it is', async () => {
+    test('classifies every key correctly', async () => {
       const cluster = await lab.cluster(options);
       const all = Object.entries(written).flatMap(([resource, keys]) => keys.map((key) => ({ resource, key })));
       const bytes = new Map<string, number>();

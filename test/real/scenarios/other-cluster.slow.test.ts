@@ -35,7 +35,7 @@ const stepsOf = ({ causes }: ClusterView) => causes.flatMap((cause) => textsOf([
 const versions = clustersHere([{ version: '3.5' }, { version: '3.4' }]);
 
 test.each(versions)(
-  'an empty etcd that stands first in the list is the stray one, and nobody is told to touch the data of the others ($version)',
+  "an empty etcd listed first is the stray one, with no advice to touch the others' data ($version)",
   async ({ version }) => {
     const [stray, cluster] = await Promise.all([lab.cluster({ version }), lab.cluster({ members: 3, version })]);
     for (const value of ['1', '2', '3']) await cluster.members[0]?.api.put('a', value);

@@ -6,7 +6,7 @@ import { event, healthy, openTop, row, verdict } from './top.ts';
 
 const lab = labOfFile();
 
-test('a killed follower is down, with the reason, and well when it is back', async () => {
+test('a killed follower shows as down with a reason, and healthy once back', async () => {
   const cluster = await lab.cluster({ members: 5, version: '3.4', tls: 'none' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));

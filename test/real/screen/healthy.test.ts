@@ -4,7 +4,7 @@ import { healthy, openTop } from './top.ts';
 
 const lab = labOfFile();
 
-test('a cluster that is well: its state and leader in the first lines, a row per member, and a screen left clean', async () => {
+test('a healthy cluster shows state and leader first, a row per member, and exits cleanly', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));

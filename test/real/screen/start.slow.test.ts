@@ -24,7 +24,7 @@ test('nobody listens: the screen says so, keys answer', async () => {
   await top.quits();
 });
 
-test('a CA that did not sign the servers, an expired client certificate and a wrong name are told before the first sample', async () => {
+test('reports a wrong CA, an expired client certificate and a wrong name before the first sample', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.6', tls: 'mtls' });
   const { authority, server } = pkiOf(cluster);
   const ca = writeAuthority(cluster.directory, await createAuthority('another CA'), 'other-ca');

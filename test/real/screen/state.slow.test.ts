@@ -11,7 +11,7 @@ import { event, healthy, openTop, row, verdict } from './top.ts';
 
 const lab = labOfFile();
 
-test('a slow disk is told of its member alone, marked in its columns and its chart', async () => {
+test("a slow disk is marked only in its member's columns and chart", async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'none' });
   lab.keep(startLoad(cluster, { putsPerSecond: 20, seconds: 120 }));
   const top = lab.keep(await openTop(cluster));
@@ -41,7 +41,7 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
   await top.quits();
 });
 
-test('NOSPACE stands in the first line and at the members, until it is disarmed', async () => {
+test('NOSPACE shows in the first line and member rows until disarmed', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls', quotaBytes: 16 * 1024 * 1024 });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));
@@ -53,7 +53,7 @@ test('NOSPACE stands in the first line and at the members, until it is disarmed'
   await top.quits();
 });
 
-test('a learner has its own word until it is promoted', async () => {
+test('a learner has its own label until promoted', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'mtls' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));

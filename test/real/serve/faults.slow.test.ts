@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-test('a slow disk is one line with its cause and what to do, and one when it is well again', async () => {
+test('a slow disk logs one line with cause and advice, and one on recovery', async () => {
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 180 });
   const heal = await slowDisk(one, 130);
   try {
@@ -34,7 +34,7 @@ test('a slow disk is one line with its cause and what to do, and one when it is 
   expect(told(daemon, 'wal-fsync-p99', one.name).slice(-2)).toEqual(['raised', 'cleared']);
 });
 
-test('a member that is killed and stays away is one line after the time that a restart takes', async () => {
+test('a member that stays down logs one line after the restart grace period', async () => {
   await kill9(other);
   const line = await said('member-down', other.name, 'firing');
   expect(line).toMatchObject({ severity: 'critical', cause: 'member-down' });
@@ -64,7 +64,7 @@ test('a full quota is one line until the alarm is disarmed', async () => {
   expect(told(daemon, 'alarm-nospace', 'cluster')).toEqual(['raised', 'cleared']);
 });
 
-test('and all the time the daemon took its samples, and ends when it is told to', async () => {
+test('the daemon sampled throughout and exits on request', async () => {
   const metrics = await (await fetch(`${daemon.url}/metrics`)).text();
   expect(metrics).toMatch(/^etcdoc_loop_errors_total 0$/m);
   expect(await daemon.stop()).toBe(0);

@@ -69,7 +69,7 @@ const told = () =>
     return lines.filter(({ check }) => check === 'no-leader').map(({ occasion }) => occasion);
   });
 
-test('of daemons that read one metrics page each, one speaks for the cluster, and the next when it is dead', async () => {
+test('one metrics-only daemon reports for the cluster, and the next takes over when it dies', async () => {
   writeFileSync(leaderless(), '');
   await eventually(() => told()[0]?.length === 1, { what: 'no leader' });
   await waitForScrapes(lab.hosts, 2);

@@ -140,7 +140,7 @@ test('top on one host shows the disks of all three by their daemons, and says so
   expect(blind?.error).toContain('etcdoc serve');
 });
 
-test('daemons that want TLS and a token are asked by both, and say who may not', async () => {
+test('queries daemons with TLS and a token when required, and reports denied access', async () => {
   const token = join(rke2.directory, 'token');
   writeFileSync(token, 'token-of-the-lab\n');
   const { cert, key } = rke2.server;

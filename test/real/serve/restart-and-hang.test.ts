@@ -43,7 +43,7 @@ test('a quick restart of a member gives no alert', async () => {
   expect(listAlerts()).toEqual([]);
 });
 
-test('a member that hangs is told from one that is gone', async () => {
+test('distinguishes a hung member from a dead one', async () => {
   pause(one);
   const line = await said('member-down', one.name, 'firing').finally(() => resume(one));
   expect(line).toMatchObject({ severity: 'critical', cause: 'member-hung', endpoint: one.clientUrl });

@@ -42,7 +42,7 @@ const at = (index: number) => {
 };
 const margins = () => beside.map(({ daemon }) => told(daemon, 'quorum-margin', 'cluster'));
 
-test('of three daemons one speaks for the cluster, each for its own member, and all three show it', async () => {
+test('one of three daemons reports the cluster, each reports its member, and all three show it', async () => {
   const [low, , high] = [at(0), at(1), at(2)];
   await kill9(high.member);
   await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
@@ -60,7 +60,7 @@ test('of three daemons one speaks for the cluster, each for its own member, and 
   }
 });
 
-test('when the speaker dies the next one says once what fires; when it is back, nobody ends anything falsely', async () => {
+test('the next daemon reports firing alerts once on failover, and failback resolves nothing falsely', async () => {
   const [low, middle] = [at(0), at(1)];
   await low.daemon.stop('SIGKILL');
   await middle.daemon.until('the margin', ({ check }) => check === 'quorum-margin');

@@ -5,7 +5,7 @@ import { labOfFile } from '../scenarios/lab.ts';
 
 const lab = labOfFile();
 
-test('the room that leases take is told as theirs, and about as large as it is', async () => {
+test('attributes space to leases and estimates its size', async () => {
   const { api, clientUrl } = memberAt(await lab.cluster({ version: '3.5' }), 0);
   for (let round = 0; round < 30; round += 1)
     await Promise.all(Array.from({ length: 100 }, () => api.leaseGrant(36_000)));

@@ -25,7 +25,7 @@ afterAll(() => cluster?.stop());
 const check = 'etcdoc check --quick -o json';
 const causesIn = (json: string) => (JSON.parse(json) as CheckV1).causes.filter(({ cause }) => cause === 'proxy-set');
 
-test('etcdctl fails behind the proxy, etcdoc says so, and after its step both are well', async () => {
+test('etcdoc reports that etcdctl fails behind the proxy, and its step fixes that', async () => {
   const failed = await runLine('etcdctl --command-timeout=1s member list', env);
   expect(failed.stderr).toContain('context deadline exceeded');
   const { stdout } = await runLine(check, env);
@@ -36,7 +36,7 @@ test('etcdctl fails behind the proxy, etcdoc says so, and after its step both ar
   expect(causesIn(after.stdout)).toEqual([]);
 });
 
-test('in fish, too, and what NO_PROXY had stays', async () => {
+test('the step works in fish and preserves NO_PROXY entries', async () => {
   const line = 'etcdoc env --shell fish | source; etcdctl member list >&2; and echo $NO_PROXY $no_proxy';
   expect(await runLine(line, env, 'fish')).toMatchObject({ stdout: '.example.org,0.0.0.0 .example.org,0.0.0.0\n' });
 });

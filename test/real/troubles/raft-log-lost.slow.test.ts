@@ -10,7 +10,7 @@ import { eventually } from '../../lab/wait.ts';
 import { programsInPath } from '../programs-in-path.ts';
 import { runLine } from '../run-line.ts';
 
-test('a member without its log keeps restarting, and is a member again after the printed steps', async () => {
+test('a member without its WAL crash-loops, and rejoins after the printed steps', async () => {
   const cluster = await startCluster({ members: 3, version: '3.5', tls: 'mtls' });
   onTestFinished(cluster.stop);
   const member = await someFollower(cluster);

@@ -46,7 +46,7 @@ function channelTo({ clientUrl }: LabMember) {
   return channel;
 }
 
-test.each(versions)('etcd %s: what is too large or gone is told in the words that the clients get', async (version) => {
+test.each(versions)('etcd %s: reports too-large and gone errors with the client-facing message', async (version) => {
   const member = memberAt(await lab.cluster({ version }), 0);
   for (const value of 'abc') await member.api.put('key', value);
   await member.api.compact(4n);
@@ -70,7 +70,7 @@ test.each(versions)('etcd %s: what is too large or gone is told in the words tha
   expect(clients.flatMap(({ errors }) => [...errors])).toHaveLength(3);
 });
 
-test.each(versions)("etcd %s: clients without the right user are told, and etcdoc's own calls not", async (version) => {
+test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own calls", async (version) => {
   const cluster = await lab.cluster({ version, auth: { password: 'secret' } });
   const member = memberAt(cluster, 0);
   await addUser(cluster, 'guest', 'secret');
@@ -101,7 +101,7 @@ test.each(versions)("etcd %s: clients without the right user are told, and etcdo
   expect(said).not.toMatch(/127\.0\.0\.1 etcd /);
 });
 
-test('the refusals of all members are told also where the host of none is at hand', async () => {
+test('reports rejections from all members without access to any host', async () => {
   const cluster = await lab.cluster({ members: 3 });
   const { api, name } = memberAt(cluster, 1);
   await expect(api.put('large', new Uint8Array(1_700_000))).rejects.toThrow();

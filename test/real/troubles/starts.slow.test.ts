@@ -36,7 +36,7 @@ test.each<[string, () => Promise<PeerPair>, string]>([
   ['lacks its address', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
   ['has expired', async () => expired(), 'notAfter='],
   ['is another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
-])('a peer certificate that %s is named and shown, and a new file mends it', async (_, pair, shown) => {
+])('a peer certificate that %s is named and shown, and a new file fixes it', async (_, pair, shown) => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const member = await someFollower(cluster);
   await startWithPeerCertificate(cluster, [member], await pair());
