@@ -11,7 +11,7 @@ const seen = troubledView();
 const [first = expect.fail('the view has a cause')] = seen.causes;
 const view = { ...seen, causes: [{ ...first, cause: 'restart' as const }, first] };
 
-test('in JSON, where the earlier name says whose it is and comes last', () => {
+test('JSON lists the former cause name last, with formerNameOf', () => {
   const report = JSON.parse(json(view, { failOn: 'critical' }));
   expect(checkReportShape(report)).toEqual([]);
   const [now, other, before] = report.causes;

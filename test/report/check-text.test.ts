@@ -27,7 +27,7 @@ describe('the report', () => {
     expect(report.indexOf('CRIT c is hung')).toBeLessThan(report.indexOf('WARN b'));
   });
 
-  test('ends with the requester, the target, the time and the duration', () => {
+  test('ends with the host, endpoints, sample count and window', () => {
     expect(text(troubledView(), { from }).split('\n').slice(-2)).toEqual([
       'etcdoc 1.2.3 on cp-1: asked http://a:2379, 2 samples, window 60 s',
       '',
@@ -113,14 +113,14 @@ describe('an unmeasured check does not pass', () => {
     expect(cluster).toMatchObject({ members: 1, voters: null, quorum: null, canLose: null });
   });
 
-  test('with nobody', () => {
+  test('with no responding member', () => {
     const report = text(answering(false, false));
     expect(report).toMatch(/^UNKNOWN: all members are unreachable, so quorum cannot be confirmed\n/);
     const passed = checkResults(answering(false, false)).filter(({ state }) => state === 'pass' || state === 'part');
     expect(passed).toEqual([]);
   });
 
-  test('with nobody of those who are known, or no endpoint, each reason once', () => {
+  test('with no known member or endpoint responding, giving each reason once', () => {
     const known = text(createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: 'down', b: 'down', c: 'down' })));
     expect(known.replace(/\s+/g, ' ')).toContain('quorum unknown, leader unknown');
     expect(known).not.toContain('The API');
@@ -157,7 +157,7 @@ describe('secrets', () => {
   });
 });
 
-test('members of which the same is to be said share a line', () => {
+test('members with the same message share a line', () => {
   const view = lastView(() => ({ a: {}, b: {}, c: {} }));
   const report = text(view);
   expect(report).toMatch(/^ {2}INFO a, b, c: no metrics/m);
@@ -165,7 +165,7 @@ test('members of which the same is to be said share a line', () => {
   expect(text(view, { verbose: true })).toContain('a, b, c: no disk latency, RTT or rates (see FINDINGS)');
 });
 
-test('colours repeat what the words say', () => {
+test('colors only repeat what the text says', () => {
   const plain = text(troubledView(), { verbose: true });
   const drawn = coloured(plain);
   expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: 1 critical');

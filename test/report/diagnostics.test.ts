@@ -72,7 +72,7 @@ describe('the verdict', () => {
   );
 });
 
-test('a check without a sample still keeps the schema', () => {
+test('a check without a sample still matches the schema', () => {
   const from = { etcdoc: '1.2.3', host: 'h', asked: ['http://a:2379'], recorded: false, samples: 0, rules: 'etcdoc' };
   expect(checkReportShape(JSON.parse(noSampleJson({ at: 0, windowSeconds: 5, from })))).toEqual([]);
   expect(noSampleText({ at: 0, windowSeconds: 5, from })).toBe(

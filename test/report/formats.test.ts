@@ -18,7 +18,7 @@ const print = (id: string) => {
 };
 
 describe.each(['table', 'text', 'line', 'csv', 'json', 'ndjson'])('%s', (id) => {
-  test('never carries what a terminal would obey', () => {
+  test('never contains terminal control sequences', () => {
     const unkind = '\x1b]0;x\x07\u202e\u200b\u009b31m\r';
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not be there
     expect(print(id)(troubledView(unkind))).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f-\x9f\u200b\u202e]/);
@@ -70,7 +70,7 @@ describe('csv', () => {
     expect(row[header.indexOf('watchers')]).toBe('');
   });
 
-  test('a column that a script takes by its number stays where it was released', () => {
+  test('released columns keep their positions', () => {
     const header = print('csv')(healthyView()).split('\n')[0]?.split(',') ?? [];
     const released = { 10: 'walFsyncP99', 27: 'dbSizeBytes', 41: 'txnsPerSecond', 52: 'linearizableReadSeconds' };
     const added = { 53: 'writesPerSecond', 54: 'standstillSeconds' };
@@ -94,18 +94,18 @@ describe('csv', () => {
 describe('the check schema', () => {
   const troubled = JSON.parse(print('json')(troubledView()));
 
-  test('is kept, whole', () => {
+  test('is fully satisfied', () => {
     expect(checkReportShape(troubled)).toEqual([]);
     expect(checkReportShape(JSON.parse(print('json')(healthyView())))).toEqual([]);
     expect(checkReportShape(JSON.parse(print('ndjson')(lastView(() => ({})))))).toEqual([]);
   });
 
-  test('is seen broken by this very test', () => {
+  test('violations are detected by this test', () => {
     expect(checkReportShape({ ...troubled, verdict: 'fine' })).not.toEqual([]);
     expect(checkReportShape({ ...troubled, cluster: { ...troubled.cluster, term: 2 } })).not.toEqual([]);
   });
 
-  test('tells the verdict, ids as text, unknown as null with a reason', () => {
+  test('has the verdict, ids as strings, and unknown values as null with a reason', () => {
     expect(troubled).toMatchObject({ schema: 'etcdoc.check/v1', verdict: 'unhealthy', exitCode: 1, windowSeconds: 60 });
     expect(troubled.cluster).toMatchObject({
       id: 'cdf818194e3a8c32',
@@ -125,7 +125,7 @@ describe('the check schema', () => {
     expect(print('ndjson')(troubledView()).indexOf('\n')).toBe(print('ndjson')(troubledView()).length - 1);
   });
 
-  test('gives foreign text back unchanged to parsers', () => {
+  test('round-trips untrusted text through parsers', () => {
     const names = troubled.members.map((member: { name: string }) => member.name);
     expect(names).toContain('b\x1b[2Jb');
   });

@@ -4,7 +4,7 @@ import { commandsFor } from '../../src/model/commands/commands.ts';
 import type { MemberView } from '../../src/model/view/view.ts';
 import { stepParagraph } from '../../src/report/paragraph.ts';
 
-test('a command that takes several lines is for the shell what it was in one', () => {
+test('a wrapped command is shell-equivalent to its one-line form', () => {
   const words = [...Array.from({ length: 40 }, (_, at) => `word${at}`), "'( sport = :2379 )'", '$(echo "a b")', 'end'];
   const lines = stepParagraph({ where: 'on cp-1', command: `ps ${words.join(' ')}` }, '          then:    ');
   expect(lines.split('\n').length).toBeGreaterThan(4);
@@ -31,6 +31,6 @@ test.each(["/x/my pki/it's here", '/x/$HOME/`id`/a "b" c', '/x/b\\ c/(old)', '/x
   },
 );
 
-test('prose has no marks at the ends of its lines', () => {
+test('prose has no line continuation markers', () => {
   expect(stepParagraph('take no other voter down '.repeat(8), 'then: ')).not.toContain('\\');
 });

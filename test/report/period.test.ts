@@ -52,14 +52,14 @@ describe('of real clusters', () => {
 });
 
 describe('time', () => {
-  test('away is from the first sample without an answer to the first with one', async () => {
+  test('down runs from the first failed sample to the first successful one', async () => {
     const samples = [0, 2, 4, 6, 8].map((at) => threeAt(at, at === 2 || at === 4 ? { b: 'down' } : {}));
     expect(await said(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
     expect(await said(samples, beginning + 4000)).toContain('| b | at least 2s |');
     expect(await said(samples.slice(0, 3))).toContain('b was still down at the end');
   });
 
-  test('in a gap counts for nothing, and no line crosses it', async () => {
+  test('in a gap is not counted, and no line crosses it', async () => {
     const samples = [0, 2, 4, 104, 106].map((at) => threeAt(at, { b: 'down' }));
     const text = await said(samples);
     expect(text).toContain('of which 1m40s were not recorded');
@@ -76,17 +76,17 @@ describe('time', () => {
     ).toBe('MLLML');
   });
 
-  test('that was set back is said', async () => {
+  test('that was set back is reported', async () => {
     expect(await said([threeAt(0), threeAt(2), threeAt(4, {}, { wallOff: -64 })])).toContain(
       'the clock was set back from 14:00:02 to 13:59:00',
     );
   });
 
-  test('has its day where the period has several', async () => {
+  test('includes the day in a multi-day period', async () => {
     expect(await said([threeAt(0), threeAt(86_400)])).toContain('1d00h from 11-21 14:00:00');
   });
 
-  test('in which nobody answers tells nothing of leader, writes and data', async () => {
+  test('without responses implies nothing about leader, writes or data', async () => {
     const text = await said(alone([{ status: false }, { status: false }]));
     for (const what of ['a leader', 'writes', 'proposals']) expect(text).toContain(`${what}: unknown`);
     expect(text).toContain('it is unknown whether data was lost');
@@ -110,7 +110,7 @@ describe('what was lost', () => {
   });
 });
 
-test('a long period keeps little, and still its worst', async () => {
+test('a long period retains little data but keeps its worst values', async () => {
   const samples = alone(Array.from({ length: 1200 }, (_, at) => ({ status: at > 0 && at < 20 ? false : {} })));
   const marked = samples.map((sample, at) => ({ ...sample, marks: [{ at: sample.at, text: `${at}` }] }));
   const { columns, members, happenings, leftOut } = await periodOf(marked);
@@ -121,7 +121,7 @@ test('a long period keeps little, and still its worst', async () => {
   expect(happenings.filter(({ severity }) => severity === 'info').length + leftOut).toBeGreaterThanOrEqual(1200);
 });
 
-test('text from outside is never markup, and never moves a terminal', async () => {
+test('untrusted text cannot inject markup or terminal escapes', async () => {
   const name = '"><img x>|[a](b)`*\n# \u001b[2J\u202e';
   const marks = [{ at: beginning + 2000, text: `${name} https://root:secret@example.test/?token=secret` }];
   const samples = [0, 2, 4].map((at) =>

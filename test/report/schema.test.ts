@@ -11,14 +11,14 @@ const report = JSON.parse(json(troubledView(), { failOn: 'critical', from }));
 const [member] = report.members;
 
 describe('the published schema', () => {
-  test('is that of the program: npm run generate', () => expect(published).toEqual(checkV1JsonSchema()));
+  test('matches the program: npm run generate', () => expect(published).toEqual(checkV1JsonSchema()));
 
   test('is in the package', () => {
     const { files } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
     expect(files).toContain('schema');
   });
 
-  test('holds of a report', () => expect(checkReportShape(report)).toEqual([]));
+  test('accepts a report', () => expect(checkReportShape(report)).toEqual([]));
 
   test('describes every field during node maintenance, with writers', async () => {
     const monitor = await played('kubernetes/node-maintenance');
@@ -41,7 +41,7 @@ describe('the published schema', () => {
     ['a finding with a value in words', { findings: [{ ...report.findings[0], value: '3 ms' }] }, 'findings.0.value'],
     ['no causes', { causes: undefined }, 'causes'],
     ['a moment without its zone', { at: '2026-11-21 14:00' }, 'at'],
-  ])('does not hold of %s', (_, fault, path) => {
+  ])('rejects %s', (_, fault, path) => {
     expect(publishedProblems({ ...report, ...fault }).join('\n')).toContain(path);
   });
 

@@ -43,7 +43,7 @@ test.each([
   ['nothing looks slow', young(unseen, 0.004)],
   ['the check is disabled', { ...young(seenOnce, 0.409), unmeasured: [] }],
   ['the bound allows it', { ...young(unseen, 0.409), bounds: { peerRttP99: { warning: 0.3 } } }],
-])('no word where %s', (_, view) => {
+])('no message when %s', (_, view) => {
   expect(briefText(view, { failOn: 'critical' })).not.toContain('Not confirmed');
   expect(JSON.parse(json(view, { failOn: 'critical' })).diagnosis.unjudged).toEqual([]);
 });

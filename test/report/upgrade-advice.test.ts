@@ -40,7 +40,7 @@ const clusters: Readonly<Record<string, { page: ReturnType<typeof pageAfter>; by
   },
 };
 
-test('what check says of each release and of the way to the next', async () => {
+test('check output for each release and its upgrade path', async () => {
   const parts = Object.entries(clusters).flatMap(([name, { page, by }]) =>
     versions.map((version) => {
       const plan = { status: { version }, page };

@@ -20,7 +20,7 @@ test('nothing in the bundle asks fetch for its own bytes', () => {
   expect(output?.text).not.toMatch(/fetch\([^)]*credentials:\s*"same-origin"/);
 });
 
-test('another Ink than the one that src/ui/ink fits ends the build', () => {
+test('the build fails on an Ink version that src/ui/ink does not support', () => {
   expect(() => checkInk('8.0.1')).toThrow('8.0.1 is installed');
   expect(() => checkInk('8.0.0')).not.toThrow();
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseDemoOptions } from '../../scripts/demo-options.ts';
 
-test('what the demo does not know goes to the program, in order', () => {
+test('passes unknown arguments to the program, in order', () => {
   expect(parseDemoOptions(['--window', '30s', '-d', '1'])).toEqual({
     fault: undefined,
     afterSeconds: 20,

@@ -10,7 +10,7 @@ test('ranks are values that were measured', () => {
   expect(rank([], 0.5)).toBeNaN();
 });
 
-test('a budget is kept, missed by so much, or not measured', () => {
+test('a budget is met, missed by a stated amount, or not measured', () => {
   expect(verdict(figure([1, 2, 300], { budget: 2 }))).toBe('ok');
   expect(verdict(figure([1, 2, 300], { budget: 2, judged: 'max' }))).toBe('over by 298');
   expect(verdict(figure([], { budget: 2 }))).toBe('not measured');
@@ -32,7 +32,7 @@ test('the table has a line per figure with its numbers', () => {
   ]);
 });
 
-test('a ratio compares with the median of the other, and tells both', () => {
+test('a ratio compares with the other median and reports both', () => {
   const compared = ratio('a', [10, 20, 90], 'b', [9, 10, 50], { budget: 1.5 });
   expect(compared).toMatchObject({ what: 'a : b', unit: 'to 1', values: [1, 2, 9], note: '20 : 10 ms' });
   expect(verdict(compared)).toBe('over by 0.500');

@@ -8,7 +8,7 @@ const readme = readFileSync(new URL('README.md', root), 'utf8');
 const scripts = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')).scripts as Record<string, string>;
 const pages = pagesWithTables();
 
-test.each(pages)('the tables of $path are those of the program: npm run generate', ({ text, generated }) => {
+test.each(pages)('the tables in $path are up to date: npm run generate', ({ text, generated }) => {
   expect(text).toBe(generated);
 });
 
@@ -21,7 +21,7 @@ test('every table has its place on a page', () => {
   for (const name of Object.keys(pageTables)) expect(text).toContain(`<!-- generated:${name} -->`);
 });
 
-test('every file and npm script that the README names is there', () => {
+test('every file and npm script named in the README exists', () => {
   const files = [...readme.matchAll(/`((?:src|test|scripts|docs|recordings)\/[\w./-]+)`|\]\(([\w./-]+)\)/g)];
   const missing = files.map(([, code, link]) => code ?? link ?? '').filter((path) => !existsSync(new URL(path, root)));
   expect(missing).toEqual([]);

@@ -7,7 +7,7 @@ import { cellsOf } from './cells.ts';
 
 const drawn = (text: string, style = {}) => rowSvg(cellsOf(text, style), grounds.dark);
 
-test('a picture of a terminal holds its words in their colours, and is the same every time', async () => {
+test('a terminal picture preserves text and colors and is deterministic', async () => {
   const written =
     "printf 'a<b \\033[31;1mred\\033[0m \\033[7mback\\033[0m \\033[48;5;215;38;5;16mbadge\\033[0m'; read line";
   const terminal = openTerminal('/bin/sh', ['-c', written], { columns: 40, rows: 2 });
@@ -46,14 +46,14 @@ test.each([
   expect(drawn(text)).toBe(`<path fill="#d5dae2" d="${path}"/>`);
 });
 
-test('shapes of one colour are one path; dim ones are nearer to the ground, shades too', () => {
+test('same-color shapes share a path, and dim or shaded ones blend toward the background', () => {
   expect(drawn('█', { foreground: 78, defaultColor: false })).toContain('fill="#5fd787"');
   expect(drawn('█', { foreground: 239, defaultColor: false })).toContain('fill="#4e4e4e"');
   expect(drawn('█', { foreground: 0xff0000, defaultColor: false, dim: true, rgb: true })).toContain('fill="#a10a0c"');
   expect(drawn('▒', { foreground: 0xff0000, defaultColor: false, rgb: true })).toContain('fill="#8a0c10"');
 });
 
-test('words that stand apart begin at their own cells, and a blank row is nothing', () => {
+test('separated words start at their own cells, and blank rows emit nothing', () => {
   expect(drawn('db  2.1 GB')).toBe(
     '<text x="0" y="15" textLength="20">db</text><text x="40" y="15" textLength="60">2.1 GB</text>',
   );

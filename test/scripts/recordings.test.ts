@@ -15,7 +15,7 @@ test('there is a recording of every scenario, and each is small', () => {
   for (const file of files) expect(statSync(join(root, file)).size, file).toBeLessThan(500_000);
 });
 
-test.each(files)('%s tells nothing of the machine it was made on, and no key, value or secret', (file) => {
+test.each(files)('%s leaks no host details, keys, values or secrets', (file) => {
   const text = textOf(file);
   expect(privateWords().filter((word) => text.includes(word))).toEqual([]);
   const hosts = [...text.matchAll(/https?:\/\/([^:/"]+)/g)].map(([, host]) => host);

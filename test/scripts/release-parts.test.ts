@@ -26,7 +26,7 @@ test('as it is installed, the example of the config file sets nothing', async ()
   }
 });
 
-test('the example of the config file is valid once it is no comment any more, and has every key', () => {
+test('the example config is valid when uncommented and has every key', () => {
   const config = parseConfig(configExample().replace(/^#(?=\w| {2})/gm, ''), 'config.yaml');
   const missing = Object.values<SettingRow>(settings).filter(({ config: key }) => config.valueAt(key) === undefined);
   expect(missing).toEqual([]);
@@ -34,7 +34,7 @@ test('the example of the config file is valid once it is no comment any more, an
   expect(config.view).toEqual(usualView);
 });
 
-test('every part that Bun names has its row, but for what Bun only imitates', () => {
+test('lists every component that Bun names, except those it only emulates', () => {
   const imitated = ['node', 'openssl', 'v8', 'uv', 'napi', 'modules', 'unicode', 'zig', 'uwebsockets'];
   const keys = runtimeParts.flatMap(({ versionKey }) => versionKey ?? []);
   expect([...keys, ...imitated].sort()).toEqual(Object.keys(versions).sort());
@@ -51,7 +51,7 @@ test('the notices of the executable have Bun, the texts of its licences and ever
   expect(notices).not.toContain('undefined');
 });
 
-test('the list of what is in the executable is CycloneDX 1.6 and has all of it', async () => {
+test("the executable's SBOM is complete CycloneDX 1.6", async () => {
   const bill = JSON.parse(await softwareBill(metafile, versions, { version: '1.2.3', date: new Date(0) }));
   expect(bill).toMatchObject({ bomFormat: 'CycloneDX', specVersion: '1.6' });
   expect(bill.metadata).toMatchObject({ timestamp: '1970-01-01T00:00:00.000Z', component: { version: '1.2.3' } });

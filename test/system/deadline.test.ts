@@ -8,7 +8,7 @@ test('a call that answers in time is passed on, its error too', async () => {
   await expect(answerWithin(Promise.reject(new Error('refused')), 1000)).rejects.toThrow('refused');
 });
 
-test('a call that never answers holds nobody up', async () => {
+test('a hung call does not block the caller', async () => {
   await expect(answerWithin(never, 10)).rejects.toThrow('no response within 10 ms');
 });
 
@@ -20,7 +20,7 @@ test('a signal ends the wait, also one that fired before', async () => {
   await expect(answerWithin(never, 60_000, stopping.signal)).rejects.toThrow('cancelled');
 });
 
-test('a wait without an error tells whether the work has ended', async () => {
+test('the non-throwing wait returns whether the work finished', async () => {
   expect(await endsWithin(Promise.resolve(), 1000)).toBe(true);
   expect(await endsWithin(never, 10)).toBe(false);
 });

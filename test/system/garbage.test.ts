@@ -37,7 +37,7 @@ test.each([
   expect(full).toEqual([samples, 2 * samples]);
 });
 
-test('Node.js is left to itself', () => {
+test('does not force collection on Node.js', () => {
   let now = 0;
   const collect = createGarbageCollection(undefined, () => now);
   now = 60_000;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runInSlices } from '../../src/system/slices.ts';
 
-test('long work lets timers run, tells how far it is, and gives its result', async () => {
+test('long work yields to timers, reports progress and returns its result', async () => {
   let ticks = 0;
   const told: number[] = [];
   const timer = setInterval(() => {

@@ -17,7 +17,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 const create = (replace = false) => createWholeFile(path, { replace });
 const text = () => readFileSync(path, 'utf8');
 
-test('a file has its name when it is whole, and not before', async () => {
+test('a file gets its final name only when complete', async () => {
   const file = await create();
   const large = Buffer.alloc(2_500_000, 'etcdoc ');
   for (const bytes of [Buffer.from('first '), large, Buffer.from(' last')]) await file.write(bytes);
@@ -32,7 +32,7 @@ test('a file has its name when it is whole, and not before', async () => {
   expect(text()).toBe(`first ${large} last`);
 });
 
-test('nothing stays of one that is not finished', async () => {
+test('an unfinished file leaves nothing behind', async () => {
   const file = await create();
   await file.write(Buffer.alloc(3_000_000));
   await file.close();
@@ -52,7 +52,7 @@ test('a name that is taken is refused before anything is written, and when it wa
   expect(readdirSync(directory)).toEqual(['backup.db']);
 });
 
-test('a file that may be replaced stays until the new one is whole', async () => {
+test('a replaced file stays until the new one is complete', async () => {
   writeFileSync(path, 'old');
   for (const end of ['old', 'new']) {
     const file = await create(true);
@@ -66,7 +66,7 @@ test('a file that may be replaced stays until the new one is whole', async () =>
   expect(readdirSync(directory)).toEqual(['backup.db']);
 });
 
-test('only a regular file is replaced, and a directory is no name', async () => {
+test('replaces only regular files and rejects a directory', async () => {
   const refused = (name: string) => createWholeFile(name, { replace: true }).catch(({ code }) => code);
   symlinkSync('/dev/null', path);
   expect(await refused('/dev/null')).toBe('EFTYPE');
@@ -75,7 +75,7 @@ test('only a regular file is replaced, and a directory is no name', async () => 
   expect(await refused(join(directory, 'none', 'backup.db'))).toBe('ENOENT');
 });
 
-test('what a killed process has left is removed, and what may still be written is named', async () => {
+test("removes a killed process's leftovers and reports files that may still be in use", async () => {
   const dead = spawnSync('true').pid;
   const mark = (pid: number) => ownMark().replace(/\d+$/, String(pid));
   const hidden = (of: string) => join(directory, `.backup.db.etcdoc-${of}-0a1b2c`);
@@ -92,7 +92,7 @@ test('what a killed process has left is removed, and what may still be written i
   ).toEqual([...kept, foreign].sort());
 });
 
-test('of a process it is known that it has ended only where it could be seen', () => {
+test('a process counts as exited only if it would be visible', () => {
   expect(hasSurelyEnded(ownMark())).toBe(false);
   const [place] = ownMark().split(/-\d+$/);
   const dead = spawnSync('true').pid;
@@ -100,7 +100,7 @@ test('of a process it is known that it has ended only where it could be seen', (
   for (const other of [`0123456789ab-1-${dead}`, `unknown-${dead}`, 'x', '']) expect(hasSurelyEnded(other)).toBe(false);
 });
 
-test.each(['free', 'taken'])('where a file can have one name only, its name is %s', async (name) => {
+test.each(['free', 'taken'])('without hard links, the file name is %s', async (name) => {
   const module = new URL('../../src/system/whole-file.ts', import.meta.url).href;
   const script = `
     import { writeFileSync } from 'node:fs';

@@ -38,7 +38,7 @@ test('o writes the sample and the screen, readable by the owner alone, and says 
   expect(readdirSync(cwd)).toHaveLength(4);
 });
 
-test('O writes the report of what is held, and says where', async () => {
+test('O writes a report of the retained history and shows its path', async () => {
   const cwd = temporaryDirectory();
   const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, cwd });
   await pressAll(terminal, [['O', /wrote .*\.html/]]);

@@ -43,25 +43,28 @@ test.each([
   [120, 40],
   [80, 24],
   [60, 12],
-] as const)('hostile names, versions, errors and marks are shown, never obeyed, at %dx%d', async (columns, rows) => {
-  const terminal = await openReplay(hostileRecording(), [], { columns, rows });
-  let output = await repaint(terminal);
-  await fitsExactly(terminal, 'the panes', columns);
-  for (const [key, what] of views) {
-    // Nothing but keys changes the screen at the end of a recording.
-    const before = terminal.screen();
-    await pressAll(terminal, [[key, (screen) => screen !== before]]);
-    output += await repaint(terminal);
-    await fitsExactly(terminal, what, columns);
-  }
-  expect(output.replaceAll(own, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
-  expect(terminal.title).toBe('');
-  expect(terminal.alternateScreen).toBe(true);
-  expect(terminal.cursorHidden).toBe(true);
-  expect(terminal.scrolls).toBe(0);
-  terminal.send('q');
-  expect(await terminal.exited).toMatchObject({ code: 0 });
-});
+] as const)(
+  'displays hostile names, versions, errors and marks without interpreting them at %dx%d',
+  async (columns, rows) => {
+    const terminal = await openReplay(hostileRecording(), [], { columns, rows });
+    let output = await repaint(terminal);
+    await fitsExactly(terminal, 'the panes', columns);
+    for (const [key, what] of views) {
+      // Nothing but keys changes the screen at the end of a recording.
+      const before = terminal.screen();
+      await pressAll(terminal, [[key, (screen) => screen !== before]]);
+      output += await repaint(terminal);
+      await fitsExactly(terminal, what, columns);
+    }
+    expect(output.replaceAll(own, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
+    expect(terminal.title).toBe('');
+    expect(terminal.alternateScreen).toBe(true);
+    expect(terminal.cursorHidden).toBe(true);
+    expect(terminal.scrolls).toBe(0);
+    terminal.send('q');
+    expect(await terminal.exited).toMatchObject({ code: 0 });
+  },
+);
 
 /** No cell but those of the state in line 1 has a background, and no row is longer than the terminal is wide. */
 async function fitsExactly(terminal: Terminal, what: string, columns: number): Promise<void> {
@@ -99,7 +102,7 @@ const speakers: Readonly<Record<string, () => Promise<{ readonly url: string; re
     },
   };
 
-test.each(Object.entries(speakers))('%s that is hostile is shown, never obeyed', async (_, start) => {
+test.each(Object.entries(speakers))('hostile %s is displayed, never interpreted', async (_, start) => {
   const server = await start();
   onTestFinished(() => server.close());
   const terminal = await openTop(['--endpoints', server.url], { columns: 120, rows: 40 });
@@ -115,7 +118,7 @@ test.each(Object.entries(speakers))('%s that is hostile is shown, never obeyed',
   expect(`${plain.stdout}${plain.stderr}`.replaceAll('\n', '').match(controls) ?? []).toEqual([]);
 });
 
-test('what stands right of a hostile name stands where it stood beside a plain one', async () => {
+test('a hostile name does not shift the columns to its right', async () => {
   const terminal = await openReplay(hostileRecording(), [], { columns: 120, rows: 40 });
   const lines = terminal.lines();
   const head = lines.findIndex((line) => line.startsWith('  MEMBER '));

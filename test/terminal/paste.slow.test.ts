@@ -12,7 +12,7 @@ test.each([
   ['marked as one by the terminal', 9000, '\x1b[200~', '\x1b[201~'],
   // As much as a terminal holds: it comes without a pause.
   ['not marked', 300, '', ''],
-])('a paste that is %s sets no key off; a prompt takes it as text', async (_, lines, begin, end) => {
+])('a paste that is %s triggers no key, and a prompt takes it as text', async (_, lines, begin, end) => {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-paste-'));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
   const terminal = await openReplay(fixture('slow-disk'), [], { columns: 120, rows: 40, cwd });

@@ -64,7 +64,7 @@ test.each([
   ['render', 'broken while drawing'],
   ['throw', 'broken timer'],
   ['rejection', 'broken promise'],
-])('an error (%s) restores the terminal and is told after the screen is left', async (how, text) => {
+])('an error (%s) is printed after the terminal is restored', async (how, text) => {
   const terminal = await started(`${process.execPath} ${broken} ${how} ${fixture('healthy-3')}`);
   terminal.takeOutput();
   terminal.send('r');
@@ -75,7 +75,7 @@ test.each([
   expect(output.length).toBeLessThan(10_000);
 });
 
-test('a pane that fails says so in its own room, and keys go on', async () => {
+test('a failing pane shows the error in its own area, and keys still work', async () => {
   const terminal = await started(`${process.execPath} ${broken} pane ${fixture('healthy-3')}`);
   terminal.send('r');
   await terminal.until((screen) => screen.includes('cannot be shown: broken \\x1b[31mpane'), 'the broken pane');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { openTerminal } from './terminal.ts';
 
-test('the terminal of the tests holds what a program draws, and its exit code', async () => {
+test("the test terminal captures a program's screen and exit code", async () => {
   const terminal = openTerminal('/bin/sh', [
     '-c',
     'printf "\\033[?1049h\\033[?25lhello\\033[2;3Hthere"; read line; printf "\\033[?25h\\033[?1049l"; exit 7',
@@ -19,7 +19,7 @@ test('the terminal of the tests holds what a program draws, and its exit code', 
   await terminal.close();
 });
 
-test('the terminal of the tests counts scrolled rows, knows the title and the width it was made to', async () => {
+test('the test terminal tracks scrolled rows, title and width', async () => {
   const terminal = openTerminal(
     '/bin/sh',
     ['-c', 'printf "\\033[?1049h\\033[?7l\\033]0;named\\007"; seq 1 7; read line; stty size; read line'],
@@ -35,7 +35,7 @@ test('the terminal of the tests counts scrolled rows, knows the title and the wi
   await terminal.close();
 });
 
-test('the terminal of the tests shows all that a program wrote, also where this process has no time to read it', async () => {
+test('the test terminal captures all output even while this process is busy', async () => {
   const terminal = openTerminal('/bin/sh', ['-c', 'seq 1 3000; echo the end']);
   let isBusy = true;
   const beBusy = () => {

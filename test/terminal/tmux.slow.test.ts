@@ -46,7 +46,7 @@ async function startTmux() {
   return { tmux, shows, isLeft, startTop };
 }
 
-test('in tmux: drawn, keys act, a resize is followed, and the shell stands where it stood', async () => {
+test('in tmux: renders, handles keys and resizes, and restores the shell', async () => {
   const { tmux, shows, isLeft, startTop } = await startTmux();
   startTop();
   await shows((text) => showsEnd(text) && showsFrame(text) && /▁/.test(text));

@@ -25,7 +25,7 @@ test.each([
   expect(clean(from)).toBe(to);
 });
 
-test('nothing that a terminal obeys, reorders or hides is left, whatever comes in', () => {
+test('strips all control, reordering and invisible characters', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const shown = clean(text);
@@ -46,7 +46,7 @@ test('an ASCII terminal gets printable ASCII, one column per character', () => {
   );
 });
 
-test('no other file says by itself that a text is printable', () => {
+test('no other file marks text as printable', () => {
   const claims = globSync('src/**/*.{ts,tsx}').filter((file) =>
     readFileSync(file, 'utf8').includes('as PrintableText'),
   );

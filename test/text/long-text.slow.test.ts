@@ -18,7 +18,7 @@ const shapes: Readonly<Record<string, string>> = {
 
 describe.each(Object.entries(shapes))('a long text of %s', (_, piece) => {
   // The short one first: where time grows with the square, the long one would take hours.
-  test.each([60_000, 1_000_000])('of %i characters is made safe in no time', (length) => {
+  test.each([60_000, 1_000_000])('of %i characters is sanitized quickly', (length) => {
     const run = piece.repeat(length / piece.length);
     // Behind a URL, and alone.
     for (const text of [run, `é http://a?${run}é`, `${run}!`]) {
@@ -28,7 +28,7 @@ describe.each(Object.entries(shapes))('a long text of %s', (_, piece) => {
   });
 });
 
-test('a text that comes in is cut to a stated length, and says so', () => {
+test('incoming text is truncated to a stated length, with a marker', () => {
   const name = 'm'.repeat(60_000);
   expect(shorten(name)).toHaveLength(longestText);
   expect(shorten(name)).toMatch(/^m+\.\.\. \(60000 characters\)$/);

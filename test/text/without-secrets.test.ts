@@ -6,7 +6,7 @@ test.each([
   ['https://root:p@ss@w0rd@cp-1/metrics', 'https://cp-1/metrics'],
   ['(https://cp-1/metrics?token=s3cret).', '(https://cp-1/metrics?...).'],
   ['https://cp-1/metrics?mail=a@b, then x@y', 'https://cp-1/metrics?..., then x@y'],
-])('%s is passed on as %s, however often', (text, wanted) => {
+])('%s is redacted to %s, idempotently', (text, wanted) => {
   expect(withoutSecrets(text)).toBe(wanted);
   expect(withoutSecrets(withoutSecrets(text))).toBe(wanted);
 });

@@ -76,7 +76,7 @@ describe('an action on the cluster', () => {
     expect(asked).toEqual(['defrag', 'agreed']);
   });
 
-  test('goes on while the screen shows the cluster; its key shows how far it is, and Esc does not end it', async () => {
+  test('continues in the background; its key shows progress, and Esc does not cancel it', async () => {
     const { press, go } = acting();
     press('X', 'down', 'enter');
     await settled();
@@ -90,7 +90,7 @@ describe('an action on the cluster', () => {
     expect(press().actionRun).toMatchObject({ running: false, outcomes: [outcome], result: { how: 'done' } });
   });
 
-  test('is given up by Esc while it asks', async () => {
+  test('is canceled by Esc at the prompt', async () => {
     const { press, asked } = acting();
     press('X', 'down', 'enter');
     await settled();
@@ -112,7 +112,7 @@ describe('an action on the cluster', () => {
   });
 });
 
-test('the key does what the first step says that etcdoc can do', () => {
+test('the key runs the action that the first step offers', () => {
   const { moveLeader, etcdctl, rescue } = commandsFor(undefined);
   const [, other] = members;
   if (other === undefined) throw new Error('there is another member');
@@ -121,7 +121,7 @@ test('the key does what the first step says that etcdoc can do', () => {
   expect(ownActionOf(['look at the disk', etcdctl(other, 'member remove', '8e9e')])).toBeUndefined();
 });
 
-test('its page fills exactly its room, whatever a member is called', () => {
+test('the action page fills its area exactly for any member name', () => {
   if (!isPlan(plan)) throw new Error('there is a plan');
   fc.assert(
     fc.property(

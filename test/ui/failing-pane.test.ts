@@ -22,7 +22,7 @@ test.each([
   ['chart', 'writesPerSecond', {}],
   ['members', 'walFsyncP99', {}],
   ['chart', 'rangesPerSecond', { zoomed: true, focus: 'chart' }],
-] as const)('%s says that it failed and why, in its own room, and the others go on', (name, metric, state) => {
+] as const)('%s shows its error in its own area while other panes keep working', (name, metric, state) => {
   const [broken, well] = [screenWithout(metric, state), screenWithout(undefined, state)];
   const at = broken.indexOf(`${name} cannot be shown: bad\\x1b[2J number`);
   expect(at).toBeGreaterThan(1);

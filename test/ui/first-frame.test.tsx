@@ -33,7 +33,7 @@ function notingTerminal() {
   };
 }
 
-test('the terminal is set before anything is drawn on it: keys are keys, and long lines end at the edge', async () => {
+test('configures key input and disables line wrapping before the first frame', async () => {
   const { asked, streams } = notingTerminal();
   const { host } = hostOf(monitorOf([scenarios['slow-disk'] ?? clusterView([])]));
   const screen = createScreen(host, {

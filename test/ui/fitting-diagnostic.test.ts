@@ -46,7 +46,7 @@ test.each([
 });
 
 describe('D', () => {
-  test('opens on the diagnostic that fits the trouble, runs nothing, and closes again', async () => {
+  test('opens on the diagnostic for the current problem, runs nothing, and closes again', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
     expect(seenAfter('D')).toMatch(/^> d {2}disk /m);
     expect(seenAfter('D')).not.toMatch(/^Diagnostics$/m);

@@ -97,7 +97,7 @@ function frameFrom({ view, columns, rows, glyphs, message, ...state }: Given): F
   return frameAt(view, { columns, rows, look: { glyphs, colors: 'none' }, state: { ...state, ...said } });
 }
 
-test('a frame fits its terminal, no pane fails, and no outside text is a control in it', () => {
+test('a frame fits its terminal, no pane fails, and untrusted text injects no control sequence', () => {
   fc.assert(
     fc.property(given, (parts) => {
       const frame = frameFrom(parts);

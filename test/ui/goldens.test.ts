@@ -18,7 +18,7 @@ const cases = Object.entries(scenarios).flatMap(([name, view]) =>
   sizes.map(([columns, rows]) => ({ name, view, columns, rows })),
 );
 
-describe('frames look as they did when a person last agreed (npm run goldens writes them anew)', () => {
+describe('frames match the golden files (update with npm run goldens)', () => {
   test.each(cases)('$name $columns x $rows', async ({ name, view, columns, rows }) => {
     const { host } = hostOf(monitorOf([view]));
     const frame = frameOf(host, initialState, { glyphs: 'ascii', colors: 'none' }, columns, rows);

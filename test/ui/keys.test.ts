@@ -70,7 +70,7 @@ describe('the keymap', () => {
     expect(designed.split(' ').filter((key) => rowOf(key) === undefined)).toEqual([]);
   });
 
-  test('tells help and README each key with a sentence', () => {
+  test('describes each key for help and README', () => {
     for (const { keys, help, group } of keyRows()) {
       expect(keys).not.toBe('');
       expect(help.length).toBeGreaterThan(3);
@@ -83,7 +83,7 @@ describe('the keymap', () => {
     });
   });
 
-  test('writes keys for people', () => {
+  test('formats keys for display', () => {
     expect(['ctrl-l', 'space', 'shift-tab', 'q'].map(shownKey)).toEqual(['Ctrl-L', 'Space', 'Shift-Tab', 'q']);
   });
 });

@@ -80,7 +80,7 @@ function sketch(columns: number, rows: number, needs: Needs, state: Partial<UiSt
     .join(' | ');
 }
 
-describe('room', () => {
+describe('space', () => {
   test.each([
     [120, 40, healthy, 'fsync commit load | events writers'],
     [200, 50, healthy, 'fsync commit load database | events writers'],

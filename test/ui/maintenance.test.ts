@@ -58,7 +58,7 @@ test('GO ends when no samples come any more', () => {
   expect(plainText(framesOf(hourUntil(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
 });
 
-test('steps and the words of a person are marks on the chart', () => {
+test('steps and user notes are marks on the chart', () => {
   const at = wallAt(170);
   const samples = hourUntil(180).map((sample) =>
     sample.at === at ? { ...sample, marks: [{ at, text: '再起動' }] } : sample,

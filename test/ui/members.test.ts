@@ -20,7 +20,7 @@ const shown = (columns: number, wanted: UiState['columns'] = {}, view = clusterV
   tableShape(view, columns, wanted, look).columns.map(({ header }) => header);
 
 describe('the columns', () => {
-  test.each([56, 60, 80, 120, 160, 200])('stand by weight, in the order of the table, at %d', (columns) => {
+  test.each([56, 60, 80, 120, 160, 200])('are chosen by weight and shown in table order at %d', (columns) => {
     const headers = shown(columns);
     const order = optionalColumns.map(({ key }) => key);
     const keys = tableShape(clusterView([memberView('cp-1')]), columns, {}, look).columns.map(({ key }) => key);
@@ -29,7 +29,7 @@ describe('the columns', () => {
     expect(headers.length).toBe(new Set(headers).size);
   });
 
-  test('follow a person before any weight', () => {
+  test("follow the user's choice over weight", () => {
     const [last] = optionalColumns.toSorted((a, b) => a.weight - b.weight);
     if (last === undefined) throw new Error('no columns');
     expect(shown(80)).not.toContain(last.header);
@@ -37,7 +37,7 @@ describe('the columns', () => {
     expect(shown(80, { walFsyncP99: false })).not.toContain('fsync');
   });
 
-  test('include both sparklines at every width, and have their heads over the ends of their figures', () => {
+  test('include both sparklines at every width, with headers right-aligned to their values', () => {
     const view = clusterView([memberView('cp-1'), memberView('cp-2', { role: 'leader' })]);
     const ends = (text: string) => [...text.matchAll(/\S(?= {2}|$)/g)].map(({ index }) => index);
     for (let columns = 56; columns <= 200; columns += 3) {
@@ -56,7 +56,7 @@ describe('the columns', () => {
 });
 
 describe('a line', () => {
-  test('marks what is beyond a bound without colour', () => {
+  test('marks threshold breaches without color', () => {
     const slow = memberView('cp-3', {
       level: 'warning',
       health: 'SLOW',
@@ -76,13 +76,13 @@ describe('a line', () => {
     expect(rowOf(odd)).toMatch(/x~$/);
   });
 
-  test('says `...` for what needs more history and `-` for what nobody knows', () => {
+  test('shows `...` when more history is needed and `-` for unknown values', () => {
     const collecting = memberView('cp-3', { readings: readingsOf({}, { reason: 'collecting', secondsLeft: 40 }) });
     expect(rowOf(collecting)).toContain('... ');
     expect(rowOf(memberView('cp-3', { readings: readingsOf({ walFsyncP99: undefined }) }))).toContain(' - ');
   });
 
-  test('of a member without metrics keeps what gRPC tells', () => {
+  test('of a member without metrics keeps its gRPC values', () => {
     const readings = readingsOf(
       { dbSizeBytes: 2 ** 31, raftIndexLag: 7, statusRttSeconds: 0.001 },
       { reason: 'no-metrics' },
@@ -91,13 +91,13 @@ describe('a line', () => {
     expect(rowOf(member, 120)).toContain('2.0G');
   });
 
-  test('that is selected is told from the others without colour', () => {
+  test('that is selected is distinguishable without color', () => {
     const view = clusterView([memberView('a'), memberView('b', { id: 'b' })]);
     const { rows } = selectMembers(stage({ view, rows: 3, state: { ...initialState, selected: 'b' } }));
     expect(rows.map(({ cells }) => cells.name?.some(({ tone }) => tone === 'selected'))).toEqual([false, true]);
   });
 
-  test('stays in sight in a list longer than its room, and the rest is counted', () => {
+  test('stays visible in an overflowing list, and the rest are counted', () => {
     const members = Array.from({ length: 20 }, (_, index) => memberView(`m${index}`, { id: `${index}` }));
     const lines = table(clusterView(members), 80, 6, { selected: '17' });
     expect(lines).toHaveLength(6);
@@ -106,7 +106,7 @@ describe('a line', () => {
   });
 });
 
-test('a sick member has a line where not all have one, and the others keep their order', () => {
+test('an unhealthy member stays visible when not all fit, and the others keep their order', () => {
   const members = Array.from({ length: 5 }, (_, index) =>
     memberView(`cp-${index + 1}`, { id: `${index}`, ...(index === 4 && { level: 'critical' }) }),
   );
@@ -164,7 +164,7 @@ describe('order', () => {
     expect(sortableColumns(view, 200, {}, look)).toEqual(['given', 'health', 'role', ...keys]);
   });
 
-  test('has the sick ones first where not all have a line', () => {
+  test('puts unhealthy members first when not all fit', () => {
     const many = Array.from({ length: 9 }, (_, index) =>
       memberView(`m${index}`, index === 8 ? { level: 'critical' } : {}),
     );

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { optionalColumns } from '../../src/ui/members/columns.ts';
 import { healthy, screenOf } from './screen-of.ts';
 
-describe('over the screen', () => {
+describe('overlays and prompts', () => {
   test('Esc undoes one thing at a time', () => {
     const { press } = screenOf();
     press('/', ...'cp-3', 'enter', '7', 'e', '?');
@@ -43,20 +43,20 @@ describe('over the screen', () => {
     expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, focus, ...(selected && { selected }) });
   });
 
-  test('Enter on a chart shows it alone, and again gives the room back', () => {
+  test('Enter toggles zoom on a chart', () => {
     const { press } = screenOf();
     expect(press('3', 'enter')).toMatchObject({ focus: 'chart', zoomed: true });
     expect(press('enter').zoomed).toBe(false);
   });
 
-  test('Esc goes back from the past to what is now, after all that lies over it', () => {
+  test('Esc returns to live after closing all overlays', () => {
     const { press } = screenOf();
     expect(press('[', '[', '?').paused).toBe(27);
     expect(press('esc').paused).toBe(27);
     expect(press('esc').paused).toBeUndefined();
   });
 
-  test('the filter works while it is typed, and Esc takes it back', () => {
+  test('the filter applies while typing, and Esc clears it', () => {
     const { press } = screenOf();
     const shown = (...keys: string[]) => press(...keys).overlay;
     expect(shown('/', ...'cp-3')).toMatchObject({ kind: 'prompt', ask: 'filter' });
@@ -65,14 +65,14 @@ describe('over the screen', () => {
     expect(press('esc')).toMatchObject({ filter: '', overlay: { kind: 'none' } });
   });
 
-  test('m and Enter mark the moment without a word', () => {
+  test('m and Enter add a mark without text', () => {
     const { press, asked } = screenOf();
     press('m', 'enter');
     expect(asked).toHaveLength(1);
     expect(asked[0]).toMatch(/^mark/);
   });
 
-  test('x hides what is over and shows it again; the log keeps all', () => {
+  test('x toggles resolved entries, and the event log keeps all', () => {
     const { press, screen } = screenOf();
     const before = screen.frame().view?.events;
     expect(press('x').ongoingOnly).toBe(true);
@@ -109,7 +109,7 @@ describe('diagnostics', () => {
     expect(cancelled).toBe(true);
   });
 
-  test('that ask run when Enter agrees; Esc says no', async () => {
+  test('that need confirmation run on Enter and cancel on Esc', async () => {
     const answers: boolean[] = [];
     const { press } = screenOf({
       diagnostics: [entry],
@@ -151,7 +151,7 @@ describe('diagnostics', () => {
   });
 });
 
-describe('what leaves the screen', () => {
+describe('exports', () => {
   test('y, o and R answer in the status line', async () => {
     const { press, screen } = screenOf();
     const said = async (key: string) => {
@@ -165,7 +165,7 @@ describe('what leaves the screen', () => {
     expect(await said('R')).toBe('recording');
   });
 
-  test('a failure is said, not thrown', async () => {
+  test('a failure is reported, not thrown', async () => {
     const { press, screen } = screenOf({ copy: async () => Promise.reject(new Error('disk full')) });
     press('y');
     await new Promise((resolve) => setTimeout(resolve));

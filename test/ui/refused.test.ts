@@ -8,19 +8,16 @@ const lies = /\bdown\b|unreachable|not respond|no response|HEALTHY/i;
 const denied = { status: false, page: false, error: 'auth' } as const;
 const metricsOnly = (at: number) => ({ ...denied, page: pageAfter(at) });
 
-test.each([60, 80, 120])(
-  'who may not see the Status reads why, and of no member that it is down: %i columns',
-  (columns) => {
-    const nothing = viewAfter(30, () => ({ a: denied, b: denied, c: denied }));
-    const pages = viewAfter(30, (at) => ({ a: metricsOnly(at), b: metricsOnly(at), c: metricsOnly(at) }));
-    for (const view of [nothing, pages]) {
-      const text = seen(view, { columns, rows: 40, host: { now: () => view.at } });
-      expect(text).toContain('UNKNOWN');
-      expect(text.replaceAll(/\s+/g, ' ')).toContain('Status requires the root');
-      expect(text).not.toMatch(lies);
-    }
-  },
-);
+test.each([60, 80, 120])('a user denied Status sees why, and no member is shown as down: %i columns', (columns) => {
+  const nothing = viewAfter(30, () => ({ a: denied, b: denied, c: denied }));
+  const pages = viewAfter(30, (at) => ({ a: metricsOnly(at), b: metricsOnly(at), c: metricsOnly(at) }));
+  for (const view of [nothing, pages]) {
+    const text = seen(view, { columns, rows: 40, host: { now: () => view.at } });
+    expect(text).toContain('UNKNOWN');
+    expect(text.replaceAll(/\s+/g, ' ')).toContain('Status requires the root');
+    expect(text).not.toMatch(lies);
+  }
+});
 
 test('before any member is known the missing user is named, and the flag', () => {
   const error = { kind: 'auth', code: 'user-required', text: 'etcdserver: user name is empty' } as const;

@@ -38,7 +38,7 @@ async function open(options: TerminalOptions = {}, args: readonly string[] = [])
 
 const left = (output: string) => output.lastIndexOf('\u001b[?1049l');
 
-describe('the terminal is itself again', () => {
+describe('restores the terminal', () => {
   test.each([
     ['q', 'quit'],
     ['\u0003', 'quit'],
@@ -67,7 +67,7 @@ describe('the terminal is itself again', () => {
   test.each([
     ['throw', 'thrown outside'],
     ['reject', 'rejected outside'],
-  ])('after a %s, and what broke is said after it', async (key, text) => {
+  ])('after a %s, and then prints the error', async (key, text) => {
     const shown = await open({}, [key]);
     shown.send('r');
     expect((await shown.exited).code).not.toBe(0);
@@ -88,7 +88,7 @@ describe('on a terminal', () => {
     await shown.until(showsFrame, 'the screen again');
   });
 
-  test('a storm of sizes ends in the frame of the last one', async () => {
+  test('a burst of resizes ends with a frame of the last size', async () => {
     const shown = await open();
     const first = shown.screen();
     for (const [columns, rows] of [
@@ -166,7 +166,7 @@ describe('on a terminal', () => {
     expect(shown.takeOutput()).not.toMatch(/\u001b\[(3[0-7]|9[0-7]|38|4[0-8]|10[0-7])[;m]/);
   });
 
-  test('below 40x6 it is the state, and what still works where there is a second line', async () => {
+  test('below 40x6 shows the state, plus what still works if there is a second line', async () => {
     const shown = await open({ columns: 39, rows: 5 });
     expect(shown.lines()[0]).toMatch(/^ DEGRADED {2}cp-3 has a slow disk\./);
     expect(shown.lines()[1]).toMatch(/^Reads and writes work\./);

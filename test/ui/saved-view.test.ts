@@ -40,7 +40,7 @@ const around: fc.Arbitrary<Pick<Host, 'intervalSeconds' | 'config'>> = fc.record
   }),
 });
 
-test('a screen starts as it was left once its lines are in the config file', () => {
+test('a view saved in the config file is restored at startup', () => {
   fc.assert(
     fc.property(kept, around, (changes, host) => {
       const left: UiState = { ...initialState, ...changes, filter: 'cp', zoomed: true };
@@ -78,9 +78,9 @@ describe('the lines for the config file', () => {
     ]);
   });
 
-  test('are none where nothing was changed', () => expect(viewLines(viewOf(initialState, host))).toEqual([]));
+  test('are empty if nothing changed', () => expect(viewLines(viewOf(initialState, host))).toEqual([]));
 
-  test('with the defaults are comments, and mean the defaults once they are none', () => {
+  test('with defaults are commented out, and yield the defaults when uncommented', () => {
     const lines = usualLines();
     expect(lines.filter((line) => !line.startsWith('#'))).toEqual([]);
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
@@ -91,5 +91,5 @@ describe('the lines for the config file', () => {
 describe('the names in the config file', () => {
   test('are those of the panes', () => expect(panes.map(({ id }) => id)).toEqual(paneIds));
   test('are those of the columns', () => expect(optionalColumns.map(({ key }) => key)).toEqual(columnIds));
-  test('leave a screen of which nothing is said as it is', () => expect(stateOfView({})).toEqual(initialState));
+  test('leave an unconfigured screen unchanged', () => expect(stateOfView({})).toEqual(initialState));
 });

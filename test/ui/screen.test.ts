@@ -7,13 +7,13 @@ import { scenarios } from './scenarios.ts';
 import { healthy, past, screenOf } from './screen-of.ts';
 
 describe('time', () => {
-  test('Space holds the display and lets it go', () => {
+  test('Space pauses and resumes the display', () => {
     const { press } = screenOf();
     expect(press('space').paused).toBe(29);
     expect(press('space').paused).toBeUndefined();
   });
 
-  test('stepping holds, stays within what is held, and End is live again', () => {
+  test('stepping pauses and stays within history, and End returns to live', () => {
     const { press, screen } = screenOf();
     expect(press('[', '[').paused).toBe(27);
     expect(screen.frame().view?.at).toBe(at - 4000);
@@ -60,7 +60,7 @@ describe('time', () => {
     expect(asked).toEqual([]);
   });
 
-  test('a replay is played faster and slower, stands still while it is held, and says its pace and its end', () => {
+  test('a replay can speed up, slow down and pause, and shows its speed and end', () => {
     const asked: string[] = [];
     const replay = { speed: 5, ended: false };
     const { press, screen } = screenOf({
@@ -85,7 +85,7 @@ describe('time', () => {
 });
 
 describe('moving', () => {
-  test('a burst of keys is every key of it', () => {
+  test('handles every key in a burst', () => {
     const { press } = screenOf();
     const quiet = { ctrl: false, meta: false, shift: false } as Parameters<typeof keyNames>[1];
     const [, second] = healthy.members;
@@ -145,7 +145,7 @@ describe('keys go to what is on the screen', () => {
 });
 
 describe('the watchdog', () => {
-  test('a loop that brings nothing makes the screen stale without a new view', () => {
+  test('a stalled loop marks the screen stale without a new view', () => {
     let now = at;
     const { screen } = screenOf({ now: () => now });
     const version = screen.version();

@@ -268,7 +268,7 @@ describe('levels', () => {
         expect([after, level, value]).toEqual([after, 'ok', expect.closeTo(0.002, 3)]);
       }
     });
-    test('soon, where all were slow', () =>
+    test('soon after a period in which all fsyncs were slow', () =>
       expect(
         fsync(ended + 2, 20)
           .slice(-2)

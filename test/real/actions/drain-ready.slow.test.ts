@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-test('low uptime alone is not a return, and a restart before the wait counts only if declared', async () => {
+test('low uptime alone is not a return, and a restart before the wait counts only with --since', async () => {
   const name = cluster.members[0]?.name ?? '';
   const early = await program.run(['drain-ready', name, '--wait', '--timeout', '4s']);
   expect({ code: early.code, stdout: early.stdout }).toMatchObject({

@@ -46,29 +46,34 @@ function channelTo({ clientUrl }: LabMember) {
   return channel;
 }
 
-test.each(versions)('etcd %s: reports too-large and gone errors with the client-facing message', async (version) => {
-  const member = memberAt(await lab.cluster({ version }), 0);
-  for (const value of 'abc') await member.api.put('key', value);
-  await member.api.compact(4n);
-  const channel = channelTo(member);
-  const oldRead = encodeMessage([
-    [1, 'key'],
-    [4, 2],
-  ]);
-  const oldWatch = encodeMessage([
-    [1, 'key'],
-    [3, 2],
-  ]);
-  const clients = [writeTooMuch(member), repeat(9, () => channel.call('etcdserverpb.KV/Range', oldRead))].map(lab.keep);
-  lab.keep(repeat(9, () => member.api.leaseKeepAlive(77n)));
-  const watches = channelTo(member);
-  lab.keep(
-    repeat(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
-  );
+test.each(versions)(
+  'etcd %s: reports oversized requests, compacted revisions and missing leases with the client-facing error',
+  async (version) => {
+    const member = memberAt(await lab.cluster({ version }), 0);
+    for (const value of 'abc') await member.api.put('key', value);
+    await member.api.compact(4n);
+    const channel = channelTo(member);
+    const oldRead = encodeMessage([
+      [1, 'key'],
+      [4, 2],
+    ]);
+    const oldWatch = encodeMessage([
+      [1, 'key'],
+      [3, 2],
+    ]);
+    const clients = [writeTooMuch(member), repeat(9, () => channel.call('etcdserverpb.KV/Range', oldRead))].map(
+      lab.keep,
+    );
+    lab.keep(repeat(9, () => member.api.leaseKeepAlive(77n)));
+    const watches = channelTo(member);
+    lab.keep(
+      repeat(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
+    );
 
-  await untilChecked(member, clients, [/\[requests-refused/, /compacted revision/, /lease not found/, /watches/]);
-  expect(clients.flatMap(({ errors }) => [...errors])).toHaveLength(3);
-});
+    await untilChecked(member, clients, [/\[requests-refused/, /compacted revision/, /lease not found/, /watches/]);
+    expect(clients.flatMap(({ errors }) => [...errors])).toHaveLength(3);
+  },
+);
 
 test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own calls", async (version) => {
   const cluster = await lab.cluster({ version, auth: { password: 'secret' } });

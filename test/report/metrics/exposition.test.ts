@@ -37,7 +37,7 @@ describe('the name of a metric', () => {
     ['keys', 'etcdoc_keys'],
   ] as const)('%s is %s', (id, name) => expect(metricName(id)).toBe(name));
 
-  test('is one of its own among all that is exported', () => {
+  test('is unique among exported metrics', () => {
     const names = [...viewFamilies(writtenTo(3))].map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     for (const id of metricIds) expect(names).toContain(metricName(id));
@@ -59,7 +59,7 @@ describe('a view as metrics', () => {
     expect(known).toBeGreaterThan(20);
   });
 
-  test('has who writes by resource, and as many series as there are wanted at most', async () => {
+  test('has writers by resource, up to the series limit', async () => {
     const few = await exposed(writtenTo(2));
     const writes = (resource: string) => `etcdoc_resource_writes_per_second{resource="${resource}"}`;
     expect([few.get(writes('resource-0')), few.get(writes('resource-1')), few.get(writes('others'))]).toEqual([
@@ -71,7 +71,7 @@ describe('a view as metrics', () => {
     expect(many.reduce((sum, [, value]) => sum + Number(value), 0)).toBe((300 * 301) / 2 + 1);
   });
 
-  test('has nothing but its absence of a member that does not answer', async () => {
+  test('exports only the down state of an unresponsive member', async () => {
     const series = await exposed(troubledView());
     const ofC = [...series].filter(([key]) => key.includes('member="c"'));
     expect(ofC).toContainEqual([`etcdoc_up${of('c')}`, 0]);
@@ -101,7 +101,7 @@ describe('a view as metrics', () => {
     expect(series.get('etcdoc_verdict{verdict="unknown"}')).toBe(1);
   });
 
-  test('that is too old says only that nobody answers', async () => {
+  test('that is stale reports only that no member responds', async () => {
     expect([...(await exposed(healthyView(), { silent: true }))]).toEqual(
       ['a', 'b', 'c'].map((name) => [`etcdoc_up${of(name)}`, 0]),
     );
@@ -130,7 +130,7 @@ describe('a view as metrics', () => {
 });
 
 describe('both formats', () => {
-  test('hold what names may hold, each series on a line of its own', async () => {
+  test('handle any name, with one series per line', async () => {
     await fc.assert(
       fc.asyncProperty(fc.string({ unit: 'binary', maxLength: 300 }), fc.double(), async (text, value) => {
         const families = [
@@ -161,7 +161,7 @@ describe('both formats', () => {
     expect(openMetricsFaults(await writeExposition(viewFamilies(view), 'openmetrics'))).toEqual([]);
   });
 
-  test('are chosen by what is accepted', () => {
+  test('are selected by the Accept header', () => {
     const prometheus =
       'application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1';
     expect(wantedFormat(prometheus)).toBe('openmetrics');

@@ -47,12 +47,12 @@ test.each(['', 'x', text])('a plain file comes as it is (%#)', async (plain) =>
   expect(await read(plain)).toEqual([{ name: 'FILE', packing: '', text: plain }]),
 );
 
-test.each(compressors)('%s is known by its bytes, and two files that were joined are both read', async (program) => {
+test.each(compressors)('detects %s by content and reads two concatenated files', async (program) => {
   const packed = compressed(program, text);
   expect(await read(Buffer.concat([packed, packed]))).toEqual([{ name: 'FILE', packing: program, text: text + text }]);
 });
 
-test.each(compressors)('%s that is cut off is not taken for whole', async (program) => {
+test.each(compressors)('truncated %s is not treated as complete', async (program) => {
   const packed = compressed(program, text);
   const [one] = await read(packed.subarray(0, packed.length >> 1));
   expect(one?.fault).toBe('cut');
@@ -65,7 +65,7 @@ test.each(compressors)('%s with a changed byte is broken', async (program) => {
   expect((await read(packed))[0]?.fault).toBe('broken');
 });
 
-test('of a gzip file that is cut off, all that it has is read', async () => {
+test('reads all available data from a truncated gzip file', async () => {
   const cut = compressed('gzip', text).subarray(0, 150_000);
   expect((await read(cut))[0]?.text).toBe(gunzipSync(cut, { finishFlush: constants.Z_SYNC_FLUSH }).toString());
 });
@@ -119,7 +119,7 @@ test('archives in archives are opened; a zip in one is named', async () => {
   ]);
 });
 
-test('unpacking has an end', async () => {
+test('decompression is bounded', async () => {
   const deep = Array.from({ length: 9 }).reduce<Buffer>((bytes) => compressed('gzip', bytes), Buffer.from('x'));
   expect(await read(deep)).toMatchObject([{ fault: 'refused' }]);
 });
@@ -140,7 +140,7 @@ test('a changed byte in a zip is noticed, and a password is named', async () => 
   ]);
 });
 
-test('what is not opened comes with the command that opens it', async () =>
+test('an unsupported format comes with the command that opens it', async () =>
   expect(await read('age-encryption.org/v1\n')).toMatchObject([
     {
       fault: 'refused',
@@ -157,7 +157,7 @@ test.each([
   expect(errors.map(whyUnread)).toEqual([why]);
 });
 
-test('it tells how much of the file itself is read', async () => {
+test('reports how much of the raw file has been read', async () => {
   const packed = compressed('gzip', text);
   writeFileSync(path, packed);
   const told: number[] = [];
@@ -174,7 +174,7 @@ test('a pipe that nobody writes to ends with the signal', async () => {
   await expect(reading()).rejects.toMatchObject({ name: 'TimeoutError' });
 });
 
-test('wherever an archive is cut or changed, reading it ends, and with words of ours', async () => {
+test('reading a truncated or corrupt archive always terminates, without raw library errors', async () => {
   const files = { a: text.slice(0, 3000), 'b.gz': compressed('gzip', text.slice(0, 3000)) };
   const wholes = [archived('tar', files), archived('zip', files), compressed('gzip', archived('tar', files))];
   await fc.assert(

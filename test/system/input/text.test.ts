@@ -19,7 +19,7 @@ const texts = fc
   .string({ unit: fc.constantFrom('a', ' ', '\n', 'µ', '€', '😀'), maxLength: 40 })
   .map((text) => `the beginning is ASCII${text}`);
 
-test.each(Object.entries(savedTexts))('%s gives the text, at once and in any pieces', (_, save) =>
+test.each(Object.entries(savedTexts))('decodes %s whole and in any chunks', (_, save) =>
   fc.assert(
     fc.asyncProperty(texts, fc.integer({ min: 1, max: 7 }), async (text, size) => {
       const bytes = save(text);
@@ -34,7 +34,7 @@ test.each(Object.entries(savedTexts))('%s gives the text, at once and in any pie
 test('a line of Windows-1252 in a file of UTF-8', () =>
   expect(decodeText(Buffer.concat([Buffer.from('ä\n'), Buffer.from([0xe4, 0x80])]))).toBe('ä\nä€'));
 
-test('lines come whole from any pieces, and of a long one its beginning', () =>
+test('reassembles lines from any chunks and truncates long ones', () =>
   fc.assert(
     fc.asyncProperty(fc.array(fc.string({ unit: fc.constantFrom('a', 'b', 'c', '\n') })), async (pieces) => {
       const expected = pieces.join('').split('\n');

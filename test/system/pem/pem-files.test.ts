@@ -39,7 +39,7 @@ function refusal(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | st
   return 'read';
 }
 
-describe('what is read', () => {
+describe('accepted input', () => {
   test.each(Object.entries(pastedPem))('%s', (_, save) => {
     expect(readCertificates(file('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
     expect(readKeyPair(file('cert', save(cert + ca)), file('key', save(key)))).toMatchObject({ cert: cert + ca, key });
@@ -140,13 +140,13 @@ describe('the wrong file is named, with its cause', () => {
     expect(said).not.toContain(key.split('\n')[2]?.slice(0, 12));
   });
 
-  test('the new file gets a name that none has', () => {
+  test('the new file gets an unused name', () => {
     file('taken-ca.pem', '');
     expect(() => readCertificates(file('taken.der', new X509Certificate(ca).raw))).toThrow(/taken-ca-2\.pem$/);
   });
 });
 
-test('the sound CAs of a damaged bundle are used, and that is said; a whole bundle stays while its file is half written', () => {
+test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bundle during a partial write', () => {
   const { path } = file('ca', ca + otherCa.slice(0, 200));
   const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
   expect(readTrusted({ path }).pem).toBe(ca);
@@ -160,7 +160,7 @@ test('the sound CAs of a damaged bundle are used, and that is said; a whole bund
   expect(() => readTrusted(file('ca', ca.slice(0, 200)))).toThrow('is damaged');
 });
 
-test('whatever is cut out of a bundle or put into it, no certificate is dropped without a word', () => {
+test('no edit to a bundle drops a certificate silently', () => {
   const bundle = ca + otherCa + cert;
   const place = fc.nat(bundle.length);
   fc.assert(
@@ -175,7 +175,7 @@ test('whatever is cut out of a bundle or put into it, no certificate is dropped 
 });
 
 test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\', '\n', 'LS0tLS1CRUdJT '])(
-  'a large file of %j is judged without delay',
+  'validates a large file of %j quickly',
   (piece) => {
     const content = `${ca}-----BEGIN CERTIFICATE-----\n${piece.repeat(500_000 / piece.length)}x`;
     const seconds = measureCpuSeconds(() => {

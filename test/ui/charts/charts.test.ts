@@ -16,7 +16,7 @@ const well = view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]
 const shownFor = (seen: ClusterView, chart?: ChartId) =>
   placeCharts(seen, diagnosisOf(seen), { ...calmState, chart }).map((placed) => placed.chart);
 
-describe('the places for charts', () => {
+describe('chart slots', () => {
   const slow = slowDisk({ causes: [causeOf({ cause: 'slow-disk', subject: 'd2034aa1', chart: 'fsync' })] });
 
   test.each([
@@ -27,7 +27,7 @@ describe('the places for charts', () => {
     expect(shownFor(seen, chart).slice(0, 4)).toEqual(expected);
   });
 
-  test('hold what gRPC tells where no member gives metrics', () => {
+  test('show gRPC data when no member has metrics', () => {
     const silent = view(['a', 'b'].map((id) => member(id, id, { access: 'api-only' })));
     expect(shownFor(silent).slice(0, 3)).toEqual(['load', 'database', 'answer-time']);
   });
@@ -37,7 +37,7 @@ describe('the places for charts', () => {
   });
 });
 
-test('the next chart goes through all of them, and then back to what the trouble asks for', () => {
+test('next chart cycles through all charts, then returns to the one for the current problem', () => {
   const seen: string[] = [];
   const next = (chart?: AnyChart) => nextChart(blankView, chart);
   for (let chart = next(); chart !== undefined; chart = next(chart)) seen.push(chart);
@@ -50,7 +50,7 @@ describe.each(chartIds)('the chart %s', (id) => {
     fc.constantFrom(undefined, Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, 0, -1, 1e300),
   );
 
-  test('fills exactly its room, whatever the values are', () =>
+  test('fills its area exactly for any values', () =>
     fc.assert(
       fc.property(
         fc.integer({ min: 20, max: 200 }),
@@ -70,7 +70,7 @@ describe.each(chartIds)('the chart %s', (id) => {
       { numRuns: 25 },
     ));
 
-  test('stands without members', () => {
+  test('renders without members', () => {
     expect(drawChart(id, { view: view([]), rows: 6 })).toHaveLength(6);
   });
 });

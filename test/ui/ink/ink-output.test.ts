@@ -83,7 +83,7 @@ describe('what the bundle draws is what Ink draws', () => {
     ['blocks and braille', [{ x: 3, y: 2, text: '▁▇│⣿' }]],
   ])('%s', (_, steps) => expectSame(steps));
 
-  test('whatever is written where', () => {
+  test('for any text at any position', () => {
     const text = fc
       .tuple(fc.constantFrom('a', 'mem 1 ', '▇▁', '日本', 'é', 'x\u0301', '  '), fc.boolean())
       .map(([plain, styled]) => (styled ? red(plain) : plain));

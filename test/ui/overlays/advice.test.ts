@@ -20,7 +20,7 @@ function calledWith(page: string, last: string): string[] {
   return execFileSync('sh', ['-c', script], { encoding: 'utf8' }).split('\n').slice(0, -1);
 }
 
-describe('a command is taken by a shell as it stands there', () => {
+describe('a command is valid shell as displayed', () => {
   const endpoints = [1, 2, 3, 4].map((number) => `https://10.0.0.${number}:2379`).join(',');
   const short = '/x/my own pki/ca.crt';
   const long = `/x/my pki/it's here/${'d'.repeat(150)}.crt`;
@@ -50,7 +50,7 @@ test('a cause has all its evidence and all its steps, however long', () => {
   expect(text).not.toContain('~');
 });
 
-test('what a cause explains is not said again, and what it does not explain has its own remedy', () => {
+test('explained findings are not repeated, and unexplained ones have their own remedy', () => {
   const { findings } = slowDisk();
   const [fsync, commit] = findings;
   if (fsync === undefined || commit === undefined) throw new Error('the slow disk has two findings');
@@ -61,12 +61,12 @@ test('what a cause explains is not said again, and what it does not explain has 
   expect(text).toContain('etcd FAQ');
 });
 
-test('the exports for short commands are said once', () => {
+test('shows the exports for short commands once', () => {
   const text = pageAbout({ exports: 'eval "$(etcdoc env)"', next: [{ command: 'etcdctl defrag' }] });
   expect(text.replace(/ \\\n +/g, ' ').split('on the main screen: eval "$(etcdoc env)"')).toHaveLength(2);
 });
 
-describe('what nobody could measure', () => {
+describe('an unmeasured check', () => {
   const blind = (id: string, fsync: Unknown, commit = fsync): MemberView => {
     const base = member(id, id);
     const without = (unknown: Unknown) => ({ level: 'unknown', unknown }) as const;
@@ -74,20 +74,20 @@ describe('what nobody could measure', () => {
   };
   const seen = (...members: readonly MemberView[]) => pageOf(view(members)).replace(/\s+/g, ' ');
 
-  test('is named, on whom, and why', () => {
+  test('is listed with its subject and reason', () => {
     const without = { reason: 'no-metrics' } as const;
     expect(seen(blind('x', without), blind('y', without))).toContain(
       'not measured on x, y: WAL fsync p99, backend commit p99 (no metrics)',
     );
   });
 
-  test('has the time that it still needs, one for all', () => {
+  test('shows one shared remaining time', () => {
     const young = (secondsLeft: number) => ({ reason: 'collecting', secondsLeft }) as const;
     expect(seen(blind('x', young(39.2)))).toContain('backend commit p99 (needs 40s more)');
     expect(seen(blind('x', young(2), young(39.2)))).toContain('(needs up to 40s more)');
   });
 });
 
-test('a cluster that is well has nothing on it', () => {
+test('is empty for a healthy cluster', () => {
   expect(pageOf(view([member('a', 'cp-1')]))).toContain('no problem was found in what could be measured');
 });

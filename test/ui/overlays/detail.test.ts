@@ -34,17 +34,17 @@ test('quantiles and buckets are those of the window', () => {
   expect(text).toContain('backend commit  no observations in the window');
 });
 
-describe('where the metrics came from', () => {
+describe('the metrics source', () => {
   const read: MetricsSample = {
     ...{ set: { shape: shapeOf([]), values: new Float64Array() }, from: 'http://cp-1:2381/metrics' },
     ...{ mono: 0, seconds: 0.004, bytes: 184_320 },
   };
 
-  test('is their address, with size and time', () => {
+  test('shows the address, size and time', () => {
     expect(detailOf({}, { metrics: read })).toMatch(/metrics from +http:\/\/cp-1:2381\/metrics 180K in 4 ms/);
   });
 
-  test('is nowhere where they do not answer, with what was tried', () => {
+  test('lists the attempts when none responds', () => {
     const text = detailOf(
       { access: 'api-only' },
       { metricsError: { kind: 'http', text: 'http://cp-1:2381/metrics: 403' } },
@@ -55,7 +55,7 @@ describe('where the metrics came from', () => {
     expect(detailOf({}, {})).toMatch(/metrics from +nowhere$/m);
   });
 
-  test('is a daemon beside it, with how old they are and where it reads them', () => {
+  test("shows a peer daemon with the data's age and origin", () => {
     const relay = { from: 'http://127.0.0.1:2381/metrics\u001b[2J', everySeconds: 15 };
     const text = detailOf(
       { relayAgeSeconds: 6 },
@@ -75,7 +75,7 @@ test('round trips to its peers are a dash where unknown, never a zero', () => {
   expect(text).toMatch(/^ {2}cp-c +-$/m);
 });
 
-test('its own events are there, and those of no other', () => {
+test("shows only the member's own events", () => {
   const events = ['a', 'b'].map(
     (id) => ({ at: 0, kind: 'OK', subject: id, subjectName: id, text: `${id} is back` }) as const,
   );

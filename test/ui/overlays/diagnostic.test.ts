@@ -33,13 +33,13 @@ const progress = (done: number, total: number, text: string): DiagnosticEvent =>
 });
 
 describe('a diagnostic that runs', () => {
-  test('shows how far it is, what it asked, and how to stop it', () => {
+  test('shows progress, its requests and how to cancel', () => {
     const text = screen(linesOf([progress(0, 4, 'asking cp-1'), progress(2, 4, 'asking cp-2')], true));
     expect(text).toMatch(/^Diagnostic: compare content .*Esc cancels$/m);
     expect(text).toMatch(/^\[############\.{12}\] 2\/4\n {2}asking cp-1\n {2}asking cp-2$/m);
   });
 
-  test('names a step that lasts once', () => {
+  test('lists a long-running step once', () => {
     const text = screen(linesOf([progress(1, 60, 'reading the WAL'), progress(2, 60, 'reading the WAL')], true));
     expect(text).toMatch(/2\/60\n {2}reading the WAL$/m);
     expect(text.match(/reading the WAL/g)).toHaveLength(1);
@@ -55,12 +55,12 @@ describe('a diagnostic that runs', () => {
   test.each([
     [9, 0, /^\[\.{24}\] 9\/0$/],
     [9, 3, /^\[#{24}\] 9\/3$/],
-  ])('has no bar beyond its ends at %i of %i', (done, total, expected) => {
+  ])('clamps the progress bar at %i of %i', (done, total, expected) => {
     expect(textOf(linesOf([progress(done, total, '')], true))[1]?.trim()).toMatch(expected);
   });
 });
 
-test('a question stands alone, with the keys that answer it', () => {
+test('a prompt is shown alone with its keys', () => {
   const overlay = { kind: 'diagnostic', id: 'hashkv', events: [], running: true, question: 'It writes 10M.' } as const;
   const text = screen(overlays.diagnostic(overlayStage({ state: { ...calmState, overlay } })));
   expect(text).toMatch(/^Diagnostic: compare content\nIt writes 10M\.\n\nEnter runs it {3}Esc cancels/m);
@@ -78,7 +78,7 @@ describe('its result', () => {
     expect(tonesOf(first)[0]).toBe(`${tone}:${verdict.toUpperCase()}`);
   });
 
-  test('is said to its end, with its evidence aligned and its notes', () => {
+  test('is shown in full, with aligned evidence and notes', () => {
     const text = screen(linesOf([progress(1, 1, 'asking cp-1'), { kind: 'result', result }], false));
     expect(text.replace(/\s+/g, ' ')).toContain(result.summary);
     expect(text).toContain('member       revision  hash\ncp-1         8412771   1fe3a9\ncp-2\\x1b[2J  8412771');

@@ -25,12 +25,12 @@ describe.each([...fixturePages])('the page of etcd %s', (_, text) => {
     expect(pages.families.map(({ name, type }) => `${name} ${type}`).sort()).toEqual(types);
   });
 
-  test('has in a recording, which declares nothing, the same types', () => {
+  test('has the same types in a recording, which has no type declarations', () => {
     const { families } = pagesOf(text, wantedFamilies).pages;
     expect(families.filter(({ name, type }) => declared.get(name)?.type !== type).map(({ name }) => name)).toEqual([]);
   });
 
-  test('gives for each family and series a line that the config file takes, with the same recipe', () => {
+  test('gives a valid config line with the same query for each family and series', () => {
     const flat = (recipe: unknown) => JSON.stringify(recipe).replace(/[[\]]/g, '');
     for (const ofSeries of [false, true]) {
       const rows = pages.families.map((family) => ({

@@ -19,7 +19,7 @@ function page(given: Parameters<typeof screenOf>[0] = {}): (...keys: string[]) =
   };
 }
 
-test.each([40, 60, 80, 120, 200])('at %i columns each thing has one line, and none is cut', (columns) => {
+test.each([40, 60, 80, 120, 200])('at %i columns each entry has one untruncated line', (columns) => {
   const lines = page({ columns })().match(/^19:.*/gm);
   expect(lines).toHaveLength(6);
   expect(lines?.join()).not.toContain('~');
@@ -38,7 +38,7 @@ test('b goes to the time of the chosen row', () => {
   expect(screen).toContain('v cp-2 rebooting as planned');
 });
 
-test('b says when that time is no longer held', () => {
+test('b reports when that time is no longer in history', () => {
   expect(page({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain('19:03:45 is no longer in the history');
 });
 

@@ -13,7 +13,7 @@ function linesOf(given: Partial<PaneContext> = {}) {
 const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
 
 describe('an alert in the detail of a member', () => {
-  test('says how long and how bad', () => {
+  test('shows duration and severity', () => {
     const [first, second] = seen();
     expect(first).toMatch(/^14:01:48 ! cp-3 WAL fsync p99 38\.2 ms > 10 ms +23s, ongoing, worst 71\.4 ms$/);
     expect(second).toMatch(/^14:01:50 ! cp-3 backend commit p99 .* 21s, ongoing, worst 118 ms$/);
@@ -26,7 +26,7 @@ describe('an alert in the detail of a member', () => {
     expect(seen({ view: slowDisk({ causes }) })[0]).toContain('> 10 ms (slow disk) ');
   });
 
-  test('has what only follows from the rest behind it', () => {
+  test('lists consequences last', () => {
     const { findings } = slowDisk();
     const causes = [causeOf({ cause: 'slow-disk', because: ['backend-commit-p99'], explains: findings })];
     const [first, second] = seen({ view: slowDisk({ causes }) });
@@ -34,7 +34,7 @@ describe('an alert in the detail of a member', () => {
     expect(second).toMatch(/ fsync p99/);
   });
 
-  test('is told from what only waits for its end', () => {
+  test('is distinguished from one that is about to resolve', () => {
     const { findings } = slowDisk();
     const [first, second] = linesOf({ view: slowDisk({ findings: findings.slice(1) }) });
     expect(textOf([first ?? []])[0]).toMatch(/backend commit .* 21s, ongoing/);
@@ -55,7 +55,7 @@ describe('a line', () => {
     [58, 'cp-3 fsync p99 38.2 ms > 10 ms', '23s, ongoing'],
     [62, 'cp-3 fsync p99 38.2 ms', '23s, ongoing, worst 71.4 ms'],
     [80, 'cp-3 WAL fsync p99 38.2 ms > 10 ms', '23s, ongoing, worst 71.4 ms'],
-  ])('of %i columns says what, how long and how bad', (columns, what, how) => {
+  ])('of %i columns shows the problem, duration and severity', (columns, what, how) => {
     const text = seen({ columns }).join(' ').replace(/\s+/g, ' ');
     expect(text).toContain(`! ${what} ${how}`);
   });

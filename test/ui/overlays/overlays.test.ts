@@ -27,12 +27,12 @@ function draw(overlay: Shown, given: Partial<OverlayProps> = {}) {
   return overlays[overlay.kind](overlayStage({ ...given, state }));
 }
 
-test('every overlay is tried here', () => {
+test('every overlay is covered', () => {
   expect(shown.map(({ kind }) => kind).toSorted()).toEqual(Object.keys(overlays).toSorted());
 });
 
 describe.each(shown)('the overlay $kind', (overlay) => {
-  test('fills exactly its room, whatever it is given', () =>
+  test('fills its area exactly for any input', () =>
     fc.assert(
       fc.property(
         fc.integer({ min: 20, max: 220 }),
@@ -52,7 +52,7 @@ describe.each(shown)('the overlay $kind', (overlay) => {
       { numRuns: 60 },
     ));
 
-  test('stands without members', () => {
+  test('renders without members', () => {
     expect(wrongSizes(draw(overlay, { view: view([]) }), overlayStage())).toEqual([]);
   });
 });
@@ -65,7 +65,7 @@ describe('help', () => {
     expect(names.slice(1, 10)).toEqual(['Enter', 'Up Down', 'Esc', 'Space', '[ ]', 'D', 'm', 'l', 'q']);
   });
 
-  test('has a word on every column that is on the screen', () => {
+  test('describes every visible column', () => {
     for (const columns of [60, 80, 120]) {
       const lines = textOf(draw({ kind: 'help' }, { columns, rows: 300 }));
       const { columns: table } = tableShape(slowDisk(), columns, {}, { glyphs: 'ascii', colors: 'none' });
@@ -82,12 +82,12 @@ describe('help', () => {
     for (const { keys } of keyRows()) expect(text).toContain(`  ${keys} `);
   });
 
-  test.each([60, 80, 139, 140, 200])('says everything to its end at %i columns', (columns) => {
+  test.each([60, 80, 139, 140, 200])('truncates nothing at %i columns', (columns) => {
     expect(screen(draw({ kind: 'help' }, { columns, rows: 300 }))).not.toContain('~');
   });
 });
 
-test('the list of columns says which are on, off, and left to the room', () => {
+test('the column list shows which are on, off and automatic', () => {
   const columns = { [optionalColumns[0]?.key ?? '']: true, [optionalColumns[1]?.key ?? '']: false };
   const lines = draw({ kind: 'columns', cursor: 2 }, { state: { ...calmState, columns } });
   expect(textOf(lines).map((line) => line.slice(0, 5))).toEqual(expect.arrayContaining(['  [x]', '  [ ]', '> [~]']));
@@ -102,10 +102,10 @@ test('the list of diagnostics says what each does to etcd, and what the one at t
   expect(defrag).toMatch(/^ {5}defrag +write /);
 });
 
-describe('the log', () => {
+describe('the event log', () => {
   const log = (filter: string) => textOf(draw({ kind: 'log' }, { state: { ...calmState, filter, ongoingOnly: true } }));
 
-  test('has what is over too, whatever the screen under it leaves out', () => {
+  test('includes resolved entries even if the main screen hides them', () => {
     expect(log('').join('\n')).toMatch(/Event log {3}5 events(.|\n)*WAL fsync(.|\n)*start drain(.|\n)*unreachable/);
   });
 

@@ -32,14 +32,14 @@ function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
 }
 
 describe('V', () => {
-  test('shows what was changed, and the file that it belongs into', () => {
+  test('shows the changes and the file to save them in', () => {
     const { text, press } = screenAfter(['I', 'H']);
     expect(text).toContain('\nAdd these lines to /etc/etcdoc/config.yaml to start etcdoc top with this view.');
     expect(text).toContain('\nview:\n  reverse: true\n  header: false\n\n');
     expect(press('esc')).not.toContain('view:');
   });
 
-  test('says that a view which is there already has to go', () => {
+  test('says to remove an existing view', () => {
     const hasView = { config: { ...config, hasView: true } };
     expect(screenAfter(['I'], hasView).text).toContain('config.yaml, replacing its view: section, to');
     expect(screenAfter([], hasView).text).toContain('Remove view: from /etc/etcdoc/config.yaml to start');

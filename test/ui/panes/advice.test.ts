@@ -37,7 +37,7 @@ test('says why, what to do and what not to do', () => {
   ]);
 });
 
-test('has remarks under each other, but not behind a long command', () => {
+test('aligns remarks, except after a long command', () => {
   const logs = 'journalctl -u etcd --since -1h --no-pager';
   expect(seen({ do: [onHost(cp3, 'iostat -x 1', 'its disk'), onHost(cp3, logs, 'its log')] }).slice(0, 2)).toEqual([
     'do    on cp-3  iostat -x 1   its disk',

@@ -26,8 +26,8 @@ const having = (...some: readonly Partial<Happening>[]) =>
     })),
   });
 
-describe('what goes on', () => {
-  test('stands first, the worst on top', () => {
+describe('an ongoing entry', () => {
+  test('is listed first, worst on top', () => {
     const view = having(
       { text: 'over', endedAt: at - 1000 },
       { text: 'slow', severity: 'warning' },
@@ -49,7 +49,7 @@ describe('what goes on', () => {
     expect(tones('one', 'two')).not.toContain('warning');
   });
 
-  test('stands alone where the person asked for that', () => {
+  test('is shown alone on request', () => {
     const [title, ...lines] = seenWith({ ongoingOnly: true });
     expect(title).toContain('x shows all');
     expect(lines.filter(Boolean)).toHaveLength(2);
@@ -83,7 +83,7 @@ describe('a line', () => {
     [{ kind: 'maintenance', severity: 'critical', endedAt: at }, 'X'],
     [{ kind: 'load' }, ' '],
     [{ kind: 'mark' }, 'm'],
-  ])('of %j has the sign "%s"', (happening, sign) => {
+  ])('of %j has the marker "%s"', (happening, sign) => {
     expect(seen({ view: having(happening) })[1]?.[9]).toBe(sign);
   });
 });
@@ -93,7 +93,7 @@ describe('a filter', () => {
     ['econn|DRAIN', 2, 'start drain'],
     ['(', 2, 'restart, 3.6.3'],
     ['commit', 1, 'backend commit'],
-  ])('%s is a pattern, or a text where it is none', (filter, count, first) => {
+  ])('%s is a pattern, or literal text if invalid', (filter, count, first) => {
     const [title, line, ...others] = seenWith({ filter });
     expect(title).toContain(`${count} with ${filter}`);
     expect(line).toContain(first);

@@ -22,7 +22,7 @@ const footerOf = (state: Partial<UiState>, columns = 200) => {
   );
 };
 
-test.each(overlays)('over $kind the last line tells of each key one thing', (overlay) => {
+test.each(overlays)('over $kind the footer gives each key one meaning', (overlay) => {
   const keys = footerOf({ overlay })
     .filter(({ tone }) => tone === 'key')
     .map(({ text }) => text.trim());
@@ -35,7 +35,7 @@ test.each<[string, Partial<UiState>, string]>([
   ['a filter', { filter: 'cp', paused: 0 }, 'Esc clear filter'],
   ['a filter while it is live', { filter: 'cp' }, 'Esc clear filter'],
   ['the past', { paused: 0 }, 'Esc back to live'],
-])('the last line tells what Esc does next: it undoes %s', (_, state, expected) => {
+])('the footer shows what Esc does next: it undoes %s', (_, state, expected) => {
   const text = footerOf(state).map(({ text }) => text);
   expect(text.join('')).toMatch(new RegExp(`^\\? help   q quit   ${expected}(   |$)`));
 });

@@ -21,7 +21,7 @@ const seen = (what: string, members: readonly MemberView[], columns = 120) =>
 const withReadings = (given: Parameters<typeof readingsOf>[0]) =>
   well.map((member) => ({ ...member, readings: readingsOf({ ...long, ...given }) }));
 
-describe('a member may be taken down', () => {
+describe('whether a member is safe to stop', () => {
   test.each([
     [
       'any follower, and the leader after a move',
@@ -49,7 +49,7 @@ describe('a member may be taken down', () => {
   });
 });
 
-describe('the database may grow', () => {
+describe('database headroom', () => {
   test.each([
     ['with what it grows by', {}, '26% of 8.0G used, growing 1.1M/h'],
     ['which is ignored where it is next to nothing', { dbGrowthBytesPerSecond: 0.1 }, '26% of 8.0G used'],

@@ -47,7 +47,7 @@ test('next to the charts, each writer has one row with its whole name', () => {
   ]);
 });
 
-test('when all who wrote often have stopped, its head is about the past', () => {
+test('the heading refers to the past once all frequent writers have stopped', () => {
   const after = (last: WritesSample) => {
     const monitor = createMonitor({ windowSeconds: 30 });
     for (let seconds = 0; seconds <= 10; seconds += 2)
@@ -72,7 +72,7 @@ describe('alone on the screen', () => {
     ]);
   });
 
-  test('sorted and filtered as the person wants', () => {
+  test("follows the user's sort and filter", () => {
     const first = (state: Partial<UiState>) => order(shown(busy, { ...alone, ...state }, 100))[0];
     expect(first({ writers: { sort: 'writes', inverted: false } })).toBe('label-sync: configmaps in ci');
     expect(first({ writers: { sort: 'writes', inverted: true } })).toBe('kubelet: nodes');
@@ -80,7 +80,7 @@ describe('alone on the screen', () => {
     expect(first({ filter: 'LEASES' })).toBe('kubelet: leases in kube-node-lease');
   });
 
-  test('what is not told apart is one line', () => {
+  test('aggregates the remaining writers in one line', () => {
     const others = { puts: 40, deletes: 0, bytes: 9_000 };
     expect(shown({ ...busy, others }, alone, 100).join('\n')).toMatch(/^and others, 20\/s *$/m);
   });
@@ -90,10 +90,10 @@ describe('alone on the screen', () => {
     [writesOf([], { seconds: 0, problem: 'only root can read the WAL in /x' }), /only root can read/],
     [writesOf([], { seconds: 0 }), /waiting for the next sample/],
     [writesOf([]), /no writes/],
-  ])('without anybody it says why', (writes, expected) => expect(shown(writes, alone).join(' ')).toMatch(expected));
+  ])('explains an empty list', (writes, expected) => expect(shown(writes, alone).join(' ')).toMatch(expected));
 });
 
-test('Enter opens the marked writer, also where those who hardly write are left out', () => {
+test('Enter opens the selected writer even when light writers are hidden', () => {
   const monitor = createMonitor({ windowSeconds: 300 });
   const rare = row('leases', 'rare', 1, { bytes: 1 });
   for (let seconds = 0; seconds <= 60; seconds += 2) {
@@ -119,7 +119,7 @@ test('one writer shows its keys', () => {
   expect(text).toMatch(/^\/registry\/configmaps\/ci\/labels-7 +>30\/s +>17M$/m);
 });
 
-test('a writer of the past is shown when the screen is held there', () => {
+test('shows a past writer when the screen is paused at that time', () => {
   const monitor = createMonitor({ windowSeconds: 4 });
   for (let seconds = 0; seconds <= 40; seconds += 2)
     monitor.push({

@@ -32,7 +32,7 @@ describe('over five quiet minutes', () => {
     expect(words.filter((lines) => lines.join('\n') !== words[0]?.join('\n'))).toEqual([]);
   });
 
-  test('no figure changes its column', () => {
+  test('no value changes its column', () => {
     const ends = frames.map((lines) =>
       lines.map((line) => Array.from(line.matchAll(/\S(?=\s|$)/g), ({ index }) => index)),
     );
