@@ -20,13 +20,13 @@ test('JSON lists the former cause name last, with formerNameOf', () => {
   expect(before).toEqual({ ...now, cause: 'planned-restart', formerNameOf: 'restart' });
 });
 
-test('in metrics', () => {
+test('metrics include the former cause name', () => {
   const family = viewFamilies(view).find(({ name }) => name === 'etcdoc_cause_active');
   const names = family?.series.map(({ labels }) => labels.cause);
   expect(names).toEqual(['restart', first.cause, 'planned-restart']);
 });
 
-test('in text once', () => {
+test('text shows a renamed cause once', () => {
   const text = checkText(view, { failOn: 'critical' });
   expect(text).toContain('[restart, ');
   expect(text).not.toContain('planned-restart');

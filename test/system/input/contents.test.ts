@@ -174,7 +174,7 @@ test('a pipe that nobody writes to ends with the signal', async () => {
   await expect(reading()).rejects.toMatchObject({ name: 'TimeoutError' });
 });
 
-test('reading a truncated or corrupt archive always terminates, without raw library errors', async () => {
+test('reading a truncated or corrupt archive always terminates with classified errors', async () => {
   const files = { a: text.slice(0, 3000), 'b.gz': compressed('gzip', text.slice(0, 3000)) };
   const wholes = [archived('tar', files), archived('zip', files), compressed('gzip', archived('tar', files))];
   await fc.assert(

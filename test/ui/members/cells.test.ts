@@ -40,6 +40,6 @@ test.each([
   ['as a share', 'quotaUsedRatio', { value: 0.26, level: 'ok' }, 'plain:26%'],
   ['as none without a quota', 'quotaUsedRatio', { level: 'ok', unknown: { reason: 'no-quota' } }, 'dim:none'],
   ['as a dash where nobody knows it', 'walFsyncP99', { value: undefined, level: 'unknown' }, 'dim:-'],
-] as const)('a number is placed %s', (_, metric, reading, expected) => {
+] as const)('a number is shown %s', (_, metric, reading, expected) => {
   expect(cellOf(metric, reading)).toBe(expected);
 });
