@@ -1,10 +1,10 @@
 version: v2
 clean: true
 inputs:
-  - directory: src/collector/wire/grpc
+  - directory: src/collector/transport/grpc
 plugins:
   - local: protoc-gen-es
-    out: test/collector/wire/grpc/gen
+    out: test/collector/transport/grpc/gen
     opt:
       - target=ts
       - import_extension=ts

@@ -1,3 +1,3 @@
 version: v2
 modules:
-  - path: src/collector/wire/grpc
+  - path: src/collector/transport/grpc

@@ -2,7 +2,7 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { build } from 'esbuild';
 import { embedVersion, programOptions } from './program-options.ts';
 import { resolveBuildVersion } from './release/released-versions.ts';
-import { thirdPartyNotices } from './third-party-notices.ts';
+import { renderBundleNotices } from './third-party-notices.ts';
 
 const outfile = 'dist/etcdoc.js';
 const resolveFromRoot = (path: string) => new URL(`../${path}`, import.meta.url);
@@ -16,4 +16,4 @@ const { metafile } = await build({
   metafile: true,
 });
 await chmod(resolveFromRoot(outfile), 0o755);
-await writeFile(resolveFromRoot('dist/THIRD-PARTY-NOTICES'), thirdPartyNotices(metafile));
+await writeFile(resolveFromRoot('dist/THIRD-PARTY-NOTICES'), renderBundleNotices(metafile));

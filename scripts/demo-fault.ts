@@ -1,6 +1,6 @@
 import type { LabCluster } from '../test/lab/lab-cluster.ts';
 import { type Fault, injectFault } from './faults/fault.ts';
-import { say } from './steps.ts';
+import { printStatus } from './steps.ts';
 
 export type ScheduledFault = { readonly cancel: () => void; readonly failure: string | undefined };
 
@@ -8,7 +8,7 @@ const durationSeconds = 45;
 
 /** Injects a fault after a delay and recovers from it 45 seconds later. */
 export function scheduleFault(cluster: LabCluster, fault: Fault, afterSeconds: number): ScheduledFault {
-  say(`The fault starts in ${afterSeconds}s and lasts ${durationSeconds}s: ${fault.description}.`);
+  printStatus(`The fault starts in ${afterSeconds}s and lasts ${durationSeconds}s: ${fault.description}.`);
   let failure: string | undefined;
   let timer: NodeJS.Timeout;
   const attempt = (body: () => Promise<void>) =>

@@ -7,16 +7,16 @@ export type DemoOptions = {
   /** If undefined, any available etcd release is used. */
   readonly etcd: EtcdVersion | undefined;
   /** The remaining arguments, which are passed to `etcdoc top`. */
-  readonly passedOn: readonly string[];
+  readonly topArgs: readonly string[];
 };
 
 /** Parses `--fault NAME`, `--after SECONDS` (default: 20) and `--etcd RELEASE`. Throws on an invalid value. */
 export function parseDemoOptions(args: readonly string[]): DemoOptions {
-  const passedOn: string[] = [];
+  const topArgs: string[] = [];
   const flags = new Map<string, string>();
   for (let index = 0; index < args.length; index += 1) {
     const [, name, value] = /^--(fault|after|etcd)(?:=(.*))?$/.exec(args[index] ?? '') ?? [];
-    if (name === undefined) passedOn.push(args[index] ?? '');
+    if (name === undefined) topArgs.push(args[index] ?? '');
     else if (value !== undefined) flags.set(name, value);
     else {
       index += 1;
@@ -30,5 +30,5 @@ export function parseDemoOptions(args: readonly string[]): DemoOptions {
   const requested = flags.get('etcd');
   const etcd = releases.find((release) => release === requested);
   if (requested !== undefined && etcd === undefined) throw new Error(`--etcd must be one of ${releases.join(', ')}`);
-  return { fault, afterSeconds, etcd, passedOn };
+  return { fault, afterSeconds, etcd, topArgs };
 }

@@ -1,12 +1,12 @@
 import { startKubernetesLoad } from '../test/lab/kubernetes-load.ts';
 import { startLoad } from '../test/lab/load.ts';
-import { flagsFor } from './bench/bench-lab.ts';
-import { clusterForDemo } from './demo-cluster.ts';
+import { buildTopFlags } from './bench/bench-lab.ts';
+import { startDemoCluster } from './demo-cluster.ts';
 import { scheduleFault } from './demo-fault.ts';
 import { parseDemoOptions } from './demo-options.ts';
 import { runProgram } from './demo-program.ts';
-import { buildIfOlder } from './fresh-build.ts';
-import { parseOrExit, say, step } from './steps.ts';
+import { buildIfStale } from './fresh-build.ts';
+import { parseOrExit, printStatus, step } from './steps.ts';
 
 // Runs `etcdoc top` against a lightly loaded three-member cluster on loopback, and stops the cluster on exit.
 
@@ -15,11 +15,11 @@ const options = parseOrExit('demo', () => parseDemoOptions(process.argv.slice(2)
 const isTerminal = process.stdout.isTTY === true;
 const batchFlags = isTerminal ? [] : ['-b', '-n', '3', '-d', '1'];
 
-await buildIfOlder();
-const cluster = await clusterForDemo(options);
+await buildIfStale();
+const cluster = await startDemoCluster(options);
 if (cluster === undefined) {
-  say(`Replaying ${recording.slice(recording.lastIndexOf('recordings/'))} instead.`);
-  process.exitCode = await runProgram(['top', '--replay', recording, ...batchFlags, ...options.passedOn]);
+  printStatus(`Replaying ${recording.slice(recording.lastIndexOf('recordings/'))} instead.`);
+  process.exitCode = await runProgram(['top', '--replay', recording, ...batchFlags, ...options.topArgs]);
 } else {
   const loads = [
     startLoad(cluster, { putsPerSecond: 0, rangesPerSecond: 25, seconds: 3_600 }),
@@ -27,7 +27,7 @@ if (cluster === undefined) {
   ];
   const fault = options.fault && scheduleFault(cluster, options.fault, options.afterSeconds);
   try {
-    process.exitCode = await runProgram(['top', ...flagsFor(cluster), ...batchFlags, ...options.passedOn]);
+    process.exitCode = await runProgram(['top', ...buildTopFlags(cluster), ...batchFlags, ...options.topArgs]);
   } finally {
     await step('Stopping the cluster', async () => {
       fault?.cancel();
@@ -36,6 +36,6 @@ if (cluster === undefined) {
       await cluster.stop();
     });
   }
-  if (fault?.failure !== undefined) say(`Cannot inject the fault: ${fault.failure}`);
+  if (fault?.failure !== undefined) printStatus(`Cannot inject the fault: ${fault.failure}`);
 }
 process.exit();

@@ -24,7 +24,7 @@ const cache = join(root, '.cache');
  */
 export async function buildExecutable(
   outfile: string,
-  architecture: Architecture = hostArchitecture(),
+  architecture: Architecture = getHostArchitecture(),
   plugins: readonly Plugin[] = [],
 ): Promise<Metafile> {
   await mkdir(cache, { recursive: true });
@@ -53,7 +53,7 @@ export async function buildExecutable(
       './etcdoc.js',
     ];
     // The output depends on the entry point's path. A relative path is the same in every checkout.
-    await run(await resolveRuntime(hostArchitecture()), args, { cwd: chunks, maxBuffer: 2 ** 24 });
+    await run(await resolveRuntime(getHostArchitecture()), args, { cwd: chunks, maxBuffer: 2 ** 24 });
     await rename(executable, outfile);
     return metafile;
   } finally {
@@ -66,7 +66,7 @@ export async function buildExecutable(
  * Bun can do that only for the host. A cross-compiled executable gets bytecode and a JIT that starts late.
  */
 async function buildCompilerFlags(architecture: Architecture): Promise<readonly string[]> {
-  if (architecture === hostArchitecture()) return ['--aot'];
+  if (architecture === getHostArchitecture()) return ['--aot'];
   return [
     ...['--bytecode', '--compile-jit-policy=40'],
     `--target=${architectures[architecture].target}`,
@@ -75,11 +75,11 @@ async function buildCompilerFlags(architecture: Architecture): Promise<readonly 
 }
 
 export const describeBuild = (architecture: Architecture): string =>
-  architecture === hostArchitecture()
+  architecture === getHostArchitecture()
     ? 'compiled ahead of time'
     : `cross-compiled (a build on an ${architecture} machine uses less CPU and memory)`;
 
-export function hostArchitecture(): Architecture {
+export function getHostArchitecture(): Architecture {
   const { platform, arch } = process;
   if (platform === 'linux' && arch in architectures) return arch as Architecture;
   throw new Error(
@@ -87,7 +87,7 @@ export function hostArchitecture(): Architecture {
   );
 }
 
-export const hostRuntime = (): Promise<string> => resolveRuntime(hostArchitecture());
+export const resolveHostRuntime = (): Promise<string> => resolveRuntime(getHostArchitecture());
 
 /** Returns the path of Bun. npm installs only the host's, so others are fetched as pinned in package-lock.json. */
 async function resolveRuntime(architecture: Architecture): Promise<string> {

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { hostArchitecture } from './executable.ts';
+import { getHostArchitecture } from './executable.ts';
 import { step } from './steps.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -11,11 +11,11 @@ const root = join(import.meta.dirname, '..');
 export const programFile = join(root, 'dist/etcdoc.js');
 
 /** Builds the bundle if it is missing or older than any of its sources. */
-export const buildIfOlder = (): Promise<void> => rebuild(programFile, ['build.ts']);
+export const buildIfStale = (): Promise<void> => rebuild(programFile, ['build.ts']);
 
 /** Builds the host's executable if it is missing or stale, and returns its path. */
-export async function executableIfOlder(): Promise<string> {
-  const file = join(root, `dist/etcdoc-linux-${hostArchitecture()}`);
+export async function buildExecutableIfStale(): Promise<string> {
+  const file = join(root, `dist/etcdoc-linux-${getHostArchitecture()}`);
   await rebuild(file, ['build-binary.ts', 'host']);
   return file;
 }

@@ -1,10 +1,16 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { forms } from '../src/diagnostics/object/protobuf/forms.ts';
-import { type GoField, type GoMessage, messagesIn } from './kubernetes-definitions/go-module.ts';
-import { definitionsFile, modules, newest, oldestMinor, versionOf } from './kubernetes-definitions/modules.ts';
-import { say } from './steps.ts';
+import { messageCodecs } from '../src/diagnostics/object/protobuf/codecs.ts';
+import { type GoField, type GoMessage, readGoMessages } from './kubernetes-definitions/go-module.ts';
+import {
+  definitionsFile,
+  modules,
+  newestRelease,
+  oldestMinor,
+  toModuleVersion,
+} from './kubernetes-definitions/modules.ts';
+import { printStatus } from './steps.ts';
 
 // Extracts the field names and types of Kubernetes objects. Needs Go to download and verify the modules.
 // src/diagnostics/object/protobuf/definitions.ts documents the output format.
@@ -12,8 +18,8 @@ import { say } from './steps.ts';
 type Release = { readonly minor: number; readonly messages: ReadonlyMap<string, GoMessage> };
 
 /** Newest first. */
-const releases = Array.from({ length: newest.minor - oldestMinor + 1 }, (_, offset) =>
-  loadRelease(newest.minor - offset),
+const releases = Array.from({ length: newestRelease.minor - oldestMinor + 1 }, (_, offset) =>
+  loadRelease(newestRelease.minor - offset),
 );
 
 const names = new Set(
@@ -23,22 +29,24 @@ const lines = new Map<string, string>();
 // The loop also visits the names that it adds to the set.
 for (const name of names) {
   const fields = mergeFields(name);
-  for (const { type } of fields) if (type.includes('.') && !(type in forms)) names.add(type);
+  for (const { type } of fields) if (type.includes('.') && !(type in messageCodecs)) names.add(type);
   lines.set(name, fields.map((field) => formatField(name, field)).join(', '));
 }
 
 const messages = Object.fromEntries([...lines].sort(([a], [b]) => (a < b ? -1 : 1)));
-const file = { oldest: oldestMinor, newest: newest.minor, messages };
+const file = { oldest: oldestMinor, newest: newestRelease.minor, messages };
 writeFileSync(new URL(`../${definitionsFile}`, import.meta.url), `${JSON.stringify(file, null, 2)}\n`);
-say(`wrote ${definitionsFile}: ${lines.size} messages of Kubernetes 1.${oldestMinor} to 1.${newest.minor}`);
+printStatus(
+  `wrote ${definitionsFile}: ${lines.size} messages of Kubernetes 1.${oldestMinor} to 1.${newestRelease.minor}`,
+);
 
 function loadRelease(minor: number): Release {
-  const selected = modules.filter(({ inEveryRelease }) => inEveryRelease || minor === newest.minor);
+  const selected = modules.filter(({ inEveryRelease }) => inEveryRelease || minor === newestRelease.minor);
   const directories = selected.map(({ name }): [string, string] => {
-    const args = ['mod', 'download', '-json', `${name}@${versionOf(minor)}`];
+    const args = ['mod', 'download', '-json', `${name}@${toModuleVersion(minor)}`];
     return [name, JSON.parse(execFileSync('go', args, { cwd: tmpdir(), encoding: 'utf8' })).Dir];
   });
-  return { minor, messages: messagesIn(new Map(directories)) };
+  return { minor, messages: readGoMessages(new Map(directories)) };
 }
 
 /** Returns the fields of a message across all releases. If a number or name was reused, the latest use wins. */

@@ -32,13 +32,13 @@ if (!existsSync(program)) {
 const [launcher, ...launcherArgs] = /\.[cm]?js$/.test(program) ? [process.execPath, program] : [program];
 const recordings =
   requested.length > 0 ? requested : globSync('test/fixtures/{recordings,incidents,troubles}/*.ndjson.gz');
-const runs = recordings.flatMap((recording) => commands.map((args) => ({ recording, words: args })));
+const runs = recordings.flatMap((recording) => commands.map((args) => ({ recording, args })));
 await Promise.all([writeOutputs(directory), writeOutputs(directory)]);
 
 /** A worker that takes runs from the shared queue until it is empty. */
 async function writeOutputs(outDir: string): Promise<void> {
   for (let run = runs.shift(); run !== undefined; run = runs.shift()) {
-    const { recording, words: args } = run;
+    const { recording, args } = run;
     const file = join(outDir, basename(recording, '.ndjson.gz'), args.join('').replaceAll('-', '_'));
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, await captureOutput([...args, '--replay', recording]));

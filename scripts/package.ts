@@ -5,7 +5,7 @@ import { type Architecture, architectures } from './executable.ts';
 import { formats } from './package/formats.ts';
 import { makeRelease } from './package/release.ts';
 import { refuseReusedVersion } from './release/released-versions.ts';
-import { say } from './steps.ts';
+import { printStatus } from './steps.ts';
 
 // Builds the release files in dist/ for the architectures in the arguments (default: all).
 
@@ -19,7 +19,7 @@ await refuseReusedVersion();
 
 const directory = join(import.meta.dirname, '../dist');
 for (const file of await makeRelease(directory, requested.length > 0 ? requested : supported, readCommitDate()))
-  say(`${((await stat(file)).size / 1e6).toFixed(1).padStart(6)} MB  ${basename(file)}`);
+  printStatus(`${((await stat(file)).size / 1e6).toFixed(1).padStart(6)} MB  ${basename(file)}`);
 
 /** Using the commit date as the timestamp makes the build reproducible. */
 function readCommitDate(): Date {
@@ -34,6 +34,6 @@ function readCommitDate(): Date {
 }
 
 function fail(line: string): never {
-  say(line);
+  printStatus(line);
   process.exit(2);
 }

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { diagnosticEntries } from '../src/diagnostics/diagnostics.ts';
-import { usageOf } from '../src/model/basics/diagnostic.ts';
-import { formatDuration, formatValue } from '../src/model/basics/format.ts';
-import { causes } from '../src/model/causes/causes.ts';
+import { causeDefinitions } from '../src/model/causes/causes.ts';
 import { checks } from '../src/model/checks/checks.ts';
-import { metricIds, registry } from '../src/model/metrics/registry.ts';
+import { formatDiagnosticUsage } from '../src/model/core/diagnostic.ts';
+import { metricIds, metricRegistry } from '../src/model/metrics/registry.ts';
 import { columnIds, viewKeys, viewOptions } from '../src/model/view/view-options.ts';
-import { keyRows } from '../src/ui/keys/keymap.ts';
+import { listKeyHelp } from '../src/ui/keys/keymap.ts';
+import { formatDuration, formatValue } from '../src/util/format.ts';
 
 const root = new URL('../', import.meta.url);
 
@@ -15,26 +15,31 @@ export const pageTables: Readonly<Record<string, () => string>> = {
   keys: () =>
     renderTable(
       ['Key', 'Action'],
-      keyRows().map(({ keys, help }) => [keys.split(' ').map(code).join(' '), help]),
+      listKeyHelp().map(({ keys, help }) => [keys.split(' ').map(code).join(' '), help]),
     ),
   view: () =>
     renderTable(
       ['Key', 'Default', 'Values', 'Description'],
       viewKeys.map((key) => {
-        const { usual, holds, help } = viewOptions[key];
-        return [code(key), typeof usual === 'object' ? '' : code(`${usual}`), describeViewValues(holds), help];
+        const { defaultValue, type, help } = viewOptions[key];
+        return [
+          code(key),
+          typeof defaultValue === 'object' ? '' : code(`${defaultValue}`),
+          describeViewValues(type),
+          help,
+        ];
       }),
     ),
   diagnostics: () =>
     renderTable(
       ['Diagnostic', 'Title', 'Description'],
-      diagnosticEntries.map((entry) => [code(usageOf(entry)), entry.title, entry.help]),
+      diagnosticEntries.map((entry) => [code(formatDiagnosticUsage(entry)), entry.title, entry.help]),
     ),
   metrics: () =>
     renderTable(
       ['Metric', 'Warning', 'Critical', 'Description'],
       metricIds.map((id) => {
-        const { levels, unit, help, sinceVersion } = registry[id];
+        const { levels, unit, help, sinceVersion } = metricRegistry[id];
         const formatThreshold = (value: number | undefined) => (value === undefined ? '' : formatValue(value, unit));
         const since = sinceVersion === undefined ? '' : ` (etcd ${sinceVersion} and later)`;
         return [code(id), formatThreshold(levels?.warning), formatThreshold(levels?.critical), help + since];
@@ -53,12 +58,12 @@ export const pageTables: Readonly<Record<string, () => string>> = {
   causes: () =>
     renderTable(
       ['Cause', 'Title', 'Evidence'],
-      causes.map(({ id, title, reads }) => [code(id), title, reads]),
+      causeDefinitions.map(({ id, title, reads }) => [code(id), title, reads]),
     ),
 };
 
 /** Returns the current and the regenerated text of every page with a `<!-- generated:NAME -->` block. */
-export function pagesWithTables() {
+export function regeneratePages() {
   const names = readdirSync(new URL('docs/', root)).filter((name) => name.endsWith('.md'));
   return ['README.md', ...names.map((name) => `docs/${name}`)]
     .map((path) => ({ path, text: readFileSync(new URL(path, root), 'utf8') }))
@@ -77,7 +82,7 @@ function fillTables(path: string, text: string): string {
   );
 }
 
-function describeViewValues(holds: (typeof viewOptions)['sort']['holds']): string {
+function describeViewValues(holds: (typeof viewOptions)['sort']['type']): string {
   if (holds === 'seconds') return 'seconds, or `5m`';
   if (holds === 'switch') return '`true`, `false`';
   if ('each' in holds) return `\`true\` or \`false\` for each of: ${holds.each.map(code).join(' ')}`;

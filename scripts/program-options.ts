@@ -65,7 +65,7 @@ const lazyBuiltins: Plugin = {
 const supportedInkVersion = '8.0.0';
 
 /** Fails the build on any other Ink version, whose internal interfaces could differ. */
-export function checkInk(installed: string): void {
+export function checkInkVersion(installed: string): void {
   if (installed === supportedInkVersion) return;
   throw new Error(
     `src/ui/ink takes the place of parts of Ink ${supportedInkVersion}, but ${installed} is installed: compare ${Object.keys(replacedModules).join(', ')} of its build folder, then name the version here`,
@@ -83,7 +83,7 @@ const replaceInkModules: Plugin = {
   setup({ onResolve, onStart }) {
     onStart(async () => {
       const ink = await readFile(resolvePath('../node_modules/ink/package.json'), 'utf8');
-      checkInk(JSON.parse(ink).version);
+      checkInkVersion(JSON.parse(ink).version);
     });
     onResolve({ filter: /^\.\/[a-z-]+\.js$/ }, ({ path, importer }) => {
       const replacement = replacedModules[path.slice(2)];

@@ -6,14 +6,14 @@ import { startCluster } from '../test/lab/cluster.ts';
 import type { Offered } from '../test/released/offer/offered.ts';
 import { type Part, parts, releases } from '../test/released/offer/parts.ts';
 import { configOf } from '../test/released/offer/thresholds.ts';
-import { writeOwnFiles } from './released/own-files.ts';
-import { say, step } from './steps.ts';
+import { writeUserFiles } from './released/user-files.ts';
+import { printStatus, step } from './steps.ts';
 
 // Snapshots the public interface of a release for the compatibility tests: npm run released -- COMMIT
 
 const [commit] = process.argv.slice(2);
 if (commit === undefined) {
-  say('the commit of the release is missing: npm run released -- COMMIT');
+  printStatus('the commit of the release is missing: npm run released -- COMMIT');
   process.exit(2);
 }
 /** Users deploy the files in these folders unchanged. */
@@ -38,7 +38,7 @@ try {
     });
   const { configExample } = await import(join(sources, 'scripts/package/config-example.ts'));
   writeFileSync(join(folder, 'systemd/config.yaml'), configExample());
-  await step('Recording a node reboot', () => writeOwnFiles(folder));
+  await step('Recording a node reboot', () => writeUserFiles(folder));
   const cluster = await startCluster({ members: 3 });
   try {
     const snapshot: Partial<Record<Part, Offered>> = {};

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { hostRuntime } from './executable.ts';
+import { resolveHostRuntime } from './executable.ts';
 
 /** Third-party code that the executable contains as part of Bun. */
 export type RuntimePart = {
@@ -238,7 +238,7 @@ export const runtimeParts: readonly RuntimePart[] = [
 ];
 
 /** Returns Bun's `process.versions`, which has a version or commit for each component. */
-export async function runtimeVersions(): Promise<Readonly<Record<string, string>>> {
-  const { stdout } = await promisify(execFile)(await hostRuntime(), ['-p', 'JSON.stringify(process.versions)']);
+export async function readRuntimeVersions(): Promise<Readonly<Record<string, string>>> {
+  const { stdout } = await promisify(execFile)(await resolveHostRuntime(), ['-p', 'JSON.stringify(process.versions)']);
   return JSON.parse(stdout);
 }

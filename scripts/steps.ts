@@ -1,5 +1,5 @@
 /** Prints to stderr, because stdout is reserved for the program's output. */
-export function say(line: string): void {
+export function printStatus(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
@@ -20,7 +20,7 @@ export function parseOrExit<T>(command: string, parse: () => T): T {
   try {
     return parse();
   } catch (error) {
-    say(`${command}: ${error instanceof Error ? error.message : error}`);
+    printStatus(`${command}: ${error instanceof Error ? error.message : error}`);
     process.exit(2);
   }
 }

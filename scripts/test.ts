@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { hostRuntime } from './executable.ts';
+import { resolveHostRuntime } from './executable.ts';
 import { prepareServers } from './test/prepare-servers.ts';
 import { type FileResult, mergeRetry, selectRetries, summarize } from './test/summary.ts';
 
@@ -52,7 +52,7 @@ async function runVitest(
   rmSync(report, { force: true });
   const [file = '', ...args] = [
     ...(isBackground ? ['nice', '-n', '10'] : []),
-    ...(onBun ? [await hostRuntime(), '--bun'] : [process.execPath]),
+    ...(onBun ? [await resolveHostRuntime(), '--bun'] : [process.execPath]),
     ...['node_modules/vitest/vitest.mjs', 'run', '--reporter=minimal', '--reporter=./scripts/test/reporter.ts'],
     ...projects.flatMap((name) => ['--project', name]),
     // A filter might match no files in this run.

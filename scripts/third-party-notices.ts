@@ -1,7 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Metafile } from 'esbuild';
-import { definitionsFile, modules, newest, oldestMinor, versionOf } from './kubernetes-definitions/modules.ts';
+import {
+  definitionsFile,
+  modules,
+  newestRelease,
+  oldestMinor,
+  toModuleVersion,
+} from './kubernetes-definitions/modules.ts';
 import { type RuntimePart, runtimeParts } from './runtime-parts.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -26,12 +32,12 @@ const extraLicenseTexts: Readonly<Record<string, (directory: string) => readonly
 };
 
 /** Throws if a bundled package has no license text. It then needs an entry in `extraLicenseTexts`. */
-export function thirdPartyNotices(metafile: Metafile): string {
+export function renderBundleNotices(metafile: Metafile): string {
   return `etcdoc.js holds code of these packages, under these licences.\n\n${renderSections(metafile)}`;
 }
 
 /** The executable also contains Bun. `versions` has the versions of Bun's components. */
-export function executableNotices(metafile: Metafile, versions: Readonly<Record<string, string>>): string {
+export function renderExecutableNotices(metafile: Metafile, versions: Readonly<Record<string, string>>): string {
   const parts = runtimeParts.map(
     (part) =>
       `${formatTitle(part, versions)}\n  Copyright: ${part.holders}\n${part.note ? `  ${part.note}\n` : ''}  ${part.source}\n`,
@@ -53,7 +59,7 @@ ${renderSections(metafile)}`;
 }
 
 /** Returns the npm packages that contribute code to the bundle, sorted by name. */
-export function bundledPackages({ outputs }: Metafile): readonly BundledPackage[] {
+export function listBundledPackages({ outputs }: Metafile): readonly BundledPackage[] {
   const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs));
   const directories = inputs.flatMap(([path, { bytesInOutput }]) =>
     bytesInOutput > 0 ? (findPackageDir(path) ?? []) : [],
@@ -65,19 +71,19 @@ export function bundledPackages({ outputs }: Metafile): readonly BundledPackage[
 }
 
 /** Returns the Kubernetes Go modules whose field names and types are in the bundle. */
-export const bundledModules = ({ inputs }: Metafile): readonly Omit<BundledPackage, 'directory'>[] =>
+export const listBundledModules = ({ inputs }: Metafile): readonly Omit<BundledPackage, 'directory'>[] =>
   definitionsFile in inputs
-    ? modules.map(({ name }) => ({ name, version: versionOf(newest.minor), licence: 'Apache-2.0' }))
+    ? modules.map(({ name }) => ({ name, version: toModuleVersion(newestRelease.minor), licence: 'Apache-2.0' }))
     : [];
 
 const separator = '-'.repeat(80);
 
 const renderSections = (metafile: Metafile): string =>
-  [...bundledPackages(metafile).map(renderPackageSection), ...renderModulesSection(metafile)].join('\n');
+  [...listBundledPackages(metafile).map(renderPackageSection), ...renderModulesSection(metafile)].join('\n');
 
 function renderModulesSection(metafile: Metafile): readonly string[] {
-  const titles = bundledModules(metafile).map(({ name, version, licence }) => `${name} ${version}, ${licence}\n`);
-  const intro = `The names, numbers and types of fields are taken from these modules, and from their releases since ${versionOf(oldestMinor)}, and are written in a shorter form.`;
+  const titles = listBundledModules(metafile).map(({ name, version, licence }) => `${name} ${version}, ${licence}\n`);
+  const intro = `The names, numbers and types of fields are taken from these modules, and from their releases since ${toModuleVersion(oldestMinor)}, and are written in a shorter form.`;
   const text = `${intro}\n\nCopyright The Kubernetes Authors.\n\n${readLicenseText('Apache-2.0')}`;
   return titles.length === 0 ? [] : [`${separator}\n${titles.join('')}\n${text}\n`];
 }

@@ -8,7 +8,7 @@ const root = join(import.meta.dirname, '..');
 const versionPattern = /(?<=\betcdoc[:_-]|app\.kubernetes\.io\/version: |image\.version=")\d+\.\d+\.\d+/g;
 
 /** Returns every file that mentions the version, with its current text and the text updated from package.json. */
-export function filesWithVersion() {
+export function regenerateVersionedFiles() {
   const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
   const manifests = readdirSync(join(root, 'manifests'), { recursive: true, encoding: 'utf8' });
   return [

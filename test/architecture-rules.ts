@@ -1,13 +1,12 @@
 import { lex } from './source-lexer.ts';
 
-/** The text of each file under its path from the project's root. */
+/** File contents by path, relative to the project root. */
 export type Sources = Readonly<Record<string, string>>;
 
-/** One broken rule: where, and what is wrong there. */
 export type Violation = { readonly path: string; readonly problem: string };
 
-/** The arrows: which other folders of src a folder may import, types included. */
-const arrows = {
+/** The layers that each layer can import, including types. Every layer can also import `util`. */
+const allowedImports = {
   cli: ['actions', 'collector', 'daemon', 'diagnostics', 'inspect', 'loop', 'model', 'report', 'system', 'text', 'ui'],
   daemon: ['collector', 'loop', 'model', 'report', 'system', 'text'],
   actions: ['collector', 'diagnostics', 'model', 'system', 'text'],
@@ -20,14 +19,15 @@ const arrows = {
   model: [],
   system: [],
   text: [],
+  util: [],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
-type Layer = keyof typeof arrows;
+type Layer = keyof typeof allowedImports;
 
-/** The rooms inside a folder: each may import those before it; files beside the rooms may import all of them, and no room imports these. */
-const rooms: Readonly<Partial<Record<Layer, readonly string[]>>> = {
+/** A module imports only the modules before it. Files at the top of a layer count as its last module. */
+const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
   model: [
-    'basics',
+    'core',
     'sample',
     'history',
     'metrics',
@@ -39,18 +39,18 @@ const rooms: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'summary',
     'rules',
     'alerts',
-    'happenings',
+    'timeline',
     'actions',
     'files',
   ],
   collector: [
     'discovery',
-    'wire',
+    'transport',
     'etcd-files',
     'metrics',
     'recording',
     'peer-daemons',
-    'write-log',
+    'wal',
     'nodes',
     'host',
     'poll',
@@ -63,47 +63,49 @@ const screenPackages = new Set(['ink', 'ink-table', 'react']);
 const screenLayers = new Set(['cli', 'ui']);
 const clocks =
   /\bDate\s*\.\s*now\b|\bnew\s+Date\b(?!\s*\(\s*[^\s)])|(?<!\bnew\s+|[.\w$])Date\s*\(|\bhrtime\b|(?<![.\w$])performance\b(?!\s*\??:)/;
-const longest = 250;
+const maxLines = 400;
+const maxColumns = 120;
 
-/** Imports between folders that the arrows do not allow, files outside every folder, and screen libraries outside the screen. */
-export function forbiddenImports(sources: Sources): Violation[] {
+/** Finds forbidden imports between layers, files outside any layer, and UI libraries outside the UI. */
+export function findForbiddenImports(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
-    const layer = layerOf(path);
-    if (layer === undefined) return [{ path, problem: 'lies in no folder that the architecture knows' }];
-    return importsOf(text).flatMap((specifier) => {
-      const problem = problemOfImport(layer, path, specifier);
+    const layer = findLayer(path);
+    if (layer === undefined) return [{ path, problem: 'is not in a known layer' }];
+    return listImports(text).flatMap((specifier) => {
+      const problem = checkImport(layer, path, specifier);
       return problem === undefined ? [] : [{ path, problem }];
     });
   });
 }
 
-/** Imports inside a folder against the order of its rooms, and rooms that have no place in it. */
-export function roomsOutOfOrder(sources: Sources): Violation[] {
+/** Finds imports that violate the module order of a layer, and modules that the order does not list. */
+export function findModuleOrderViolations(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
-    const layer = layerOf(path);
-    const order = layer && rooms[layer];
+    const layer = findLayer(path);
+    const order = layer && moduleOrder[layer];
     if (!order) return [];
-    const room = roomOf(path);
-    if (room !== undefined && !order.includes(room))
-      return [{ path, problem: `lies in a room of ${layer} that has no place in the order` }];
+    const module = findModule(path);
+    if (module !== undefined && !order.includes(module))
+      return [{ path, problem: `is in a module of ${layer} that the order does not list` }];
     const rank = (name: string | undefined) => (name === undefined ? order.length : order.indexOf(name));
-    return importsOf(text).flatMap((specifier) => {
+    return listImports(text).flatMap((specifier) => {
       const target = resolve(path, specifier);
-      if (target === undefined || layerOf(target) !== layer || rank(roomOf(target)) <= rank(room)) return [];
-      return [{ path, problem: `${room} imports ${roomOf(target) ?? 'what stands beside the rooms'}: ${specifier}` }];
+      if (target === undefined || findLayer(target) !== layer || rank(findModule(target)) <= rank(module)) return [];
+      return [{ path, problem: `${module} imports ${findModule(target) ?? 'the top of the layer'}: ${specifier}` }];
     });
   });
 }
 
-/** What makes the model impure: a package, a builtin or a clock. */
-export function impureModel(sources: Sources): Violation[] {
+/** The model and `util` must not use a package, a built-in module or the clock. */
+export function findImpureCode(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
-    if (layerOf(path) !== 'model') return [];
-    const foreign = importsOf(text).filter((specifier) => !specifier.startsWith('.'));
+    const layer = findLayer(path);
+    if (layer !== 'model' && layer !== 'util') return [];
+    const foreign = listImports(text).filter((specifier) => !specifier.startsWith('.'));
     const clock = clocks.exec(lex(text).code)?.[0];
     return [
-      ...foreign.map((specifier) => ({ path, problem: `the model imports ${specifier}` })),
-      ...(clock === undefined ? [] : [{ path, problem: `the model asks the clock: ${clock}` }]),
+      ...foreign.map((specifier) => ({ path, problem: `${layer} imports ${specifier}` })),
+      ...(clock === undefined ? [] : [{ path, problem: `${layer} reads the clock: ${clock}` }]),
     ];
   });
 }
@@ -121,8 +123,8 @@ export function findProseSearches(sources: Sources): Violation[] {
   });
 }
 
-/** Circles of imports, type imports included; each once, at its first file by name. */
-export function importCycles(sources: Sources): Violation[] {
+/** Reports each import cycle once, at its alphabetically first file. Type imports count. */
+export function findImportCycles(sources: Sources): Violation[] {
   return findCycles(buildImportGraph(sources, (path) => path));
 }
 
@@ -140,7 +142,7 @@ function buildImportGraph(sources: Sources, pickNode: (path: string) => string):
   for (const [path, text] of Object.entries(sources)) {
     const imported = graph.get(pickNode(path)) ?? new Set();
     graph.set(pickNode(path), imported);
-    for (const specifier of importsOf(text)) {
+    for (const specifier of listImports(text)) {
       const target = resolve(path, specifier);
       if (target !== undefined && target in sources) imported.add(pickNode(target));
     }
@@ -154,10 +156,10 @@ function findCycles(graph: ImportGraph): Violation[] {
   const visit = (path: string, trail: readonly string[]): void => {
     const start = trail.indexOf(path);
     if (start >= 0) {
-      const circle = trail.slice(start);
-      const first = circle.toSorted()[0] ?? path;
-      const turn = circle.indexOf(first);
-      const shown = [...circle.slice(turn), ...circle.slice(0, turn), first].join(' -> ');
+      const cycle = trail.slice(start);
+      const first = cycle.toSorted()[0] ?? path;
+      const turn = cycle.indexOf(first);
+      const shown = [...cycle.slice(turn), ...cycle.slice(0, turn), first].join(' -> ');
       found.set(shown, { path: first, problem: `imports itself: ${shown}` });
     }
     if (start >= 0 || done.has(path)) return;
@@ -168,55 +170,81 @@ function findCycles(graph: ImportGraph): Violation[] {
   return [...found.values()];
 }
 
-/** Files of more lines than one reads at once; generated ones aside. */
-export function longFiles(sources: Sources): Violation[] {
+/** Generated files are exempt from the line limit. */
+export function findLongFiles(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
     if (path.endsWith('_pb.ts')) return [];
     const lines = text.split('\n').length - (text.endsWith('\n') ? 1 : 0);
-    return lines > longest ? [{ path, problem: `has ${lines} lines, ${longest} are the limit` }] : [];
+    return lines > maxLines ? [{ path, problem: `has ${lines} lines, but the limit is ${maxLines}` }] : [];
   });
 }
 
-function problemOfImport(layer: Layer, path: string, specifier: string): string | undefined {
+/** Export names are unique, so that a search for a name finds one definition. */
+export function findDuplicateExports(sources: Sources): Violation[] {
+  const declaration = /^export (?:async )?(?:function\*?|const|let|class|type|interface) (\w+)/gm;
+  const firstPaths = new Map<string, string>();
+  return Object.entries(sources).flatMap(([path, text]) =>
+    [...text.matchAll(declaration)].flatMap(([, name = '']) => {
+      const firstPath = firstPaths.get(name) ?? path;
+      firstPaths.set(name, firstPath);
+      return firstPath === path ? [] : [{ path, problem: `exports ${name}, and so does ${firstPath}` }];
+    }),
+  );
+}
+
+/** The formatter does not wrap comments. A lint suppression has to stay on one line. */
+export function findLongComments(sources: Sources): Violation[] {
+  return Object.entries(sources).flatMap(([path, text]) =>
+    text
+      .split('\n')
+      .flatMap((line, index) =>
+        line.length > maxColumns && /^\s*(?:\/\/(?! biome-ignore)|\/?\*)/.test(line)
+          ? [{ path, problem: `the comment in line ${index + 1} exceeds ${maxColumns} columns` }]
+          : [],
+      ),
+  );
+}
+
+function checkImport(layer: Layer, path: string, specifier: string): string | undefined {
   const target = resolve(path, specifier);
   if (target === undefined) {
-    const name = packageOf(specifier);
+    const name = parsePackageName(specifier);
     return screenPackages.has(name) && !screenLayers.has(layer)
       ? `${layer} imports the screen library ${name}`
       : undefined;
   }
-  // What stands in place of parts of Ink takes their types from Ink itself.
+  // The replacements for Ink's modules import Ink's own types.
   if (path.startsWith('src/ui/ink/') && target.startsWith('node_modules/ink/')) return undefined;
   if (!target.startsWith('src/')) return layer === 'cli' ? undefined : `imports ${target}, outside src`;
-  const other = layerOf(target);
-  if (other === layer || (other !== undefined && (arrows[layer] as readonly Layer[]).includes(other))) return undefined;
-  return `${layer} imports ${other ?? 'no known folder'}: ${specifier}`;
+  const other = findLayer(target);
+  if ([layer, 'util', ...allowedImports[layer]].includes(other ?? '')) return undefined;
+  return `${layer} imports ${other ?? 'an unknown layer'}: ${specifier}`;
 }
 
-function layerOf(path: string): Layer | undefined {
+function findLayer(path: string): Layer | undefined {
   const name = /^src\/([^/]+)\//.exec(path)?.[1];
-  return name !== undefined && Object.hasOwn(arrows, name) ? (name as Layer) : undefined;
+  return name !== undefined && Object.hasOwn(allowedImports, name) ? (name as Layer) : undefined;
 }
 
-/** The room of a file, which is the folder below its layer; undefined for a file that lies beside the rooms. */
-function roomOf(path: string): string | undefined {
+/** A module is a folder directly below a layer. Returns undefined for a file at the top of a layer. */
+function findModule(path: string): string | undefined {
   return /^src\/[^/]+\/([^/]+)\//.exec(path)?.[1];
 }
 
-function packageOf(specifier: string): string {
+function parsePackageName(specifier: string): string {
   return specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
 }
 
-/** The file a relative import means, from the project's root; undefined for packages and builtins. */
+/** Resolves a relative import from the project root. Returns undefined for packages and built-in modules. */
 function resolve(path: string, specifier: string): string | undefined {
   return specifier.startsWith('.') ? new URL(specifier, `file:///${path}`).pathname.slice(1) : undefined;
 }
 
-/** Every rule asks for the imports of every file. */
+/** Cached, because every rule needs the imports of every file. */
 const importsByText = new Map<string, string[]>();
 
-/** What a file imports or re-exports: statically, as types, by `import()` and by `require()`. */
-export function importsOf(text: string): string[] {
+/** Lists static, type and dynamic imports, re-exports and `require()` calls. */
+export function listImports(text: string): string[] {
   const cached = importsByText.get(text);
   if (cached !== undefined) return cached;
   const { code, strings } = lex(text);

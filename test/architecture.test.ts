@@ -2,14 +2,16 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import {
+  findDuplicateExports,
+  findForbiddenImports,
+  findImportCycles,
+  findImpureCode,
+  findLongComments,
+  findLongFiles,
+  findModuleOrderViolations,
   findProseSearches,
   findScriptCycles,
-  forbiddenImports,
-  importCycles,
-  importsOf,
-  impureModel,
-  longFiles,
-  roomsOutOfOrder,
+  listImports,
   type Sources,
   type Violation,
 } from './architecture-rules.ts';
@@ -30,21 +32,23 @@ const problems = (violations: readonly Violation[]) => violations.map(({ path, p
 describe('this project', () => {
   const sources = readSources('src');
 
-  test('is read at all', () => {
+  test('has sources and imports to check', () => {
     expect(Object.keys(sources)).toContain('src/cli/main.ts');
-    expect(Object.values(sources).flatMap(importsOf).length).toBeGreaterThan(5);
+    expect(Object.values(sources).flatMap(listImports).length).toBeGreaterThan(5);
   });
 
-  test('imports along the arrows only', () => expect(problems(forbiddenImports(sources))).toEqual([]));
-  test('imports inside a folder along the order of its rooms', () =>
-    expect(problems(roomsOutOfOrder(sources))).toEqual([]));
-  test('has a pure model', () => expect(problems(impureModel(sources))).toEqual([]));
-  test('has no circles, not even of types', () => expect(problems(importCycles(sources))).toEqual([]));
+  test('respects the layers', () => expect(problems(findForbiddenImports(sources))).toEqual([]));
+  test('respects the module order within each layer', () =>
+    expect(problems(findModuleOrderViolations(sources))).toEqual([]));
+  test('keeps the model and util pure', () => expect(problems(findImpureCode(sources))).toEqual([]));
+  test('has no import cycles, including type imports', () => expect(problems(findImportCycles(sources))).toEqual([]));
   test('never searches or edits its own messages', () => expect(problems(findProseSearches(sources))).toEqual([]));
-  test('has small files', () => expect(problems(longFiles(sources))).toEqual([]));
+  test('has unique export names', () => expect(problems(findDuplicateExports(sources))).toEqual([]));
+  test('wraps its comments', () => expect(problems(findLongComments(sources))).toEqual([]));
+  test('has small files', () => expect(problems(findLongFiles(sources))).toEqual([]));
   test('names a file that exists in each relative import', () => {
     const missing = Object.entries(sources).flatMap(([path, text]) =>
-      importsOf(text)
+      listImports(text)
         .filter((specifier) => specifier.startsWith('.'))
         .map((specifier) => new URL(specifier, `file:///${path}`).pathname.slice(1))
         .filter((target) => target.startsWith('src/') && !existsSync(`${root}/${target}`))
@@ -58,7 +62,7 @@ describe('scripts/', () => {
   test('has no import cycle among its files or folders', () => {
     const sources = readSources('scripts');
     expect(Object.keys(sources)).toContain('scripts/faults/catalogue.ts');
-    expect(problems([...importCycles(sources), ...findScriptCycles(sources)])).toEqual([]);
+    expect(problems([...findImportCycles(sources), ...findScriptCycles(sources)])).toEqual([]);
   });
 
   test('a cycle between folders is found even if no file is part of a cycle', () => {
@@ -68,15 +72,15 @@ describe('scripts/', () => {
       'scripts/b/one.ts': '',
       'scripts/b/two.ts': "import type { X } from '../a/two.ts';",
     };
-    expect(importCycles(sources)).toEqual([]);
+    expect(findImportCycles(sources)).toEqual([]);
     expect(problems(findScriptCycles(sources))).toEqual([
       'scripts/a: imports itself: scripts/a -> scripts/b -> scripts/a',
     ]);
   });
 });
 
-describe('the arrows', () => {
-  const planted = (path: string, text: string) => problems(forbiddenImports({ [path]: text }));
+describe('layers', () => {
+  const check = (path: string, text: string) => problems(findForbiddenImports({ [path]: text }));
 
   test.each([
     ['src/ui/a.ts', "import { x } from '../collector/b.ts';"],
@@ -89,69 +93,71 @@ describe('the arrows', () => {
     ['src/collector/a.ts', "export type { X } from '../diagnostics/b.ts';"],
     ['src/collector/a.ts', "type X = import('../ui/b.ts').X;"],
     ['src/model/a.ts', "import type { X } from '../collector/b.ts';"],
+    ['src/util/a.ts', "import type { X } from '../model/b.ts';"],
     ['src/model/deep/a.ts', "import type { X } from '../../text/b.ts';"],
     ['src/ui/a.ts', "import x from '../../test/b.ts';"],
     ['src/ui/a.ts', "import x from '../elsewhere/b.ts';"],
-  ])('%s may not: %s', (path, text) => expect(planted(path, text)).toHaveLength(1));
+  ])('%s cannot contain %s', (path, text) => expect(check(path, text)).toHaveLength(1));
 
   test.each([
     ['src/cli/a.ts', "import x from '../ui/b.tsx'; import y from '../../package.json' with { type: 'json' };"],
     ['src/ui/a.ts', "import { x } from '../model/b.ts'; import { y } from './panes/c.ts';"],
+    ['src/system/a.ts', "import { x } from '../util/b.ts';"],
     ['src/diagnostics/a.ts', "import { x } from '../collector/b.ts';"],
     ['src/ui/a.ts', "// import { x } from '../cli/b.ts';\nconst text = \"import x from '../cli/b.ts'\";"],
     ['src/ui/a.ts', "const text = `import x from '../cli/b.ts'`; const r = /from '..\\/cli/;"],
-  ])('%s may: %s', (path, text) => expect(planted(path, text)).toEqual([]));
+  ])('%s can contain %s', (path, text) => expect(check(path, text)).toEqual([]));
 
-  test('a file outside every folder is named', () => {
-    expect(planted('src/stray.ts', '')).toHaveLength(1);
-    expect(planted('src/utils/a.ts', '')).toHaveLength(1);
+  test('a file outside any layer is reported', () => {
+    expect(check('src/stray.ts', '')).toHaveLength(1);
+    expect(check('src/utils/a.ts', '')).toHaveLength(1);
   });
 
   test.each(['model', 'system', 'report', 'daemon', 'loop', 'text', 'collector', 'diagnostics'])(
     '%s has no screen library',
     (layer) => {
       for (const name of ['ink', 'react', 'ink-table', 'react/jsx-runtime'])
-        expect(planted(`src/${layer}/a.ts`, `import { x } from '${name}';`)).toHaveLength(1);
-      expect(planted(`src/${layer}/a.ts`, "import { x } from 'inkwell';")).toEqual([]);
+        expect(check(`src/${layer}/a.ts`, `import { x } from '${name}';`)).toHaveLength(1);
+      expect(check(`src/${layer}/a.ts`, "import { x } from 'inkwell';")).toEqual([]);
     },
   );
 
-  test.each(['ui', 'cli'])('%s may use the screen libraries', (layer) =>
-    expect(planted(`src/${layer}/a.tsx`, "import { Text } from 'ink'; import { useState } from 'react';")).toEqual([]),
+  test.each(['ui', 'cli'])('%s can use the screen libraries', (layer) =>
+    expect(check(`src/${layer}/a.tsx`, "import { Text } from 'ink'; import { useState } from 'react';")).toEqual([]),
   );
 });
 
-describe('the rooms', () => {
-  const planted = (path: string, text: string) => problems(roomsOutOfOrder({ [path]: text }));
+describe('modules', () => {
+  const check = (path: string, text: string) => problems(findModuleOrderViolations({ [path]: text }));
 
   test.each([
     ['src/model/sample/a.ts', "import type { X } from '../view/b.ts';"],
     ['src/model/checks/a.ts', "import { x } from '../causes/b.ts';"],
     ['src/model/metrics/registry/a.ts', "import { x } from '../../view/b.ts';"],
     ['src/model/alerts/a.ts', "import { x } from '../monitor.ts';"],
-    ['src/collector/wire/a.ts', "import { x } from '../poll/b.ts';"],
-    ['src/collector/discovery/distributions/a.ts', "import { x } from '../../wire/b.ts';"],
+    ['src/collector/transport/a.ts', "import { x } from '../poll/b.ts';"],
+    ['src/collector/discovery/distributions/a.ts', "import { x } from '../../transport/b.ts';"],
     ['src/daemon/log/a.ts', "export * from '../http/b.ts';"],
     ['src/daemon/state/a.ts', "import { x } from '../daemon.ts';"],
     ['src/cli/options/a.ts', "const x = await import('../commands/b.ts');"],
     ['src/cli/process/a.ts', "import { x } from '../main.ts';"],
-  ])('%s may not: %s', (path, text) => expect(planted(path, text)).toHaveLength(1));
+  ])('%s cannot contain %s', (path, text) => expect(check(path, text)).toHaveLength(1));
 
   test.each([
     ['src/model/causes/a.ts', "import { x } from '../checks/b.ts'; import { y } from './c.ts';"],
     ['src/model/monitor.ts', "import { x } from './alerts/b.ts';"],
     ['src/daemon/run.ts', "import { x } from './http/b.ts'; import { y } from './daemon.ts';"],
     ['src/daemon/http/a.ts', "import { x } from '../../model/alerts/b.ts';"],
-  ])('%s may: %s', (path, text) => expect(planted(path, text)).toEqual([]));
+  ])('%s can contain %s', (path, text) => expect(check(path, text)).toEqual([]));
 
-  test('a room without a place in the order is named', () => {
-    expect(planted('src/model/misc/a.ts', '')).toHaveLength(1);
-    expect(planted('src/cli/deep/a.ts', '')).toHaveLength(1);
+  test('an unlisted module is reported', () => {
+    expect(check('src/model/misc/a.ts', '')).toHaveLength(1);
+    expect(check('src/cli/deep/a.ts', '')).toHaveLength(1);
   });
 });
 
 describe('the pure model', () => {
-  const planted = (text: string) => problems(impureModel({ 'src/model/a.ts': text }));
+  const check = (text: string) => problems(findImpureCode({ 'src/model/a.ts': text }));
 
   test.each([
     "import { x } from 'node:fs';",
@@ -163,11 +169,11 @@ describe('the pure model', () => {
     'const at = new Date;',
     'const at = Date();',
     'const at = performance.now();',
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: the planted fault is a template
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: the input is a template
     'const text = `it is ${Date.now()}`;',
     'const { now } = performance;',
     'const { hrtime } = process;',
-  ])('may not: %s', (text) => expect(planted(text)).toHaveLength(1));
+  ])('rejects %s', (text) => expect(check(text)).toHaveLength(1));
 
   test.each([
     "import { x } from './b.ts';",
@@ -175,7 +181,7 @@ describe('the pure model', () => {
     '/** Not Date.now(), the sample brings its time. */',
     "const text = 'performance of Date.now()';",
     'const entry = { performance: 1, at: view.performance };',
-  ])('may: %s', (text) => expect(planted(text)).toEqual([]));
+  ])('allows %s', (text) => expect(check(text)).toEqual([]));
 });
 
 test.each([
@@ -188,15 +194,15 @@ test.each([
   expect(findProseSearches({ 'src/ui/a.ts': text })).toHaveLength(count),
 );
 
-describe('circles', () => {
+describe('import cycles', () => {
   test('of types are found, each once', () => {
-    const circle = {
+    const cycle = {
       'src/model/c.ts': "import { a } from './a.ts';",
       'src/model/a.ts': "import type { B } from './b.ts';",
       'src/model/b.ts': "import type { C } from './c.ts';",
       'src/model/outside.ts': "import { a } from './a.ts'; import { b } from './b.ts';",
     };
-    expect(importCycles(circle)).toEqual([
+    expect(findImportCycles(cycle)).toEqual([
       {
         path: 'src/model/a.ts',
         problem: 'imports itself: src/model/a.ts -> src/model/b.ts -> src/model/c.ts -> src/model/a.ts',
@@ -205,32 +211,45 @@ describe('circles', () => {
   });
 
   test('of one file are found', () => {
-    expect(importCycles({ 'src/ui/a.ts': "export { x } from './a.ts';" })).toHaveLength(1);
+    expect(findImportCycles({ 'src/ui/a.ts': "export { x } from './a.ts';" })).toHaveLength(1);
   });
 
-  test('a diamond is none', () => {
+  test('do not include a diamond', () => {
     const diamond = {
       'src/ui/a.ts': "import './b.ts'; import './c.ts';",
       'src/ui/b.ts': "import './d.ts';",
       'src/ui/c.ts': "import './d.ts';",
       'src/ui/d.ts': '',
     };
-    expect(importCycles(diamond)).toEqual([]);
+    expect(findImportCycles(diamond)).toEqual([]);
   });
 });
 
 describe('long files', () => {
   const lines = (count: number) => 'x;\n'.repeat(count);
 
-  test('are named past the limit', () => {
-    expect(problems(longFiles({ 'src/ui/a.tsx': lines(251) }))).toEqual([
-      'src/ui/a.tsx: has 251 lines, 250 are the limit',
+  test('are reported above the limit', () => {
+    expect(problems(findLongFiles({ 'src/ui/a.tsx': lines(401) }))).toEqual([
+      'src/ui/a.tsx: has 401 lines, but the limit is 400',
     ]);
-    expect(longFiles({ 'src/ui/a.tsx': lines(250), 'src/ui/b.ts': lines(1) })).toEqual([]);
+    expect(findLongFiles({ 'src/ui/a.tsx': lines(400), 'src/ui/b.ts': lines(1) })).toEqual([]);
   });
 
-  test('may be generated', () =>
-    expect(longFiles({ 'src/collector/wire/grpc/gen/etcd_pb.ts': lines(999) })).toEqual([]));
+  test('are allowed if generated', () =>
+    expect(findLongFiles({ 'src/collector/transport/grpc/gen/etcd_pb.ts': lines(999) })).toEqual([]));
+});
+
+test('util must be as pure as the model', () =>
+  expect(findImpureCode({ 'src/util/a.ts': "import 'node:fs'; Date.now();" })).toHaveLength(2));
+
+test('an export name in two files is reported, but an overload is not', () => {
+  const sources = { 'a.ts': 'export function run(): void;\nexport function run() {}', 'b.ts': 'export const run = 1;' };
+  expect(problems(findDuplicateExports(sources))).toEqual(['b.ts: exports run, and so does a.ts']);
+});
+
+test.each(['// ', '/** ', ' * '])('a comment line that starts with "%s" is limited to 120 columns', (start) => {
+  const sources = { 'a.ts': `${start.padEnd(120, 'x')}\n${start.padEnd(121, 'x')}` };
+  expect(problems(findLongComments(sources))).toEqual(['a.ts: the comment in line 2 exceeds 120 columns']);
 });
 
 describe('the lexer', () => {
@@ -242,6 +261,6 @@ describe('the lexer', () => {
       "const shown = <Text>it's 5 o'clock / 2</Text>;",
       "import { real } from './real.ts';",
     ].join('\n');
-    expect(importsOf(text)).toEqual(['./real.ts']);
+    expect(listImports(text)).toEqual(['./real.ts']);
   });
 });

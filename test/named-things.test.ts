@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createProgram } from '../src/cli/program.ts';
+import { createProgram } from '../src/cli/command-line.ts';
 import { unknownInPage, unknownNames } from './named-things.ts';
 import { lex } from './source-lexer.ts';
 
@@ -30,9 +30,9 @@ test.each([
 });
 
 test('every command, flag, diagnostic, metric and variable named in a message exists', () => {
-  const rooms = ['model', 'diagnostics', 'report', 'ui', 'daemon'].map((room) => `src/${room}/`);
-  const files = rooms.flatMap((room) =>
-    readdirSync(new URL(room, root), { recursive: true, encoding: 'utf8' }).map((file) => room + file),
+  const layers = ['model', 'diagnostics', 'report', 'ui', 'daemon'].map((layer) => `src/${layer}/`);
+  const files = layers.flatMap((layer) =>
+    readdirSync(new URL(layer, root), { recursive: true, encoding: 'utf8' }).map((file) => layer + file),
   );
   const unknown = files
     .filter((file) => /\.tsx?$/.test(file))

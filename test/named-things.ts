@@ -1,18 +1,18 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
 import { catalogue, listNames } from '../scripts/faults/catalogue.ts';
-import { keysUnder as keysOfSchema } from '../src/cli/options/config-keys.ts';
-import { configSchemaWith } from '../src/cli/options/config-schema.ts';
-import { variableNames } from '../src/cli/options/read-settings.ts';
+import { createProgram } from '../src/cli/command-line.ts';
+import { buildConfigSchema } from '../src/cli/options/config-schema.ts';
+import { listSchemaKeys } from '../src/cli/options/config-values.ts';
+import { listVariableNames } from '../src/cli/options/read-settings.ts';
 import { type SettingKey, settings } from '../src/cli/options/settings.ts';
-import { createProgram } from '../src/cli/program.ts';
 import { diagnosticEntries } from '../src/diagnostics/diagnostics.ts';
-import { checkIds, limitId } from '../src/model/basics/check-id.ts';
-import { chartIds } from '../src/model/basics/traits.ts';
+import { checkIds, toThresholdId } from '../src/model/core/check-id.ts';
+import { chartIds } from '../src/model/core/traits.ts';
 import { metricIds } from '../src/model/metrics/registry.ts';
 import { causeNames } from '../src/model/view/cause.ts';
 import { paneIds } from '../src/model/view/view-options.ts';
-import { metricName } from '../src/report/metrics/exposition-names.ts';
+import { toExportedName } from '../src/report/metrics/view-families.ts';
 import { lex } from './source-lexer.ts';
 
 const root = new URL('../', import.meta.url);
@@ -29,7 +29,7 @@ const everyFlag = new Set([...commandFlags.values()].flatMap((flags) => [...flag
 const diagnosticIds: readonly string[] = diagnosticEntries.map(({ id }) => id);
 const ids = new Set<string>([
   ...checkIds,
-  ...metricIds.map(limitId),
+  ...metricIds.map(toThresholdId),
   ...causeNames,
   ...catalogue.filter(({ reports }) => reports !== undefined).flatMap(listNames),
   ...chartIds,
@@ -40,7 +40,7 @@ const ids = new Set<string>([
 
 /** Metrics of the registry, and those that a file of the exposition names as a whole string. */
 const metrics = new Set([
-  ...metricIds.map(metricName),
+  ...metricIds.map(toExportedName),
   ...['src/report/metrics/', 'src/daemon/http/'].flatMap((folder) =>
     readdirSync(new URL(folder, root)).flatMap(
       (file) => lex(readFileSync(new URL(folder + file, root), 'utf8')).strings,
@@ -50,7 +50,7 @@ const metrics = new Set([
 
 const variables = new Set([
   'ETCDOC_CONFIG',
-  ...(Object.keys(settings) as SettingKey[]).flatMap(variableNames),
+  ...(Object.keys(settings) as SettingKey[]).flatMap(listVariableNames),
   // The compose file has variables of its own.
   ...(readFileSync(new URL('docker-compose.yml', root), 'utf8').match(/ETCDOC_\w+/g) ?? []),
 ]);
@@ -167,7 +167,7 @@ export function unknownInPage(page: string, folder: string): string[] {
   ];
 }
 
-const keysUnder = (path: readonly string[]) => keysOfSchema(path, configSchemaWith([]));
+const keysUnder = (path: readonly string[]) => listSchemaKeys(path, buildConfigSchema([]));
 
 /** `etcd.daemon_port`: a key of the config file by its path. */
 function unknownKey(path: readonly string[]): string[] {
@@ -181,7 +181,7 @@ function unknownKeys(text: string): string[] {
   if (!keysUnder([]).includes(/^(\w+):/m.exec(text)?.[1] ?? '')) return [];
   const content = load(text) as { readonly metrics?: object };
   const own = Object.keys(content.metrics ?? {}).map((name) => ({ name, below: false }));
-  const issues = configSchemaWith(own).safeParse(content).error?.issues ?? [];
+  const issues = buildConfigSchema(own).safeParse(content).error?.issues ?? [];
   return issues.flatMap((issue) =>
     issue.code === 'unrecognized_keys' ? issue.keys.map((key) => `config key ${key}`) : [],
   );

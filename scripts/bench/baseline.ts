@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { resolveCachePath } from '../../test/lab/cache.ts';
 import { removeDirectory } from '../../test/lab/children.ts';
-import { hostArchitecture } from '../executable.ts';
+import { getHostArchitecture } from '../executable.ts';
 import { step } from '../steps.ts';
 import { createScratchDirectory } from './bench-lab.ts';
 import { executable } from './program.ts';
@@ -21,7 +21,7 @@ let copies: Promise<Executables> | undefined;
  * Returns copies of the current executable and of the baseline. The way a file was written decides how the kernel
  * caches and maps its pages, and those count as RSS. Both copies are therefore written in the same way.
  */
-export function executablesToCompare(): Promise<Executables> {
+export function prepareExecutables(): Promise<Executables> {
   copies ??= ensureBaseline().then((old) => ({ current: copyExecutable(executable), old: copyExecutable(old) }));
   return copies;
 }
@@ -33,7 +33,7 @@ function copyExecutable(file: string): string {
 }
 
 async function ensureBaseline(): Promise<string> {
-  const file = resolveCachePath(`etcdoc-${baseline.commit}-${hostArchitecture()}`);
+  const file = resolveCachePath(`etcdoc-${baseline.commit}-${getHostArchitecture()}`);
   if (!existsSync(file)) await step(`  building ${baseline.version} (${baseline.commit})`, () => buildBaseline(file));
   return file;
 }
@@ -52,7 +52,7 @@ async function buildBaseline(file: string): Promise<void> {
   await run('npm', ['ci', '--prefer-offline'], { cwd, env });
   await run('npm', ['run', 'build:binary', '--', 'host'], { cwd, env });
   mkdirSync(dirname(file), { recursive: true });
-  copyFileSync(join(cwd, `dist/etcdoc-linux-${hostArchitecture()}`), `${file}.partial`);
+  copyFileSync(join(cwd, `dist/etcdoc-linux-${getHostArchitecture()}`), `${file}.partial`);
   renameSync(`${file}.partial`, file);
   removeDirectory(cwd);
 }

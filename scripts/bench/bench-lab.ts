@@ -6,11 +6,11 @@ import { startCluster } from '../../test/lab/cluster.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { type Load, startLoad } from '../../test/lab/load.ts';
 import { step } from '../steps.ts';
-import type { Figure } from './figure.ts';
+import type { Measurement } from './measurement.ts';
 
 type MemberCount = 3 | 5 | 7;
 
-export type Section = (lab: BenchLab) => AsyncGenerator<Figure>;
+export type Section = (lab: BenchLab) => AsyncGenerator<Measurement>;
 
 /** Holds one real cluster at a time, and reuses it across sections that need the same size. */
 export type BenchLab = {
@@ -49,13 +49,13 @@ export function createScratchDirectory(): string {
 }
 
 /** Returns the flags that connect `etcdoc top` to a cluster as if it ran on the first member's node. */
-export function flagsFor(cluster: LabCluster, urls?: readonly string[]): string[] {
+export function buildTopFlags(cluster: LabCluster, urls?: readonly string[]): string[] {
   const [first] = cluster.members;
-  return [...connectionFlags(cluster, urls), ...(first === undefined ? [] : ['--data-dir', first.dataDir])];
+  return [...buildEndpointFlags(cluster, urls), ...(first === undefined ? [] : ['--data-dir', first.dataDir])];
 }
 
 /** Returns only the flags that etcdctl also accepts. */
-export function connectionFlags(
+export function buildEndpointFlags(
   { tls, endpoints }: LabCluster,
   urls: readonly string[] = endpoints.slice(0, 1),
 ): string[] {

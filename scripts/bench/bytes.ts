@@ -1,7 +1,7 @@
 import { startLoad } from '../../test/lab/load.ts';
 import { step } from '../steps.ts';
-import { type BenchLab, flagsFor } from './bench-lab.ts';
-import type { Figure } from './figure.ts';
+import { type BenchLab, buildTopFlags } from './bench-lab.ts';
+import type { Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';
 import { measureTop } from './usage.ts';
 
@@ -13,17 +13,17 @@ const sizes = [
 const period = { warmUpSeconds: 8, seconds: 20 };
 
 /** Measures the bytes that `top` sends to terminals of three sizes, on an idle and on a busy cluster. */
-export async function* bytes(lab: BenchLab): AsyncGenerator<Figure> {
+export async function* benchBytes(lab: BenchLab): AsyncGenerator<Measurement> {
   const cluster = await lab.cluster(3);
   for (const state of ['idle', 'busy'] as const) {
     await using stack = new AsyncDisposableStack();
     if (state === 'busy')
       stack.defer(startLoad(cluster, { putsPerSecond: 150, rangesPerSecond: 200, seconds: 600 }).stop);
-    const probes = sizes.map((size) => stack.use(openProbe(['top', ...flagsFor(cluster)], size)));
+    const probes = sizes.map((size) => stack.use(openProbe(['top', ...buildTopFlags(cluster)], size)));
     const usages = await step(`  ${state}`, () => Promise.all(probes.map((probe) => measureTop(probe, 3, period))));
     for (const [index, { columns, rows }] of sizes.entries())
       yield {
-        what: `top, bytes per refresh, ${columns}x${rows}, ${state}`,
+        label: `top, bytes per refresh, ${columns}x${rows}, ${state}`,
         unit: 'B',
         values: usages[index]?.bytes ?? [],
         budget: columns === 80 && state === 'idle' ? 400 : undefined,

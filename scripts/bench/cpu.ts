@@ -1,9 +1,15 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { say, step } from '../steps.ts';
-import { baseline, executablesToCompare } from './baseline.ts';
-import { type BenchLab, connectionFlags, createScratchDirectory, flagsFor, startLightLoad } from './bench-lab.ts';
-import { type Figure, ratio } from './figure.ts';
+import { printStatus, step } from '../steps.ts';
+import { baseline, prepareExecutables } from './baseline.ts';
+import {
+  type BenchLab,
+  buildEndpointFlags,
+  buildTopFlags,
+  createScratchDirectory,
+  startLightLoad,
+} from './bench-lab.ts';
+import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe, type Probe } from './probe.ts';
 import { measureTop, measureUsage, refreshSeconds, type Usage } from './usage.ts';
 
@@ -12,12 +18,13 @@ const period = { warmUpSeconds: 30, seconds: 90 };
 const watchName = 'watch etcdctl endpoint status';
 
 /** Compares the CPU time of `top` and `serve` with the baseline, btop and `watch etcdctl`. All run at the same time. */
-export async function* cpu(lab: BenchLab): AsyncGenerator<Figure> {
-  const { current, old } = await executablesToCompare();
+export async function* benchCpu(lab: BenchLab): AsyncGenerator<Measurement> {
+  const { current, old } = await prepareExecutables();
   const cluster = await lab.cluster(3);
   await using stack = new AsyncDisposableStack();
   stack.defer(startLightLoad(cluster).stop);
-  const open = (file: string, ...args: string[]) => stack.use(openProbe([...args, ...flagsFor(cluster)], { file }));
+  const open = (file: string, ...args: string[]) =>
+    stack.use(openProbe([...args, ...buildTopFlags(cluster)], { file }));
   const measureServe = (file: string) => measureUsage(open(file, 'serve', '--listen', '127.0.0.1:0'), period);
   const [top, oldTop, serve, oldServe, btop, watch] = await step('  six programs side by side', () =>
     Promise.all([
@@ -31,14 +38,14 @@ export async function* cpu(lab: BenchLab): AsyncGenerator<Figure> {
   );
 
   const label = 'top, CPU per refresh';
-  yield { what: label, unit: 'ms', values: top.cpuMs, note: '3 members, mTLS, 120x40, 2 s' };
-  yield ratio(label, top.cpuMs, baseline.version, oldTop.cpuMs, { budget: 1 / 3 });
-  yield ratio(label, top.cpuMs, 'btop', btop.cpuMs);
-  yield ratio(label, top.cpuMs, watchName, watch.cpuMs);
-  yield ratio('top, bytes per refresh', top.bytes, baseline.version, oldTop.bytes, { unit: 'B' });
+  yield { label, unit: 'ms', values: top.cpuMs, note: '3 members, mTLS, 120x40, 2 s' };
+  yield toRatio(label, top.cpuMs, baseline.version, oldTop.cpuMs, { budget: 1 / 3 });
+  yield toRatio(label, top.cpuMs, 'btop', btop.cpuMs);
+  yield toRatio(label, top.cpuMs, watchName, watch.cpuMs);
+  yield toRatio('top, bytes per refresh', top.bytes, baseline.version, oldTop.bytes, { unit: 'B' });
   const serveLabel = 'serve at its default interval, CPU';
-  yield { what: serveLabel, unit: '% of a core', values: toCorePercent(serve), budget: 0.3 };
-  yield ratio(serveLabel, toCorePercent(serve), baseline.version, toCorePercent(oldServe), { unit: '%' });
+  yield { label: serveLabel, unit: '% of a core', values: toCorePercent(serve), budget: 0.3 };
+  yield toRatio(serveLabel, toCorePercent(serve), baseline.version, toCorePercent(oldServe), { unit: '%' });
 }
 
 const toCorePercent = ({ cpuMs }: Usage): number[] => cpuMs.map((ms) => (100 * ms) / (refreshSeconds * 1000));
@@ -51,7 +58,7 @@ function openBtop(): Probe | undefined {
 
 function openWatch(cluster: LabCluster): Probe | undefined {
   if (!isInstalled('watch') || !isInstalled('etcdctl')) return undefined;
-  const status = ['endpoint', 'status', ...connectionFlags(cluster, cluster.endpoints)];
+  const status = ['endpoint', 'status', ...buildEndpointFlags(cluster, cluster.endpoints)];
   const env = { ETCDCTL_API: '3' };
   // Fail early, because `watch` would repeat a failing command and make the comparison meaningless.
   execFileSync('etcdctl', status, { env: { PATH: process.env.PATH, ...env } });
@@ -61,6 +68,6 @@ function openWatch(cluster: LabCluster): Probe | undefined {
 
 function isInstalled(program: string): boolean {
   const isFound = spawnSync(program, ['--help']).error === undefined;
-  if (!isFound) say(`\n  ${program} is not installed, so it is not measured`);
+  if (!isFound) printStatus(`\n  ${program} is not installed, so it is not measured`);
   return isFound;
 }

@@ -3,9 +3,9 @@ import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { moveLeader } from '../../test/lab/leadership.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { step } from '../steps.ts';
-import { connectionFlags } from './bench-lab.ts';
-import type { Figure } from './figure.ts';
-import { executable, timeOf } from './program.ts';
+import { buildEndpointFlags } from './bench-lab.ts';
+import type { Measurement } from './measurement.ts';
+import { executable, timeCommand } from './program.ts';
 
 const rounds = 5;
 const keyCount = 60_000;
@@ -14,14 +14,15 @@ const writeIntervalMs = 20;
 const timeoutMs = 60_000;
 
 /** Measures write latency during a cluster-wide defrag, alternating between etcdctl and etcdoc. */
-export async function* defrag(): AsyncGenerator<Figure> {
+export async function* benchDefrag(): AsyncGenerator<Measurement> {
   const cluster = await startCluster({ members: 3, version: '3.5', quotaBytes: 8 * 2 ** 30 });
-  const flags = connectionFlags(cluster);
+  const flags = buildEndpointFlags(cluster);
   const tools = {
-    etcdctl: () => timeOf('etcdctl', ['defrag', '--cluster', '--command-timeout=10m', ...flags], { ETCDCTL_API: '3' }),
-    etcdoc: () => timeOf(executable, ['defrag', '--cluster', '--compaction=false', ...flags]),
+    etcdctl: () =>
+      timeCommand('etcdctl', ['defrag', '--cluster', '--command-timeout=10m', ...flags], { ETCDCTL_API: '3' }),
+    etcdoc: () => timeCommand(executable, ['defrag', '--cluster', '--compaction=false', ...flags]),
     'etcdoc, --move-leader,': () =>
-      timeOf(executable, ['defrag', '--cluster', '--compaction=false', '--move-leader', ...flags]),
+      timeCommand(executable, ['defrag', '--cluster', '--compaction=false', '--move-leader', ...flags]),
   };
   const results: Record<keyof typeof tools, DefragResult[]> = { etcdctl: [], etcdoc: [], 'etcdoc, --move-leader,': [] };
   try {
@@ -36,16 +37,24 @@ export async function* defrag(): AsyncGenerator<Figure> {
     await cluster.stop();
   }
   for (const [name, list] of Object.entries(results)) {
-    yield { what: `${name} defrag --cluster`, unit: 'ms', values: list.map(({ took }) => took) };
+    yield { label: `${name} defrag --cluster`, unit: 'ms', values: list.map(({ durationMs }) => durationMs) };
     yield {
-      what: 'data copied',
+      label: 'data copied',
       unit: 'MB/s',
-      values: list.map(({ took }) => (3 * keyCount * valueBytes) / 1000 / took),
+      values: list.map(({ durationMs }) => (3 * keyCount * valueBytes) / 1000 / durationMs),
     };
-    yield { what: 'longest write, by whichever member answers first', unit: 'ms', values: list.map(({ any }) => any) };
-    yield { what: 'longest write by one member alone', unit: 'ms', values: list.map(({ one }) => one) };
-    yield { what: 'writes that failed', unit: '', values: list.map(({ failed }) => failed) };
-    yield { what: 'longest renewal of a lease', unit: 'ms', values: list.map(({ lease }) => lease) };
+    yield {
+      label: 'longest write, by whichever member answers first',
+      unit: 'ms',
+      values: list.map(({ fastestMemberMs }) => fastestMemberMs),
+    };
+    yield {
+      label: 'longest write by one member alone',
+      unit: 'ms',
+      values: list.map(({ singleMemberMs }) => singleMemberMs),
+    };
+    yield { label: 'writes that failed', unit: '', values: list.map(({ failed }) => failed) };
+    yield { label: 'longest renewal of a lease', unit: 'ms', values: list.map(({ leaseMs }) => leaseMs) };
   }
 }
 
@@ -57,10 +66,10 @@ async function fill({ members: [member] }: LabCluster): Promise<void> {
 
 /** The duration of one defrag, the maximum latencies during it, and the number of failed writes. */
 type DefragResult = {
-  readonly took: number;
-  readonly any: number;
-  readonly one: number;
-  readonly lease: number;
+  readonly durationMs: number;
+  readonly fastestMemberMs: number;
+  readonly singleMemberMs: number;
+  readonly leaseMs: number;
   readonly failed: number;
 };
 
@@ -94,12 +103,12 @@ async function measureWrites({ members }: LabCluster, run: () => Promise<number>
     await sleep(writeIntervalMs);
   }
   await Promise.all(pending);
-  const took = await running;
+  const durationMs = await running;
   return {
-    took,
-    any: Math.max(...fastestLatencies),
-    one: Math.max(...memberLatencies),
-    lease: Math.max(...renewals),
+    durationMs,
+    fastestMemberMs: Math.max(...fastestLatencies),
+    singleMemberMs: Math.max(...memberLatencies),
+    leaseMs: Math.max(...renewals),
     failed,
   };
 }

@@ -1,19 +1,19 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { formatInteger } from '../../src/model/basics/format.ts';
+import { formatInteger } from '../../src/util/format.ts';
 import { type LoggedRecord, logBytes } from '../../test/collector/etcd-files/write-log.ts';
-import { storedAsProtobuf } from '../../test/lab/kubernetes-object.ts';
+import { encodeProtobufObject } from '../../test/lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../test/lab/protobuf.ts';
 import { step } from '../steps.ts';
-import type { Figure } from './figure.ts';
-import { wholeRun } from './whole-run.ts';
+import { measureRun } from './measure-run.ts';
+import type { Measurement } from './measurement.ts';
 
 /** At 4 kB each, these entries fill a 64 MB WAL segment. etcd retains five segments. */
 const entriesPerSegment = 16_000;
 
 /** Measures searches in a WAL of the default size and in one ten times as large. */
-export async function* entries(): AsyncGenerator<Figure> {
+export async function* benchEntries(): AsyncGenerator<Measurement> {
   for (const files of [5, 50]) {
     const directory = mkdtempSync(join(tmpdir(), 'etcdoc-bench-'));
     const count = files * entriesPerSegment;
@@ -21,8 +21,8 @@ export async function* entries(): AsyncGenerator<Figure> {
     try {
       await step(`  a log of ${label}`, async () => writeWal(directory, files));
       const deletes = ['--key', buildKey(0), '--kind', 'delete'];
-      yield* await wholeRun(`${label}, the deletes of one key`, ['entries', directory, ...deletes], files + 1);
-      yield* await wholeRun(`${label}, all as JSON`, ['entries', directory, '-o', 'json'], count);
+      yield* await measureRun(`${label}, the deletes of one key`, ['entries', directory, ...deletes], files + 1);
+      yield* await measureRun(`${label}, all as JSON`, ['entries', directory, '-o', 'json'], count);
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
@@ -51,6 +51,6 @@ const message = (...fields: Field[]): Uint8Array => encodeMessage(fields);
 function encodeRequest(index: number): Uint8Array {
   if (index % 20 === 0) return message([5, message([1, buildKey(index)])]);
   const managers = [{ name: 'kubelet', seconds: 1_700_000_000 + Math.floor(index / 20) }];
-  const pod = storedAsProtobuf({ kind: 'Pod', name: 'web', managers, data: { filling: 'x'.repeat(3950) } });
+  const pod = encodeProtobufObject({ kind: 'Pod', name: 'web', managers, data: { filling: 'x'.repeat(3950) } });
   return message([4, message([1, buildKey(index)], [2, pod])]);
 }

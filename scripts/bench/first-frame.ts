@@ -1,14 +1,14 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { sleep } from '../../test/lab/wait.ts';
-import { type BenchLab, flagsFor } from './bench-lab.ts';
-import { type Figure, ratio } from './figure.ts';
+import { type BenchLab, buildTopFlags } from './bench-lab.ts';
+import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';
-import { emptyNodeMs } from './program.ts';
+import { measureNodeStartup } from './program.ts';
 
 const runs = 15;
 
 /** Measures the time to the first frame with an unresponsive endpoint, and also to the first data with a cluster. */
-export async function* firstFrame(lab: BenchLab): AsyncGenerator<Figure> {
+export async function* benchFirstFrame(lab: BenchLab): AsyncGenerator<Measurement> {
   const silent = createServer((socket) => socket.on('error', () => undefined));
   await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));
   const { port } = silent.address() as AddressInfo;
@@ -19,26 +19,32 @@ export async function* firstFrame(lab: BenchLab): AsyncGenerator<Figure> {
   for (let run = 0; run < runs; run += 1) unanswered.push(await timeFirstFrame(endpoints, /etcdoc/));
   silent.close();
   yield {
-    what: 'first frame, nobody answers',
+    label: 'first frame, nobody answers',
     unit: 'ms',
     values: unanswered.map(({ frame }) => frame),
     budget: 250,
   };
 
-  const flags = flagsFor(await lab.cluster(3));
+  const flags = buildTopFlags(await lab.cluster(3));
   const answered = [];
   for (let run = 0; run < runs; run += 1) answered.push(await timeFirstFrame(flags, /3\/3 members up/));
-  yield { what: 'first frame, 3 members, mTLS', unit: 'ms', values: answered.map(({ frame }) => frame), budget: 250 };
+  yield { label: 'first frame, 3 members, mTLS', unit: 'ms', values: answered.map(({ frame }) => frame), budget: 250 };
   const data = answered.map((run) => run.data);
-  yield ratio('first sample on the screen, 3 members, mTLS', data, 'an empty Node.js program', await emptyNodeMs(), {
-    budget: 5.7,
-  });
+  yield toRatio(
+    'first sample on the screen, 3 members, mTLS',
+    data,
+    'an empty Node.js program',
+    await measureNodeStartup(),
+    {
+      budget: 5.7,
+    },
+  );
 }
 
 async function timeFirstFrame(flags: readonly string[], dataPattern: RegExp): Promise<{ frame: number; data: number }> {
   const probe = openProbe(['top', ...flags]);
   try {
-    const [frame, data] = await Promise.all([probe.saw(/etcdoc/), probe.saw(dataPattern)]);
+    const [frame, data] = await Promise.all([probe.waitFor(/etcdoc/), probe.waitFor(dataPattern)]);
     return { frame, data };
   } finally {
     await probe.close();

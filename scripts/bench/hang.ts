@@ -1,20 +1,20 @@
 import { sleep } from '../../test/lab/wait.ts';
 import { faults } from '../faults/catalogue.ts';
 import { type ActiveFault, injectFault } from '../faults/fault.ts';
-import { type BenchLab, flagsFor } from './bench-lab.ts';
-import type { Figure } from './figure.ts';
+import { type BenchLab, buildTopFlags } from './bench-lab.ts';
+import type { Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';
 
 const presses = 40;
 const pressesAfterFrame = 12;
 
 /** Measures key-to-redraw latency while one member hangs, both at arbitrary times and right after a frame. */
-export async function* hang(lab: BenchLab): AsyncGenerator<Figure> {
+export async function* benchHang(lab: BenchLab): AsyncGenerator<Measurement> {
   const cluster = await lab.cluster(3);
   let frozen: ActiveFault | undefined;
-  const probe = openProbe(['top', ...flagsFor(cluster)]);
+  const probe = openProbe(['top', ...buildTopFlags(cluster)]);
   try {
-    await probe.saw(/3\/3 members up/);
+    await probe.waitFor(/3\/3 members up/);
     frozen = await injectFault(faults.hang, cluster);
     await sleep(7_000);
     const values: number[] = [];
@@ -35,8 +35,8 @@ export async function* hang(lab: BenchLab): AsyncGenerator<Figure> {
       afterFrame.push(await redraw);
       await sleep(300);
     }
-    yield { what: 'key to redraw right after a frame', unit: 'ms', values: afterFrame, budget: 50, judged: 'p95' };
-    yield { what: 'key to redraw, one of 3 members hangs', unit: 'ms', values, budget: 50, judged: 'p95' };
+    yield { label: 'key to redraw right after a frame', unit: 'ms', values: afterFrame, budget: 50, statistic: 'p95' };
+    yield { label: 'key to redraw, one of 3 members hangs', unit: 'ms', values, budget: 50, statistic: 'p95' };
   } finally {
     await frozen?.recover();
     await probe.close();

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { sleep } from '../../test/lab/wait.ts';
-import { buildExecutable, hostArchitecture } from '../executable.ts';
-import type { Figure } from './figure.ts';
+import { buildExecutable, getHostArchitecture } from '../executable.ts';
 import { kubernetesRecording } from './long-recording.ts';
+import type { Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -22,13 +22,13 @@ const originals: Readonly<Record<string, string>> = {
 };
 
 /** Replays a recording with each of Ink's original modules restored in turn, and then with all of them. */
-export async function* ink(): AsyncGenerator<Figure> {
+export async function* benchInk(): AsyncGenerator<Measurement> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-ink-'));
   const specifiers = Object.keys(originals);
   try {
     for (const restored of [[], ...specifiers.map((path) => [path]), specifiers]) {
       const file = join(directory, `etcdoc-${restored.length}-${specifiers.indexOf(restored[0] ?? '')}`);
-      await buildExecutable(file, hostArchitecture(), [restore(restored)]);
+      await buildExecutable(file, getHostArchitecture(), [restore(restored)]);
       yield* measure(file, restored.length === 0 ? 'as shipped' : `original ${restored.join(', ')}`);
     }
   } finally {
@@ -49,22 +49,22 @@ const restore = (paths: readonly string[]): Plugin => ({
   },
 });
 
-async function* measure(file: string, name: string): AsyncGenerator<Figure> {
+async function* measure(file: string, name: string): AsyncGenerator<Measurement> {
   const open = () => openProbe(['top', '--replay', kubernetesRecording, '--speed', `${speed}`], { file });
   const times: number[] = [];
   for (let run = 0; run < starts; run++) {
     const probe = open();
-    times.push(await probe.saw(/MEMBER/).finally(probe.close));
+    times.push(await probe.waitFor(/MEMBER/).finally(probe.close));
   }
-  yield { what: `first data, ${name}`, unit: 'ms', values: times };
+  yield { label: `first data, ${name}`, unit: 'ms', values: times };
   const probe = open();
   try {
-    await probe.saw(/MEMBER/);
+    await probe.waitFor(/MEMBER/);
     const [cpuMs, bytes] = [probe.cpuMs(), probe.bytes()];
     await sleep((refreshes * recordedIntervalMs) / speed);
-    yield { what: `CPU per refresh, ${name}`, unit: 'ms', values: [(probe.cpuMs() - cpuMs) / refreshes] };
-    yield { what: `bytes per refresh, ${name}`, unit: 'B', values: [(probe.bytes() - bytes) / refreshes] };
-    yield { what: `RSS, ${name}`, unit: 'MB', values: [probe.memory().resident] };
+    yield { label: `CPU per refresh, ${name}`, unit: 'ms', values: [(probe.cpuMs() - cpuMs) / refreshes] };
+    yield { label: `bytes per refresh, ${name}`, unit: 'B', values: [(probe.bytes() - bytes) / refreshes] };
+    yield { label: `RSS, ${name}`, unit: 'MB', values: [probe.memory().resident] };
   } finally {
     await probe.close();
   }

@@ -1,18 +1,18 @@
-import { formatInteger } from '../../src/model/basics/format.ts';
+import { formatInteger } from '../../src/util/format.ts';
 import { startCluster } from '../../test/lab/cluster.ts';
 import { terminate } from '../../test/lab/faults.ts';
 import type { LabMember } from '../../test/lab/member.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { keepDataInMemory } from '../data-in-memory.ts';
 import { step } from '../steps.ts';
-import { type Figure, rank } from './figure.ts';
-import { cpuMs } from './probe.ts';
-import { wholeRun } from './whole-run.ts';
+import { measureRun } from './measure-run.ts';
+import { type Measurement, pickQuantile } from './measurement.ts';
+import { readCpuMs } from './probe.ts';
 
 const value = 'x'.repeat(1000);
 
 /** Measures `etcdoc keys` at two keyspace sizes, against a member that is serving writes and against its file. */
-export async function* keys(): AsyncGenerator<Figure> {
+export async function* benchKeys(): AsyncGenerator<Measurement> {
   keepDataInMemory();
   for (const count of [50_000, 500_000]) {
     const cluster = await startCluster({ members: 1, version: '3.5', quotaBytes: 8 * 2 ** 30 });
@@ -27,9 +27,9 @@ export async function* keys(): AsyncGenerator<Figure> {
   }
 }
 
-async function* measureListings(member: LabMember, count: number): AsyncGenerator<Figure> {
+async function* measureListings(member: LabMember, count: number): AsyncGenerator<Measurement> {
   const list = (label: string, ...args: string[]) =>
-    wholeRun(
+    measureRun(
       `${formatInteger(count)} keys, ${label}`,
       ['keys', '/registry/', ...args],
       // A sorted list has a header.
@@ -58,8 +58,8 @@ async function fill({ api }: LabMember, count: number): Promise<void> {
 async function measureWithWriter(
   { api, pid }: LabMember,
   phase: string,
-  work: () => Promise<Figure[]>,
-): Promise<Figure[]> {
+  work: () => Promise<Measurement[]>,
+): Promise<Measurement[]> {
   const times: number[] = [];
   let isDone = false;
   const write = async () => {
@@ -70,16 +70,21 @@ async function measureWithWriter(
       await sleep(10);
     }
   };
-  const [before, start, writing] = [cpuMs(pid), performance.now(), write()];
+  const [before, start, writing] = [readCpuMs(pid), performance.now(), write()];
   const measurements = await work().finally(() => {
     isDone = true;
     return writing;
   });
-  const cpu = cpuMs(pid) - before;
+  const cpu = readCpuMs(pid) - before;
   const note = `${(cpu / 1000).toFixed(1)} s in all`;
   return [
     ...measurements,
-    { what: `CPU of etcd ${phase}`, unit: '% of a core', values: [(100 * cpu) / (performance.now() - start)], note },
-    { what: `time of a write ${phase}`, unit: 'ms', values: times, note: `the longest ${rank(times, 1).toFixed(0)}` },
+    { label: `CPU of etcd ${phase}`, unit: '% of a core', values: [(100 * cpu) / (performance.now() - start)], note },
+    {
+      label: `time of a write ${phase}`,
+      unit: 'ms',
+      values: times,
+      note: `the longest ${pickQuantile(times, 1).toFixed(0)}`,
+    },
   ];
 }

@@ -2,9 +2,9 @@ import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { scrape } from '../../test/lab/scrape.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { step } from '../steps.ts';
-import { baseline, executablesToCompare } from './baseline.ts';
-import { type BenchLab, flagsFor, startBenchCluster, startLightLoad } from './bench-lab.ts';
-import { type Figure, ratio } from './figure.ts';
+import { baseline, prepareExecutables } from './baseline.ts';
+import { type BenchLab, buildTopFlags, startBenchCluster, startLightLoad } from './bench-lab.ts';
+import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';
 import { refreshSeconds, waitForMembers } from './usage.ts';
 
@@ -21,13 +21,13 @@ const flatGrowth = 1.05;
 const keyPressMs = 140;
 
 /** Measures the RSS of `top` and of the baseline over as many samples as an hour has, in a few minutes. */
-export const memory = (lab: BenchLab): AsyncGenerator<Figure> => compareMemory(lab, true);
+export const benchMemory = (lab: BenchLab): AsyncGenerator<Measurement> => compareMemory(lab, true);
 
 /** Measures the same over a real hour. */
-export const memoryHour = (lab: BenchLab): AsyncGenerator<Figure> => compareMemory(lab, false);
+export const benchMemoryHour = (lab: BenchLab): AsyncGenerator<Measurement> => compareMemory(lab, false);
 
-async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGenerator<Figure> {
-  const files = await executablesToCompare();
+async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGenerator<Measurement> {
+  const files = await prepareExecutables();
   await lab.close();
   await using stack = new AsyncDisposableStack();
   // Each program has its own cluster, whose counters then show how many samples it took.
@@ -43,11 +43,11 @@ async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGener
   for (const [index, { name, from, to }] of checkpoints.entries()) {
     const [label, values] = [`top, RSS ${name}`, current[index] ?? []];
     const note = `samples ${from} to ${to}${index === 0 ? '' : `, ${pace}`}`;
-    yield { what: label, unit: 'MB', values, budget: budgetMegabytes, note };
-    yield ratio(label, values, baseline.version, old[index] ?? [], { unit: 'MB' });
+    yield { label, unit: 'MB', values, budget: budgetMegabytes, note };
+    yield toRatio(label, values, baseline.version, old[index] ?? [], { unit: 'MB' });
   }
   const [, early = [], late = []] = current;
-  yield ratio('top, RSS after an hour', late, 'at minute 10', early, { unit: 'MB', budget: flatGrowth });
+  yield toRatio('top, RSS after an hour', late, 'at minute 10', early, { unit: 'MB', budget: flatGrowth });
 }
 
 /** Returns the RSS readings of each checkpoint. The first checkpoint always runs at the normal pace. */
@@ -55,7 +55,7 @@ async function traceMemory(file: string, cluster: LabCluster, isAccelerated: boo
   await using stack = new AsyncDisposableStack();
   stack.defer(startLightLoad(cluster).stop);
   const before = await countStatusCalls(cluster);
-  const probe = stack.use(openProbe(['top', ...flagsFor(cluster)], { file }));
+  const probe = stack.use(openProbe(['top', ...buildTopFlags(cluster)], { file }));
   await waitForMembers(probe, 3);
   const countSamples = async () => (await countStatusCalls(cluster)) - before;
   const trace: number[][] = [];

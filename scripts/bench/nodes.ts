@@ -1,44 +1,44 @@
 import { readNodes } from '../../src/collector/nodes/read-nodes.ts';
 import { createPoller } from '../../src/collector/poll/poller.ts';
-import type { ConnectionHere } from '../../src/collector/write-log/connection-here.ts';
-import { connectionTo } from '../../test/lab/connection-to.ts';
-import { storedLease, storedNode, storedPod } from '../../test/lab/kubernetes-nodes.ts';
+import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
+import { toLabConnection } from '../../test/lab/connection.ts';
+import { encodeNode, encodeNodeLease, encodePod } from '../../test/lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader } from '../../test/lab/leadership.ts';
+import { waitForLeader } from '../../test/lab/leadership.ts';
 import { openReadValues } from '../../test/lab/read-values.ts';
-import { readsOf } from '../../test/lab/scrape.ts';
+import { readClientTraffic } from '../../test/lab/scrape.ts';
 import { step } from '../steps.ts';
 import type { BenchLab } from './bench-lab.ts';
-import type { Figure } from './figure.ts';
+import type { Measurement } from './measurement.ts';
 
-type Cost = Awaited<ReturnType<typeof readsOf>>;
+type Cost = Awaited<ReturnType<typeof readClientTraffic>>;
 type Put = readonly [string, Uint8Array];
 
 const intervalSeconds = 2;
 const samplesPerMinute = 60 / intervalSeconds;
 
 /** Uses etcd's counters to measure the cost of tracking 100 nodes and 5,000 pods, relative to `--no-nodes`. */
-export async function* nodes(lab: BenchLab): AsyncGenerator<Figure> {
+export async function* benchNodes(lab: BenchLab): AsyncGenerator<Measurement> {
   const cluster = await lab.cluster(3);
-  const { api, dataDir } = await currentLeader(cluster);
+  const { api, dataDir } = await waitForLeader(cluster);
   const names = Array.from({ length: 100 }, (_, index) => cluster.members[index]?.name ?? `w-${index}`);
   const node = (name: string, state: 'ready' | 'cordoned' = 'ready'): Put => [
     `/registry/minions/${name}`,
-    storedNode(name, state, { address: `192.0.2.${names.indexOf(name)}` }),
+    encodeNode(name, state, { address: `192.0.2.${names.indexOf(name)}` }),
   ];
   const pods = (round: number): Put[] =>
-    names.map((name) => [`/registry/pods/shop/${name}-${round}`, storedPod(`${name}-${round}`, name)]);
-  const lease = (name: string): Put => [`/registry/leases/kube-node-lease/${name}`, storedLease(name, Date.now())];
+    names.map((name) => [`/registry/pods/shop/${name}-${round}`, encodePod(`${name}-${round}`, name)]);
+  const lease = (name: string): Put => [`/registry/leases/kube-node-lease/${name}`, encodeNodeLease(name, Date.now())];
   // Renews each lease every ten seconds, and writes ten pods per second.
   const write = (round: number) =>
     api.putAll([...names.map(lease), ...pods(round)].filter((_, index) => index % 5 === round % 5));
-  const runMinute = (label: string, overrides: Partial<ConnectionHere> = {}) =>
+  const runMinute = (label: string, overrides: Partial<LocalConnection> = {}) =>
     step(`  a minute ${label}`, () => measureMinute(cluster, overrides, write));
 
   // A revision above 127 takes two bytes in each response. Start above that, so that all runs are comparable.
   for (let round = 0; round < 150; round += 1) await api.putAll(pods(round % 50));
   const baseline = await runMinute('with --no-nodes', { withoutNodes: true });
-  const measureOverhead = async (label: string, overrides?: Partial<ConnectionHere>) =>
+  const measureOverhead = async (label: string, overrides?: Partial<LocalConnection>) =>
     toMeasurements(`nodes, a minute ${label}`, subtractCost(await runMinute(label, overrides), baseline));
   yield* await measureOverhead('while etcd has none');
   await api.putAll(names.map((name) => node(name)));
@@ -56,9 +56,12 @@ export async function* nodes(lab: BenchLab): AsyncGenerator<Figure> {
   }));
   const byName = byAddress.map((member, index) => ({ ...member, name: names[index] ?? '' }));
   for (const [matchBy, members] of Object.entries({ name: byName, address: byAddress })) {
-    const before = await readsOf(cluster);
-    await readNodes({ read: values.read, members, whole: true, now: 0 }, undefined);
-    yield* toMeasurements(`nodes, the first look by ${matchBy}`, subtractCost(await readsOf(cluster), before));
+    const before = await readClientTraffic(cluster);
+    await readNodes({ read: values.read, members, isFull: true, now: 0 }, undefined);
+    yield* toMeasurements(
+      `nodes, the first look by ${matchBy}`,
+      subtractCost(await readClientTraffic(cluster), before),
+    );
   }
   // The next section needs an empty cluster.
   await lab.close();
@@ -66,17 +69,17 @@ export async function* nodes(lab: BenchLab): AsyncGenerator<Figure> {
 
 async function measureMinute(
   cluster: LabCluster,
-  overrides: Partial<ConnectionHere>,
+  overrides: Partial<LocalConnection>,
   write: (round: number) => Promise<unknown>,
 ): Promise<Cost> {
-  const poller = createPoller(connectionTo(cluster, overrides), { intervalSeconds, linearizableEverySeconds: 3600 });
+  const poller = createPoller(toLabConnection(cluster, overrides), { intervalSeconds, linearizableEverySeconds: 3600 });
   const samples = poller[Symbol.asyncIterator]();
   const pollAndCount = async (count: number): Promise<Cost> => {
     for (let round = 0; round < count; round += 1) {
       await write(round);
       await samples.next();
     }
-    return readsOf(cluster);
+    return readClientTraffic(cluster);
   };
   try {
     const before = await pollAndCount(5);
@@ -91,7 +94,7 @@ const subtractCost = (cost: Cost, base: Cost): Cost => ({
   bytes: cost.bytes - base.bytes,
 });
 
-const toMeasurements = (label: string, { ranges, bytes }: Cost): Figure[] => [
-  { what: label, unit: 'requests', values: [ranges] },
-  { what: label, unit: 'kB', values: [bytes / 1000] },
+const toMeasurements = (label: string, { ranges, bytes }: Cost): Measurement[] => [
+  { label, unit: 'requests', values: [ranges] },
+  { label, unit: 'kB', values: [bytes / 1000] },
 ];

@@ -14,7 +14,7 @@ export type Probe = AsyncDisposable & {
   readonly memory: () => { readonly resident: number; readonly peak: number };
   readonly send: (keys: string) => void;
   /** Resolves with the milliseconds from program start until the output matches. */
-  readonly saw: (pattern: RegExp, timeoutMs?: number) => Promise<number>;
+  readonly waitFor: (pattern: RegExp, timeoutMs?: number) => Promise<number>;
   /** Resolves with the milliseconds from now until the next output. */
   readonly nextOutput: (timeoutMs?: number) => Promise<number>;
   readonly close: () => Promise<void>;
@@ -85,10 +85,10 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
   return {
     pid: child.pid,
     bytes: () => bytes,
-    cpuMs: () => cpuMs(child.pid),
-    memory: () => memoryOf(child.pid),
+    cpuMs: () => readCpuMs(child.pid),
+    memory: () => readRss(child.pid),
     send: (keys) => child.write(keys),
-    saw: async (pattern, timeoutMs = 20_000) => {
+    waitFor: async (pattern, timeoutMs = 20_000) => {
       const matches = () => pattern.test(stripEscapes(initialOutput));
       return (matches() ? performance.now() : await onOutput(matches, timeoutMs)) - started;
     },
@@ -106,14 +106,14 @@ function stripEscapes(output: string): string {
 }
 
 /** CPU time of the process and of the children that it has waited for, in steps of 10 ms. */
-export function cpuMs(pid: number): number {
+export function readCpuMs(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The fields are utime, stime, cutime and cstime.
   const ticks = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12, 16).map(Number);
   return ticks.reduce((sum, count) => sum + count) * 10;
 }
 
-export function memoryOf(pid: number) {
+export function readRss(pid: number) {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const readMegabytes = (name: string) =>
     (Number(new RegExp(`^${name}:\\s*(\\d+) kB`, 'm').exec(status)?.[1]) * 1024) / 1e6;

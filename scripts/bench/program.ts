@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
-import { executableIfOlder } from '../fresh-build.ts';
+import { buildExecutableIfStale } from '../fresh-build.ts';
 
 /** The executable to measure. */
-export const executable = process.env.ETCDOC_TESTED_PROGRAM || (await executableIfOlder());
+export const executable = process.env.ETCDOC_TESTED_PROGRAM || (await buildExecutableIfStale());
 
 /** Returns a program's run time in milliseconds, ignoring its output and exit code. */
-export async function timeOf(
+export async function timeCommand(
   file: string,
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
@@ -17,7 +17,7 @@ export async function timeOf(
 }
 
 /** Times each function `runs` times, interleaved so that background load affects them equally. */
-export async function inTurns<Name extends string>(
+export async function timeInterleaved<Name extends string>(
   runs: number,
   timers: Readonly<Record<Name, () => Promise<number>>>,
 ): Promise<Record<Name, number[]>> {
@@ -31,11 +31,11 @@ export async function inTurns<Name extends string>(
   return times;
 }
 
-const timeEmptyProgram = () => timeOf(process.execPath, ['--eval', '']);
+const timeEmptyProgram = () => timeCommand(process.execPath, ['--eval', '']);
 let measured: Promise<number[]> | undefined;
 
 /** Times an empty Node.js program, in milliseconds, as a reference for the speed of this machine. */
-export function emptyNodeMs(): Promise<number[]> {
-  measured ??= inTurns(20, { empty: timeEmptyProgram }).then(({ empty }) => empty);
+export function measureNodeStartup(): Promise<number[]> {
+  measured ??= timeInterleaved(20, { empty: timeEmptyProgram }).then(({ empty }) => empty);
   return measured;
 }

@@ -1,20 +1,20 @@
 import { join } from 'node:path';
 import { step } from '../steps.ts';
-import { baseline, executablesToCompare } from './baseline.ts';
+import { baseline, prepareExecutables } from './baseline.ts';
 import { createScratchDirectory } from './bench-lab.ts';
-import { type Figure, ratio } from './figure.ts';
 import { kubernetesRecording, writeLongRecording } from './long-recording.ts';
-import { runToExit } from './whole-run.ts';
+import { runToExit } from './measure-run.ts';
+import { type Measurement, toRatio } from './measurement.ts';
 
 /** Compares `check --replay` with the baseline, and one hour with ten. The budget for ten hours is linear growth. */
-export async function* replay(): AsyncGenerator<Figure> {
-  const files = await executablesToCompare();
+export async function* benchReplay(): AsyncGenerator<Measurement> {
+  const files = await prepareExecutables();
   const current = await measureCheck('the Kubernetes recording', files.current, kubernetesRecording);
   const old = await measureCheck(`the same with ${baseline.version}`, files.old, kubernetesRecording);
   const label = 'check --replay of the Kubernetes recording';
-  yield ratio(`${label}, time`, current.seconds, baseline.version, old.seconds, { unit: 's', budget: 1 / 8 });
-  yield { what: `${label}, peak RSS`, unit: 'MB', values: current.peak, budget: 110 };
-  yield ratio(`${label}, peak RSS`, current.peak, baseline.version, old.peak, { unit: 'MB' });
+  yield toRatio(`${label}, time`, current.seconds, baseline.version, old.seconds, { unit: 's', budget: 1 / 8 });
+  yield { label: `${label}, peak RSS`, unit: 'MB', values: current.peak, budget: 110 };
+  yield toRatio(`${label}, peak RSS`, current.peak, baseline.version, old.peak, { unit: 'MB' });
 
   const directory = createScratchDirectory();
   const checkHours = async (hours: number) => {
@@ -23,11 +23,11 @@ export async function* replay(): AsyncGenerator<Figure> {
     return measureCheck(`${hours} h`, files.current, recording);
   };
   const [oneHour, tenHours] = [await checkHours(1), await checkHours(10)];
-  yield ratio('check --replay, time, ten hours', tenHours.seconds, 'one hour', oneHour.seconds, {
+  yield toRatio('check --replay, time, ten hours', tenHours.seconds, 'one hour', oneHour.seconds, {
     unit: 's',
     budget: 10,
   });
-  yield ratio('check --replay, peak RSS, ten hours', tenHours.peak, 'one hour', oneHour.peak, { unit: 'MB' });
+  yield toRatio('check --replay, peak RSS, ten hours', tenHours.peak, 'one hour', oneHour.peak, { unit: 'MB' });
 }
 
 async function measureCheck(label: string, file: string, recording: string) {

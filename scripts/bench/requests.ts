@@ -3,19 +3,19 @@ import type { LabMember } from '../../test/lab/member.ts';
 import { scrape } from '../../test/lab/scrape.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { step } from '../steps.ts';
-import { type BenchLab, flagsFor } from './bench-lab.ts';
-import type { Figure } from './figure.ts';
+import { type BenchLab, buildTopFlags } from './bench-lab.ts';
+import type { Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';
 
 const intervalSeconds = 2;
 const seconds = 40;
 
 /** Uses etcd's counters to measure etcdoc's requests to each member of an idle cluster, and any Raft entries. */
-export async function* requests(lab: BenchLab): AsyncGenerator<Figure> {
+export async function* benchRequests(lab: BenchLab): AsyncGenerator<Measurement> {
   const cluster = await lab.cluster(3);
-  const probe = openProbe(['top', '-d', String(intervalSeconds), ...flagsFor(cluster)]);
+  const probe = openProbe(['top', '-d', String(intervalSeconds), ...buildTopFlags(cluster)]);
   try {
-    await probe.saw(/3\/3 members up/);
+    await probe.waitFor(/3\/3 members up/);
     await sleep(5_000);
     const [before, after] = await step(`  watching an idle cluster for ${seconds} s`, async () => {
       const first = await countAll(cluster);
@@ -27,18 +27,18 @@ export async function* requests(lab: BenchLab): AsyncGenerator<Figure> {
       before.map((counts, member) => (after[member]?.[name] ?? 0) - counts[name]);
     const perInterval = (name: keyof Counts) => computeDeltas(name).map((total) => total / intervals);
     const perMinute = (name: keyof Counts) => computeDeltas(name).map((total) => (total * 60) / seconds);
-    const oncePerInterval = { unit: 'per member and interval', judged: 'max', budget: 1 } as const;
-    yield { what: 'Status', values: perInterval('status'), ...oncePerInterval };
-    yield { what: '/metrics', values: perInterval('metrics'), ...oncePerInterval };
-    yield { what: 'MemberList (of one member)', values: perInterval('memberList'), ...oncePerInterval };
-    yield { what: 'linearizable reads', unit: 'per member and minute', values: perMinute('range') };
-    yield { what: 'other calls', unit: 'per minute', values: perMinute('other'), budget: 0, judged: 'max' };
+    const oncePerInterval = { unit: 'per member and interval', statistic: 'max', budget: 1 } as const;
+    yield { label: 'Status', values: perInterval('status'), ...oncePerInterval };
+    yield { label: '/metrics', values: perInterval('metrics'), ...oncePerInterval };
+    yield { label: 'MemberList (of one member)', values: perInterval('memberList'), ...oncePerInterval };
+    yield { label: 'linearizable reads', unit: 'per member and minute', values: perMinute('range') };
+    yield { label: 'other calls', unit: 'per minute', values: perMinute('other'), budget: 0, statistic: 'max' };
     yield {
-      what: 'raft entries while we watch',
+      label: 'raft entries while we watch',
       unit: 'per minute',
       values: perMinute('raft'),
       budget: 0,
-      judged: 'max',
+      statistic: 'max',
     };
   } finally {
     await probe.close();

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import xterm from '@xterm/headless';
 import { sleep } from '../../test/lab/wait.ts';
 import { step } from '../steps.ts';
-import { baseline, executablesToCompare } from './baseline.ts';
+import { baseline, prepareExecutables } from './baseline.ts';
 import { createScratchDirectory } from './bench-lab.ts';
-import { type Figure, ratio } from './figure.ts';
 import { hourMs, writeLongRecording } from './long-recording.ts';
+import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';
 
 const hours = 8;
@@ -15,8 +15,8 @@ const timeoutSeconds = 300;
 const baselineTimeoutSeconds = 30;
 
 /** Measures how long `top --replay --at` takes to show a moment ten minutes before the end of a long recording. */
-export async function* seek(): AsyncGenerator<Figure> {
-  const files = await executablesToCompare();
+export async function* benchSeek(): AsyncGenerator<Measurement> {
+  const files = await prepareExecutables();
   const recording = join(createScratchDirectory(), 'night.ndjson.gz');
   const start = await writeLongRecording(recording, hours);
   // The target is in the middle of a minute, so that the samples around it show the same minute.
@@ -29,12 +29,12 @@ export async function* seek(): AsyncGenerator<Figure> {
   const label = `top --replay --at, late in ${hours} hours`;
   const toValues = (seconds: number | undefined) => (seconds === undefined ? [] : [seconds]);
   const values = toValues(current.frame);
-  yield { what: `${label}, first frame`, unit: 's', values, budget: 3 };
+  yield { label: `${label}, first frame`, unit: 's', values, budget: 3 };
   const name = old.frame === undefined ? `${baseline.version}, stopped early, so an upper bound` : baseline.version;
-  yield ratio(`${label}, first frame`, values, name, [old.frame ?? baselineTimeoutSeconds], { unit: 's' });
+  yield toRatio(`${label}, first frame`, values, name, [old.frame ?? baselineTimeoutSeconds], { unit: 's' });
   const note = current.progress === undefined ? 'none was shown' : undefined;
-  yield { what: `${label}, progress line`, unit: 's', values: toValues(current.progress), budget: 1, note };
-  yield { what: `${label}, whole history loaded`, unit: 's', values: toValues(current.loaded) };
+  yield { label: `${label}, progress line`, unit: 's', values: toValues(current.progress), budget: 1, note };
+  yield { label: `${label}, whole history loaded`, unit: 's', values: toValues(current.loaded) };
 }
 
 /** Seconds until the first progress line, the first frame of the target, and that frame without a progress line. */

@@ -35,7 +35,7 @@ export async function measureUsage(probe: Probe | undefined, { warmUpSeconds, se
 
 /** Waits until `top` shows that all members are up. The second alternative matches the baseline release. */
 export const waitForMembers = (probe: Probe, members: number): Promise<number> =>
-  probe.saw(new RegExp(`${members}/${members} members up|All ${members} members answer`));
+  probe.waitFor(new RegExp(`${members}/${members} members up|All ${members} members answer`));
 
 /** Measures `top` from its first data. */
 export async function measureTop(probe: Probe, members: number, period: Period): Promise<Usage> {

@@ -1,11 +1,11 @@
 import { startCluster } from '../../test/lab/cluster.ts';
-import { storedAsProtobuf } from '../../test/lab/kubernetes-object.ts';
+import { encodeProtobufObject } from '../../test/lab/kubernetes-object.ts';
 import type { LabMember } from '../../test/lab/member.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { keepDataInMemory } from '../data-in-memory.ts';
 import { step } from '../steps.ts';
-import { connectionFlags, createScratchDirectory, flagsFor } from './bench-lab.ts';
-import { type Figure, rank } from './figure.ts';
+import { buildEndpointFlags, buildTopFlags, createScratchDirectory } from './bench-lab.ts';
+import { type Measurement, pickQuantile } from './measurement.ts';
 import { openProbe } from './probe.ts';
 
 const writesPerSecond = 5_000;
@@ -13,7 +13,7 @@ const seconds = 15;
 const rounds = 3;
 
 /** Measures the cost of reading the WAL at 5,000 writes/s, by alternating runs with and without the daemon. */
-export async function* writes(): AsyncGenerator<Figure> {
+export async function* benchWrites(): AsyncGenerator<Measurement> {
   keepDataInMemory();
   const cluster = await startCluster({ members: 1, version: '3.5', quotaBytes: 8 * 2 ** 30 });
   const [member] = cluster.members;
@@ -22,9 +22,9 @@ export async function* writes(): AsyncGenerator<Figure> {
   const withDaemon: WriteStats[] = [];
   const costsWithoutWal: Cost[] = [];
   const costsWithWal: Cost[] = [];
-  const flags = flagsFor(cluster);
+  const flags = buildTopFlags(cluster);
   // The daemon would otherwise find the local member and read its WAL.
-  const noWalFlags = [...connectionFlags(cluster), '--host-root', createScratchDirectory()];
+  const noWalFlags = [...buildEndpointFlags(cluster), '--host-root', createScratchDirectory()];
   try {
     await step('  warming up', () => runWriter(member, 5));
     for (let round = 0; round < rounds; round += 1) {
@@ -38,17 +38,17 @@ export async function* writes(): AsyncGenerator<Figure> {
     await cluster.stop();
   }
   const pickLatencies = (list: readonly WriteStats[], quantile: number) =>
-    list.map(({ times }) => rank(times, quantile));
-  yield { what: 'writes a second, the writer alone', unit: '/s', values: alone.map(({ rate }) => rate) };
-  yield { what: 'the same, with serve reading the log', unit: '/s', values: withDaemon.map(({ rate }) => rate) };
-  yield { what: 'time of a write, p50, the writer alone', unit: 'ms', values: pickLatencies(alone, 0.5) };
-  yield { what: 'the same, with serve reading the log', unit: 'ms', values: pickLatencies(withDaemon, 0.5) };
-  yield { what: 'time of a write, p99, the writer alone', unit: 'ms', values: pickLatencies(alone, 0.99) };
-  yield { what: 'the same, with serve reading the log', unit: 'ms', values: pickLatencies(withDaemon, 0.99) };
-  yield { what: 'CPU of serve without the log', unit: '% of a core', values: costsWithoutWal.map(({ cpu }) => cpu) };
-  yield { what: 'CPU of serve reading the log', unit: '% of a core', values: costsWithWal.map(({ cpu }) => cpu) };
-  yield { what: 'RSS of serve without the log', unit: 'MB', values: costsWithoutWal.map(({ memory }) => memory) };
-  yield { what: 'RSS of serve reading the log', unit: 'MB', values: costsWithWal.map(({ memory }) => memory) };
+    list.map(({ times }) => pickQuantile(times, quantile));
+  yield { label: 'writes a second, the writer alone', unit: '/s', values: alone.map(({ rate }) => rate) };
+  yield { label: 'the same, with serve reading the log', unit: '/s', values: withDaemon.map(({ rate }) => rate) };
+  yield { label: 'time of a write, p50, the writer alone', unit: 'ms', values: pickLatencies(alone, 0.5) };
+  yield { label: 'the same, with serve reading the log', unit: 'ms', values: pickLatencies(withDaemon, 0.5) };
+  yield { label: 'time of a write, p99, the writer alone', unit: 'ms', values: pickLatencies(alone, 0.99) };
+  yield { label: 'the same, with serve reading the log', unit: 'ms', values: pickLatencies(withDaemon, 0.99) };
+  yield { label: 'CPU of serve without the log', unit: '% of a core', values: costsWithoutWal.map(({ cpu }) => cpu) };
+  yield { label: 'CPU of serve reading the log', unit: '% of a core', values: costsWithWal.map(({ cpu }) => cpu) };
+  yield { label: 'RSS of serve without the log', unit: 'MB', values: costsWithoutWal.map(({ memory }) => memory) };
+  yield { label: 'RSS of serve reading the log', unit: 'MB', values: costsWithWal.map(({ memory }) => memory) };
 }
 
 type WriteStats = { readonly rate: number; readonly times: readonly number[] };
@@ -70,7 +70,7 @@ async function measureWithDaemon(flags: readonly string[], write: () => Promise<
 /** Writes Kubernetes objects at a steady rate, if the machine keeps up. `times` are latencies in milliseconds. */
 async function runWriter({ api }: LabMember, forSeconds: number): Promise<WriteStats> {
   const managers = [{ name: 'label-sync', seconds: 1_766_000_000 }];
-  const object = storedAsProtobuf({
+  const object = encodeProtobufObject({
     kind: 'ConfigMap',
     name: 'c',
     namespace: 'ci',

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expired, expiresSoon, serverCertificate } from '../../test/lab/certificates.ts';
+import { expired, expiresSoon, issueServerCert } from '../../test/lab/certificates.ts';
 import { restart } from '../../test/lab/faults.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { type LabMember, untilReady } from '../../test/lab/member.ts';
-import { givePeerCertificate, startWithPeerCertificate } from '../../test/lab/starts.ts';
+import { type LabMember, waitUntilReady } from '../../test/lab/member.ts';
+import { installPeerCertificate, startWithPeerCertificate } from '../../test/lab/startup-faults.ts';
 import type { Faults } from './fault.ts';
 
 export const certificateFaults = {
@@ -56,14 +56,14 @@ export const certificateFaults = {
 } satisfies Faults;
 
 /** Applies to all members without a restart, because etcd reloads the files at each handshake. */
-async function replaceServerCertificate(cluster: LabCluster, options: Parameters<typeof serverCertificate>[1]) {
+async function replaceServerCertificate(cluster: LabCluster, options: Parameters<typeof issueServerCert>[1]) {
   if (cluster.authority === undefined) throw new Error('the cluster has no TLS');
-  const pair = await serverCertificate(cluster.authority, options);
+  const pair = await issueServerCert(cluster.authority, options);
   writeFileSync(join(cluster.directory, 'pki', 'server.crt'), pair.cert);
   writeFileSync(join(cluster.directory, 'pki', 'server.key'), pair.key);
 }
 
 async function renewPeerCertificates(cluster: LabCluster, members: readonly LabMember[]): Promise<void> {
-  for (const member of members) await givePeerCertificate(cluster, member);
-  await untilReady(members);
+  for (const member of members) await installPeerCertificate(cluster, member);
+  await waitUntilReady(members);
 }

@@ -1,12 +1,12 @@
-import { runawayWriting, startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
+import { runawayWorkload, startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
 import { startLoad } from '../../test/lab/load.ts';
-import { leakLeases, memberAt, writeTooMuch } from '../../test/lab/troubled-clients.ts';
+import { leakLeases, pickMember, sendOversizedWrites } from '../../test/lab/misbehaving-clients.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { fillDatabase, fillPrefix } from './data.ts';
 import type { Fault, Faults } from './fault.ts';
 
 export const clientFaults = {
-  runaway: { ...createRunawayWriter(runawayWriting.perSecond), isInDemo: true },
+  runaway: { ...createRunawayWriter(runawayWorkload.perSecond), isInDemo: true },
   'furious-client': {
     description: 'a client sends 1,500 writes/s to keys outside Kubernetes',
     inject: async (cluster) => ({ recover: startLoad(cluster, { putsPerSecond: 1500, seconds: 60 }).stop }),
@@ -37,7 +37,7 @@ export const clientFaults = {
   'refused-requests': {
     description: 'a client sends oversized values and transactions with too many operations',
     reports: ['milvus-io/milvus#31947', 'milvus-io/milvus#26748'],
-    inject: async (cluster) => ({ recover: writeTooMuch(memberAt(cluster, 0)).stop }),
+    inject: async (cluster) => ({ recover: sendOversizedWrites(pickMember(cluster, 0)).stop }),
     headline: () => /NOTICE.* rejects \d+ writes\/s: request too large or too many operations/,
     expected: { cause: 'requests-refused', allowsInfo: true },
   },
@@ -46,8 +46,8 @@ export const clientFaults = {
 /** A busier cluster needs a higher rate for the writer to stand out. */
 export function createRunawayWriter(perSecond: number): Fault {
   return {
-    description: `a client writes the same ${runawayWriting.objects} objects ${perSecond} times per second`,
-    inject: async (cluster) => ({ recover: startKubernetesLoad(cluster, [{ ...runawayWriting, perSecond }]).stop }),
+    description: `a client writes the same ${runawayWorkload.objects} objects ${perSecond} times per second`,
+    inject: async (cluster) => ({ recover: startKubernetesLoad(cluster, [{ ...runawayWorkload, perSecond }]).stop }),
     headline: () => /^DEGRADED label-sync writes configmaps in ci/,
   };
 }

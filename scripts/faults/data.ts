@@ -1,5 +1,5 @@
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader } from '../../test/lab/leadership.ts';
+import { waitForLeader } from '../../test/lab/leadership.ts';
 import type { LabMember } from '../../test/lab/member.ts';
 import { fillQuota, recoverQuota } from '../../test/lab/quota.ts';
 import { restoreSnapshot, saveSnapshot } from '../../test/lab/snapshots.ts';
@@ -52,7 +52,7 @@ export const dataFaults = {
   'no-compaction': {
     description: 'clients write steadily, and the history is never compacted',
     load: { putsPerSecond: 300 },
-    inject: async (cluster) => ({ recover: async () => compactHistory(await currentLeader(cluster)) }),
+    inject: async (cluster) => ({ recover: async () => compactHistory(await waitForLeader(cluster)) }),
     expected: { cause: 'no-compaction', thresholds: { checks: { 'compaction-stalled': { warning: 10 } } } },
     timing: { baselineSeconds: 3 },
   },
@@ -88,7 +88,7 @@ export const dataFaults = {
 } satisfies Faults;
 
 export async function fillDatabase(cluster: LabCluster, size: { totalMiB: number; valueKiB: number }): Promise<void> {
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   const value = new Uint8Array(size.valueKiB * 1024).fill(120);
   const keys = (size.totalMiB * 1024) / size.valueKiB;
   for (let key = 0; key < keys; key += 1) await api.put(`${fillPrefix}${key}/`, value, 10_000);

@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { advertise, balance, closedUrl } from '../../test/lab/addresses.ts';
-import { etcdBinary } from '../../test/lab/binaries.ts';
+import { advertiseClientUrls, pickClosedUrl, startLoadBalancer } from '../../test/lab/addresses.ts';
+import { resolveEtcdBinary } from '../../test/lab/binaries.ts';
 import { startCluster } from '../../test/lab/cluster.ts';
-import { forward } from '../../test/lab/forward.ts';
+import { startTcpProxy } from '../../test/lab/forward.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader } from '../../test/lab/leadership.ts';
-import { freePort } from '../../test/lab/ports.ts';
-import { moveToOtherHost } from '../../test/lab/starts.ts';
+import { waitForLeader } from '../../test/lab/leadership.ts';
+import { findFreePort } from '../../test/lab/ports.ts';
+import { moveToOtherHost } from '../../test/lab/startup-faults.ts';
 import type { Faults } from './fault.ts';
 
 export const endpointFaults = {
@@ -17,7 +17,7 @@ export const endpointFaults = {
     isPreexisting: true,
     inject: async (cluster) => {
       const [first = ''] = cluster.endpoints;
-      await advertise(cluster, () => first.replace('127.0.0.1', 'localhost'));
+      await advertiseClientUrls(cluster, () => first.replace('127.0.0.1', 'localhost'));
       return { endpoints: [first], recover: () => advertiseOwnUrls(cluster) };
     },
     headline: () => /^DEGRADED .* all advertise http:..localhost/,
@@ -28,8 +28,8 @@ export const endpointFaults = {
     reports: ['etcd-io/etcd#13097', 'patroni/patroni#523'],
     isPreexisting: true,
     inject: async (cluster) => {
-      await advertise(cluster, closedUrl);
-      const { url, close } = await balance(cluster.endpoints);
+      await advertiseClientUrls(cluster, pickClosedUrl);
+      const { url, close } = await startLoadBalancer(cluster.endpoints);
       return { endpoints: [url], recover: () => advertiseOwnUrls(cluster), close };
     },
     headline: () => /^NOTICE .* alternates between .*/,
@@ -40,10 +40,10 @@ export const endpointFaults = {
     isPreexisting: true,
     inject: async (cluster) => {
       const other = await startCluster({ members: 1, version: '3.5' });
-      const address = await forward(other.endpoints[0] ?? '');
+      const address = await startTcpProxy(other.endpoints[0] ?? '');
       return {
         endpoints: [...cluster.endpoints, address.url],
-        recover: () => address.leadTo(cluster.endpoints[0] ?? ''),
+        recover: () => address.retarget(cluster.endpoints[0] ?? ''),
         close: () => Promise.all([address.close(), other.stop()]),
       };
     },
@@ -55,7 +55,7 @@ export const endpointFaults = {
     inject: async (cluster, member) => {
       const peerUrl = await moveToOtherHost(member);
       const recover = async () => {
-        const [{ etcdctl }, { clientUrl }] = await Promise.all([etcdBinary('3.5'), currentLeader(cluster)]);
+        const [{ etcdctl }, { clientUrl }] = await Promise.all([resolveEtcdBinary('3.5'), waitForLeader(cluster)]);
         const args = [`--endpoints=${clientUrl}`, 'member', 'update', member.id, `--peer-urls=${peerUrl}`];
         await promisify(execFile)(etcdctl, args);
       };
@@ -74,7 +74,7 @@ export const endpointFaults = {
     inject: async ({ endpoints }) => ({
       // Go bypasses the proxy for loopback addresses, but not for 0.0.0.0, which reaches the same listener.
       endpoints: endpoints.map((endpoint) => endpoint.replace('127.0.0.1', '0.0.0.0')),
-      env: { HTTPS_PROXY: `http://127.0.0.1:${await freePort()}` },
+      env: { HTTPS_PROXY: `http://127.0.0.1:${await findFreePort()}` },
     }),
     headline: () => /NOTICE +etcdctl in this shell goes through a proxy/,
     expected: {},
@@ -82,5 +82,5 @@ export const endpointFaults = {
 } satisfies Faults;
 
 function advertiseOwnUrls(cluster: LabCluster): Promise<void> {
-  return advertise(cluster, ({ clientUrl }) => clientUrl);
+  return advertiseClientUrls(cluster, ({ clientUrl }) => clientUrl);
 }

@@ -2,7 +2,7 @@ import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
 import { startCluster } from '../../test/lab/cluster.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../../test/lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../test/lab/leadership.ts';
 import type { LoadOptions } from '../../test/lab/load.ts';
 import type { LabMember } from '../../test/lab/member.ts';
 import type { ClusterOptions } from '../../test/lab/options.ts';
@@ -108,7 +108,7 @@ export async function startFaultCluster({ cluster: options, prepare }: Pick<Faul
 
 /** Injects a fault into `member`, or into the fault's default target. */
 export async function injectFault(fault: Fault, cluster: LabCluster, member?: LabMember): Promise<ActiveFault> {
-  const target = member ?? (await (fault.target === 'leader' ? currentLeader(cluster) : someFollower(cluster)));
+  const target = member ?? (await (fault.target === 'leader' ? waitForLeader(cluster) : pickFollower(cluster)));
   const injection = await fault.inject(cluster, target);
   return {
     affected: [target],

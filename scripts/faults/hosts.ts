@@ -1,6 +1,6 @@
 import { shiftClock } from '../../test/lab/clock-shift.ts';
 import { createCpuLimit } from '../../test/lab/cpu-limit.ts';
-import { slowDisk } from '../../test/lab/slow-disk.ts';
+import { slowDownDisk } from '../../test/lab/slow-disk.ts';
 import { type Fault, type Faults, matchAtRisk } from './fault.ts';
 
 export const hostFaults = {
@@ -33,7 +33,7 @@ export const hostFaults = {
     inject: async ({ members }) => {
       const limit = createCpuLimit(0.03);
       if (limit === undefined) throw new Error('cannot create a cgroup (needs root)');
-      for (const member of members) limit.putOn(member);
+      for (const member of members) limit.applyTo(member);
       return { recover: () => limit.lift(), close: () => limit.remove() };
     },
     headline: () => /(DEGRADED|UNHEALTHY|AT RISK|NO ANSWER) +All 3 members are starved of CPU/,
@@ -52,5 +52,5 @@ export const hostFaults = {
 } satisfies Faults;
 
 function delayFsync(milliseconds: number): Fault['inject'] {
-  return async (_, member) => ({ recover: await slowDisk(member, milliseconds) });
+  return async (_, member) => ({ recover: await slowDownDisk(member, milliseconds) });
 }

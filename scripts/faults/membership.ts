@@ -2,8 +2,8 @@ import { rmSync } from 'node:fs';
 import { startCluster } from '../../test/lab/cluster.ts';
 import { kill9, restart, terminate } from '../../test/lab/faults.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../../test/lab/leadership.ts';
-import { type LabMember, launchMember, untilReady } from '../../test/lab/member.ts';
+import { pickFollower, waitForLeader } from '../../test/lab/leadership.ts';
+import { type LabMember, launchMember, waitUntilReady } from '../../test/lab/member.ts';
 import { addLearner, addMember, promote, removeMember } from '../../test/lab/membership.ts';
 import { eventually, sleep } from '../../test/lab/wait.ts';
 import { type Faults, listOthers, noLoad } from './fault.ts';
@@ -97,7 +97,7 @@ export const membershipFaults = {
       await leader.api.put('a', '1');
       const added = await addMember(cluster, 'cp-4', { start: false });
       await launchMember(added, { initialCluster: `${added.name}=${added.peerUrl}`, state: 'new' });
-      await untilReady([added]);
+      await waitUntilReady([added]);
       return { endpoints: cluster.endpoints, recover: () => wipeMember(added).then(() => restart(cluster, added)) };
     },
     headline: () => /cp-4 was added, but is running as a separate cluster/,
@@ -126,7 +126,7 @@ export const membershipFaults = {
     inject: async (cluster) => {
       await renameMembers(cluster, () => 'default');
       // The restarts have moved the leader.
-      const member = await someFollower(cluster);
+      const member = await pickFollower(cluster);
       await kill9(member);
       const recover = () => restart(cluster, member).then(() => renameMembers(cluster, ({ name }) => name));
       return { affected: [member], endpoints: cluster.endpoints, recover };
@@ -154,8 +154,8 @@ async function rejoin(cluster: LabCluster, member: LabMember, voters: readonly L
   await wipeMember(member);
   const joined = { ...cluster, members: [...voters] };
   // etcd rejects this with "unhealthy cluster" until the peers have been connected for five seconds.
-  const add = async () => (await currentLeader(joined)).api.memberAdd(member.peerUrl, true);
-  await eventually(add, { timeoutMs: 30_000, everyMs: 250, what: `adding ${member.name}` });
+  const add = async () => (await waitForLeader(joined)).api.memberAdd(member.peerUrl, true);
+  await eventually(add, { timeoutMs: 30_000, intervalMs: 250, label: `adding ${member.name}` });
   await restart({ ...cluster, members: [...voters, member] }, member);
   await promote(joined, member);
 }

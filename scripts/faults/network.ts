@@ -1,5 +1,5 @@
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader } from '../../test/lab/leadership.ts';
+import { waitForLeader } from '../../test/lab/leadership.ts';
 import type { LabMember } from '../../test/lab/member.ts';
 import { addLearner } from '../../test/lab/membership.ts';
 import type { PeerLinks } from '../../test/lab/peer-links.ts';
@@ -55,7 +55,7 @@ export const networkFaults = {
       await sleep(20_000);
       links.healAll();
       await sleep(6_000);
-      isolate(links, await currentLeader(cluster), cluster);
+      isolate(links, await waitForLeader(cluster), cluster);
     }),
     expected: { cause: 'partition' },
     // etcd updates peer RTT every 30 seconds. With this baseline, one update comes soon after the first partition
@@ -67,7 +67,7 @@ export const networkFaults = {
     aliases: ['large-packets-to-one'],
     reports: ['kubernetes/kubeadm#1353'],
     load: largeWrites,
-    ...breakLinks((links, member) => links.loseLargePackets([member])),
+    ...breakLinks((links, member) => links.dropLargePackets([member])),
     headline: ({ name }) => new RegExp(`^AT RISK ${name} has stored no new entry.*MTU`),
     expected: { cause: 'entries-not-stored' },
     timing: { watchSeconds: 30 },
@@ -78,7 +78,7 @@ export const networkFaults = {
     reports: ['hcloud-k8s/terraform-hcloud-kubernetes#450'],
     load: largeWrites,
     target: 'leader',
-    ...breakLinks((links, leader, cluster) => links.loseLargePackets(listOthers(cluster, leader))),
+    ...breakLinks((links, leader, cluster) => links.dropLargePackets(listOthers(cluster, leader))),
     headline: () => /^NO WRITES No writes are committed/,
     expected: { cause: 'entries-not-stored' },
     timing: { watchSeconds: 30 },
@@ -119,6 +119,6 @@ function cutInbound(links: PeerLinks, member: LabMember, cluster: LabCluster): v
 }
 
 async function separateFollowers(links: PeerLinks, _: LabMember, cluster: LabCluster): Promise<void> {
-  const followers = listOthers(cluster, await currentLeader(cluster));
+  const followers = listOthers(cluster, await waitForLeader(cluster));
   links.partition(followers.slice(0, 1), followers.slice(1));
 }

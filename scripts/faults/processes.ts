@@ -3,11 +3,11 @@ import { readdirSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { kill9, pause, restart, resume } from '../../test/lab/faults.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader, moveLeader, someFollower } from '../../test/lab/leadership.ts';
-import { isRunning, type LabMember, untilReady } from '../../test/lab/member.ts';
-import { joinAnew, restoreAlone } from '../../test/lab/restore.ts';
+import { moveLeader, pickFollower, waitForLeader } from '../../test/lab/leadership.ts';
+import { isRunning, type LabMember, waitUntilReady } from '../../test/lab/member.ts';
+import { rejoinMember, restoreSingleMember } from '../../test/lab/restore.ts';
 import { moveToSmallDisk } from '../../test/lab/small-disk.ts';
-import { startAlone } from '../../test/lab/starts.ts';
+import { startAlone } from '../../test/lab/startup-faults.ts';
 import { supervise } from '../../test/lab/supervisor.ts';
 import { eventually, sleep } from '../../test/lab/wait.ts';
 import { type Faults, type Injection, listOthers, matchAtRisk } from './fault.ts';
@@ -39,7 +39,7 @@ export const processFaults = {
   'lost-quorum': {
     description: 'the leader and a follower are killed',
     aliases: ['quorum-lost'],
-    inject: async (cluster, follower) => killMembers(cluster, [await currentLeader(cluster), follower]),
+    inject: async (cluster, follower) => killMembers(cluster, [await waitForLeader(cluster), follower]),
     headline: () => /^NO WRITES .*quorum/i,
     expected: { cause: 'quorum-lost' },
     recording: { name: 'quorum-lost-and-regained', seconds: { before: 8, during: 15, after: 10 } },
@@ -59,8 +59,8 @@ export const processFaults = {
       await Promise.all(lost.map(kill9));
       for (const { dataDir } of lost) rmSync(dataDir, { recursive: true });
       const recover = async () => {
-        await restoreAlone(cluster, survivor);
-        for (const member of lost) await joinAnew(cluster, member);
+        await restoreSingleMember(cluster, survivor);
+        for (const member of lost) await rejoinMember(cluster, member);
       };
       return { recover };
     },
@@ -83,7 +83,7 @@ export const processFaults = {
     description: 'the leader changes six times, two seconds apart',
     inject: async (cluster) => {
       for (let round = 0; round < 6; round += 1) {
-        await moveLeader(cluster, await someFollower(cluster));
+        await moveLeader(cluster, await pickFollower(cluster));
         await sleep(2_000);
       }
     },
@@ -111,13 +111,13 @@ export const processFaults = {
       // etcdoc needs a sample to find the new data directory.
       await sleep(2 * restartDelayMs);
       disk.fill();
-      const { api } = await currentLeader(cluster);
+      const { api } = await waitForLeader(cluster);
       const hasExited = async () =>
         !isRunning(member) || !(await api.put('large', 'x'.repeat(200_000)).then(() => true));
-      await eventually(hasExited, { what: 'the member to exit' });
+      await eventually(hasExited, { label: 'the member to exit' });
       const recover = async () => {
         await stop();
-        disk.makeRoom();
+        disk.freeSpace();
         await restart(cluster, member);
       };
       return { recover, close: () => stop().then(disk.close) };
@@ -136,7 +136,7 @@ export const processFaults = {
       await sleep(6_000);
       sockets.push(...openConnections(member, limit / 4));
       // etcd purges old files every 30 seconds, and exits if it cannot open the directory.
-      await eventually(async () => !isRunning(member), { timeoutMs: 45_000, what: 'the member to exit' });
+      await eventually(async () => !isRunning(member), { timeoutMs: 45_000, label: 'the member to exit' });
       for (const socket of sockets) socket.destroy();
       return { recover: () => restart(cluster, member) };
     },
@@ -153,15 +153,15 @@ async function killMembers(cluster: LabCluster, members: readonly LabMember[]): 
 /** Starts all members before waiting for any, because none becomes ready without quorum. */
 async function startMembers(cluster: LabCluster, members: readonly LabMember[]): Promise<void> {
   for (const member of members) await restart(cluster, member, { wait: false });
-  await untilReady(cluster.members);
+  await waitUntilReady(cluster.members);
 }
 
 async function replaceMember(cluster: LabCluster, member: LabMember): Promise<void> {
   await kill9(member);
   rmSync(member.dataDir, { recursive: true, force: true });
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   await api.memberRemove(member.id);
-  await eventually(() => api.memberAdd(member.peerUrl, false), { timeoutMs: 30_000, what: 'adding it again' });
+  await eventually(() => api.memberAdd(member.peerUrl, false), { timeoutMs: 30_000, label: 'adding it again' });
   await restart(cluster, member);
 }
 

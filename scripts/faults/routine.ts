@@ -1,6 +1,6 @@
 import { restart, terminate } from '../../test/lab/faults.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { moveLeader, someFollower } from '../../test/lab/leadership.ts';
+import { moveLeader, pickFollower } from '../../test/lab/leadership.ts';
 import type { LabMember } from '../../test/lab/member.ts';
 import { saveSnapshot } from '../../test/lab/snapshots.ts';
 import { sleep } from '../../test/lab/wait.ts';
@@ -34,7 +34,7 @@ export const routineOperations = {
     target: 'leader',
     inject: async (cluster, leader) => {
       await restartEach(cluster, listOthers(cluster, leader));
-      await moveLeader(cluster, await someFollower(cluster));
+      await moveLeader(cluster, await pickFollower(cluster));
       await restart(cluster, leader);
     },
     expected: {},

@@ -1,30 +1,30 @@
 import { eventually } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
-import { headlineOf } from '../picture/top.ts';
+import { extractHeadline } from '../picture/top.ts';
 
 /** `at` is the `performance.now()` time at which the headline appeared. */
-export type Said = { readonly headline: string; readonly at: number };
+export type HeadlineChange = { readonly headline: string; readonly at: number };
 
 /** Polls a terminal's headline every 20 ms until stopped. */
 export type HeadlineWatch = {
-  readonly said: readonly Said[];
+  readonly changes: readonly HeadlineChange[];
   /** Resolves with the first time at or after `from` that the headline matches, or undefined on timeout. */
-  readonly since: (from: number, pattern: RegExp, timeoutMs: number) => Promise<number | undefined>;
+  readonly waitForMatch: (from: number, pattern: RegExp, timeoutMs: number) => Promise<number | undefined>;
   readonly stop: () => Promise<void>;
 };
 
 export function watchHeadline(terminal: Terminal): HeadlineWatch {
-  const changes: Said[] = [];
+  const changes: HeadlineChange[] = [];
   let stopped = false;
   const recordHeadline = (screen: string) => {
-    const headline = headlineOf(screen);
+    const headline = extractHeadline(screen);
     if (headline !== changes.at(-1)?.headline) changes.push({ headline, at: performance.now() });
     return stopped;
   };
   const watching = terminal.until(recordHeadline, 'the end of the watch', Number.POSITIVE_INFINITY);
   return {
-    said: changes,
-    since: (from, pattern, timeoutMs) =>
+    changes,
+    waitForMatch: (from, pattern, timeoutMs) =>
       eventually(() => findFirstMatch(changes, from, pattern), { timeoutMs }).catch(() => undefined),
     stop: async () => {
       stopped = true;
@@ -34,7 +34,7 @@ export function watchHeadline(terminal: Terminal): HeadlineWatch {
 }
 
 /** Returns the first time at or after `from` that a matching headline was on screen. */
-function findFirstMatch(changes: readonly Said[], from: number, pattern: RegExp): number | undefined {
+function findFirstMatch(changes: readonly HeadlineChange[], from: number, pattern: RegExp): number | undefined {
   const found = changes.find(
     ({ headline }, index) => (changes[index + 1]?.at ?? Number.POSITIVE_INFINITY) > from && pattern.test(headline),
   );
@@ -42,7 +42,7 @@ function findFirstMatch(changes: readonly Said[], from: number, pattern: RegExp)
 }
 
 /** Returns the time since which the headline has matched continuously, or undefined if it does not match now. */
-export function heldSince(changes: readonly Said[], pattern: RegExp): number | undefined {
+export function findStreakStart(changes: readonly HeadlineChange[], pattern: RegExp): number | undefined {
   const lastMismatch = changes.findLastIndex(({ headline }) => !pattern.test(headline));
   return changes[lastMismatch + 1]?.at;
 }

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { findByName, type GalleryFault, galleryFaults } from '../faults/catalogue.ts';
-import type { Look } from '../picture/canvas.ts';
+import type { Appearance } from '../picture/canvas.ts';
 import type { Size } from '../picture/top.ts';
 
 export type GalleryOptions = {
@@ -8,13 +8,13 @@ export type GalleryOptions = {
   readonly sizes: readonly Size[];
   readonly directory: string;
   readonly runs: number;
-  readonly calmSeconds: number;
-  readonly ground: Look['ground'];
+  readonly baselineSeconds: number;
+  readonly theme: Appearance['theme'];
   readonly record: boolean;
 };
 
 /** Throws on an invalid argument, with a message that names the valid values. */
-export function galleryOptions(args: readonly string[]): GalleryOptions {
+export function parseGalleryOptions(args: readonly string[]): GalleryOptions {
   const { values, positionals } = parseArgs({
     args: [...args],
     allowPositionals: true,
@@ -35,9 +35,9 @@ export function galleryOptions(args: readonly string[]): GalleryOptions {
     sizes: values.sizes.split(',').map(parseSize),
     directory: values.out,
     runs: parseInteger('--runs', values.runs, 1),
-    calmSeconds: parseInteger('--calm', values.calm, 0),
+    baselineSeconds: parseInteger('--calm', values.calm, 0),
     record: values.record,
-    ground: values.light ? 'light' : 'dark',
+    theme: values.light ? 'light' : 'dark',
   };
 }
 

@@ -1,17 +1,17 @@
-import { rank } from '../bench/figure.ts';
-import type { Said } from './headline.ts';
-import type { Played } from './play-state.ts';
+import { pickQuantile } from '../bench/measurement.ts';
+import type { HeadlineChange } from './headline.ts';
+import type { FaultRun } from './run-fault.ts';
 
 /** The completed runs of one fault. `failure` is the error that prevented further runs. */
-export type Result = {
+export type FaultResult = {
   readonly name: string;
   readonly description: string;
-  readonly plays: readonly Played[];
+  readonly completedRuns: readonly FaultRun[];
   readonly failure?: string | undefined;
 };
 
 /** Renders Markdown with a table of the timings and the headlines of each run. */
-export function timesPage(results: readonly Result[]): string {
+export function renderTimesPage(results: readonly FaultResult[]): string {
   return [
     '# What the headline of `etcdoc top` says of real faults, and when',
     '',
@@ -20,13 +20,13 @@ export function timesPage(results: readonly Result[]): string {
     '| state | what happens | true after | well after |',
     '|---|---|---|---|',
     ...results.map(renderRow),
-    ...results.flatMap(({ name, plays }) =>
-      plays.flatMap(({ story }, run) => [
+    ...results.flatMap(({ name, completedRuns }) =>
+      completedRuns.flatMap(({ headlines }, run) => [
         '',
         `## ${name}, run ${run + 1}`,
         '',
         '```',
-        ...formatHeadlines(story),
+        ...formatHeadlines(headlines),
         '```',
       ]),
     ),
@@ -34,8 +34,11 @@ export function timesPage(results: readonly Result[]): string {
   ].join('\n');
 }
 
-function renderRow({ name, description, plays, failure }: Result): string {
-  const times = [formatTimes(plays.map(({ named }) => named)), formatTimes(plays.map(({ well }) => well))];
+function renderRow({ name, description, completedRuns, failure }: FaultResult): string {
+  const times = [
+    formatTimes(completedRuns.map(({ detectSeconds }) => detectSeconds)),
+    formatTimes(completedRuns.map(({ clearSeconds }) => clearSeconds)),
+  ];
   return `| ${[name, failure === undefined ? description : `${description}; NOT PLAYED: ${failure}`, ...times].join(' | ')} |`;
 }
 
@@ -43,7 +46,7 @@ function formatTimes(times: readonly (number | undefined)[]): string {
   if (times.length === 0) return '-';
   const missed = times.filter((time) => time === undefined).length;
   const seconds = times.filter((time) => time !== undefined);
-  const [min = 0, median = 0, max = 0] = [0, 0.5, 1].map((quantile) => rank(seconds, quantile));
+  const [min = 0, median = 0, max = 0] = [0, 0.5, 1].map((quantile) => pickQuantile(seconds, quantile));
   const range = seconds.length > 1 ? ` (${min.toFixed(1)} to ${max.toFixed(1)})` : '';
   return [
     ...(seconds.length > 0 ? [`${median.toFixed(1)} s${range}`] : []),
@@ -52,7 +55,7 @@ function formatTimes(times: readonly (number | undefined)[]): string {
 }
 
 /** Omits headlines that differ from the previous one only in their numbers. */
-function formatHeadlines(story: readonly Said[]): string[] {
+function formatHeadlines(story: readonly HeadlineChange[]): string[] {
   const maskNumbers = (headline = '') => headline.replaceAll(/(?<![\w-])\d[\d.,]*/g, '0');
   return story
     .filter(({ headline }, index) => maskNumbers(headline) !== maskNumbers(story[index - 1]?.headline))

@@ -5,9 +5,9 @@ import { eventually, sleep } from '../../test/lab/wait.ts';
 import type { Incident } from '../faults/catalogue.ts';
 import { defaultSettleSeconds, injectFault, startFaultCluster } from '../faults/fault.ts';
 import { startRecording } from '../recordings/recorder.ts';
-import { healed, healing, type Said, watchFor } from './watched.ts';
+import { createCauseTracker, type Detection, recoveryEndMark, recoveryStartMark } from './cause-tracker.ts';
 
-type Outcome = Said & { readonly seconds: number | undefined };
+type Outcome = Detection & { readonly seconds: number | undefined };
 
 const defaultPutsPerSecond = 20;
 
@@ -30,12 +30,12 @@ export async function runIncident(incident: Incident, target: string | undefined
   };
 
   const preexisting = isPreexisting ? await inject() : undefined;
-  const tracker = watchFor(expected);
+  const tracker = createCauseTracker(expected);
   const deferred: ClusterSample[] = [];
   let hasSample = false;
   const recording = startRecording(cluster, {
     endpoints: preexisting?.endpoints ?? [...cluster.endpoints],
-    endpointsGiven: preexisting?.endpoints !== undefined,
+    hasExplicitEndpoints: preexisting?.endpoints !== undefined,
     metricsUrls: preexisting?.metricsUrls,
     intervalSeconds: timing.intervalSeconds,
     onSample: (sample) => {
@@ -43,32 +43,32 @@ export async function runIncident(incident: Incident, target: string | undefined
       if (isRecovering) return;
       // The peer proxies run in this process, so evaluating samples now would add latency to their links.
       if (cluster.links !== undefined) deferred.push(sample);
-      else tracker.take(sample);
+      else tracker.push(sample);
     },
   });
   cleanup.defer(recording.stop);
-  await eventually(() => hasSample, { what: 'a first sample', timeoutMs: 20_000 });
+  await eventually(() => hasSample, { label: 'a first sample', timeoutMs: 20_000 });
   await sleep(baselineSeconds * 1000);
 
   const injectedAt = Date.now();
   const active = preexisting ?? (await inject());
   const deadline = Date.now() + watchSeconds * 1000;
-  while (Date.now() < deadline && tracker.said().namedAt === undefined) await sleep(200);
+  while (Date.now() < deadline && tracker.getDetection().detectedAt === undefined) await sleep(200);
   await sleep(3_000);
 
   if (target !== undefined) {
     isRecovering = true;
-    recording.mark(healing);
+    recording.mark(recoveryStartMark);
     await load.stop();
     await active.recover();
-    recording.mark(healed);
+    recording.mark(recoveryEndMark);
     await runRecoveredLoad(cluster, incident);
   }
   await recording.stop();
   if (target !== undefined) recording.save(target);
-  for (const sample of deferred) tracker.take(sample);
-  const detection = tracker.said();
-  return { ...detection, seconds: detection.namedAt && Math.max(0, (detection.namedAt - injectedAt) / 1000) };
+  for (const sample of deferred) tracker.push(sample);
+  const detection = tracker.getDetection();
+  return { ...detection, seconds: detection.detectedAt && Math.max(0, (detection.detectedAt - injectedAt) / 1000) };
 }
 
 function runRecoveredLoad(cluster: LabCluster, { expected, load, timing }: Incident): Promise<void> {

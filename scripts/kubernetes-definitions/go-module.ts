@@ -23,7 +23,7 @@ export type GoMessage = {
 };
 
 /** Returns the messages of the modules in these directories, keyed by names such as `apps/v1.Deployment`. */
-export function messagesIn(directories: ReadonlyMap<string, string>): ReadonlyMap<string, GoMessage> {
+export function readGoMessages(directories: ReadonlyMap<string, string>): ReadonlyMap<string, GoMessage> {
   const packages = [...directories].flatMap(([module, root]) =>
     globSync('**/generated.proto', { cwd: root, exclude: ['**/testapigroup', '**/examples'] })
       .sort()

@@ -1,7 +1,7 @@
 /**
  * The newest Kubernetes release whose field names etcdoc knows. After a change, run `npm run kubernetes-definitions`.
  */
-export const newest = { minor: 37, patch: 4 } as const;
+export const newestRelease = { minor: 37, patch: 4 } as const;
 
 /** The first release with versioned Go modules. */
 export const oldestMinor = 17;
@@ -15,7 +15,8 @@ export const modules = [
 ] as const;
 
 /** Returns the Go module version for Kubernetes 1.minor. */
-export const versionOf = (minor: number): string => `v0.${minor}.${minor === newest.minor ? newest.patch : 0}`;
+export const toModuleVersion = (minor: number): string =>
+  `v0.${minor}.${minor === newestRelease.minor ? newestRelease.patch : 0}`;
 
 /** Relative to the repository root. */
 export const definitionsFile = 'src/diagnostics/object/protobuf/definitions.json';

@@ -1,38 +1,35 @@
-import { databaseMetrics } from '../../src/model/metrics/registry/database.ts';
-import { diskMetrics } from '../../src/model/metrics/registry/disk.ts';
 import type { MetricEntry } from '../../src/model/metrics/registry/entry.ts';
 import { hostMetrics } from '../../src/model/metrics/registry/host.ts';
 import { networkMetrics } from '../../src/model/metrics/registry/network.ts';
-import { probeMetrics } from '../../src/model/metrics/registry/probe.ts';
-import { processMetrics } from '../../src/model/metrics/registry/process.ts';
+import { processMetrics, resourceMetrics } from '../../src/model/metrics/registry/process.ts';
 import { raftMetrics } from '../../src/model/metrics/registry/raft.ts';
-import { requestMetrics } from '../../src/model/metrics/registry/requests.ts';
-import { resourceMetrics } from '../../src/model/metrics/registry/resources.ts';
+import { probeMetrics, requestMetrics } from '../../src/model/metrics/registry/requests.ts';
+import { databaseMetrics, diskMetrics } from '../../src/model/metrics/registry/storage.ts';
 import type { MetricId } from '../../src/model/metrics/registry.ts';
 import { formerCauseNames } from '../../src/model/view/cause.ts';
 import {
-  bad,
-  doubtful,
-  linesPanel,
+  clusterMatcher,
+  criticalSteps,
+  memberMatchers,
   metricPanel,
-  ofCluster,
-  ofMembers,
   type Panel,
   statPanel,
   tablePanel,
+  timeSeriesPanel,
+  warningSteps,
 } from './panels.ts';
 
 /** A collapsed row runs no queries until it is expanded. */
-export type Row = {
+export type DashboardRow = {
   readonly title: string;
-  readonly folded?: boolean | undefined;
+  readonly collapsed?: boolean | undefined;
   readonly panels: readonly Panel[];
   /** In Grafana grid units. The dashboard is 24 units wide. */
   readonly size: (panel: Panel) => { readonly w: number; readonly h: number };
 };
 
 /** Problems come first, then one row per metric group, then etcdoc's own metrics. */
-export const rows = (): readonly Row[] => [
+export const buildDashboardRows = (): readonly DashboardRow[] => [
   {
     title: 'Problems',
     panels: overviewPanels,
@@ -58,40 +55,40 @@ function metricsRow(
   group: Readonly<Record<string, MetricEntry>>,
   size = thirdWidth,
   extraPanels: readonly Panel[] = [],
-): Row {
+): DashboardRow {
   const panels = Object.entries(group).map(([id, entry]) => metricPanel(id as MetricId, entry));
   return { title, panels: [...panels, ...extraPanels], size: () => size };
 }
 
-const collapse = (row: Row): Row => ({ ...row, folded: true });
+const collapse = (row: DashboardRow): DashboardRow => ({ ...row, collapsed: true });
 
 /** Counts each alert once, however many daemons report it. */
 const buildAlertCountQuery = (severity: string) =>
-  `count(max by (cluster, check, member_id) (etcdoc_alert_active{${ofCluster}, severity="${severity}"})) or vector(0)`;
+  `count(max by (cluster, check, member_id) (etcdoc_alert_active{${clusterMatcher}, severity="${severity}"})) or vector(0)`;
 
 const overviewPanels: readonly Panel[] = [
   statPanel({
     title: 'Critical alerts',
     description: 'Firing etcdoc alerts with critical severity.',
     expr: buildAlertCountQuery('critical'),
-    steps: bad,
+    steps: criticalSteps,
   }),
   statPanel({
     title: 'Warnings',
     description: 'Firing etcdoc alerts with warning severity.',
     expr: buildAlertCountQuery('warning'),
-    steps: doubtful,
+    steps: warningSteps,
   }),
   statPanel({
     title: 'Unreachable members',
     description: 'Members that no etcdoc reached in its last poll.',
-    expr: `count(max by (cluster, member_id) (etcdoc_up{${ofCluster}}) == 0) or vector(0)`,
-    steps: bad,
+    expr: `count(max by (cluster, member_id) (etcdoc_up{${clusterMatcher}}) == 0) or vector(0)`,
+    steps: criticalSteps,
   }),
   statPanel({
     title: 'Tolerated failures',
     description: 'Voter failures that the cluster can tolerate. Needs a client certificate.',
-    expr: `min(etcdoc_quorum_can_lose_voters{${ofCluster}})`,
+    expr: `min(etcdoc_quorum_can_lose_voters{${clusterMatcher}})`,
     steps: [
       { color: 'red', value: null },
       { color: 'green', value: 1 },
@@ -100,13 +97,13 @@ const overviewPanels: readonly Panel[] = [
   statPanel({
     title: 'Leader',
     description: 'The current leader.',
-    expr: `max by (member) (etcdoc_is_leader{${ofCluster}} == 1)`,
+    expr: `max by (member) (etcdoc_is_leader{${clusterMatcher}} == 1)`,
     legend: '{{member}}',
   }),
   statPanel({
     title: 'Sample age',
     description: 'Time since the last sample of the slowest etcdoc instance.',
-    expr: `max(etcdoc_silent_seconds{${ofCluster}})`,
+    expr: `max(etcdoc_silent_seconds{${clusterMatcher}})`,
     unit: 'seconds',
     steps: [
       { color: 'green', value: null },
@@ -117,30 +114,30 @@ const overviewPanels: readonly Panel[] = [
   tablePanel({
     title: 'Firing alerts',
     description: 'By severity, check and member.',
-    expr: `max by (severity, check, member) (etcdoc_alert_active{${ofCluster}})`,
+    expr: `max by (severity, check, member) (etcdoc_alert_active{${clusterMatcher}})`,
     columns: ['severity', 'check', 'member'],
   }),
   tablePanel({
     title: 'Causes',
     description: 'Causes that etcdoc derived from its findings.',
-    expr: `max by (cause, confidence, member) (etcdoc_cause_active{${ofCluster}, cause!~"${Object.values(formerCauseNames).join('|')}"})`,
+    expr: `max by (cause, confidence, member) (etcdoc_cause_active{${clusterMatcher}, cause!~"${Object.values(formerCauseNames).join('|')}"})`,
     columns: ['cause', 'confidence', 'member'],
   }),
 ];
 
 /** Uses `max`, because all members have the same WAL entries and so all daemons report the same writes. */
 const buildResourceQueries = (metric: string) => [
-  { expr: `max by (cluster, resource) (${metric}{${ofCluster}})`, legend: '{{resource}}' },
+  { expr: `max by (cluster, resource) (${metric}{${clusterMatcher}})`, legend: '{{resource}}' },
 ];
 
 const writerPanels: readonly Panel[] = [
-  linesPanel({
+  timeSeriesPanel({
     title: 'writes by resource',
     description: "Puts and deletes per second, read from a member's WAL.",
     unit: 'perSecond',
     lines: buildResourceQueries('etcdoc_resource_writes_per_second'),
   }),
-  linesPanel({
+  timeSeriesPanel({
     title: 'bytes by resource',
     description: 'WAL bytes per second for these writes.',
     unit: 'bytesPerSecond',
@@ -148,63 +145,65 @@ const writerPanels: readonly Panel[] = [
   }),
 ];
 
-const peerRttPanel = linesPanel({
+const peerRttPanel = timeSeriesPanel({
   title: 'peer RTT, each pair',
   description: 'Round-trip time from one member to another, as measured by the first.',
   unit: 'seconds',
   lines: [
     {
-      expr: `max by (cluster, member, peer) (etcdoc_peer_pair_rtt_p99_seconds{${ofMembers}})`,
+      expr: `max by (cluster, member, peer) (etcdoc_peer_pair_rtt_p99_seconds{${memberMatchers}})`,
       legend: '{{member}} to {{peer}}',
     },
   ],
 });
 
-const etcdocInstanceFilter = ` and on (instance) etcdoc_build_info{${ofCluster}}`;
+const etcdocInstanceFilter = ` and on (instance) etcdoc_build_info{${clusterMatcher}}`;
 
 const selfMonitoringPanels: readonly Panel[] = [
-  linesPanel({
+  timeSeriesPanel({
     title: 'failed polls',
     description: 'By error kind.',
     unit: 'perSecond',
     lines: [
       {
-        expr: `sum by (instance, kind) (rate(etcdoc_scrape_errors_total{${ofCluster}}[5m]))`,
+        expr: `sum by (instance, kind) (rate(etcdoc_scrape_errors_total{${clusterMatcher}}[5m]))`,
         legend: '{{instance}} {{kind}}',
       },
     ],
   }),
-  linesPanel({
+  timeSeriesPanel({
     title: 'scrape duration',
     description: 'Duration of the last scrape of each member.',
     unit: 'seconds',
-    lines: [{ expr: `max by (cluster, member) (etcdoc_scrape_duration_seconds{${ofMembers}})`, legend: '{{member}}' }],
+    lines: [
+      { expr: `max by (cluster, member) (etcdoc_scrape_duration_seconds{${memberMatchers}})`, legend: '{{member}}' },
+    ],
   }),
-  linesPanel({
+  timeSeriesPanel({
     title: 'event loop lag',
     description: 'Timer delay in etcdoc, p99.',
     unit: 'seconds',
     lines: [{ expr: `nodejs_eventloop_lag_p99_seconds${etcdocInstanceFilter}`, legend: '{{instance}}' }],
   }),
-  linesPanel({
+  timeSeriesPanel({
     title: 'etcdoc memory',
     description: 'Resident memory.',
     unit: 'bytes',
     lines: [{ expr: `process_resident_memory_bytes${etcdocInstanceFilter}`, legend: '{{instance}}' }],
   }),
-  linesPanel({
+  timeSeriesPanel({
     title: 'etcdoc CPU',
     description: 'CPU seconds used per second.',
     unit: 'cores',
     lines: [{ expr: `rate(process_cpu_seconds_total[5m])${etcdocInstanceFilter}`, legend: '{{instance}}' }],
   }),
-  linesPanel({
+  timeSeriesPanel({
     title: 'alerts raised',
     description: 'In the last hour, by severity.',
     unit: 'count',
     lines: [
       {
-        expr: `sum by (instance, severity) (increase(etcdoc_alerts_total{${ofCluster}}[1h]))`,
+        expr: `sum by (instance, severity) (increase(etcdoc_alerts_total{${clusterMatcher}}[1h]))`,
         legend: '{{instance}} {{severity}}',
       },
     ],

@@ -1,4 +1,4 @@
-import { type Row, rows } from './dashboard-rows.ts';
+import { buildDashboardRows, type DashboardRow } from './dashboard-rows.ts';
 import type { Panel } from './panels.ts';
 
 type GridPos = { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
@@ -15,7 +15,7 @@ export type PlacedRow = {
 };
 
 /** Builds the Grafana dashboard, which shows every registry metric with its thresholds. */
-export function dashboard() {
+export function buildDashboard() {
   return {
     uid: 'etcdoc',
     title: 'etcd as etcdoc sees it',
@@ -30,7 +30,7 @@ export function dashboard() {
     time: { from: 'now-1h', to: 'now' },
     templating: { list: [datasourceVariable, ...['cluster', 'member'].map(buildVariable)] },
     annotations: { list: [] },
-    panels: layOutRows(rows()),
+    panels: layOutRows(buildDashboardRows()),
   };
 }
 
@@ -64,12 +64,12 @@ function buildVariable(name: string) {
   };
 }
 
-function layOutRows(dashboardRows: readonly Row[]): readonly (PlacedRow | PlacedPanel)[] {
+function layOutRows(dashboardRows: readonly DashboardRow[]): readonly (PlacedRow | PlacedPanel)[] {
   let id = 0;
   let y = 0;
-  return dashboardRows.flatMap(({ title, folded = false, panels, size }): readonly (PlacedRow | PlacedPanel)[] => {
+  return dashboardRows.flatMap(({ title, collapsed = false, panels, size }): readonly (PlacedRow | PlacedPanel)[] => {
     id += 1;
-    const row = { type: 'row' as const, id, title, collapsed: folded, gridPos: { x: 0, y, w: 24, h: 1 } };
+    const row = { type: 'row' as const, id, title, collapsed, gridPos: { x: 0, y, w: 24, h: 1 } };
     let x = 0;
     let top = y + 1;
     let maxHeight = 0;
@@ -87,7 +87,7 @@ function layOutRows(dashboardRows: readonly Row[]): readonly (PlacedRow | Placed
       return { ...panel, id, gridPos };
     });
     // A collapsed row is one unit high. Grafana repositions its panels when it is expanded.
-    y = folded ? y + 1 : top + maxHeight;
-    return folded ? [{ ...row, panels: placedPanels }] : [{ ...row, panels: [] }, ...placedPanels];
+    y = collapsed ? y + 1 : top + maxHeight;
+    return collapsed ? [{ ...row, panels: placedPanels }] : [{ ...row, panels: [] }, ...placedPanels];
   });
 }

@@ -1,26 +1,26 @@
 import { readFileSync } from 'node:fs';
 import { dump } from 'js-yaml';
 import { ruleSets } from '../../src/model/rules/rule-sets.ts';
-import { dashboard } from './dashboard.ts';
-import { ownRulesObject } from './own-rules.ts';
-import { ruleSetObject } from './rule-sets.ts';
+import { buildDashboard } from './dashboard.ts';
+import { buildEtcdocRules } from './etcdoc-rules.ts';
+import { buildRuleSetManifest } from './rule-sets.ts';
 
 const folder = new URL('../../manifests/', import.meta.url);
 
 /** Returns the content of every generated file, keyed by its path under manifests/. */
-export function generatedFiles(): Readonly<Record<string, string>> {
-  const dashboardJson = `${JSON.stringify(dashboard(), null, 2)}\n`;
+export function generateManifests(): Readonly<Record<string, string>> {
+  const dashboardJson = `${JSON.stringify(buildDashboard(), null, 2)}\n`;
   return {
     'etcdoc.yaml': concatBaseManifests(),
-    'monitoring/prometheusrule.yaml': toYaml(ownRulesObject()),
+    'monitoring/prometheusrule.yaml': toYaml(buildEtcdocRules()),
     ...Object.fromEntries(
       ruleSets
         // The checks of the Go etcdoc were never Prometheus rules.
         .filter(({ id }) => id !== 'legacy')
-        .map((set) => [`monitoring/prometheusrule-${set.id}.yaml`, toYaml(ruleSetObject(set))]),
+        .map((set) => [`monitoring/prometheusrule-${set.id}.yaml`, toYaml(buildRuleSetManifest(set))]),
     ),
     'monitoring/dashboard.json': dashboardJson,
-    'monitoring/dashboard.yaml': toYaml(buildDashboardConfigMap(JSON.stringify(dashboard()))),
+    'monitoring/dashboard.yaml': toYaml(buildDashboardConfigMap(JSON.stringify(buildDashboard()))),
   };
 }
 

@@ -1,6 +1,6 @@
-import type { Unit } from '../../src/model/basics/format.ts';
 import type { Levels, MetricEntry, MetricId } from '../../src/model/metrics/registry.ts';
-import { metricName } from '../../src/report/metrics/exposition-names.ts';
+import { toExportedName } from '../../src/report/metrics/view-families.ts';
+import type { Unit } from '../../src/util/format.ts';
 
 /** A Grafana panel without a grid position. */
 export type Panel = {
@@ -24,29 +24,29 @@ type Target = {
   readonly format?: 'table' | undefined;
 };
 
-export type Step = { readonly color: string; readonly value: number | null };
+export type ThresholdStep = { readonly color: string; readonly value: number | null };
 
 type FieldDefaults = {
   readonly unit: string;
   readonly min?: number | undefined;
   readonly noValue?: string | undefined;
   readonly color?: object | undefined;
-  readonly thresholds: { readonly mode: 'absolute'; readonly steps: readonly Step[] };
+  readonly thresholds: { readonly mode: 'absolute'; readonly steps: readonly ThresholdStep[] };
   readonly custom?: object | undefined;
 };
 
 const datasource = { type: 'prometheus', uid: '$datasource' } as const;
 
 /** Label matchers for the dashboard variables. */
-export const ofMembers = 'cluster=~"$cluster", member=~"$member"';
-export const ofCluster = 'cluster=~"$cluster"';
+export const memberMatchers = 'cluster=~"$cluster", member=~"$member"';
+export const clusterMatcher = 'cluster=~"$cluster"';
 
 /** A time series of a registry metric, with one line per member and horizontal lines for the thresholds. */
 export function metricPanel(id: MetricId, { title, unit, help, levels, needs, sinceVersion }: MetricEntry): Panel {
   const requirements = [needs && `Needs ${needs}.`, sinceVersion && `Needs etcd ${sinceVersion} or later.`].filter(
     Boolean,
   );
-  return linesPanel({
+  return timeSeriesPanel({
     title,
     description: [help, ...requirements].join(' '),
     unit,
@@ -54,7 +54,7 @@ export function metricPanel(id: MetricId, { title, unit, help, levels, needs, si
     lines: [
       {
         // Deduplicates daemons that watch the same member.
-        expr: `${levels?.below ? 'min' : 'max'} by (cluster, member) (${metricName(id)}{${ofMembers}})`,
+        expr: `${levels?.below ? 'min' : 'max'} by (cluster, member) (${toExportedName(id)}{${memberMatchers}})`,
         legend: '{{member}}',
       },
     ],
@@ -65,11 +65,11 @@ type TimeSeriesOptions = {
   readonly title: string;
   readonly description: string;
   readonly unit: Unit;
-  readonly steps?: readonly Step[] | undefined;
+  readonly steps?: readonly ThresholdStep[] | undefined;
   readonly lines: readonly { readonly expr: string; readonly legend: string }[];
 };
 
-export function linesPanel({ title, description, unit, steps = [baseStep], lines }: TimeSeriesOptions): Panel {
+export function timeSeriesPanel({ title, description, unit, steps = [baseStep], lines }: TimeSeriesOptions): Panel {
   return {
     type: 'timeseries',
     title,
@@ -111,7 +111,7 @@ type StatOptions = {
   readonly description: string;
   readonly expr: string;
   readonly unit?: Unit | undefined;
-  readonly steps?: readonly Step[] | undefined;
+  readonly steps?: readonly ThresholdStep[] | undefined;
   /** Shows the series name instead of its value. */
   readonly legend?: string | undefined;
 };
@@ -166,11 +166,11 @@ export function tablePanel(options: {
   };
 }
 
-const baseStep: Step = { color: 'green', value: null };
-export const bad: readonly Step[] = [baseStep, { color: 'red', value: 1 }];
-export const doubtful: readonly Step[] = [baseStep, { color: 'orange', value: 1 }];
+const baseStep: ThresholdStep = { color: 'green', value: null };
+export const criticalSteps: readonly ThresholdStep[] = [baseStep, { color: 'red', value: 1 }];
+export const warningSteps: readonly ThresholdStep[] = [baseStep, { color: 'orange', value: 1 }];
 
-function toThresholdSteps(levels: Levels | undefined): readonly Step[] {
+function toThresholdSteps(levels: Levels | undefined): readonly ThresholdStep[] {
   const { warning, critical, below } = levels ?? {};
   const step = (color: string, value: number | undefined) => (value === undefined ? [] : [{ color, value }]);
   if (!below) return [baseStep, ...step('orange', warning), ...step('red', critical)];

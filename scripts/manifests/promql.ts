@@ -1,30 +1,30 @@
 import type { Expression, Selector } from '../../src/model/rules/expression.ts';
-import type { Where } from '../../src/model/sample/metric-set.ts';
+import type { LabelFilter } from '../../src/model/sample/metric-set.ts';
 
 /** `getMatchers` returns the extra label matchers for a metric name. */
-export function promqlOf(expression: Expression, getMatchers: (name: string) => readonly string[]): string {
+export function toPromql(expression: Expression, getMatchers: (name: string) => readonly string[]): string {
   const format = (node: Expression): string => {
     switch (node.kind) {
       case 'select':
         return formatSelector(node);
       case 'over':
-        return `${node.how === 'last' ? 'last_over_time' : node.how}(${formatSelector(node.of, node.seconds)})`;
+        return `${node.op === 'last' ? 'last_over_time' : node.op}(${formatSelector(node.operand, node.seconds)})`;
       case 'increaseOf':
-        return `increase((${format(node.of)})[${span(node.seconds)}:${span(node.step)}])`;
+        return `increase((${format(node.operand)})[${formatPromDuration(node.seconds)}:${formatPromDuration(node.step)}])`;
       case 'predict':
-        return `predict_linear(${formatSelector(node.of, node.seconds)}, ${node.ahead})`;
+        return `predict_linear(${formatSelector(node.operand, node.seconds)}, ${node.ahead})`;
       case 'aggregate':
-        return `${node.how}${formatGrouping(node)} (${format(node.of)})`;
+        return `${node.op}${formatGrouping(node)} (${format(node.operand)})`;
       case 'quantile':
-        return `histogram_quantile(${node.q}, ${format(node.of)})`;
+        return `histogram_quantile(${node.q}, ${format(node.operand)})`;
       case 'compare':
-        return `${formatOperand(node.left)} ${node.how}${node.bool ? ' bool' : ''} ${formatOperand(node.right)}`;
+        return `${formatOperand(node.left)} ${node.op}${node.bool ? ' bool' : ''} ${formatOperand(node.right)}`;
       case 'calculate':
       case 'or':
       case 'and':
-        return `${formatOperand(node.left)} ${node.kind === 'calculate' ? node.how : node.kind} ${formatOperand(node.right)}`;
+        return `${formatOperand(node.left)} ${node.kind === 'calculate' ? node.op : node.kind} ${formatOperand(node.right)}`;
       case 'absent':
-        return `absent(${formatSelector(node.of)})`;
+        return `absent(${formatSelector(node.operand)})`;
     }
   };
   const formatOperand = (node: Expression | number): string => {
@@ -36,15 +36,15 @@ export function promqlOf(expression: Expression, getMatchers: (name: string) => 
     return [
       name,
       matchers.length > 0 ? `{${matchers.join(', ')}}` : '',
-      range === undefined ? '' : `[${span(range)}]`,
-      offset ? ` offset ${span(offset)}` : '',
+      range === undefined ? '' : `[${formatPromDuration(range)}]`,
+      offset ? ` offset ${formatPromDuration(offset)}` : '',
     ].join('');
   };
   return format(expression);
 }
 
 /** Uses the largest unit that divides the duration evenly: 4h, 15m, 90s. */
-export function span(seconds: number): string {
+export function formatPromDuration(seconds: number): string {
   if (seconds > 0 && seconds % 3600 === 0) return `${seconds / 3600}h`;
   if (seconds > 0 && seconds % 60 === 0) return `${seconds / 60}m`;
   return `${seconds}s`;
@@ -57,7 +57,7 @@ function formatGrouping({ by, without }: Extract<Expression, { kind: 'aggregate'
   return without ? ` without (${without.join(', ')})` : '';
 }
 
-function formatMatcher([label, condition]: [string, Where[string]]): string {
+function formatMatcher([label, condition]: [string, LabelFilter[string]]): string {
   if (typeof condition === 'string') return `${label}=${JSON.stringify(condition)}`;
   const isNegated = 'not' in condition;
   const values = isNegated ? condition.not : condition;

@@ -10,7 +10,7 @@ export type AlertingRule = {
 type RuleGroup = { readonly name: string; readonly rules: readonly AlertingRule[] };
 
 /** Builds the Prometheus Operator's custom resource. */
-export function prometheusRule(name: string, groups: readonly RuleGroup[]) {
+export function buildPrometheusRule(name: string, groups: readonly RuleGroup[]) {
   return {
     apiVersion: 'monitoring.coreos.com/v1',
     kind: 'PrometheusRule',

@@ -1,23 +1,23 @@
-import type { Unit } from '../../src/model/basics/format.ts';
-import { type Rule, type RuleSet, remedyOf, titleAndUnitOf } from '../../src/model/rules/rule.ts';
-import { promqlOf, span } from './promql.ts';
-import { type AlertingRule, prometheusRule } from './rule-object.ts';
+import { describeRuleValue, getRuleRemedy, type Rule, type RuleSet } from '../../src/model/rules/rule.ts';
+import type { Unit } from '../../src/util/format.ts';
+import { formatPromDuration, toPromql } from './promql.ts';
+import { type AlertingRule, buildPrometheusRule } from './rule-object.ts';
 
 /** Converts a third-party rule set for a Prometheus that scrapes etcd directly. */
-export function ruleSetObject({ id, rules }: RuleSet) {
-  return prometheusRule(`etcd-${id}`, [{ name: `etcd-${id}`, rules: rules.map(toAlertingRule) }]);
+export function buildRuleSetManifest({ id, rules }: RuleSet) {
+  return buildPrometheusRule(`etcd-${id}`, [{ name: `etcd-${id}`, rules: rules.map(toAlertingRule) }]);
 }
 
 function toAlertingRule(rule: Rule): AlertingRule {
-  const { title, unit } = titleAndUnitOf(rule);
+  const { title, unit } = describeRuleValue(rule);
   return {
     alert: rule.alert.replaceAll(' ', ''),
-    expr: promqlOf(rule.when, getJobMatchers),
-    ...(rule.forSeconds > 0 && { for: span(rule.forSeconds) }),
+    expr: toPromql(rule.when, getJobMatchers),
+    ...(rule.forSeconds > 0 && { for: formatPromDuration(rule.forSeconds) }),
     labels: { severity: rule.severity },
     annotations: {
       summary: `etcd: ${title} {{ $value | ${humanizeFunctions[unit]} }}{{ with $labels.instance }} on {{ . }}{{ end }}.`,
-      description: remedyOf(rule),
+      description: getRuleRemedy(rule),
     },
   };
 }

@@ -1,10 +1,10 @@
-import { type SettingRow, settings } from '../../src/cli/options/settings.ts';
+import { type SettingDefinition, settings } from '../../src/cli/options/settings.ts';
 import { outputIds } from '../../src/daemon/outputs/outputs.ts';
-import { formatValue } from '../../src/model/basics/format.ts';
-import { metricIds, registry } from '../../src/model/metrics/registry.ts';
-import { usualLines } from '../../src/ui/saved-view.ts';
+import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
+import { formatDefaultView } from '../../src/ui/saved-view.ts';
+import { formatValue } from '../../src/util/format.ts';
 
-const groups = Map.groupBy(Object.values<SettingRow>(settings), ({ config }) => config.split('.')[0] ?? '');
+const groups = Map.groupBy(Object.values<SettingDefinition>(settings), ({ config }) => config.split('.')[0] ?? '');
 
 const head = `# The etcdoc config file. Every key is commented out, so the defaults apply.
 # To set a key, uncomment its line and the line of its section. Flags and environment variables take precedence: see etcdoc(1).
@@ -22,7 +22,7 @@ export function configExample(): string {
     ...definitions.flatMap((definition) => [`#  # ${describeSetting(definition)}`, `#  ${formatKeyValue(definition)}`]),
   ]);
   const thresholdLines = metricIds.flatMap((id) => {
-    const { levels, unit } = registry[id];
+    const { levels, unit } = metricRegistry[id];
     if (levels === undefined) return [];
     const [warning, critical] = [levels.warning, levels.critical];
     const formatted = [warning, critical].flatMap((threshold) =>
@@ -44,18 +44,18 @@ export function configExample(): string {
     ...thresholdLines,
     '',
     '# The layout of etcdoc top. Press V in top to print these lines for the current layout.',
-    ...usualLines(),
+    ...formatDefaultView(),
   ].join('\n')}\n`;
 }
 
-function describeSetting({ flag = '', config, holds, help, default: defaultValue = '' }: SettingRow): string {
+function describeSetting({ flag = '', config, holds, help, default: defaultValue = '' }: SettingDefinition): string {
   const text = help.replace('DEFAULT', defaultValue);
   if (typeof holds === 'object') return `${text}: ${holds.join(', ')}`;
   // The help text describes the negated flag, but the config key is positive.
   return flag.startsWith('--no-') && !config.includes('.no_') ? `false: ${text}` : text;
 }
 
-function formatKeyValue({ config, flag = '', holds, default: defaultValue }: SettingRow): string {
+function formatKeyValue({ config, flag = '', holds, default: defaultValue }: SettingDefinition): string {
   const key = config.split('.')[1];
   if (typeof holds === 'object') return `${key}: ${defaultValue ?? holds[0]}`;
   const isSwitch = !flag.includes(' ');

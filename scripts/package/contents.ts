@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { createProgram } from '../../src/cli/program.ts';
+import { createProgram } from '../../src/cli/command-line.ts';
 import { completionScripts } from '../../src/cli/run/completion.ts';
 import { configExample } from './config-example.ts';
-import { manPage } from './man-page.ts';
+import { renderManPage } from './man-page.ts';
 
 /** `path` is relative to the install prefix unless it starts with a slash. */
-export type PackedFile = {
+export type PackageFile = {
   readonly path: string;
   readonly content: string | Uint8Array;
   /** An upgrade preserves the administrator's changes to this file. */
@@ -15,7 +15,7 @@ export type PackedFile = {
 };
 
 /** The paths that differ between package formats. */
-export type Places = {
+export type InstallPaths = {
   readonly prefix: '/usr' | '/usr/local';
   /** The directory in which the distribution's zsh looks for completions. */
   readonly zsh: 'vendor-completions' | 'site-functions';
@@ -33,7 +33,10 @@ const root = join(import.meta.dirname, '../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
 /** Returns every installed file except the executable. */
-export function packedFiles({ prefix, zsh }: Places, { version, date, notices }: Release): readonly PackedFile[] {
+export function listPackageFiles(
+  { prefix, zsh }: InstallPaths,
+  { version, date, notices }: Release,
+): readonly PackageFile[] {
   const program = createProgram();
   const renderCompletion = (shell: string) => completionScripts[shell]?.(program) ?? '';
   const units = readdirSync(join(root, 'systemd')).filter((name) => /\.(service|path)$/.test(name));
@@ -43,7 +46,7 @@ export function packedFiles({ prefix, zsh }: Places, { version, date, notices }:
     read(`systemd/${name}`).replace(/\/bin\/sh -c 'exec etcdoc ([^']*)'/g, `${prefix}/bin/etcdoc $1`);
   return [
     // Unlike the gzip command, zlib stores no timestamp or file name.
-    { path: 'share/man/man1/etcdoc.1.gz', content: gzipSync(manPage(program, version, date), { level: 9 }) },
+    { path: 'share/man/man1/etcdoc.1.gz', content: gzipSync(renderManPage(program, version, date), { level: 9 }) },
     { path: 'share/bash-completion/completions/etcdoc', content: renderCompletion('bash') },
     { path: `share/zsh/${zsh}/_etcdoc`, content: renderCompletion('zsh') },
     { path: 'share/fish/vendor_completions.d/etcdoc.fish', content: renderCompletion('fish') },

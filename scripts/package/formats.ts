@@ -3,11 +3,11 @@ import { chmod, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Architecture } from '../executable.ts';
-import { type PackedFile, type Places, packedFiles, type Release } from './contents.ts';
+import { type InstallPaths, listPackageFiles, type PackageFile, type Release } from './contents.ts';
 import { debianScripts, rpmScripts } from './maintainer-scripts.ts';
-import { layOut, setTimes } from './tree.ts';
+import { setTimes, stageFiles } from './tree.ts';
 
-export type Input = Release & {
+export type PackageInput = Release & {
   readonly architecture: Architecture;
   readonly executable: string;
   readonly description: string;
@@ -17,18 +17,18 @@ export type Input = Release & {
 
 type PackageFormat = {
   readonly fileName: (version: string, architecture: Architecture) => string;
-  readonly places: Places;
+  readonly paths: InstallPaths;
   /** The build tool, and the Debian package that provides it. */
   readonly tool: readonly [program: string, debianPackage: string];
   /** Builds `outfile` from the staged `tree`. `work` is a scratch directory. */
   readonly pack: (job: PackageJob) => Promise<void>;
 };
 
-type PackageJob = Input & {
+type PackageJob = PackageInput & {
   readonly tree: string;
   readonly work: string;
   readonly outfile: string;
-  readonly files: readonly PackedFile[];
+  readonly files: readonly PackageFile[];
 };
 
 const longDescription = `It shows whether quorum holds, who leads, which member's disk is slow
@@ -45,33 +45,33 @@ const rpmNames = { x64: 'x86_64', arm64: 'aarch64' } as const satisfies Record<A
 export const formats: readonly PackageFormat[] = [
   {
     fileName: (version, architecture) => `etcdoc_${version}_${debianNames[architecture]}.deb`,
-    places: { prefix: '/usr', zsh: 'vendor-completions' },
+    paths: { prefix: '/usr', zsh: 'vendor-completions' },
     tool: ['dpkg-deb', 'dpkg'],
     pack: packDebian,
   },
   {
     fileName: (version, architecture) => `etcdoc-${version}-1.${rpmNames[architecture]}.rpm`,
-    places: { prefix: '/usr', zsh: 'site-functions' },
+    paths: { prefix: '/usr', zsh: 'site-functions' },
     tool: ['rpmbuild', 'rpm'],
     pack: packRpm,
   },
   {
     fileName: (version, architecture) => `etcdoc-${version}-linux-${architecture}.tar.gz`,
-    places: { prefix: '/usr/local', zsh: 'site-functions' },
+    paths: { prefix: '/usr/local', zsh: 'site-functions' },
     tool: ['tar', 'tar'],
     pack: packArchive,
   },
 ];
 
 /** Returns the path of the new package in `directory`. */
-export async function pack(format: PackageFormat, input: Input, directory: string): Promise<string> {
+export async function buildPackage(format: PackageFormat, input: PackageInput, directory: string): Promise<string> {
   const outfile = join(directory, format.fileName(input.version, input.architecture));
   // Staging next to the executable allows a hard link instead of a copy.
   const work = await mkdtemp(join(dirname(input.executable), 'package-'));
   try {
     const tree = join(work, 'tree');
-    const files = packedFiles(format.places, input);
-    await layOut(tree, format.places, input.executable, files);
+    const files = listPackageFiles(format.paths, input);
+    await stageFiles(tree, format.paths, input.executable, files);
     await format.pack({ ...input, tree, work, outfile, files });
   } finally {
     await rm(work, { recursive: true, force: true });
@@ -178,7 +178,8 @@ License: ${licence}
 `;
 
 const toInstalledPath = (path: string) => (path.startsWith('/') ? path : `/usr/${path}`);
-const listConfigPaths = (files: readonly PackedFile[]) => files.flatMap(({ path, isConfig }) => (isConfig ? path : []));
+const listConfigPaths = (files: readonly PackageFile[]) =>
+  files.flatMap(({ path, isConfig }) => (isConfig ? path : []));
 
 async function run({ date }: PackageJob, file: string, args: readonly string[]): Promise<string> {
   const env = { ...process.env, SOURCE_DATE_EPOCH: `${Math.floor(date.getTime() / 1000)}`, LC_ALL: 'C' };

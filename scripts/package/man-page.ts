@@ -1,17 +1,17 @@
 import type { Command, Option } from 'commander';
-import { configCandidates } from '../../src/cli/options/config-file.ts';
+import { listConfigCandidates } from '../../src/cli/options/config-file.ts';
 import { readHelp } from '../../src/cli/options/help.ts';
-import { variableNames } from '../../src/cli/options/read-settings.ts';
-import { type SettingKey, type SettingRow, settings } from '../../src/cli/options/settings.ts';
-import { bold, entry, italic, paragraph, plain, section, subsection } from './roff.ts';
+import { listVariableNames } from '../../src/cli/options/read-settings.ts';
+import { type SettingDefinition, type SettingKey, settings } from '../../src/cli/options/settings.ts';
+import { bold, entry, escapeRoff, italic, paragraph, section, subsection } from './roff.ts';
 
 /** Renders etcdoc(1) from the commands' help and the setting definitions. */
-export function manPage(program: Command, version: string, date: Date): string {
+export function renderManPage(program: Command, version: string, date: Date): string {
   const { commands } = program;
   const lines = [
-    `.TH ETCDOC 1 ${date.toISOString().slice(0, 10)} ${plain(`"etcdoc ${version}"`).replaceAll('\\(dq', '"')} "User Commands"`,
+    `.TH ETCDOC 1 ${date.toISOString().slice(0, 10)} ${escapeRoff(`"etcdoc ${version}"`).replaceAll('\\(dq', '"')} "User Commands"`,
     section('Name'),
-    `etcdoc \\- ${plain(program.description())}`,
+    `etcdoc \\- ${escapeRoff(program.description())}`,
     section('Synopsis'),
     `${bold('etcdoc')} [${italic('command')}] [${italic('options')}]`,
     section('Description'),
@@ -21,7 +21,7 @@ export function manPage(program: Command, version: string, date: Date): string {
     section('Commands'),
     ...commands.flatMap((command) => [
       ...renderCommand(command),
-      ...(readHelp(command).notes ?? []).map((note) => paragraph(plain(note))),
+      ...(readHelp(command).notes ?? []).map((note) => paragraph(escapeRoff(note))),
     ]),
     ...[...groupSharedOptions(program)].flatMap(([heading, options]) => [
       section(toGroupName(heading)),
@@ -33,19 +33,21 @@ export function manPage(program: Command, version: string, date: Date): string {
     entry(bold('ETCDOC_CONFIG'), `same as ${bold('--config')}`),
     entry(bold('NO_COLOR'), 'disables colour if it is not empty'),
     section('Files'),
-    ...configCandidates(undefined, { HOME: '~' }).map(({ file }) =>
+    ...listConfigCandidates(undefined, { HOME: '~' }).map(({ file }) =>
       entry(italic(file), 'the config file; the first one that exists is read'),
     ),
     entry(italic('/etc/etcdoc/etcdoc.env'), `the variables of the service ${bold('etcdoc.service')}`),
     section('Exit status'),
     ...commands.flatMap((command) => {
-      const codes = (readHelp(command).exitCodes ?? []).map(([code, meaning]) => entry(bold(code), plain(meaning)));
+      const codes = (readHelp(command).exitCodes ?? []).map(([code, meaning]) =>
+        entry(bold(code), escapeRoff(meaning)),
+      );
       return codes.length === 0 ? [] : [subsection(`etcdoc ${command.name()}`), ...codes];
     }),
     section('Examples'),
     ...[program, ...commands]
       .flatMap((command) => readHelp(command).examples ?? [])
-      .map(([purpose, ...lines]) => entry(plain(purpose), lines.map((line) => bold(line.trim())).join('\n.br\n'))),
+      .map(([purpose, ...lines]) => entry(escapeRoff(purpose), lines.map((line) => bold(line.trim())).join('\n.br\n'))),
     section('See also'),
     `${bold('etcdctl')}(1), ${bold('etcd')}(1), ${bold('systemctl')}(1)`,
   ];
@@ -57,11 +59,11 @@ function renderCommand(command: Command): readonly string[] {
   const options = help.visibleOptions(command);
   const groups = new Set(options.flatMap(({ helpGroupHeading }) => helpGroupHeading ?? []));
   const argumentEntries = command.registeredArguments.map((argument) =>
-    entry(italic(argument.name()), plain(argument.description)),
+    entry(italic(argument.name()), escapeRoff(argument.description)),
   );
   return [
     subsection(help.commandUsage(command)),
-    plain(command.description()),
+    escapeRoff(command.description()),
     ...argumentEntries,
     ...options.filter(({ helpGroupHeading }) => helpGroupHeading === undefined).map(renderOption),
     ...[...groups].map((heading) =>
@@ -92,12 +94,12 @@ function renderOption(option: Option): string {
     .map((part) => (/^[<[]/.test(part) ? italic(part) : bold(part)));
   const defaultNote =
     option.defaultValue === undefined || option.isBoolean() ? '' : ` (default: ${option.defaultValue})`;
-  return entry(flags.join(''), plain(option.description + defaultNote));
+  return entry(flags.join(''), escapeRoff(option.description + defaultNote));
 }
 
 function renderSetting(key: SettingKey): string {
-  const { flag, config, help }: SettingRow = settings[key];
-  const names = variableNames(key);
-  if (flag === undefined) return entry(bold(config), `${plain(help)} (config file only)`);
+  const { flag, config, help }: SettingDefinition = settings[key];
+  const names = listVariableNames(key);
+  if (flag === undefined) return entry(bold(config), `${escapeRoff(help)} (config file only)`);
   return entry(names.map(bold).join(', '), `${bold(flag.split(' ')[0] ?? '')}; ${bold(config)} in the config file`);
 }

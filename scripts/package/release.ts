@@ -4,11 +4,11 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { type Architecture, buildExecutable, describeBuild } from '../executable.ts';
-import { runtimeParts, runtimeVersions } from '../runtime-parts.ts';
+import { readRuntimeVersions, runtimeParts } from '../runtime-parts.ts';
 import { step } from '../steps.ts';
-import { bundledPackages, executableNotices } from '../third-party-notices.ts';
-import { formats, pack } from './formats.ts';
-import { softwareBill } from './sbom.ts';
+import { listBundledPackages, renderExecutableNotices } from '../third-party-notices.ts';
+import { buildPackage, formats } from './formats.ts';
+import { buildSbom } from './sbom.ts';
 
 /**
  * Builds the executable and packages for each architecture, then the SBOM and SHA256SUMS, and returns their paths. All
@@ -20,7 +20,7 @@ export async function makeRelease(
   date: Date,
 ): Promise<readonly string[]> {
   const { version, description } = JSON.parse(await readFile(join(import.meta.dirname, '../../package.json'), 'utf8'));
-  const versions = await runtimeVersions();
+  const versions = await readRuntimeVersions();
   const artifacts: string[] = [];
   const write = async (name: string, text: string) => {
     await writeFile(join(directory, name), text);
@@ -33,15 +33,17 @@ export async function makeRelease(
     const title = `${basename(executable)}, ${describeBuild(architecture)}`;
     const metafile = await step(title, () => buildExecutable(executable, architecture));
     artifacts.push(executable);
-    const licences = [...runtimeParts, ...bundledPackages(metafile)].flatMap(({ licence }) => licence.split(' AND '));
+    const licences = [...runtimeParts, ...listBundledPackages(metafile)].flatMap(({ licence }) =>
+      licence.split(' AND '),
+    );
     const licence = [...new Set(['Apache-2.0', ...licences])].join(' AND ');
-    notices = executableNotices(metafile, versions);
+    notices = renderExecutableNotices(metafile, versions);
     const input = { version, date, notices, architecture, executable, description, licence };
     for (const format of formats) {
       const name = format.fileName(version, architecture);
-      artifacts.push(await step(name, () => pack(format, input, directory)));
+      artifacts.push(await step(name, () => buildPackage(format, input, directory)));
     }
-    sbom = await softwareBill(metafile, versions, { version, date });
+    sbom = await buildSbom(metafile, versions, { version, date });
   }
   await write(`etcdoc-${version}.cdx.json`, sbom);
   // For users who download only the executable.

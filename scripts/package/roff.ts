@@ -11,17 +11,17 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 /** Escapes text so that roff reads no part of it as a request or an escape sequence. */
-export function plain(text: string): string {
+export function escapeRoff(text: string): string {
   return text
     .replace(/[\\\-'"`^~]|[^\0-\x7f]/gu, (character) => escapes[character] ?? `\\[u${toHexCodePoint(character)}]`)
     .replace(/^\./gm, '\\&.');
 }
 
-export const bold = (text: string): string => `\\fB${plain(text)}\\fR`;
-export const italic = (text: string): string => `\\fI${plain(text)}\\fR`;
+export const bold = (text: string): string => `\\fB${escapeRoff(text)}\\fR`;
+export const italic = (text: string): string => `\\fI${escapeRoff(text)}\\fR`;
 
-export const section = (title: string): string => `.SH ${plain(title.toUpperCase())}`;
-export const subsection = (title: string): string => `.SS ${plain(title)}`;
+export const section = (title: string): string => `.SH ${escapeRoff(title.toUpperCase())}`;
+export const subsection = (title: string): string => `.SS ${escapeRoff(title)}`;
 export const paragraph = (text: string): string => `.PP\n${text}`;
 
 /** A tagged paragraph. `term` must already be formatted. */

@@ -3,12 +3,12 @@ import { join, relative } from 'node:path';
 import { Enums, Models, Serialize, Spec, Validation } from '@cyclonedx/cyclonedx-library';
 import type { Metafile } from 'esbuild';
 import { type RuntimePart, runtimeParts } from '../runtime-parts.ts';
-import { type BundledPackage, bundledModules, bundledPackages } from '../third-party-notices.ts';
+import { type BundledPackage, listBundledModules, listBundledPackages } from '../third-party-notices.ts';
 
 const root = join(import.meta.dirname, '../..');
 
 /** Returns the executable's SBOM in CycloneDX 1.6 format. Throws if it fails schema validation. */
-export async function softwareBill(
+export async function buildSbom(
   metafile: Metafile,
   runtime: Readonly<Record<string, string>>,
   { version, date }: { readonly version: string; readonly date: Date },
@@ -22,10 +22,10 @@ export async function softwareBill(
   });
   bom.metadata.component = program;
   const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages;
-  const packages = bundledPackages(metafile).map((dependency) =>
+  const packages = listBundledPackages(metafile).map((dependency) =>
     toPackageComponent(dependency, locked[relative(root, dependency.directory)]?.integrity),
   );
-  const modules = bundledModules(metafile).map((dependency) =>
+  const modules = listBundledModules(metafile).map((dependency) =>
     createLibrary(
       dependency.name,
       dependency.version,

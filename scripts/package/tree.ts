@@ -1,13 +1,13 @@
 import { chmod, link, lutimes, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { PackedFile, Places } from './contents.ts';
+import type { InstallPaths, PackageFile } from './contents.ts';
 
 /** Stages the executable and the package files under `directory`, which represents the file system root. */
-export async function layOut(
+export async function stageFiles(
   directory: string,
-  { prefix }: Places,
+  { prefix }: InstallPaths,
   executable: string,
-  files: readonly PackedFile[],
+  files: readonly PackageFile[],
 ): Promise<void> {
   const toStagedPath = (path: string) => join(directory, path.startsWith('/') ? path : join(prefix, path));
   for (const { path, content } of files) {

@@ -20,7 +20,7 @@ export const blocks: readonly Shape[] = [
     (character, index): Shape => [character, [box(0, height - row * (index + 1), width, row * (index + 1))]],
   ),
   ...[...'▏▎▍▌▋▊▉'].map((character, index): Shape => [character, [box(0, 0, column * (index + 1), height)]]),
-  ...[...'░▒▓'].map((character, index): Shape => [character, [{ ...fullCell, share: (index + 1) / 4 }]]),
+  ...[...'░▒▓'].map((character, index): Shape => [character, [{ ...fullCell, opacity: (index + 1) / 4 }]]),
   ['▀', [box(0, 0, width, height / 2)]],
   ['▐', [box(width / 2, 0, width / 2, height)]],
   ['▔', [box(0, 0, width, row)]],

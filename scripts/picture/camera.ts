@@ -1,8 +1,8 @@
 import { sleep } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
 import type { Screen } from './canvas.ts';
-import { screenOf } from './screen-svg.ts';
-import { headlineOf, type Size } from './top.ts';
+import { captureScreen } from './screen-svg.ts';
+import { extractHeadline, type Size } from './top.ts';
 
 /** `seconds` is how long the animation shows the frame. */
 export type Frame = { readonly headline: string; readonly screen: Screen; readonly seconds: number };
@@ -25,11 +25,11 @@ export function startCamera(terminal: Terminal, { columns, rows }: Size): Camera
   let stopped = false;
   const run = async () => {
     while (!stopped) {
-      const headline = headlineOf(await terminal.until(() => true, 'a whole frame'));
+      const headline = extractHeadline(await terminal.until(() => true, 'a whole frame'));
       const isNew = headline !== frames.at(-1)?.headline;
       frames.push({
         headline,
-        screen: screenOf(terminal, columns, rows),
+        screen: captureScreen(terminal, columns, rows),
         seconds: isNew ? newHeadlineSeconds : defaultFrameSeconds,
       });
       await sleep(captureIntervalMs);

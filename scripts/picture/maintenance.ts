@@ -1,6 +1,6 @@
-import { kubernetesIn } from '../../test/lab/kubernetes-nodes.ts';
+import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader } from '../../test/lab/leadership.ts';
+import { waitForLeader } from '../../test/lab/leadership.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
 import { faults } from '../faults/catalogue.ts';
@@ -10,9 +10,9 @@ const rebootMs = 30_000;
 
 /** Drains and reboots each follower's node when the screen allows it. Returns while the second node is down. */
 export async function playMaintenance(cluster: LabCluster, terminal: Terminal): Promise<void> {
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   const waitForScreen = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), `${pattern}`, 120_000);
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   for (const [rebootedCount, member] of cluster.members.filter((candidate) => candidate !== leader).entries()) {
     const pods = Array.from({ length: 14 }, (_, index) => `api-${member.name}-${index}`);
     await waitForScreen(/Safe to take down: |GO .* is next/);

@@ -10,7 +10,7 @@ export type Mark =
       readonly width: number;
       readonly height: number;
       /** From 0 to 1. Default: 1. */
-      readonly share?: number;
+      readonly opacity?: number;
     }
   | { readonly kind: DashKind; readonly x: number; readonly y: number; readonly width: number }
   /** `path` starts at x and y, and uses relative commands only. */

@@ -1,21 +1,21 @@
 import type { Cell } from '../../test/terminal/terminal.ts';
-import { xmlText } from '../xml-text.ts';
-import { colourOf, faded, type Ground } from './colours.ts';
+import { escapeXml } from '../escape-xml.ts';
+import { blendColors, resolveColor, type TerminalTheme } from './colors.ts';
 import { box, cell, type Mark } from './mark.ts';
-import { createPaths } from './paths.ts';
-import { marksOf } from './shapes.ts';
+import { createPathBuilder } from './paths.ts';
+import { findMarks } from './shapes.ts';
 
 /** Renders a terminal row with its top left corner at 0, 0. Returns an empty string for a blank row. */
-export function rowSvg(cells: readonly Cell[], theme: Ground): string {
+export function renderRowSvg(cells: readonly Cell[], theme: TerminalTheme): string {
   const styled = cells.flatMap((source, column) => (source.columns === 0 ? [] : [resolveStyle(source, column, theme)]));
-  const backgrounds = createPaths();
-  const shapes = createPaths();
-  for (const { column, columns, ink: color, back: background, marks } of styled) {
+  const backgrounds = createPathBuilder();
+  const shapes = createPathBuilder();
+  for (const { column, columns, color, background, marks } of styled) {
     const left = column * cell.width;
     if (background !== undefined) backgrounds.add(background, left, box(0, 0, columns * cell.width, cell.height));
     for (const mark of marks ?? []) {
-      const opacity = mark.kind === 'box' ? (mark.share ?? 1) : 1;
-      shapes.add(opacity === 1 ? color : faded(color, opacity, background ?? theme.background), left, mark);
+      const opacity = mark.kind === 'box' ? (mark.opacity ?? 1) : 1;
+      shapes.add(opacity === 1 ? color : blendColors(color, opacity, background ?? theme.background), left, mark);
     }
   }
   return [...backgrounds.svg(), ...shapes.svg(), ...joinTextRuns(styled).map((run) => renderTextRun(run, theme))].join(
@@ -27,23 +27,27 @@ type StyledCell = {
   readonly column: number;
   readonly columns: number;
   readonly text: string;
-  readonly ink: string;
-  readonly back: string | undefined;
+  readonly color: string;
+  readonly background: string | undefined;
   readonly bold: boolean;
   readonly underlined: boolean;
   /** Undefined if the character is rendered as text. */
   readonly marks: readonly Mark[] | undefined;
 };
 
-function resolveStyle({ text, columns, bold, underlined, ...source }: Cell, column: number, theme: Ground): StyledCell {
-  const cellForeground = source.defaultColor ? theme.foreground : colourOf(theme, source.foreground, source.rgb);
+function resolveStyle(
+  { text, columns, bold, underlined, ...source }: Cell,
+  column: number,
+  theme: TerminalTheme,
+): StyledCell {
+  const cellForeground = source.defaultColor ? theme.foreground : resolveColor(theme, source.foreground, source.rgb);
   const cellBackground =
-    source.background === undefined ? undefined : colourOf(theme, source.background, source.backgroundRgb);
+    source.background === undefined ? undefined : resolveColor(theme, source.background, source.backgroundRgb);
   const [color, background] = source.inverse
     ? [cellBackground ?? theme.background, cellForeground]
     : [cellForeground, cellBackground];
-  const effectiveColor = source.dim ? faded(color, 0.6, background ?? theme.background) : color;
-  return { column, columns, text, ink: effectiveColor, back: background, bold, underlined, marks: marksOf(text) };
+  const effectiveColor = source.dim ? blendColors(color, 0.6, background ?? theme.background) : color;
+  return { column, columns, text, color: effectiveColor, background, bold, underlined, marks: findMarks(text) };
 }
 
 /** Joins cells of one style that are at most one space apart. Wider gaps start a new run, to align in any font. */
@@ -56,7 +60,7 @@ function joinTextRuns(styled: readonly StyledCell[]): StyledCell[] {
     const canJoin =
       last !== undefined &&
       (gap === 0 || gap === 1) &&
-      last.ink === current.ink &&
+      last.color === current.color &&
       last.bold === current.bold &&
       last.underlined === current.underlined;
     if (!canJoin) runs.push(current);
@@ -70,8 +74,8 @@ function joinTextRuns(styled: readonly StyledCell[]): StyledCell[] {
   return runs;
 }
 
-function renderTextRun({ column, columns, text, ink: color, bold, underlined }: StyledCell, theme: Ground): string {
+function renderTextRun({ column, columns, text, color, bold, underlined }: StyledCell, theme: TerminalTheme): string {
   const position = `x="${column * cell.width}" y="15" textLength="${columns * cell.width}"`;
   const style = `${bold ? ' class="bold"' : ''}${underlined ? ' text-decoration="underline"' : ''}`;
-  return `<text ${position}${style}${color === theme.foreground ? '' : ` fill="${color}"`}>${xmlText(text)}</text>`;
+  return `<text ${position}${style}${color === theme.foreground ? '' : ` fill="${color}"`}>${escapeXml(text)}</text>`;
 }

@@ -1,20 +1,20 @@
 import type { Terminal } from '../../test/terminal/terminal.ts';
-import { canvas, type Look, padding, type Screen } from './canvas.ts';
-import { grounds } from './colours.ts';
+import { type Appearance, padding, renderCanvas, type Screen } from './canvas.ts';
+import { terminalThemes } from './colors.ts';
 import { cell } from './mark.ts';
-import { rowSvg } from './row-svg.ts';
+import { renderRowSvg } from './row-svg.ts';
 
-export function screenOf(terminal: Terminal, columns: number, rows: number): Screen {
+export function captureScreen(terminal: Terminal, columns: number, rows: number): Screen {
   return Array.from({ length: rows }, (_, row) =>
     Array.from({ length: columns }, (_, column) => terminal.cell(row, column)),
   );
 }
 
 /** The output is deterministic. */
-export function screenSvg(screen: Screen, appearance: Look): string {
+export function renderScreenSvg(screen: Screen, appearance: Appearance): string {
   const rows = screen.flatMap((cells, row) => {
-    const svg = rowSvg(cells, grounds[appearance.ground]);
+    const svg = renderRowSvg(cells, terminalThemes[appearance.theme]);
     return svg === '' ? [] : [`<g transform="translate(${padding} ${padding + row * cell.height})">${svg}</g>`];
   });
-  return canvas(screen, appearance, rows);
+  return renderCanvas(screen, appearance, rows);
 }

@@ -3,7 +3,7 @@ import { lines } from './lines.ts';
 import { box, type Mark } from './mark.ts';
 
 /** Returns the marks for a character that fonts lack or draw inconsistently, or undefined for ordinary text. */
-export function marksOf(character: string): readonly Mark[] | undefined {
+export function findMarks(character: string): readonly Mark[] | undefined {
   const dots = (character.codePointAt(0) ?? 0) - 0x2800;
   return dots >= 0 && dots < 256 ? drawBraille(dots) : shapes.get(character);
 }

@@ -1,8 +1,8 @@
 import { sleep } from '../../test/lab/wait.ts';
 import { openTerminal, type Terminal } from '../../test/terminal/terminal.ts';
 import { programFile } from '../fresh-build.ts';
-import type { Look } from './canvas.ts';
-import { grounds } from './colours.ts';
+import type { Appearance } from './canvas.ts';
+import { terminalThemes } from './colors.ts';
 
 export type Size = { readonly columns: number; readonly rows: number };
 
@@ -10,7 +10,7 @@ export type Size = { readonly columns: number; readonly rows: number };
 export function openTop(
   args: readonly string[],
   { columns, rows }: Size,
-  theme: Look['ground'],
+  theme: Appearance['theme'],
   variables: Readonly<Record<string, string>> = {},
 ): Terminal {
   const env = {
@@ -25,12 +25,12 @@ export function openTop(
     columns,
     rows,
     env,
-    background: grounds[theme].background,
+    background: terminalThemes[theme].background,
   });
 }
 
 /** Returns the badge and sentence of line 1, without the right-aligned status. */
-export function headlineOf(screen: string): string {
+export function extractHeadline(screen: string): string {
   const [line = ''] = screen.split('\n', 1);
   const [headline = ''] = line.trim().split(/ {2,}(?:cluster \w{8}|\w{8} {2}|live|replay|no response|\d\d:\d\d:\d\d)/);
   return headline.replaceAll(/ +/g, ' ');

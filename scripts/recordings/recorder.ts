@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createPoller } from '../../src/collector/poll/poller.ts';
 import { openRecorder } from '../../src/collector/recording/recorder.ts';
-import type { Connection } from '../../src/collector/wire/connection.ts';
+import type { Connection } from '../../src/collector/transport/connection.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { privateWords } from './private-words.ts';
+import { listPrivateStrings } from './private-strings.ts';
 
-type RecordingOptions = Pick<Connection, 'endpoints' | 'endpointsGiven'> & {
+type RecordingOptions = Pick<Connection, 'endpoints' | 'hasExplicitEndpoints'> & {
   readonly metricsUrls?: readonly string[] | undefined;
   readonly intervalSeconds?: number | undefined;
   readonly onSample?: (sample: ClusterSample) => void;
@@ -16,10 +16,10 @@ type RecordingOptions = Pick<Connection, 'endpoints' | 'endpointsGiven'> & {
 
 /** Polls a cluster into a file in the cluster's directory. Call `stop`, then `save`, before stopping the cluster. */
 export function startRecording(cluster: LabCluster, options: RecordingOptions) {
-  const { endpoints, endpointsGiven, metricsUrls = [], intervalSeconds = 1, onSample } = options;
+  const { endpoints, hasExplicitEndpoints, metricsUrls = [], intervalSeconds = 1, onSample } = options;
   const tls = { ...cluster.tls, insecureSkipVerify: false };
   const poller = createPoller(
-    { endpoints, endpointsGiven, metricsUrls, tls, dialTimeoutMs: 2_000, commandTimeoutMs: 5_000, expand: true },
+    { endpoints, hasExplicitEndpoints, metricsUrls, tls, dialTimeoutMs: 2_000, commandTimeoutMs: 5_000, expand: true },
     { intervalSeconds },
   );
   const file = join(cluster.directory, 'recording.ndjson');
@@ -38,7 +38,7 @@ export function startRecording(cluster: LabCluster, options: RecordingOptions) {
     },
     save: (target: string) => {
       const text = readFileSync(file, 'utf8');
-      const leaked = privateWords([cluster.directory]).filter((word) => text.includes(word));
+      const leaked = listPrivateStrings([cluster.directory]).filter((word) => text.includes(word));
       if (leaked.length > 0) throw new Error(`the recording contains ${leaked.join(', ')}`);
       mkdirSync(dirname(target), { recursive: true });
       writeFileSync(target, gzipSync(text, { level: 9 }));

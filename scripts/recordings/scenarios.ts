@@ -1,5 +1,5 @@
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../../test/lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../test/lab/leadership.ts';
 import { startLoad } from '../../test/lab/load.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { catalogue, faults, listNames, type NamedFault } from '../faults/catalogue.ts';
@@ -22,8 +22,8 @@ const demo: Scenario = {
   load: { putsPerSecond: 25, rangesPerSecond: 40 },
   intervalSeconds: 2,
   play: async (cluster, mark) => {
-    const leader = await currentLeader(cluster);
-    const follower = await someFollower(cluster);
+    const leader = await waitForLeader(cluster);
+    const follower = await pickFollower(cluster);
     await sleep(55_000);
     mark(`nightly backup on ${follower.name}`);
     await sleep(5_000);

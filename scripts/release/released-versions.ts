@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { say } from '../steps.ts';
-import { hashProgram, whatShips } from './what-ships.ts';
+import { printStatus } from '../steps.ts';
+import { hashProgram, hashShippedParts } from './shipped-hashes.ts';
 
 const file = join(import.meta.dirname, 'released-versions.json');
 
@@ -11,10 +11,10 @@ type Hashes = Readonly<Record<string, string>>;
 export const { version } = manifest;
 
 /** Returns the hashes of each released version, as written by `npm run release-version`. */
-export const releasedVersions = (): Readonly<Record<string, Hashes>> => JSON.parse(readFileSync(file, 'utf8'));
+export const readReleasedVersions = (): Readonly<Record<string, Hashes>> => JSON.parse(readFileSync(file, 'utf8'));
 
 export function writeReleased(version: string, hashes: Hashes): void {
-  writeFileSync(file, `${JSON.stringify({ ...releasedVersions(), [version]: hashes }, null, 2)}\n`);
+  writeFileSync(file, `${JSON.stringify({ ...readReleasedVersions(), [version]: hashes }, null, 2)}\n`);
 }
 
 /**
@@ -23,18 +23,20 @@ export function writeReleased(version: string, hashes: Hashes): void {
  */
 export async function resolveBuildVersion(): Promise<string> {
   const program = await hashProgram();
-  return releasedVersions()[version]?.program === program ? version : `${version}+dev.${program.slice(0, 7)}`;
+  return readReleasedVersions()[version]?.program === program ? version : `${version}+dev.${program.slice(0, 7)}`;
 }
 
 /** Exits if this checkout differs from what was already released under its version number. */
 export async function refuseReusedVersion(): Promise<void> {
-  const released = releasedVersions()[version];
-  const changed = released === undefined ? [] : partsChanged(released, await whatShips());
+  const released = readReleasedVersions()[version];
+  const changed = released === undefined ? [] : listChangedParts(released, await hashShippedParts());
   if (changed.length === 0) return;
-  say(`etcdoc ${version} is already released, and this checkout differs from it (${changed.join(', ')}).`);
-  say('Run `npm version patch` to release it under a new number, or `npm run build:binary` for a development build.');
+  printStatus(`etcdoc ${version} is already released, and this checkout differs from it (${changed.join(', ')}).`);
+  printStatus(
+    'Run `npm version patch` to release it under a new number, or `npm run build:binary` for a development build.',
+  );
   process.exit(1);
 }
 
-export const partsChanged = (released: Hashes, current: Hashes): readonly string[] =>
+export const listChangedParts = (released: Hashes, current: Hashes): readonly string[] =>
   Object.keys(current).filter((part) => released[part] !== current[part]);

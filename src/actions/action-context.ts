@@ -1,11 +1,11 @@
-import type { KeepAlive } from '../collector/wire/grpc/keep-alive.ts';
-import type { MemberClients } from '../collector/wire/member-clients.ts';
-import type { ConnectionHere } from '../collector/write-log/connection-here.ts';
+import type { KeepAlive } from '../collector/transport/grpc/writing-client.ts';
+import type { MemberClients } from '../collector/transport/member-clients.ts';
+import type { LocalConnection } from '../collector/wal/local-connection.ts';
 import type { ActionEvent, StepOutcome } from '../model/actions/outcome.ts';
 import type { PlanStep } from '../model/actions/plan.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import type { Lock } from './lock.ts';
-import type { SnapshotOutput } from './snapshot/give-snapshot.ts';
+import type { SnapshotOutput } from './snapshot-transfer.ts';
 
 export type ActionOptions = {
   /** Whether to run the next step after a failure. An unsafe cluster state always stops the run. */
@@ -13,7 +13,7 @@ export type ActionOptions = {
   /** Pause after each member and after a leadership transfer. */
   readonly pauseMs?: number | undefined;
   /** Timeout for a defragmentation or compaction. By default, waits as long as the member responds to pings. */
-  readonly longestMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
   readonly keepAlive?: KeepAlive | undefined;
   /** Receives the snapshot if the step names no file. */
   readonly output?: SnapshotOutput | undefined;
@@ -24,30 +24,30 @@ export type StepContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly lock: Lock;
   /** The cluster immediately before the step. */
   readonly view: ClusterView;
-  readonly connection: ConnectionHere;
+  readonly connection: LocalConnection;
   /** Takes a new sample, at least `afterMs` (default 250) after the previous one. */
-  readonly look: (afterMs?: number) => Promise<ClusterView>;
+  readonly refresh: (afterMs?: number) => Promise<ClusterView>;
   /** Aborts when the user cancels. Operations that cannot be interrupted are still awaited. */
   readonly cancelled: AbortSignal;
   /** Deadline for calls that normally return immediately. */
   readonly deadlineMs: number;
 };
 
-export type StepEnd = Omit<StepOutcome, 'step' | 'how'>;
+export type StepResult = Omit<StepOutcome, 'step' | 'status'>;
 
 /** Runs a step and waits until it has taken effect. Throws if the step fails. */
-export type RunStep<S extends PlanStep> = (step: S, context: StepContext) => AsyncGenerator<ActionEvent, StepEnd>;
+export type RunStep<S extends PlanStep> = (step: S, context: StepContext) => AsyncGenerator<ActionEvent, StepResult>;
 
 /** A failure that ends the run, even with `continueOnError`. */
-export class EndOfRun extends Error {}
+export class FatalStepError extends Error {}
 
 /** The user canceled a change before it took effect. The message reports how far the change got. */
-export class EndedByPerson extends Error {}
+export class StepCanceledError extends Error {}
 
-export const progress = (text: string): ActionEvent => ({ kind: 'progress', text });
+export const toProgress = (text: string): ActionEvent => ({ kind: 'progress', text });
 
 /** Effectively no timeout. Keepalive pings detect a dead member much sooner. */
-export const unlimitedMs = 24 * 3_600_000;
+export const noTimeoutMs = 24 * 3_600_000;
 
 /** Pings that check that a member is still alive during a defragmentation or compaction. */
-export const usualKeepAlive: KeepAlive = { everyMs: 10_000, timeoutMs: 6000 };
+export const defaultKeepAlive: KeepAlive = { everyMs: 10_000, timeoutMs: 6000 };

@@ -1,15 +1,15 @@
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { KeyWithValue } from '../collector/wire/grpc/etcd-client.ts';
-import { isAlarmRefusal, isDenied } from '../collector/wire/grpc/rpc-error-text.ts';
-import { decodeLock, encodeLock, lockKey } from '../collector/wire/lock-key.ts';
-import type { MemberClients } from '../collector/wire/member-clients.ts';
+import type { KeyWithValue } from '../collector/transport/grpc/etcd-client.ts';
+import { isAlarmRefusal, isDenied } from '../collector/transport/grpc/rpc-errors.ts';
+import { decodeLock, encodeLock, lockKey } from '../collector/transport/lock-key.ts';
+import type { MemberClients } from '../collector/transport/member-clients.ts';
 import type { ActionEvent } from '../model/actions/outcome.ts';
 import type { ActionPlan, PlanStep } from '../model/actions/plan.ts';
-import { takesAway } from '../model/actions/steps.ts';
-import { stepText } from '../model/basics/step.ts';
-import { timings } from '../model/basics/timings.ts';
-import { describeLock, isLockSpent, toPreparedLock } from '../model/maintenance/lock.ts';
+import { isDisruptive } from '../model/actions/steps.ts';
+import { formatStep } from '../model/core/step.ts';
+import { timings } from '../model/core/timings.ts';
+import { describeLock, isLockObsolete, toPreparedLock } from '../model/maintenance/lock.ts';
 import type { MaintenanceLock } from '../model/sample/sample.ts';
 import { hasIssue, isUnavailable } from '../model/view/member-state.ts';
 import { isVoter } from '../model/view/quorum.ts';
@@ -20,7 +20,7 @@ export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
   /** Returns the latest view. */
   readonly view: () => ClusterView;
   /** Takes a new sample. */
-  readonly look: () => Promise<ClusterView>;
+  readonly refresh: () => Promise<ClusterView>;
   readonly cancelled: AbortSignal;
   readonly deadlineMs: number;
 };
@@ -28,7 +28,7 @@ export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
 export type Lock = ReturnType<typeof createLock>;
 
 /** The user has no permission to read or write the lock, so a drain cannot be protected. */
-export class LockDenied extends Error {}
+export class LockDeniedError extends Error {}
 
 const defaultWaitSeconds = 30 * 60;
 /** More failures in a row than this are not explained by an election. */
@@ -41,7 +41,7 @@ const maxJitterMs = 8000;
  * A prepared lock therefore survives timeouts, signals and other runs for the same member.
  */
 export function createLock(plan: ActionPlan, context: LockContext) {
-  const { view, look, cancelled, deadlineMs } = context;
+  const { view, refresh, cancelled, deadlineMs } = context;
   const drainStep = plan.steps.find((step) => step.kind === 'ready' || step.kind === 'back');
   const ownLock: MaintenanceLock = {
     action: plan.action,
@@ -68,7 +68,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     if (found === undefined || ownLeases.has(found.lease)) return undefined;
     const existing = decodeLock(found);
     const isSameMember = ownLock.memberId !== undefined && existing.memberId === ownLock.memberId;
-    return isSameMember || isLockSpent(existing, view()) ? undefined : existing;
+    return isSameMember || isLockObsolete(existing, view()) ? undefined : existing;
   }
 
   /** Replaces `found`, unless the key has changed since it was read. */
@@ -89,7 +89,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       if (conflict !== undefined) return conflict;
       if (found !== undefined && ownLeases.has(found.lease)) {
         if (await callVoter(context, (id) => context.writer(id).renewLease(found.lease, deadlineMs))) return undefined;
-      } else if (found !== undefined && !isLockSpent(decodeLock(found), view())) {
+      } else if (found !== undefined && !isLockObsolete(decodeLock(found), view())) {
         // Another run holds the lock for the same member, and that protects this run too.
         return undefined;
       } else if (await write(ownLock, leaseSeconds, found)) return undefined;
@@ -107,16 +107,17 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       const conflict = await serialize(hold);
       if (conflict === undefined) return void startRenewal();
       const { reason, release } = describeLock(conflict, view());
-      return { text: `${reason}; ${stepText(release)}`, isError: false };
+      return { text: `${reason}; ${formatStep(release)}`, isError: false };
     } catch (error) {
-      if (isDenied(error) && drainStep?.kind === 'ready') throw new LockDenied(errorMessage(error), { cause: error });
+      if (isDenied(error) && drainStep?.kind === 'ready')
+        throw new LockDeniedError(errorMessage(error), { cause: error });
       if (!isDenied(error) && !isAlarmRefusal(error))
         return {
           text: `cannot check whether another run is changing the cluster: ${errorMessage(error)}`,
           isError: true,
         };
       // A rescue has to work although no key can be written. Jitter keeps runs that start together apart.
-      if (takesAway(step)) await pause(Math.random() * maxJitterMs);
+      if (isDisruptive(step)) await pause(Math.random() * maxJitterMs);
       return undefined;
     }
   }
@@ -126,9 +127,9 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     async *acquire(step: PlanStep): AsyncGenerator<ActionEvent, string | undefined> {
       // Waiting for a member to return harms nobody, so it takes the lock only if that is free.
       if (step.kind === 'back') return void (await tryAcquire(step).finally(startRenewal));
-      if (!plan.steps.some(takesAway)) return undefined;
+      if (!plan.steps.some(isDisruptive)) return undefined;
       const giveUpAt = performance.now() + (drainStep?.seconds ?? defaultWaitSeconds) * 1000;
-      for (let failures = 0; ; await pause(1000).then(look)) {
+      for (let failures = 0; ; await pause(1000).then(refresh)) {
         const blocker = await tryAcquire(step);
         if (blocker === undefined) return undefined;
         failures = blocker.isError ? failures + 1 : 0;
@@ -147,7 +148,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
         if (findConflict(found) !== undefined) return false;
         return write(toPreparedLock(ownLock, member, Date.now()), timings.drainLockSeconds, found);
       }).catch((error: unknown) => {
-        if (isDenied(error)) throw new LockDenied(errorMessage(error), { cause: error });
+        if (isDenied(error)) throw new LockDeniedError(errorMessage(error), { cause: error });
         throw new Error(`the lock could not be written: ${errorMessage(error)}`, { cause: error });
       }),
 

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.ts';
-import type { Connection } from '../collector/wire/connection.ts';
-import { withoutMembers } from '../model/actions/members.ts';
+import type { Connection } from '../collector/transport/connection.ts';
 import type { NamedMember } from '../model/actions/plan.ts';
+import { omitMembers } from '../model/actions/preconditions.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 
 /** Watches the members during an action. Their labels are unique, and excluded members are left out. */
@@ -14,7 +14,7 @@ export function watchCluster(
   const watch = watchMembers(connection, { windowSeconds: 5, signal });
   const omitExcluded = async (pending: Promise<ClusterView | undefined>) => {
     const view = await pending;
-    return view && withoutMembers(view, excluded);
+    return view && omitMembers(view, excluded);
   };
   return { ...watch, next: () => omitExcluded(watch.next()), now: () => omitExcluded(watch.now()) };
 }
@@ -28,7 +28,7 @@ const retryDelayMs = 300;
  * has just failed a request forces one more sample, because it can freeze between its two responses and look healthy by
  * the first.
  */
-export async function lookUntil<T>(
+export async function sampleUntil<T>(
   watch: Pick<MemberWatch, 'now'>,
   evaluate: (view: ClusterView) => T,
   isAcceptable: (value: T) => boolean,

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { MemberClients } from '../collector/wire/member-clients.ts';
+import type { MemberClients } from '../collector/transport/member-clients.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
@@ -31,7 +31,7 @@ export async function probeWrites(
   const leader = voters.find((id) => id === view.leader.id) ?? voters[0] ?? '';
   try {
     for (let entries = 0; entries < 2; entries += 1) {
-      await writer(leader).passEntry(deadlineMs);
+      await writer(leader).commitNoop(deadlineMs);
       const index = await readIndex(leader, deadlineMs);
       const hasEntry = await Promise.all(voters.map((id) => reachesIndex(id, index)));
       voters = voters.filter((_, i) => hasEntry[i]);

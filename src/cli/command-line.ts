@@ -1,15 +1,15 @@
 import { Command, CommanderError } from 'commander';
-import { nearest } from '../model/basics/did-you-mean.ts';
-import { actionIds } from '../model/basics/screen-options.ts';
+import { actionIds } from '../model/core/option-values.ts';
 import { cleanLines } from '../text/clean.ts';
 import { UsageError } from '../text/errors.ts';
 import { limitReportWidth } from '../text/report-width.ts';
+import { findClosestMatch } from '../util/strings.ts';
 import { commands } from './commands/commands.ts';
-import { connectionHelp } from './options/connection-flags.ts';
-import { commandInstead, flagInstead } from './options/etcdctl-usage.ts';
+import { getCommandHint, getFlagHint } from './options/etcdctl-hints.ts';
 import { addHelp, configureHelp, type HelpSections } from './options/help.ts';
-import { seconds } from './options/parsers.ts';
-import { endOnSignalAsFirstProcess } from './process/signals.ts';
+import { asSeconds } from './options/parsers.ts';
+import { formatConnectionHelp } from './options/shared-flags.ts';
+import { exitOnSignalIfPid1 } from './process/signals.ts';
 import { print } from './process/standard-output.ts';
 import { version } from './process/version.ts';
 
@@ -18,11 +18,12 @@ const signalHandlingCommands: ReadonlySet<string> = new Set(['serve', 'record', 
 
 export async function runCommandLine(argv: readonly string[]): Promise<void> {
   const args = chooseCommand(argv, process.stdout.isTTY === true);
-  if (!signalHandlingCommands.has(args[0] ?? '')) endOnSignalAsFirstProcess();
+  if (!signalHandlingCommands.has(args[0] ?? '')) exitOnSignalIfPid1();
   const columns = (process.stdout.isTTY ? process.stdout.columns : Number(process.env.COLUMNS)) || 80;
   // These two write reports to files and logs, where the terminal width is irrelevant.
   if (args[0] !== 'top' && args[0] !== 'serve') limitReportWidth(columns);
-  if (args[0] === 'help' && args[1] === 'connection') return void (await print(cleanLines(connectionHelp(columns))));
+  if (args[0] === 'help' && args[1] === 'connection')
+    return void (await print(cleanLines(formatConnectionHelp(columns))));
   try {
     await createProgram(args[0], columns).parseAsync(args, { from: 'user' });
   } catch (error) {
@@ -70,7 +71,7 @@ function onExit(error: CommanderError, command: Command): never {
   const [, flag = ''] = /^unknown option '(--?[\w-]+)/.exec(text) ?? [];
   const [first = text, suggestion] = text.split(/\n\((.*)\)$/);
   const help = error.code === 'commander.missingArgument' ? `see etcdoc ${command.name()} --help` : 'see etcdoc --help';
-  throw new UsageError(first, flagInstead(flag) ?? suggestion ?? help);
+  throw new UsageError(first, getFlagHint(flag) ?? suggestion ?? help);
 }
 
 const globalFlags = new Set(['-h', '--help', '-V', '--version']);
@@ -116,8 +117,8 @@ function moveCommandFirst(argv: readonly string[], onTerminal: boolean): string[
 }
 
 function unknownCommandError(arg: string, names: readonly string[]): UsageError {
-  const closest = nearest(arg, names);
-  const hint = commandInstead(arg) ?? (closest === undefined ? 'see etcdoc --help' : `did you mean ${closest}?`);
+  const closest = findClosestMatch(arg, names);
+  const hint = getCommandHint(arg) ?? (closest === undefined ? 'see etcdoc --help' : `did you mean ${closest}?`);
   return new UsageError(`unknown command ${arg}`, hint);
 }
 
@@ -138,6 +139,6 @@ function removeInterval(args: readonly string[]): string[] {
   const [, inline] = arg.split('=');
   const value = inline ?? args[flagIndex + 1];
   if (value === undefined) throw new UsageError('--interval', 'it needs a number of seconds');
-  seconds(0)('--interval')(value);
+  asSeconds(0)('--interval')(value);
   return args.toSpliced(flagIndex, inline === undefined ? 2 : 1);
 }

@@ -1,13 +1,12 @@
 import './process/debugger-signal.ts';
 import { UsageError } from '../text/errors.ts';
-import { requireNode } from './process/node-version.ts';
 import { ignoreHangUpWithoutTerminal } from './process/signals.ts';
-import { endOutputs, ignoreStreamErrors, printError, printNow } from './process/standard-output.ts';
-import { version } from './process/version.ts';
+import { flushOutput, ignoreStreamErrors, printError, printSync } from './process/standard-output.ts';
+import { checkNodeVersion, version } from './process/version.ts';
 
 const args = process.argv.slice(2);
 // Fast path for scripts. Loading the argument parser and the streams would take most of the run time.
-if (args.length === 1 && /^(-V|--version)$/.test(args[0] ?? '') && printNow(`${version}\n`)) process.exit();
+if (args.length === 1 && /^(-V|--version)$/.test(args[0] ?? '') && printSync(`${version}\n`)) process.exit();
 
 // This flag is internal. etcdoc starts itself with it to read a network or FUSE file system.
 if (args.length === 1 && args[0] === '--file-helper')
@@ -16,13 +15,13 @@ if (args.length === 1 && args[0] === '--file-helper')
 ignoreStreamErrors();
 ignoreHangUpWithoutTerminal();
 try {
-  requireNode();
+  checkNodeVersion();
   const { runCommandLine } = await import('./command-line.ts');
   await runCommandLine(args);
 } catch (error) {
   printError(error);
   process.exitCode = error instanceof UsageError ? 2 : 3;
 }
-if (!(await endOutputs())) process.exitCode = 3;
+if (!(await flushOutput())) process.exitCode = 3;
 // Connections to unresponsive members would keep the process alive.
 process.exit();

@@ -1,4 +1,4 @@
-import type { Connection } from '../collector/wire/connection.ts';
+import type { Connection } from '../collector/transport/connection.ts';
 import type { OpenFeed } from '../loop/feed.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
 import type { ConnectionSettings } from '../model/commands/etcdctl.ts';
@@ -7,7 +7,7 @@ import type { DaemonSettings } from './daemon.ts';
 import type { OutputsConfig } from './outputs/outputs.ts';
 import type { ServeSettings } from './state/settings.ts';
 
-export type Configuration = {
+export type DaemonConfig = {
   readonly settings: ServeSettings;
   readonly plan: Pick<Connection, 'endpoints' | 'metricsUrls'> & {
     readonly distribution?: DistributionId | undefined;
@@ -18,13 +18,13 @@ export type Configuration = {
   readonly outputs: OutputsConfig;
 };
 
-export function daemonSettings({ settings, thresholds, plan }: Configuration): DaemonSettings {
+export function toDaemonSettings({ settings, thresholds, plan }: DaemonConfig): DaemonSettings {
   return { ...settings, thresholds, distribution: plan.distribution, reach: plan.reach };
 }
 
 type ConfigPart = {
   readonly name: string;
-  readonly select: (configuration: Configuration) => unknown;
+  readonly select: (configuration: DaemonConfig) => unknown;
   /** The settings that keep their value until a restart. */
   readonly fixed?: readonly (keyof ServeSettings)[];
 };
@@ -60,9 +60,9 @@ const parts: readonly ConfigPart[] = [
 ];
 
 /** The names of the changed parts. Those in `now` apply immediately, and those in `later` need a restart. */
-export type Changes = { readonly now: readonly string[]; readonly later: readonly string[] };
+export type ConfigChanges = { readonly now: readonly string[]; readonly later: readonly string[] };
 
-export function changesBetween(old: Configuration, next: Configuration): Changes {
+export function diffConfigs(old: DaemonConfig, next: DaemonConfig): ConfigChanges {
   const changed = parts.filter(({ select }) => serialize(select(old)) !== serialize(select(next)));
   return {
     now: changed.filter((part) => !part.fixed).map(({ name }) => name),
@@ -75,7 +75,7 @@ const serialize = (part: unknown): string =>
   JSON.stringify(part, (key, value) => (/^(?:ca|cert|key|token)From$/.test(key) ? undefined : value));
 
 /** Returns the new configuration, but keeps the old values of settings that need a restart. */
-export function takenOver(old: Configuration, next: Configuration): Configuration {
+export function mergeReloadable(old: DaemonConfig, next: DaemonConfig): DaemonConfig {
   const retained = parts.flatMap((part) => part.fixed ?? []).map((key) => [key, old.settings[key]]);
   return { ...next, settings: { ...next.settings, ...Object.fromEntries(retained) } };
 }

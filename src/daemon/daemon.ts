@@ -1,20 +1,25 @@
-import type { AlertNotice, Notice } from '../model/alerts/notice.ts';
-import { createHeartbeatClock, createNotices, createQuietNotices, type NewNotices } from '../model/alerts/notices.ts';
-import { formatDuration } from '../model/basics/format.ts';
+import type { AlertNotification, Notification } from '../model/alerts/notification.ts';
+import {
+  createHeartbeatClock,
+  createNotifier,
+  createQuietNotifier,
+  type NotificationBatch,
+} from '../model/alerts/notifier.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../model/monitor.ts';
-import { accessOf, refusesStatus, seesLeader, unstarted } from '../model/sample/access.ts';
+import { getAccess, isStatusDenied, isUnstarted, seesLeader } from '../model/sample/access.ts';
 import type { ClusterSample, ErrorKind } from '../model/sample/sample.ts';
 import type { Alert } from '../model/view/finding.ts';
+import { formatDuration } from '../util/format.ts';
 import type { LineQueue } from './log/line-queue.ts';
 import type { PeerLiveness } from './peers/peer-liveness.ts';
-import { reportedHere } from './peers/reporting-daemon.ts';
+import { createAlertFilter } from './peers/reporting-daemon.ts';
 import {
-  countedAs,
   type DaemonState,
-  silentTooLong,
-  staleSeconds,
-  statusOf,
-  type Totals,
+  type DaemonTotals,
+  getHealthStatus,
+  getStaleSeconds,
+  isLoopStalled,
+  toAlertCountKey,
 } from './state/daemon-state.ts';
 import type { ServeSettings } from './state/settings.ts';
 
@@ -27,9 +32,9 @@ export type DaemonSettings = Pick<
 export type DaemonOptions = {
   readonly settings: DaemonSettings;
   readonly node: string;
-  readonly localIdOf: (sample: ClusterSample) => string | undefined;
-  readonly peers: Pick<PeerLiveness, 'ask' | 'answers'> | undefined;
-  readonly report: (notifications: readonly Notice[]) => void;
+  readonly findLocalId: (sample: ClusterSample) => string | undefined;
+  readonly peers: Pick<PeerLiveness, 'probe' | 'answers'> | undefined;
+  readonly report: (notifications: readonly Notification[]) => void;
   /** Wall-clock and monotonic time in ms. */
   readonly clock: () => { readonly at: number; readonly mono: number };
   readonly hostUptimeSeconds: () => number;
@@ -44,8 +49,8 @@ export function createDaemon(options: DaemonOptions) {
   let { settings } = options;
   const { clock, peers } = options;
   const counters = createCounters(options);
-  const notifications = createNotices(settings.repeatSeconds);
-  const collectQuiet = createQuietNotices();
+  const notifications = createNotifier(settings.repeatSeconds);
+  const collectQuiet = createQuietNotifier();
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
   const bootWait = createBootWait(options.hostUptimeSeconds);
   let waitsForEtcd = false;
@@ -77,7 +82,7 @@ export function createDaemon(options: DaemonOptions) {
     },
   };
 
-  function report({ changes, reported }: NewNotices, others: readonly Notice[] = []) {
+  function report({ changes, reported }: NotificationBatch, others: readonly Notification[] = []) {
     counters.alerts(changes);
     const batch = [...reported, ...others];
     if (batch.length > 0) options.report(batch);
@@ -86,46 +91,46 @@ export function createDaemon(options: DaemonOptions) {
   return {
     state: state as DaemonState,
     counters,
-    take(sample: ClusterSample) {
+    addSample(sample: ClusterSample) {
       state.sample = sample;
       lastMono = clock().mono;
       // A member that is down remains the local member as long as it is in the member list.
       if (!sample.members.some(({ id }) => id === state.localId))
-        state.localId = options.localIdOf(sample) ?? state.localId;
+        state.localId = options.findLocalId(sample) ?? state.localId;
       const { localId } = state;
       const view = monitor.push(sample);
       counters.sample(sample, localId);
-      if (settings.scope === 'local' && localId !== undefined) peers?.ask(view, localId);
-      const daemonAnswers = peers?.answers ?? (() => undefined);
-      const shouldReport = reportedHere(view, { scope: settings.scope, localId, daemonAnswers });
+      if (settings.scope === 'local' && localId !== undefined) peers?.probe(view, localId);
+      const isDaemonAlive = peers?.answers ?? (() => undefined);
+      const shouldReport = createAlertFilter(view, { scope: settings.scope, localId, isDaemonAlive });
       waitsForEtcd = bootWait(sample, settings);
       const alertView = waitsForEtcd ? { ...view, alerts: [] } : view;
       const updates = notifications.update(alertView, sample.mono, shouldReport);
-      const health = { status: statusOf(state), firing: state.firing.length };
-      const beat = heartbeat.due(
+      const health = { status: getHealthStatus(state), firing: state.firing.length };
+      const beat = heartbeat.takeDue(
         view,
         sample.mono,
-        waitsForEtcd ? { ...health, summary: bootWaitText(settings) } : health,
+        waitsForEtcd ? { ...health, summary: formatBootWait(settings) } : health,
       );
       report(updates, [...collectQuiet(view, shouldReport), ...(beat ? [beat] : [])]);
       return view;
     },
     /** Raises an alert if samples have stopped. Call it between samples. */
-    watch() {
-      if (!silentTooLong(state)) return;
+    checkStalled() {
+      if (!isLoopStalled(state)) return;
       const { at, mono } = clock();
-      report(notifications.updateOwn(staleLoop(at, silentSeconds(), staleSeconds(state)), at, mono));
+      report(notifications.raiseSelfAlert(createStaleAlert(at, silentSeconds(), getStaleSeconds(state)), at, mono));
     },
     /** Applies new settings and preserves samples and alerts. */
     reconfigure(changed: DaemonSettings) {
       const needsNewMonitor = JSON.stringify(toMonitorOptions(changed)) !== JSON.stringify(toMonitorOptions(settings));
       settings = changed;
       notifications.setRepeat(changed.repeatSeconds);
-      heartbeat.setEvery(changed.heartbeatSeconds);
+      heartbeat.setInterval(changed.heartbeatSeconds);
       if (needsNewMonitor) monitor = copyHistory(monitor, buildMonitor(changed, getLocalId));
     },
     /** Call this when the connection changes, because it could lead to another cluster. */
-    forgetLocal() {
+    resetLocalId() {
       state.localId = undefined;
     },
   };
@@ -162,7 +167,7 @@ function copyHistory(old: Monitor, next: Monitor): Monitor {
   return next;
 }
 
-export function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>) {
+function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>) {
   const totals = {
     samples: 0,
     loopErrors: 0,
@@ -178,7 +183,7 @@ export function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>
     get outputs() {
       return sources.outputs();
     },
-  } satisfies Totals;
+  } satisfies DaemonTotals;
   const increment = <K>(map: Map<K, number>, key: K) => void map.set(key, (map.get(key) ?? 0) + 1);
   return {
     totals,
@@ -186,9 +191,9 @@ export function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>
       totals.samples += 1;
       for (const kind of listErrorKinds(sample, localId)) increment(totals.scrapeErrors, kind);
     },
-    alerts: (changes: readonly AlertNotice[]) => {
+    alerts: (changes: readonly AlertNotification[]) => {
       for (const { occasion, alert, severity } of changes)
-        if (occasion === 'raised') increment(totals.alerts, countedAs(alert.check, severity));
+        if (occasion === 'raised') increment(totals.alerts, toAlertCountKey(alert.check, severity));
     },
     loopError: () => {
       totals.loopErrors += 1;
@@ -202,10 +207,10 @@ export function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>
 /** Ignores metrics errors of remote members, because some distributions serve metrics only on loopback. */
 function listErrorKinds({ members, endpoints }: ClusterSample, localId: string | undefined): readonly ErrorKind[] {
   const memberErrors = members.flatMap((member) => {
-    if (unstarted(member)) return [];
+    if (isUnstarted(member)) return [];
     const { id, statusError, metricsError } = member;
     // A metrics-only member always has a status error, which does not count.
-    if (statusError && (accessOf(member) === 'down' || refusesStatus(member))) return statusError.kind;
+    if (statusError && (getAccess(member) === 'down' || isStatusDenied(member))) return statusError.kind;
     return metricsError && id === localId ? metricsError.kind : [];
   });
   return [...memberErrors, ...endpoints.map(({ error }) => error.kind)];
@@ -215,7 +220,7 @@ function listErrorKinds({ members, endpoints }: ClusterSample, localId: string |
  * After a reboot, the daemon often starts before the local etcd, so only its peers can see that the reboot was planned.
  * The returned function takes each sample and returns whether the daemon is still waiting for etcd.
  */
-export function createBootWait(hostUptimeSeconds: () => number) {
+function createBootWait(hostUptimeSeconds: () => number) {
   let isOver = false;
   return ({ clusterId, members }: ClusterSample, { scope, bootWaitSeconds }: DaemonSettings): boolean => {
     const hasResponded = clusterId !== undefined || members.some(seesLeader);
@@ -224,11 +229,11 @@ export function createBootWait(hostUptimeSeconds: () => number) {
   };
 }
 
-export const bootWaitText = ({ bootWaitSeconds }: DaemonSettings): string =>
+const formatBootWait = ({ bootWaitSeconds }: DaemonSettings): string =>
   `etcd is not responding yet; alerts are held until it does, or until this host has been up for ${formatDuration(bootWaitSeconds)}`;
 
 /** While the polling loop is stalled, no other alert can fire. */
-export const staleLoop = (at: number, seconds: number, thresholdSeconds: number): Alert => {
+const createStaleAlert = (at: number, seconds: number, thresholdSeconds: number): Alert => {
   const common = { check: 'stale', severity: 'critical', subject: 'cluster', subjectName: 'etcdoc' } as const;
   return {
     ...common,

@@ -1,19 +1,25 @@
-import { whyUnread } from '../system/input/input-error.ts';
+import { describeFileError } from '../system/input/input-error.ts';
 import { readSmallText } from '../system/input/text.ts';
 import { repeatEvery } from '../system/repeat.ts';
-import { fingerprints } from '../system/watched-files.ts';
+import { fingerprintFiles } from '../system/watched-files.ts';
 import { errorMessage } from '../text/errors.ts';
-import { hostPort } from '../text/host.ts';
-import { type Assembly, assemble } from './assembly.ts';
-import { type Changes, type Configuration, changesBetween, daemonSettings, takenOver } from './configuration.ts';
-import { type Listener, type ListenerOptions, openListener } from './http/listener.ts';
+import { joinHostPort } from '../util/address.ts';
+import { assembleDaemon, type DaemonComponents } from './assembly.ts';
+import {
+  type ConfigChanges,
+  type DaemonConfig,
+  diffConfigs,
+  mergeReloadable,
+  toDaemonSettings,
+} from './configuration.ts';
+import { type HttpListener, type ListenerOptions, openListener } from './http/listener.ts';
 import type { LineSink } from './log/line-queue.ts';
 import type { ServeSettings } from './state/settings.ts';
 
 type DaemonProgram = {
   readonly version: string;
   /** Rejects with a UsageError if the configuration is invalid. */
-  readonly read: () => Promise<Configuration>;
+  readonly read: () => Promise<DaemonConfig>;
   /** The config files to watch for changes. */
   readonly files: readonly string[];
   readonly sink: LineSink;
@@ -24,9 +30,9 @@ const deadlines = { listenerMs: 1000, outputsMs: 3000, linesMs: 2000 };
 
 /** Runs until a signal stops the daemon, regardless of etcd's state. */
 export async function runDaemon(program: DaemonProgram): Promise<void> {
-  const onStarted = takeSignals();
+  const onStarted = installSignalHandlers();
   const configuration = await program.read();
-  const components = assemble(configuration, program);
+  const components = assembleDaemon(configuration, program);
   const { daemon, sessions, outputs, memberPage, log } = components;
   const feed = await configuration.open();
   outputs.open(configuration.outputs, daemon.state);
@@ -35,9 +41,9 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   logStart(program.version, components, listener);
 
   const unwatch = startPeriodicChecks(components, listener);
-  const reload = reloading(program.read, components);
+  const reload = createReloader(program.read, components);
   const unwatchConfig = watchConfig(program.files, () => reload('the file changed'));
-  onStarted({ reload: () => reload('SIGHUP'), end: sessions.stop });
+  onStarted({ reload: () => reload('SIGHUP'), stop: sessions.stop });
   try {
     await sessions.run(async () => feed);
   } finally {
@@ -55,19 +61,22 @@ function toListenerOptions(version: string, settings: ServeSettings): ListenerOp
   return { listen, version, tls, tokenFile, tokenFrom, metrics };
 }
 
-function logStart(version: string, { inForce, log }: Assembly, { address }: Listener): void {
-  const { settings, plan } = inForce.configuration;
-  const listen = hostPort(address.host, address.port);
+function logStart(version: string, { active, log }: DaemonComponents, { address }: HttpListener): void {
+  const { settings, plan } = active.configuration;
+  const listen = joinHostPort(address.host, address.port);
   const endpoints = (plan.endpoints.length > 0 ? plan.endpoints : plan.metricsUrls).join(',');
   const start = { version, listen, scope: settings.scope, interval: settings.intervalSeconds, endpoints };
   log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${listen} and monitoring ${endpoints}`, start);
 }
 
 /** Checks for a stalled loop and logs new problems every second. Returns a function that stops the checks. */
-export function startPeriodicChecks({ daemon, outputs, log, peers }: Assembly, listener: Listener): () => void {
+export function startPeriodicChecks(
+  { daemon, outputs, log, peers }: DaemonComponents,
+  listener: HttpListener,
+): () => void {
   let logged: readonly string[] = [];
   return repeatEvery(1000, () => {
-    daemon.watch();
+    daemon.checkStalled();
     for (const problem of outputs.newProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
     const problems = [peers.problem() ?? [], ...listener.problems(), ...(daemon.state.sample?.notices ?? [])].flat();
     for (const problem of problems) if (!logged.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);
@@ -75,13 +84,13 @@ export function startPeriodicChecks({ daemon, outputs, log, peers }: Assembly, l
   });
 }
 
-type SignalHandlers = { readonly reload: () => void; readonly end: () => void };
+type SignalHandlers = { readonly reload: () => void; readonly stop: () => void };
 
 /**
  * Installs the handlers early, because an unhandled SIGHUP kills the process and PID 1 ignores an unhandled SIGTERM.
  * Call the returned function once the daemon has started. It applies any earlier SIGHUP.
  */
-export function takeSignals(): (handlers: SignalHandlers) => void {
+export function installSignalHandlers(): (handlers: SignalHandlers) => void {
   let handlers: SignalHandlers | undefined;
   let reloadRequested = false;
   let stopping = false;
@@ -94,7 +103,7 @@ export function takeSignals(): (handlers: SignalHandlers) => void {
     process.on(signal, () => {
       if (stopping || !handlers) process.exit(0);
       stopping = true;
-      handlers.end();
+      handlers.stop();
     });
   return (started) => {
     handlers = started;
@@ -103,9 +112,9 @@ export function takeSignals(): (handlers: SignalHandlers) => void {
 }
 
 /** Returns a function that reloads the configuration and logs the result. An invalid one changes nothing. */
-export function reloading(read: () => Promise<Configuration>, components: Assembly): (reason: string) => void {
+function createReloader(read: () => Promise<DaemonConfig>, components: DaemonComponents): (reason: string) => void {
   const { daemon, log } = components;
-  return oneAtATime(async (reason) => {
+  return coalesceCalls(async (reason) => {
     try {
       const changes = await replaceConfiguration(read, components);
       daemon.counters.reload('ok');
@@ -119,11 +128,14 @@ export function reloading(read: () => Promise<Configuration>, components: Assemb
   });
 }
 
-async function replaceConfiguration(read: () => Promise<Configuration>, components: Assembly): Promise<Changes> {
-  const { inForce, daemon, outputs, sessions } = components;
+async function replaceConfiguration(
+  read: () => Promise<DaemonConfig>,
+  components: DaemonComponents,
+): Promise<ConfigChanges> {
+  const { active, daemon, outputs, sessions } = components;
   const next = await read();
   const { intervalSeconds } = next.settings;
-  const changes = changesBetween(inForce.configuration, next);
+  const changes = diffConfigs(active.configuration, next);
   const { now } = changes;
   // Open the new feed and outputs before closing the old ones, which stay in use on failure.
   const feed = now.includes('connection') ? await next.open() : undefined;
@@ -133,22 +145,22 @@ async function replaceConfiguration(read: () => Promise<Configuration>, componen
     feed?.close();
     throw error;
   }
-  inForce.configuration = takenOver(inForce.configuration, next);
-  daemon.reconfigure(daemonSettings(inForce.configuration));
+  active.configuration = mergeReloadable(active.configuration, next);
+  daemon.reconfigure(toDaemonSettings(active.configuration));
   if (feed) {
-    daemon.forgetLocal();
+    daemon.resetLocalId();
     sessions.replaceWith(async () => feed);
   } else if (now.includes('interval')) sessions.setInterval(intervalSeconds);
   return changes;
 }
 
-function describeChanges({ now, later }: Changes): string {
+function describeChanges({ now, later }: ConfigChanges): string {
   const applied = now.length > 0 ? `applied: ${now.join(', ')}` : 'no reloadable setting changed';
   return later.length > 0 ? `${applied}; needs a restart: ${later.join(', ')}` : applied;
 }
 
 /** Serializes calls to `work`. All calls that arrive during a run are coalesced into one more run. */
-export function oneAtATime(work: (reason: string) => Promise<void>): (reason: string) => void {
+export function coalesceCalls(work: (reason: string) => Promise<void>): (reason: string) => void {
   let busy = false;
   let queued: string | undefined;
   const run = async (reason: string) => {
@@ -169,12 +181,12 @@ export function oneAtATime(work: (reason: string) => Promise<void>): (reason: st
 /** Calls `onChange` when the content of a file changes, following symlinks. Returns a function that stops watching. */
 export function watchConfig(files: readonly string[], onChange: () => void, intervalMs = 1000): () => void {
   const read = () => files.map(readOrError).join('\0');
-  let lastFingerprint = fingerprints(files);
+  let lastFingerprint = fingerprintFiles(files);
   let reported = read();
   let lastContent = reported;
   let isSteady = false;
   return repeatEvery(intervalMs, () => {
-    const fingerprint = fingerprints(files);
+    const fingerprint = fingerprintFiles(files);
     // Timestamps are coarse, so the files are read until two reads agree.
     if (isSteady && fingerprint === lastFingerprint) return;
     const content = read();
@@ -193,6 +205,6 @@ function readOrError(file: string): string {
   try {
     return `+${readSmallText(file)}`;
   } catch (error) {
-    return `-${whyUnread(error)}`;
+    return `-${describeFileError(error)}`;
   }
 }

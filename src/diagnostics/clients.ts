@@ -1,61 +1,61 @@
-import { formatBytes, formatInteger, formatSeconds, plural } from '../model/basics/format.ts';
 import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { formatBytes, formatInteger, formatSeconds, plural } from '../util/format.ts';
+import { describeClusterNow } from './cluster-notes.ts';
+import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation, type HostContext } from './diagnostic.ts';
+import { type ClientConnection, listClientConnections } from './host/connections.ts';
+import { openHostWithProc } from './host/processes.ts';
 import {
-  countedRefusals,
-  createRefusalTally,
-  type Refusals,
-  refusalNotes,
-  refusedSummary,
-} from './clients/refusal-words.ts';
-import { type Conclusion, type Diagnostic, type HostContext, type HostPlace, progress } from './diagnostic.ts';
-import { type ClientConnection, clientConnections } from './host/connections.ts';
-import { hostWithProcesses } from './host/processes.ts';
-import { nowLine } from './now-line.ts';
+  buildRejectionNotes,
+  countRejections,
+  createRejectionTally,
+  type Rejections,
+  summarizeRejections,
+} from './rejections.ts';
 import {
-  type ApiServerRead,
-  apiServerData,
-  apiServerNotes,
+  type ApiServerSummary,
+  buildApiServerNotes,
   createApiServerLog,
-  nameOf,
+  formatApiRequest,
+  toApiServerData,
 } from './server-log/api-server.ts';
 import type { LogLine } from './server-log/parse/log-entry.ts';
-import { type LogRead, readServerLog } from './server-log/read.ts';
+import { type LogReadResult, readServerLog } from './server-log/read.ts';
 import {
-  endOf,
-  isOfCluster,
-  isRecent,
-  missingNotes,
-  missingText,
-  noLineText,
-  readingData,
-  readingNotes,
-  recentWords,
-} from './server-log/reading-words.ts';
-import { createTally, requestIn, type SlowRequests } from './server-log/request.ts';
+  buildLogGapNotes,
+  buildLogReadNotes,
+  explainEmptyLog,
+  findLogEnd,
+  isLogFromCluster,
+  isNearLogEnd,
+  recentLogLabel,
+  summarizeLogGaps,
+  toLogReadData,
+} from './server-log/read-summary.ts';
+import { createSlowRequestTally, parseSlowRequest, type SlowRequests } from './server-log/slow-requests.ts';
 
-export const clients: Diagnostic = {
+export const clientsDiagnostic: Diagnostic = {
   id: 'clients',
   title: 'Connected clients, slow and rejected requests',
   effect: 'read',
   needs: 'host',
   help: "Reads the connections to the client port from this host's kernel, and slow requests from the logs of etcd and the API server. Shows rejected requests from the metrics. Sends no request to etcd.",
   async *run(context) {
-    const { place, signal } = context;
-    yield progress(0, 1, 'listing connections');
-    const allConnections = await clientConnections(hostWithProcesses(place.root), place, signal);
+    const { location, signal } = context;
+    yield createProgress(0, 1, 'listing connections');
+    const allConnections = await listClientConnections(openHostWithProc(location.root), location, signal);
     if (signal.aborted) return undefined;
-    const connections = allConnections?.filter((connection) => !isGateway(connection, place));
-    const getName = (peer: ClientConnection) => (isGateway(peer, place) ? '(over HTTP)' : peer.process?.name);
+    const connections = allConnections?.filter((connection) => !isGateway(connection, location));
+    const getName = (peer: ClientConnection) => (isGateway(peer, location) ? '(over HTTP)' : peer.process?.name);
     const processes = new Map(allConnections?.map((peer) => [`${peer.from.address} ${peer.from.port}`, getName(peer)]));
-    const rejected = createRefusalTally();
-    const byClient = createTally();
+    const rejected = createRejectionTally();
+    const byClient = createSlowRequestTally();
     // etcd logs a slow request when serving it and again when applying it, so these counts must not be added.
-    const [served, applied] = [createTally(), createTally()];
+    const [served, applied] = [createSlowRequestTally(), createSlowRequestTally()];
     const apiServerLog = createApiServerLog(context);
     const addLine = (line: LogLine) => {
-      rejected.take(line);
-      const request = requestIn(line);
+      rejected.add(line);
+      const request = parseSlowRequest(line);
       if (request === undefined) return;
       const { from, method } = request;
       const resource = request.resource ?? (method === 'Authenticate' ? logins : 'no key');
@@ -64,31 +64,31 @@ export const clients: Diagnostic = {
       if (client === undefined) applied.add(resource, request, method);
       else served.add(resource, request, `${method} by ${client}`);
     };
-    const read = yield* readServerLog(context, { line: addLine, trace: apiServerLog.addLine });
+    const read = yield* readServerLog(context, { onLine: addLine, onTrace: apiServerLog.addLine });
     const apiServer = yield* apiServerLog.finish();
     if (read === undefined || signal.aborted) return undefined;
     const byResource = served.groups().size > 0 ? served.groups() : applied.groups();
-    const isSameCluster = isOfCluster(read, context);
+    const isSameCluster = isLogFromCluster(read, context);
     const view = isSameCluster ? context.view : undefined;
-    const rejections = { counted: view ? countedRefusals(view) : [], logged: rejected.groups() };
+    const rejections = { counted: view ? countRejections(view) : [], logged: rejected.groups() };
     const evidence = { connections, byClient: byClient.groups(), byResource, apiServer, rejections, read };
-    return conclude({ ...evidence, isOwn: isSameCluster }, { ...context, view });
+    return conclude({ ...evidence, isSameCluster }, { ...context, view });
   },
-  elsewhere(view, reason) {
-    const rejections = { counted: countedRefusals(view), logged: [] };
-    const rejected = refusedSummary(rejections, view);
+  runRemote(view, reason) {
+    const rejections = { counted: countRejections(view), logged: [] };
+    const rejected = summarizeRejections(rejections, view);
     if (rejected === undefined) return undefined;
     return {
       verdict: 'unknown',
       summary: `${rejected}; connections are unknown: ${reason}`,
-      notes: refusalNotes(rejections, view),
+      notes: buildRejectionNotes(rejections, view),
       data: { refused: rejections.counted },
     };
   },
 };
 
 /** etcd's gRPC gateway connects to etcd itself. In K3s, the same process is also the API server, a real client. */
-const isGateway = ({ process }: ClientConnection, { pid }: HostPlace): boolean =>
+const isGateway = ({ process }: ClientConnection, { pid }: EtcdLocation): boolean =>
   process?.name === 'etcd' && (pid === undefined || pid === process.pid);
 
 const formatClient = (address: string, process: string | undefined) =>
@@ -100,11 +100,11 @@ type ClientEvidence = {
   readonly connections: readonly ClientConnection[] | undefined;
   readonly byClient: SlowGroups;
   readonly byResource: SlowGroups;
-  readonly apiServer: ApiServerRead;
-  readonly rejections: Refusals;
-  readonly read: LogRead;
+  readonly apiServer: ApiServerSummary;
+  readonly rejections: Rejections;
+  readonly read: LogReadResult;
   /** Whether the log belongs to the monitored cluster. */
-  readonly isOwn: boolean;
+  readonly isSameCluster: boolean;
 };
 
 const logins = 'logins';
@@ -116,8 +116,8 @@ const maxRows = 30;
 const maxResources = 8;
 
 function conclude(
-  { connections, byClient, byResource, apiServer, rejections, read, isOwn: isSameCluster }: ClientEvidence,
-  { view, place, log }: HostContext,
+  { connections, byClient, byResource, apiServer, rejections, read, isSameCluster }: ClientEvidence,
+  { view, location, log }: HostContext,
 ): Conclusion {
   const byName = Map.groupBy(connections ?? [], ({ from, process }) => formatClient(from.address, process?.name));
   const countConnections = (name: string) => byName.get(name)?.length ?? 0;
@@ -125,20 +125,20 @@ function conclude(
   const names = [...new Set([...byClient.keys(), ...connected])];
   const rows = names.map((name) => ({ name, connections: countConnections(name), slow: byClient.get(name) }));
   const lastTimes = [...byResource.values(), ...apiServer.slow].map(({ last }) => last);
-  const end = endOf(read, log, lastTimes);
-  const isSlowNow = lastTimes.some((last) => isRecent(last, end));
-  const ports = place.clientPorts.join(', ');
-  const missing = missingText(read);
+  const end = findLogEnd(read, log, lastTimes);
+  const isSlowNow = lastTimes.some((last) => isNearLogEnd(last, end));
+  const ports = location.clientPorts.join(', ');
+  const missing = summarizeLogGaps(read);
   return {
     verdict: isSlowNow ? 'warning' : read.lines === 0 || missing !== undefined ? 'unknown' : 'ok',
     summary: [
       ...(connections === undefined && log.files !== undefined
         ? []
         : [describeConnections(connections, byName.size, ports)]),
-      ...[refusedSummary(rejections, view) ?? []].flat(),
-      read.lines === 0 ? noLineText(read) : summarizeSlowRequests(byClient, byResource),
+      ...[summarizeRejections(rejections, view) ?? []].flat(),
+      read.lines === 0 ? explainEmptyLog(read) : summarizeSlowRequests(byClient, byResource),
       ...(missing === undefined || read.lines === 0 ? [] : [missing]),
-      ...apiServer.slow.slice(0, 1).map((top) => `most slow API server requests are ${nameOf(top)}`),
+      ...apiServer.slow.slice(0, 1).map((top) => `most slow API server requests are ${formatApiRequest(top)}`),
     ].join('; '),
     table: {
       columns: ['CLIENT', 'CONNECTIONS', 'SLOW', 'LONGEST', 'ANSWERS', 'MOSTLY'],
@@ -154,25 +154,25 @@ function conclude(
         ]),
     },
     notes: [
-      ...missingNotes(read),
+      ...buildLogGapNotes(read),
       rows.length > maxRows && `${rows.length - maxRows} more clients are not shown.`,
       ...[...byResource].slice(0, maxResources).map(describeResource),
       byClient.size === 0 && byResource.size > 0 && `This log does not name the clients: ${explainNoClient(view)}.`,
-      ...apiServerNotes(apiServer),
+      ...buildApiServerNotes(apiServer),
       isSlowNow &&
-        `Slow requests are from ${recentWords}. ${byResource.keys().next().value === logins ? loginAdvice : listAdvice}`,
-      ...refusalNotes(rejections, view),
-      ...readingNotes(read, read.members, log),
-      isSameCluster && nowLine(view),
+        `Slow requests are from ${recentLogLabel}. ${byResource.keys().next().value === logins ? loginAdvice : listAdvice}`,
+      ...buildRejectionNotes(rejections, view),
+      ...buildLogReadNotes(read, read.members, log),
+      isSameCluster && describeClusterNow(view),
     ],
     data: {
       connections: connections?.length ?? null,
       clients: rows.map(({ name, connections: count, slow }) => ({ name, connections: count, slow: slow ?? null })),
       resources: [...byResource].map(([name, slow]) => ({ name, ...slow })),
-      apiServer: apiServerData(apiServer),
+      apiServer: toApiServerData(apiServer),
       refused: rejections.counted,
       refusedInLog: rejections.logged,
-      ...readingData(read),
+      ...toLogReadData(read),
     },
   };
 }

@@ -1,8 +1,8 @@
-import { formatBytes } from '../model/basics/format.ts';
 import { type DefragPlan, planDefrag } from '../model/maintenance/defrag-plan.ts';
+import { formatBytes } from '../util/format.ts';
 import type { Conclusion, Diagnostic } from './diagnostic.ts';
 
-export const defragPlan: Diagnostic = {
+export const defragPlanDiagnostic: Diagnostic = {
   id: 'defrag-plan',
   title: 'Defragmentation plan',
   effect: 'read',

@@ -1,24 +1,24 @@
-import type { EtcdClient } from '../collector/wire/grpc/etcd-client.ts';
-import type { WritingClient } from '../collector/wire/grpc/writing-client.ts';
-import type { ConnectionHere } from '../collector/write-log/connection-here.ts';
-import type { DiagnosticEntry, DiagnosticEvent, DiagnosticResult, LoadSize } from '../model/basics/diagnostic.ts';
-import { isGiven, type Optional, type Step, stepText } from '../model/basics/step.ts';
-import type { LogPlace } from '../model/commands/distribution.ts';
+import type { EtcdClient } from '../collector/transport/grpc/etcd-client.ts';
+import type { WritingClient } from '../collector/transport/grpc/writing-client.ts';
+import type { LocalConnection } from '../collector/wal/local-connection.ts';
+import type { ServerLogLocation } from '../model/commands/distribution.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
+import type { DiagnosticEntry, DiagnosticEvent, DiagnosticResult, LoadSize } from '../model/core/diagnostic.ts';
+import { formatStep, isPresent, type Optional, type Step } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { endsWithin } from '../system/deadline.ts';
-import type { EarlierKeys } from './keyspace/earlier.ts';
+import { waitAtMost } from '../system/deadline.ts';
+import type { KeyspaceBaseline } from './keyspace/baseline.ts';
 
 /** The input of a member diagnostic that is available before confirmation. */
 type MembersInput = {
   readonly view: ClusterView;
-  readonly connection: ConnectionHere;
-  readonly load: LoadChoice;
+  readonly connection: LocalConnection;
+  readonly load: LoadOptions;
 };
 
 export type DiagnosticContext = MembersInput & {
   /** Whether the user confirmed a prompt; false if there was none. A run must do only what was confirmed. */
-  readonly agreed: boolean;
+  readonly confirmed: boolean;
   /** Returns a cached client. The creator of the context closes it. */
   readonly client: (memberId: string) => EtcdClient;
   /** An aborted run yields no result. */
@@ -26,7 +26,7 @@ export type DiagnosticContext = MembersInput & {
   /** Applies to each call. */
   readonly deadlineMs: number;
   /** An earlier keyspace result to compare with. */
-  readonly earlier?: EarlierKeys | undefined;
+  readonly earlier?: KeyspaceBaseline | undefined;
 };
 
 /** Only for diagnostics that write, which always require confirmation. */
@@ -36,23 +36,23 @@ export type WritingContext = DiagnosticContext & {
 };
 
 /** The input of a host diagnostic that is available before confirmation. */
-export type HostSubject = {
+export type HostInput = {
   /** Undefined if all members are unreachable. */
   readonly view: ClusterView | undefined;
-  readonly place: HostPlace;
-  readonly log: LogChoice;
+  readonly location: EtcdLocation;
+  readonly log: LogSelection;
   /** The value of --backups. */
   readonly backups?: string | undefined;
 };
 
-export type HostContext = HostSubject & {
+export type HostContext = HostInput & {
   /** See `DiagnosticContext`. */
-  readonly agreed: boolean;
+  readonly confirmed: boolean;
   readonly signal: AbortSignal;
 };
 
 /** Where the local etcd has its files, ports and process. */
-export type HostPlace = {
+export type EtcdLocation = {
   /** The mount point of the host's root file system. */
   readonly root: string;
   readonly distribution?: DistributionId | undefined;
@@ -62,21 +62,21 @@ export type HostPlace = {
   readonly clientPorts: readonly number[];
   readonly pid?: number | undefined;
   /** Undefined if the distribution's default locations apply. */
-  readonly logs?: readonly LogPlace[] | undefined;
+  readonly logs?: readonly ServerLogLocation[] | undefined;
   /** Whether the data directory was discovered, but could not be verified to belong to this cluster. */
-  readonly isUnchecked?: boolean | undefined;
+  readonly isUnverified?: boolean | undefined;
   /** Why the monitored etcd was not found on this host. If set, no other local etcd must be inspected instead. */
-  readonly why?: string | undefined;
+  readonly problem?: string | undefined;
 };
 
-export type LoadChoice = { readonly size?: LoadSize | undefined; readonly seconds?: number | undefined };
+export type LoadOptions = { readonly size?: LoadSize | undefined; readonly seconds?: number | undefined };
 
-export type LogChoice = {
+export type LogSelection = {
   /** Files, directories, or `-` for stdin. Never empty. */
   readonly files?: readonly string[] | undefined;
   /** The user selected no cluster, so the log might not belong to the discovered one. */
-  readonly isOfAnyCluster?: boolean | undefined;
-  readonly since?: Since | undefined;
+  readonly isClusterImplicit?: boolean | undefined;
+  readonly since?: LogStart | undefined;
   /** Reads only the end of the local logs, and skips the API server's. */
   readonly tail?: LogTail | undefined;
 };
@@ -85,11 +85,11 @@ export type LogChoice = {
 export type LogTail = { readonly bytes: number; readonly lines: number };
 
 /** `seconds` counts back from now, or from the end of explicitly named files. `at` is in epoch ms. */
-export type Since = { readonly seconds: number } | { readonly at: number };
+export type LogStart = { readonly seconds: number } | { readonly at: number };
 
 export type Progress = Extract<DiagnosticEvent, { kind: 'progress' }>;
 
-export const progress = (done: number, total: number, text: string): Progress => ({
+export const createProgress = (done: number, total: number, text: string): Progress => ({
   kind: 'progress',
   done,
   total,
@@ -97,7 +97,7 @@ export const progress = (done: number, total: number, text: string): Progress =>
 });
 
 /** Yields progress once per second until `work` settles, then returns its result. */
-export async function* whileRunning<T>(
+export async function* awaitWithProgress<T>(
   work: Promise<T>,
   getProgress: (second: number) => Progress,
 ): AsyncGenerator<Progress, T> {
@@ -105,7 +105,7 @@ export async function* whileRunning<T>(
   work.catch(() => {});
   for (let second = 0; ; second += 1) {
     yield getProgress(second);
-    if (await endsWithin(work, 1000)) return work;
+    if (await waitAtMost(work, 1000)) return work;
   }
 }
 
@@ -114,7 +114,7 @@ export type Conclusion = Omit<DiagnosticResult, 'id' | 'notes' | 'commands'> & {
   readonly notes: readonly Optional<Step>[];
 };
 
-export const notKnown = (summary: string): Omit<DiagnosticResult, 'id'> => ({
+export const concludeUnknown = (summary: string): Omit<DiagnosticResult, 'id'> => ({
   verdict: 'unknown',
   summary,
   notes: [],
@@ -122,22 +122,25 @@ export const notKnown = (summary: string): Omit<DiagnosticResult, 'id'> => ({
 });
 
 /** Returns undefined if canceled. A quick diagnostic reports no progress and returns a plain promise. */
-export type Running = AsyncGenerator<Progress, Conclusion | undefined> | Promise<Conclusion | undefined>;
+export type PendingConclusion = AsyncGenerator<Progress, Conclusion | undefined> | Promise<Conclusion | undefined>;
 
 /** Yields the progress events of a run, followed by its result. */
-export async function* withResult({ id }: DiagnosticEntry, run: Running): AsyncGenerator<DiagnosticEvent, void> {
+export async function* streamEvents(
+  { id }: DiagnosticEntry,
+  run: PendingConclusion,
+): AsyncGenerator<DiagnosticEvent, void> {
   const conclusion = 'then' in run ? await run : yield* run;
   if (conclusion === undefined) return;
-  yield { kind: 'result', result: resultOf(id, conclusion) };
+  yield { kind: 'result', result: toDiagnosticResult(id, conclusion) };
 }
 
-export function resultOf(id: string, conclusion: Conclusion): DiagnosticResult {
-  const notes = conclusion.notes.filter(isGiven);
+export function toDiagnosticResult(id: string, conclusion: Conclusion): DiagnosticResult {
+  const notes = conclusion.notes.filter(isPresent);
   const commands = notes.filter((note) => typeof note !== 'string');
-  return { id, ...conclusion, notes: notes.map(stepText), ...(commands.length > 0 && { commands }) };
+  return { id, ...conclusion, notes: notes.map(formatStep), ...(commands.length > 0 && { commands }) };
 }
 
-type Run<Context> = (context: Context) => Running;
+type Run<Context> = (context: Context) => PendingConclusion;
 
 /**
  * Returns the confirmation prompt, or undefined if none is needed. In one or two sentences, the prompt states what is
@@ -157,27 +160,31 @@ export type Diagnostic = DiagnosticEntry &
     | (ReadEffect & {
         readonly needs: 'members';
         readonly run: Run<DiagnosticContext>;
-        readonly asks?: GetPrompt<MembersInput>;
+        readonly getPrompt?: GetPrompt<MembersInput>;
       })
     | (WriteEffect & {
         readonly needs: 'members';
         readonly run: Run<WritingContext>;
-        readonly asks: GetPrompt<MembersInput>;
+        readonly getPrompt: GetPrompt<MembersInput>;
       })
     | (ReadEffect & {
         readonly needs: 'host';
         readonly run: Run<HostContext>;
-        readonly asks?: GetPrompt<HostSubject>;
+        readonly getPrompt?: GetPrompt<HostInput>;
         /** Gives a partial result if the monitored etcd was not found on this host. */
-        readonly elsewhere?: (view: ClusterView, reason: string) => Conclusion | undefined;
+        readonly runRemote?: (view: ClusterView, reason: string) => Conclusion | undefined;
       })
-    | (WriteEffect & { readonly needs: 'host'; readonly run: Run<HostContext>; readonly asks: GetPrompt<HostSubject> })
+    | (WriteEffect & {
+        readonly needs: 'host';
+        readonly run: Run<HostContext>;
+        readonly getPrompt: GetPrompt<HostInput>;
+      })
     | (ReadEffect & { readonly needs: 'nothing'; readonly run: Run<Pick<HostContext, 'signal'>> })
   );
 
 export type DiagnosticWithArgument = DiagnosticEntry & {
   readonly argument: string | undefined;
-  readonly of: (argument: string, options: ArgumentOptions) => Diagnostic;
+  readonly create: (argument: string, options: ArgumentOptions) => Diagnostic;
 };
 
 export type ArgumentOptions = {

@@ -1,33 +1,33 @@
-import { type DiagnosticEntry, type DiagnosticId, diagnosticIds } from '../model/basics/diagnostic.ts';
-import { backup } from './backup/backup.ts';
-import { clients } from './clients.ts';
-import { defragPlan } from './defrag-plan.ts';
+import { type DiagnosticEntry, type DiagnosticId, diagnosticIds } from '../model/core/diagnostic.ts';
+import { backupDiagnostic } from './backup/backup.ts';
+import { clientsDiagnostic } from './clients.ts';
+import { defragPlanDiagnostic } from './defrag-plan.ts';
 import type { ArgumentOptions, Diagnostic, DiagnosticWithArgument } from './diagnostic.ts';
-import { disk } from './disk.ts';
-import { fsync } from './fsync/fsync.ts';
-import { hashKv } from './hashkv.ts';
-import { health } from './health.ts';
-import { keyspace } from './keyspace/keyspace.ts';
-import { logs } from './logs.ts';
-import { network } from './network.ts';
-import { object } from './object/object.ts';
-import { perf } from './perf/perf.ts';
-import { writers } from './writers.ts';
+import { diskDiagnostic } from './disk.ts';
+import { fsyncDiagnostic } from './fsync/fsync.ts';
+import { hashKvDiagnostic } from './hashkv.ts';
+import { healthDiagnostic } from './health.ts';
+import { keyspaceDiagnostic } from './keyspace/keyspace.ts';
+import { logsDiagnostic } from './logs.ts';
+import { networkDiagnostic } from './network.ts';
+import { objectDiagnostic } from './object/object.ts';
+import { perfDiagnostic } from './perf/perf.ts';
+import { writersDiagnostic } from './writers.ts';
 
 const diagnosticsById: Readonly<Record<DiagnosticId, Diagnostic | DiagnosticWithArgument>> = {
-  health,
-  hashkv: hashKv,
-  network,
-  'defrag-plan': defragPlan,
-  writers,
-  keyspace,
-  object,
-  logs,
-  clients,
-  disk,
-  fsync,
-  perf,
-  backup,
+  health: healthDiagnostic,
+  hashkv: hashKvDiagnostic,
+  network: networkDiagnostic,
+  'defrag-plan': defragPlanDiagnostic,
+  writers: writersDiagnostic,
+  keyspace: keyspaceDiagnostic,
+  object: objectDiagnostic,
+  logs: logsDiagnostic,
+  clients: clientsDiagnostic,
+  disk: diskDiagnostic,
+  fsync: fsyncDiagnostic,
+  perf: perfDiagnostic,
+  backup: backupDiagnostic,
 };
 
 /** In display order. */
@@ -39,9 +39,9 @@ export const diagnostics: readonly Diagnostic[] = diagnosticIds.flatMap((id) => 
   return 'run' in entry ? [entry] : [];
 });
 
-export type WantedDiagnostic = { readonly id: DiagnosticId; readonly argument?: string | undefined };
+export type DiagnosticRequest = { readonly id: DiagnosticId; readonly argument?: string | undefined };
 
-export function diagnosticFor({ id, argument = '' }: WantedDiagnostic, options: ArgumentOptions): Diagnostic {
+export function resolveDiagnostic({ id, argument = '' }: DiagnosticRequest, options: ArgumentOptions): Diagnostic {
   const entry = diagnosticsById[id];
-  return 'run' in entry ? entry : entry.of(argument, options);
+  return 'run' in entry ? entry : entry.create(argument, options);
 }

@@ -1,90 +1,93 @@
 import { realpathSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { openHost } from '../collector/discovery/host-files.ts';
-import { type BlockDevice, deviceOf, layersOf, mountsOf } from '../collector/host/block-device.ts';
 import {
-  activityOf,
+  type BlockDevice,
+  findBlockDevice,
+  listDeviceLayers,
+  readProcessMounts,
+} from '../collector/host/block-device.ts';
+import {
+  computeDiskActivity,
+  computeIoPressure,
   type DiskActivity,
-  readDisks,
-  readPressure,
-  type Waited,
-  waitedBetween,
+  type IoPressure,
+  readDiskCounters,
+  readIoPressure,
 } from '../collector/host/disk-statistics.ts';
-import { formatRatio, formatSeconds, formatValue, plural } from '../model/basics/format.ts';
 import { withLevel } from '../model/metrics/read-metric.ts';
-import { boundsOf } from '../model/metrics/thresholds.ts';
+import { getMetricLevels } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { type Mount, mountAt } from '../system/mount-table.ts';
-import { type Conclusion, type Diagnostic, type HostPlace, notKnown, progress } from './diagnostic.ts';
-import { apartNote, noDataDirectory, whyNotSeen } from './host/data-directory.ts';
+import { findMountForPath, type MountInfo } from '../system/mount-table.ts';
+import { formatRatio, formatSeconds, formatValue, plural } from '../util/format.ts';
+import { describeClusterNow } from './cluster-notes.ts';
+import { type Conclusion, concludeUnknown, createProgress, type Diagnostic, type EtcdLocation } from './diagnostic.ts';
+import { describeDataDirError, describeSeparateWal, noDataDirMessage } from './host/data-directory.ts';
 import { type DiskWriter, watchDiskWriters } from './host/disk-writers.ts';
-import { hostWithProcesses } from './host/processes.ts';
-import { nowLine } from './now-line.ts';
+import { openHostWithProc } from './host/processes.ts';
 
 const watchSeconds = 5;
 
-export const disk: Diagnostic = {
+export const diskDiagnostic: Diagnostic = {
   id: 'disk',
   title: 'Disk activity and competing writers',
   effect: 'read',
   needs: 'host',
   help: `Watches the WAL disk on this host, and the processes that write to it, for ${watchSeconds} seconds. Writes nothing and sends no request to etcd.`,
-  async *run({ place, view, signal }) {
-    const host = hostWithProcesses(place.root);
-    const lookup = findDevice(place);
-    if ('why' in lookup) return notKnown(lookup.why);
+  async *run({ location, view, signal }) {
+    const host = openHostWithProc(location.root);
+    const lookup = findDevice(location);
+    if ('why' in lookup) return concludeUnknown(lookup.why);
     const { device, dataDir, mounts } = lookup;
     const local = openHost();
     // Inside a container, the files of other processes must be resolved with the host's mounts.
-    const hostMounts = mountsOf(host, 1);
+    const hostMounts = readProcessMounts(host, 1);
     const writers = watchDiskWriters(host, hostMounts.length > 0 ? hostMounts : mounts, device, signal);
-    const start = { at: performance.now(), disks: readDisks(local), pressure: readPressure(local) };
+    const start = { at: performance.now(), disks: readDiskCounters(local), pressure: readIoPressure(local) };
     await writers.read();
     for (let done = 0; done < watchSeconds; done += 1) {
-      yield progress(done, watchSeconds, `watching ${device.label}, second ${done + 1}`);
+      yield createProgress(done, watchSeconds, `watching ${device.label}, second ${done + 1}`);
       await pause(1000, undefined, { signal }).catch(() => {});
       if (signal.aborted) return undefined;
       await writers.read();
     }
     const seconds = (performance.now() - start.at) / 1000;
-    const [disks, pressure] = [readDisks(local), readPressure(local)];
+    const [disks, pressure] = [readDiskCounters(local), readIoPressure(local)];
     const measureActivity = (target: BlockDevice) =>
-      layersOf(target).flatMap(({ name, label }) => {
+      listDeviceLayers(target).flatMap(({ name, label }) => {
         const [before, after] = [start.disks.get(name), disks.get(name)];
-        return before && after ? [{ label, ...activityOf(before, after, seconds) }] : [];
+        return before && after ? [{ label, ...computeDiskActivity(before, after, seconds) }] : [];
       });
     const layers = measureActivity(device);
-    const waited = pressure && start.pressure && waitedBetween(start.pressure, pressure, seconds);
+    const waited = pressure && start.pressure && computeIoPressure(start.pressure, pressure, seconds);
     const observed = { writers: writers.writers(), unread: writers.unread(), waited };
-    const note = apartNote(place);
-    const dataLookup = findDevice({ dataDir: place.dataDir });
+    const note = describeSeparateWal(location);
+    const dataLookup = findDevice({ dataDir: location.dataDir });
     const dataDisk =
       note === undefined
         ? undefined
         : { note, layers: 'device' in dataLookup ? measureActivity(dataLookup.device) : [] };
-    return signal.aborted
-      ? undefined
-      : concludeDisk({ device, dataDir, apart: dataDisk, seconds, layers, ...observed, view });
+    return signal.aborted ? undefined : concludeDisk({ device, dataDir, dataDisk, seconds, layers, ...observed, view });
   },
 };
 
 type DeviceLookup =
-  | { readonly dataDir: string; readonly device: BlockDevice; readonly mounts: readonly Mount[] }
+  | { readonly dataDir: string; readonly device: BlockDevice; readonly mounts: readonly MountInfo[] }
   | { readonly why: string };
 
 /** Finds the device of the WAL, because that is the one etcd waits for. */
-function findDevice({ dataDir: data, walDir, why }: Omit<HostPlace, 'root' | 'clientPorts'>): DeviceLookup {
+function findDevice({ dataDir: data, walDir, problem }: Omit<EtcdLocation, 'root' | 'clientPorts'>): DeviceLookup {
   const dataDir = walDir ?? data;
-  if (dataDir === undefined) return { why: why ?? noDataDirectory };
+  if (dataDir === undefined) return { why: problem ?? noDataDirMessage };
   const local = openHost();
-  const mounts = mountsOf(local, 'self');
-  let mount: Mount | undefined;
+  const mounts = readProcessMounts(local, 'self');
+  let mount: MountInfo | undefined;
   try {
-    mount = mountAt(mounts, realpathSync(dataDir));
+    mount = findMountForPath(mounts, realpathSync(dataDir));
   } catch (error) {
-    return { why: whyNotSeen(dataDir, error) };
+    return { why: describeDataDirError(dataDir, error) };
   }
-  const device = mount && deviceOf(local, mounts, mount);
+  const device = mount && findBlockDevice(local, mounts, mount);
   if (device) return { dataDir, device, mounts };
   return { why: `${dataDir} is not on a local disk, but on ${mount?.type ?? 'an unknown file system'}` };
 }
@@ -93,7 +96,7 @@ export type DiskEvidence = {
   /** The WAL directory, if that is separate from the data directory. */
   readonly dataDir: string;
   /** Set if the data is on a different disk than the WAL. */
-  readonly apart?: { readonly note: string; readonly layers: DiskEvidence['layers'] } | undefined;
+  readonly dataDisk?: { readonly note: string; readonly layers: DiskEvidence['layers'] } | undefined;
   readonly device: BlockDevice;
   readonly seconds: number;
   /** The device, followed by its underlying devices. */
@@ -103,7 +106,7 @@ export type DiskEvidence = {
   /** The number of processes whose I/O counters could not be read. */
   readonly unread: number;
   /** I/O pressure: the share of time in which some or all processes were stalled. */
-  readonly waited?: Waited | undefined;
+  readonly waited?: IoPressure | undefined;
   readonly view: ClusterView | undefined;
 };
 
@@ -111,9 +114,9 @@ export type DiskEvidence = {
 const busyBytesPerSecond = 1024 * 1024;
 
 export function concludeDisk(evidence: DiskEvidence): Conclusion {
-  const { dataDir, apart: dataDisk, device, seconds, layers, writers, unread, waited, view } = evidence;
+  const { dataDir, dataDisk, device, seconds, layers, writers, unread, waited, view } = evidence;
   const latency = computeSyncSeconds(layers);
-  const thresholds = boundsOf(view ?? {}, 'walFsyncP99');
+  const thresholds = getMetricLevels(view ?? {}, 'walFsyncP99');
   const level = latency === undefined ? 'unknown' : withLevel({ value: latency }, thresholds).level;
   const isSlow = level === 'warning' || level === 'critical';
   const competitor = writers.find(
@@ -152,7 +155,7 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
       isSlow && adviseOnSlowDisk(competitor),
       unread > 0 &&
         `The I/O of ${plural(unread, '# process', '# processes')} could not be read. Run as root to see most of it.`,
-      nowLine(view),
+      describeClusterNow(view),
     ],
     data: {
       dataDir,

@@ -1,12 +1,12 @@
-import { namesOf, plural } from '../model/basics/format.ts';
-import { isOn } from '../model/view/alarms.ts';
+import { isAlarmActive } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
+import { joinLabels, plural } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { type Asked, ask, eachMember, type MemberAnswer } from './each-member.ts';
+import { type CallResult, callEachMember, type MemberResult, tryCall } from './member-calls.ts';
 
 type Hash = { readonly hash: number; readonly hashRevision: bigint; readonly compactRevision: bigint };
 
-type HashResult = MemberAnswer<Asked<Hash>>;
+type HashResult = MemberResult<CallResult<Hash>>;
 
 /** The labels of members with comparable hashes, grouped by hash. More than one entry is a mismatch. */
 type HashGroup = readonly (readonly string[])[];
@@ -15,7 +15,7 @@ type HashGroup = readonly (readonly string[])[];
 const hashDeadlineFactor = 12;
 
 /** Compares the hashes of all voters at the highest revision that every one of them has. */
-export const hashKv: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> = {
+export const hashKvDiagnostic: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> = {
   id: 'hashkv',
   title: 'Data consistency',
   effect: 'read',
@@ -23,8 +23,8 @@ export const hashKv: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> =
   help: 'Compares the hash of the whole keyspace at one revision. Each member reads its database once, which takes seconds per GiB.',
   async *run(context) {
     const voters = context.view.members.filter((member) => member.role !== 'learner' && member.role !== 'unstarted');
-    const revisions = yield* eachMember(voters, context, (member) =>
-      ask(context, () => fetchRevision(member, context)),
+    const revisions = yield* callEachMember(voters, context, (member) =>
+      tryCall(context, () => fetchRevision(member, context)),
     );
     if (!revisions) return undefined;
     const revision = revisions.reduce<bigint | undefined>((min, { value }) => {
@@ -34,22 +34,22 @@ export const hashKv: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> =
     if (revision === undefined) return concludeUnreachable(revisions);
     const reached = revisions.filter(({ value }) => value.error === undefined).map(({ member }) => member);
     const longContext = { ...context, deadlineMs: context.deadlineMs * hashDeadlineFactor };
-    const hashes = yield* eachMember(reached, context, (member) =>
-      ask(longContext, () => context.client(member.id).hashKv(revision, longContext.deadlineMs, context.signal)),
+    const hashes = yield* callEachMember(reached, context, (member) =>
+      tryCall(longContext, () => context.client(member.id).hashKv(revision, longContext.deadlineMs, context.signal)),
     );
     if (!hashes) return undefined;
     const failed = revisions.filter(({ value }) => value.error !== undefined);
     const conclusion = conclude(revision, [...hashes, ...failed] as HashResult[], context);
-    return conclusion.verdict === 'ok' && isOn(context.view, 'CORRUPT')
+    return conclusion.verdict === 'ok' && isAlarmActive(context.view, 'CORRUPT')
       ? checkLostWrites(conclusion, revisions)
       : conclusion;
   },
 };
 
 /** A member that lost its latest writes still has a matching hash. The gap shows only while writes are blocked. */
-function checkLostWrites(conclusion: Conclusion, revisions: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
+function checkLostWrites(conclusion: Conclusion, revisions: readonly MemberResult<CallResult<bigint>>[]): Conclusion {
   const sides = [...Map.groupBy(revisions, ({ value }) => value.value)].map(
-    ([revision, matching]) => `${namesOf(matching.map(({ member }) => member))} at ${revision}`,
+    ([revision, matching]) => `${joinLabels(matching.map(({ member }) => member))} at ${revision}`,
   );
   if (sides.length === 1) return conclusion;
   return {
@@ -67,7 +67,7 @@ async function fetchRevision(member: MemberView, { client, deadlineMs, signal }:
   return (await client(member.id).status(deadlineMs, signal)).status.revision;
 }
 
-function concludeUnreachable(results: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
+function concludeUnreachable(results: readonly MemberResult<CallResult<bigint>>[]): Conclusion {
   return {
     verdict: 'unknown',
     summary: 'no voter reported its revision',

@@ -1,21 +1,21 @@
-import { formatSeconds } from '../model/basics/format.ts';
-import type { Level } from '../model/basics/severity.ts';
+import type { Level } from '../model/core/severity.ts';
 import type { StatusSample } from '../model/sample/sample.ts';
-import { alarmWords } from '../model/view/alarms.ts';
+import { formatStatusError } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
+import { formatSeconds } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { type Asked, ask, eachMember, type MemberAnswer } from './each-member.ts';
+import { type CallResult, callEachMember, type MemberResult, tryCall } from './member-calls.ts';
 
 type MemberHealth = {
-  readonly status: Asked<StatusSample>;
-  readonly serializable: Asked<number>;
+  readonly status: CallResult<StatusSample>;
+  readonly serializable: CallResult<number>;
   /** Undefined for learners, which reject linearizable reads. */
-  readonly linearizable: Asked<number> | undefined;
+  readonly linearizable: CallResult<number> | undefined;
   /** From Status, or from the alarm list if Status is denied. Undefined if neither call succeeded. */
   readonly errors: readonly string[] | undefined;
 };
 
-export const health: Diagnostic = {
+export const healthDiagnostic: Diagnostic = {
   id: 'health',
   title: 'Member health',
   effect: 'read',
@@ -23,7 +23,7 @@ export const health: Diagnostic = {
   help: 'Sends each member a Status call, a serializable read and a linearizable read (one round of heartbeats each). No key is read. If Status is denied, it requests the alarm list (one raft entry each).',
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
-    const results = yield* eachMember(started, context, (member) => probeMember(member, context));
+    const results = yield* callEachMember(started, context, (member) => probeMember(member, context));
     return results && conclude(results, context);
   },
 };
@@ -31,17 +31,19 @@ export const health: Diagnostic = {
 async function probeMember(member: MemberView, context: DiagnosticContext): Promise<MemberHealth> {
   const { client, deadlineMs, signal } = context;
   const read = (consistency: 'serializable' | 'linearizable') =>
-    ask(context, async () => (await client(member.id).read(consistency, deadlineMs, signal)).seconds);
+    tryCall(context, async () => (await client(member.id).read(consistency, deadlineMs, signal)).seconds);
   const [status, serializable, linearizable] = await Promise.all([
-    ask(context, async () => (await client(member.id).status(deadlineMs, signal)).status),
+    tryCall(context, async () => (await client(member.id).status(deadlineMs, signal)).status),
     read('serializable'),
     member.role === 'learner' ? undefined : read('linearizable'),
   ]);
-  const alarms = status.refused ? await ask(context, () => client(member.id).alarmList(deadlineMs, signal)) : undefined;
+  const alarms = status.refused
+    ? await tryCall(context, () => client(member.id).alarmList(deadlineMs, signal))
+    : undefined;
   return { status, serializable, linearizable, errors: status.value?.errors ?? alarms?.value };
 }
 
-function conclude(results: readonly MemberAnswer<MemberHealth>[], { view }: DiagnosticContext): Conclusion {
+function conclude(results: readonly MemberResult<MemberHealth>[], { view }: DiagnosticContext): Conclusion {
   const unstarted = view.members.filter((member) => member.role === 'unstarted');
   const withProblems = results.filter(({ value }) => listProblems(value).length > 0);
   const rejecting = withProblems.filter(({ value }) => hasOnlyAuthErrors(value));
@@ -57,7 +59,7 @@ function conclude(results: readonly MemberAnswer<MemberHealth>[], { view }: Diag
         value.status.value ? formatSeconds(value.status.value.rttSeconds) : 'failed',
         formatLatency(value.serializable),
         value.linearizable === undefined ? '-' : formatLatency(value.linearizable),
-        value.errors?.map((text) => alarmWords(text, view.members)).join('; ') || '-',
+        value.errors?.map((text) => formatStatusError(text, view.members)).join('; ') || '-',
       ]),
     },
     notes: [
@@ -74,13 +76,13 @@ function conclude(results: readonly MemberAnswer<MemberHealth>[], { view }: Diag
   };
 }
 
-const formatLatency = ({ value }: Asked<number>) => (value === undefined ? 'failed' : formatSeconds(value));
+const formatLatency = ({ value }: CallResult<number>) => (value === undefined ? 'failed' : formatSeconds(value));
 
 function listProblems(
   { status, serializable, linearizable, errors = [] }: MemberHealth,
   members: readonly MemberView[] = [],
 ): string[] {
-  const reported = errors.map((text) => `reports ${alarmWords(text, members)}`);
+  const reported = errors.map((text) => `reports ${formatStatusError(text, members)}`);
   if (status.error !== undefined && serializable.error !== undefined)
     return [`${status.refused ? 'access denied' : 'no response'}: ${status.error}`, ...reported];
   return [
@@ -106,11 +108,11 @@ function decideVerdict(reached: number, unhealthy: number, rejecting: number, un
 function summarize(
   total: number,
   reached: number,
-  unhealthy: readonly MemberAnswer<MemberHealth>[],
-  rejecting: readonly MemberAnswer<MemberHealth>[],
+  unhealthy: readonly MemberResult<MemberHealth>[],
+  rejecting: readonly MemberResult<MemberHealth>[],
   unstarted: number,
 ): string {
-  const joinLabels = (results: readonly MemberAnswer<MemberHealth>[]) =>
+  const joinLabels = (results: readonly MemberResult<MemberHealth>[]) =>
     results.map(({ member }) => member.label).join(', ');
   if (total === 0) return 'no member is known';
   if (unhealthy.length > 0)

@@ -1,35 +1,41 @@
-import { dayTime } from '../model/basics/clock.ts';
-import { formatSeconds } from '../model/basics/format.ts';
-import { type Step, shortStep } from '../model/basics/step.ts';
-import { rejoinSteps } from '../model/causes/lost-data.ts';
-import { commandsFor } from '../model/commands/commands.ts';
+import { listRejoinSteps } from '../model/causes/members/join-steps.ts';
+import { createCommands } from '../model/commands/commands.ts';
+import { type Step, toShortStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { formatSeconds } from '../util/format.ts';
+import { formatDayTime } from '../util/time.ts';
+import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
-import { nowLine, seenThen } from './now-line.ts';
-import { apiServerData, apiServerNotes, isoTime } from './server-log/api-server.ts';
-import { type Counted, exampleText, joinError } from './server-log/counted.ts';
-import { type Ending, endingText } from './server-log/ending.ts';
+import { buildApiServerNotes, toApiServerData, toIsoOrNull } from './server-log/api-server.ts';
+import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
 import {
   type LogEvidence,
   type MemberEvidence,
-  readEvidence,
-  restarted,
-  slowInApiServer,
-  suppressed,
+  readLogEvidence,
+  restartedKind,
+  slowApiServerKind,
+  suppressedKind,
 } from './server-log/evidence.ts';
-import { type Row, rowsOf, timesText, verdictOn } from './server-log/judge.ts';
-import { otherError } from './server-log/pattern-of.ts';
-import { dataLost, started } from './server-log/patterns.ts';
-import { endOf, isOfCluster, missingNotes, readingData, readingNotes } from './server-log/reading-words.ts';
+import { describeServerExit, type ServerExit } from './server-log/exits.ts';
+import { formatExampleLine, joinError, type LineStats } from './server-log/line-stats.ts';
+import { otherErrorPattern } from './server-log/match-pattern.ts';
+import { dataLostPattern, startPattern } from './server-log/patterns.ts';
+import {
+  buildLogGapNotes,
+  buildLogReadNotes,
+  findLogEnd,
+  isLogFromCluster,
+  toLogReadData,
+} from './server-log/read-summary.ts';
 
-export const logs: Diagnostic = {
+export const logsDiagnostic: Diagnostic = {
   id: 'logs',
   title: 'Server log analysis',
   effect: 'read',
   needs: 'host',
   help: "Reads the server log of the local etcd (by default the last day), its last exit reason, and slow requests in the API server's log. Works while etcd is down.",
   async *run(context) {
-    const evidence = yield* readEvidence(context);
+    const evidence = yield* readLogEvidence(context);
     return evidence && conclude(evidence, context);
   },
 };
@@ -41,34 +47,35 @@ const maxMemberRows = 7;
 function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
   const { kinds, errors, apiServer, read } = evidence;
   const { log } = context;
-  const isSameCluster = isOfCluster(read, context);
+  const isSameCluster = isLogFromCluster(read, context);
   const view = isSameCluster ? context.view : undefined;
   const members = evidence.members.map((member) => ({ ...member, label: formatLabel(member, view) }));
-  const down = members.filter((member) => member.lastEnd !== undefined && !isRunning(member, view, context));
+  const down = members.filter((member) => member.finalExit !== undefined && !isRunning(member, view, context));
   const lastTimes = [...kinds.values()].map(({ last }) => last);
-  const rows = rowsOf({ ...evidence, members }, endOf(read, log, lastTimes), down);
-  const assessment = verdictOn(rows, evidence, down);
+  const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down);
+  const assessment = assessLog(rows, evidence, down);
   const isUnexplained = assessment.verdict === 'ok' && members.some((member) => isDown(member, view, context));
   const { verdict, summary } = isUnexplained ? unexplained : assessment;
   const getMemberName = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
   const exits = members
-    .flatMap((member) => member.endings.map((exit) => ({ ...exit, member: getMemberName(member) })))
+    .flatMap((member) => member.exits.map((exit) => ({ ...exit, member: getMemberName(member) })))
     .toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const isAnyDown = view === undefined || view.members.some(({ access }) => access === 'down');
-  const buildRowNotes = (row: Row): readonly Step[] => {
+  const buildRowNotes = (row: LogSummaryRow): readonly Step[] => {
     const { pattern, severity, example, last, isRecent: isNow } = row;
     const explanation = `${pattern.title}: ${explainRow(row, view)}`;
-    if (pattern === suppressed) return [];
-    if (pattern === restarted || pattern === started) return [explanation];
-    if (pattern === slowInApiServer) return [explanation, ...apiServerNotes(apiServer)];
-    const nearbyEvent = severity === 'info' ? '' : seenThen(view, last);
-    const lost = pattern === dataLost && isNow ? members.find((member) => member.kinds.has(dataLost)) : undefined;
+    if (pattern === suppressedKind) return [];
+    if (pattern === restartedKind || pattern === startPattern) return [explanation];
+    if (pattern === slowApiServerKind) return [explanation, ...buildApiServerNotes(apiServer)];
+    const nearbyEvent = severity === 'info' ? '' : describeNearbyEvent(view, last);
+    const lost =
+      pattern === dataLostPattern && isNow ? members.find((member) => member.kinds.has(dataLostPattern)) : undefined;
     const steps = adviseRejoin(view, lost?.id, context);
-    if (pattern !== otherError)
-      return [`${explanation}${nearbyEvent} Example: ${exampleText(example, view)}`, ...steps];
+    if (pattern !== otherErrorPattern)
+      return [`${explanation}${nearbyEvent} Example: ${formatExampleLine(example, view)}`, ...steps];
     const examples = errors
       .slice(0, maxErrors)
-      .map((error) => `error, ${timesText(error.count)}: ${exampleText(error.example, view)}`);
+      .map((error) => `error, ${formatOccurrences(error.count)}: ${formatExampleLine(error.example, view)}`);
     return [
       errors.length > maxErrors
         ? `${explanation} The ${maxErrors} most frequent follow; -o json has more.`
@@ -83,59 +90,59 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
       rows: rows.flatMap((row) => [
         toCells(row.pattern.title, row),
-        ...row.shares.slice(0, maxMemberRows).map((share) => toCells(`  on ${share.label}`, share)),
+        ...row.byMember.slice(0, maxMemberRows).map((share) => toCells(`  on ${share.label}`, share)),
       ]),
     },
     notes: [
-      ...missingNotes(read),
+      ...buildLogGapNotes(read),
       ...rows.flatMap(buildRowNotes),
-      ...(kinds.has(slowInApiServer) ? [] : apiServerNotes(apiServer)),
+      ...(kinds.has(slowApiServerKind) ? [] : buildApiServerNotes(apiServer)),
       isAnyDown &&
         exits.length === 0 &&
         log.files === undefined &&
         'systemd, the container runtime and the kernel report no exit of the local etcd. Most hosts let only root read that.',
-      ...readingNotes(read, members, log),
-      isSameCluster && nowLine(view),
+      ...buildLogReadNotes(read, members, log),
+      isSameCluster && describeClusterNow(view),
     ],
     data: {
       lines: read.lines,
-      from: isoTime(read.from),
-      to: isoTime(read.to),
-      ...readingData(read),
-      kinds: rows.map(({ pattern, severity, count, first, last, seconds, example, shares }) => ({
+      from: toIsoOrNull(read.from),
+      to: toIsoOrNull(read.to),
+      ...toLogReadData(read),
+      kinds: rows.map(({ pattern, severity, count, first, last, seconds, example, byMember }) => ({
         id: pattern.id,
         severity,
         count,
-        first: isoTime(first),
-        last: isoTime(last),
+        first: toIsoOrNull(first),
+        last: toIsoOrNull(last),
         longestSeconds: seconds ?? null,
-        example: exampleText(example, view),
-        members: shares.map((share) => ({ name: share.label, count: share.count })),
+        example: formatExampleLine(example, view),
+        members: byMember.map((share) => ({ name: share.label, count: share.count })),
       })),
       otherErrors: errors.map(({ count, first, last, example }) => ({
         count,
-        first: isoTime(first),
-        last: isoTime(last),
-        example: exampleText(example, view),
+        first: toIsoOrNull(first),
+        last: toIsoOrNull(last),
+        example: formatExampleLine(example, view),
       })),
       endings: exits.slice(-maxExits).map((exit) => ({
-        at: isoTime(exit.at),
+        at: toIsoOrNull(exit.at),
         id: exit.kind.id,
         exitCode: exit.exitCode ?? null,
-        told: endingText(exit),
+        told: describeServerExit(exit),
         member: exit.member,
       })),
       endsDown: down.length > 0,
-      apiServer: apiServerData(apiServer),
+      apiServer: toApiServerData(apiServer),
     },
   };
 }
 
-function explainRow({ pattern, example, explainedBy }: Row, view: ClusterView | undefined): string {
-  const { variant, withPeers } = pattern;
-  const meaning = variant?.says.test(joinError(example)) ? variant.means : pattern.means;
+function explainRow({ pattern, example, explainedBy }: LogSummaryRow, view: ClusterView | undefined): string {
+  const { variant, peerAdvice } = pattern;
+  const meaning = variant?.regex.test(joinError(example)) ? variant.advice : pattern.advice;
   if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${meaning}`;
-  return withPeers === undefined || view?.quorum.voters === 1 ? meaning : `${meaning} ${withPeers}`;
+  return peerAdvice === undefined || view?.quorum.voters === 1 ? meaning : `${meaning} ${peerAdvice}`;
 }
 
 const maxLabelLength = 22;
@@ -147,11 +154,11 @@ function formatLabel({ id, label }: MemberEvidence, view: ClusterView | undefine
 }
 
 /** A restart can be missing from the log: a new container has a new log, and the log level can hide a start. */
-function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
+function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log, location }: HostContext): boolean {
   const member = view?.members.find((other) => other.id === id);
   if (member !== undefined && member.access !== 'down') return true;
   if (log.files !== undefined) return false;
-  return place.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
+  return location.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
 }
 
 /** SIGKILL and power loss leave no log line. */
@@ -161,15 +168,15 @@ const unexplained = {
 } as const;
 
 /** Whether the etcd that wrote this log is unreachable and has no visible process. */
-function isDown({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
+function isDown({ id }: MemberEvidence, view: ClusterView | undefined, { log, location }: HostContext): boolean {
   const isOfHost = log.files === undefined;
-  if (isOfHost && place.pid !== undefined) return false;
+  if (isOfHost && location.pid !== undefined) return false;
   const member = view?.members.find((other) => other.id === id);
   if (member !== undefined) return member.access === 'down';
   return isOfHost && (view?.members.every(({ access }) => access === 'down') ?? true);
 }
 
-const toCells = (title: string, { count, first, last, seconds }: Counted): readonly string[] => [
+const toCells = (title: string, { count, first, last, seconds }: LineStats): readonly string[] => [
   title,
   String(count),
   formatTime(first),
@@ -178,20 +185,24 @@ const toCells = (title: string, { count, first, last, seconds }: Counted): reado
 ];
 
 /** Applies only to a member that is down and still listed under the ID in its log. */
-function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { place }: HostContext): readonly Step[] {
+function adviseRejoin(
+  view: ClusterView | undefined,
+  id: string | undefined,
+  { location }: HostContext,
+): readonly Step[] {
   const member = view?.members.find((other) => other.id === id && other.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
-  const steps = rejoinSteps(view, commandsFor(place.distribution, {}, view), member);
+  const steps = listRejoinSteps(view, createCommands(location.distribution, {}, view), member);
   const needsExports = steps.some((step) => typeof step === 'object' && step.needsExports);
   return [
     ...(needsExports ? ['for the etcdctl commands below, run eval "$(etcdoc env)" with your connection flags'] : []),
-    ...steps.map(shortStep),
+    ...steps.map(toShortStep),
   ];
 }
 
-function describeLastExit(exit: Ending | undefined): string {
+function describeLastExit(exit: ServerExit | undefined): string {
   if (exit?.exitCode === undefined) return '';
-  return `; the process last exited with code ${exit.exitCode}${exit.at === undefined ? '' : ` at ${dayTime(exit.at)}`}`;
+  return `; the process last exited with code ${exit.exitCode}${exit.at === undefined ? '' : ` at ${formatDayTime(exit.at)}`}`;
 }
 
-const formatTime = (at: number | undefined) => (at === undefined ? '-' : dayTime(at));
+const formatTime = (at: number | undefined) => (at === undefined ? '-' : formatDayTime(at));

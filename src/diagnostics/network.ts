@@ -1,13 +1,13 @@
-import { isDenied } from '../collector/wire/grpc/rpc-error-text.ts';
-import { formatSeconds, plural } from '../model/basics/format.ts';
-import type { Level } from '../model/basics/severity.ts';
+import { isDenied } from '../collector/transport/grpc/rpc-errors.ts';
+import type { Level } from '../model/core/severity.ts';
 import { withLevel } from '../model/metrics/read-metric.ts';
-import { boundsOf } from '../model/metrics/thresholds.ts';
+import { getMetricLevels } from '../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
-import { answerWithin } from '../system/deadline.ts';
+import { awaitWithTimeout } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
+import { formatSeconds, plural } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { eachMember, type MemberAnswer } from './each-member.ts';
+import { callEachMember, type MemberResult } from './member-calls.ts';
 
 /** The durations of the Status calls, and of the fastest linearizable read (which learners reject). */
 type RoundTrips = {
@@ -18,12 +18,12 @@ type RoundTrips = {
   readonly refused?: boolean | undefined;
 };
 
-type RttResult = MemberAnswer<RoundTrips>;
+type RttResult = MemberResult<RoundTrips>;
 
 const statusCalls = 5;
 const readCalls = 3;
 
-export const network: Diagnostic = {
+export const networkDiagnostic: Diagnostic = {
   id: 'network',
   title: 'Network latency',
   effect: 'read',
@@ -32,7 +32,7 @@ export const network: Diagnostic = {
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
     const enqueue = createSerialQueue();
-    const results = yield* eachMember(started, context, (member) => measureRtt(member, context, enqueue));
+    const results = yield* callEachMember(started, context, (member) => measureRtt(member, context, enqueue));
     return results && conclude(results, context.view);
   },
 };
@@ -57,14 +57,14 @@ async function measureRtt(member: MemberView, context: DiagnosticContext, enqueu
   try {
     // The first call also opens the connection, so it is not counted.
     for (let round = 0; round <= statusCalls; round += 1) {
-      const response = await answerWithin(client(member.id).status(deadlineMs, signal), deadlineMs, signal);
+      const response = await awaitWithTimeout(client(member.id).status(deadlineMs, signal), deadlineMs, signal);
       if (round > 0) seconds.push(response.status.rttSeconds);
     }
     if (canRead)
       await enqueue(async () => {
         for (let round = 0; round < readCalls; round += 1) {
           const request = client(member.id).read('linearizable', deadlineMs, signal);
-          const { seconds: elapsed } = await answerWithin(request, deadlineMs, signal);
+          const { seconds: elapsed } = await awaitWithTimeout(request, deadlineMs, signal);
           read = Math.min(read ?? elapsed, elapsed);
         }
       }).catch((error) => {
@@ -159,7 +159,7 @@ function decideVerdict(
   links: readonly Link[],
 ): Level {
   if (results.every(({ value }) => value.seconds.length === 0)) return 'unknown';
-  const thresholds = boundsOf(view, 'peerRttP99');
+  const thresholds = getMetricLevels(view, 'peerRttP99');
   const levels = new Set([
     ...Object.values(view.rtt).flatMap((row) => Object.values(row).map(({ level }) => level)),
     ...links.map(({ seconds }) => withLevel({ value: seconds }, thresholds).level),

@@ -1,33 +1,33 @@
-import { parseEndpoint } from '../collector/wire/endpoint.ts';
-import { createMemberClients } from '../collector/wire/member-clients.ts';
-import { type ConnectionHere, etcdBehind, placeIn } from '../collector/write-log/connection-here.ts';
-import { logOwnerIn } from '../collector/write-log/log-owner.ts';
-import { type Ask, agreeTo, type Plan, type Question } from '../model/basics/consent.ts';
-import type { DiagnosticEvent } from '../model/basics/diagnostic.ts';
+import { parseEndpoint } from '../collector/transport/endpoint.ts';
+import { createMemberClients } from '../collector/transport/member-clients.ts';
+import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../collector/wal/local-connection.ts';
+import { findWalOwner } from '../collector/wal/wal-files.ts';
+import { type AskUser, type ConsentPrompt, type GuardedRun, requireConsent } from '../model/core/consent.ts';
+import type { DiagnosticEvent } from '../model/core/diagnostic.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { closing } from '../system/closing.ts';
-import { canBlockOn, runBlockingReads } from '../system/guarded-fs/blocking-reads.ts';
-import { portOf } from '../text/host.ts';
+import { toDisposable } from '../system/disposable.ts';
+import { canBlockOn, runBlockingReads } from '../system/guarded-fs/guarded-fs.ts';
+import { getUrlPort } from '../util/address.ts';
 import {
+  concludeUnknown,
   type Diagnostic,
   type DiagnosticContext,
-  type HostPlace,
-  type HostSubject,
-  type LoadChoice,
-  type LogChoice,
-  notKnown,
-  withResult,
+  type EtcdLocation,
+  type HostInput,
+  type LoadOptions,
+  type LogSelection,
+  streamEvents,
 } from './diagnostic.ts';
-import type { EarlierKeys } from './keyspace/earlier.ts';
+import type { KeyspaceBaseline } from './keyspace/baseline.ts';
 
-export type Subject = {
+export type DiagnosticInput = {
   /** Undefined if nothing is known about the cluster. */
   readonly view: ClusterView | undefined;
-  readonly connection: ConnectionHere;
-  readonly log?: LogChoice | undefined;
-  readonly load?: LoadChoice | undefined;
+  readonly connection: LocalConnection;
+  readonly log?: LogSelection | undefined;
+  readonly load?: LoadOptions | undefined;
   readonly backups?: string | undefined;
-  readonly earlier?: EarlierKeys | undefined;
+  readonly earlier?: KeyspaceBaseline | undefined;
 };
 
 /** A run opens and closes its own connections. */
@@ -36,73 +36,73 @@ export type DiagnosticRun = (signal: AbortSignal) => AsyncGenerator<DiagnosticEv
 /** The only way to run a diagnostic, so that no prompt can be skipped. Returns undefined if the user declines. */
 export async function prepareDiagnostic(
   diagnostic: Diagnostic,
-  input: Subject,
-  confirm: Ask,
+  input: DiagnosticInput,
+  confirm: AskUser,
 ): Promise<DiagnosticRun | undefined> {
-  return agreeTo(await planRun(diagnostic, input), confirm);
+  return requireConsent(await planRun(diagnostic, input), confirm);
 }
 
 async function planRun(
   diagnostic: Diagnostic,
-  { view: inputView, connection, log = {}, load = {}, backups, earlier }: Subject,
-): Promise<Plan<DiagnosticRun>> {
+  { view: inputView, connection, log = {}, load = {}, backups, earlier }: DiagnosticInput,
+): Promise<GuardedRun<DiagnosticRun>> {
   if (diagnostic.needs === 'nothing')
-    return { question: undefined, run: (signal) => withResult(diagnostic, diagnostic.run({ signal })) };
+    return { question: undefined, run: (signal) => streamEvents(diagnostic, diagnostic.run({ signal })) };
   const view = inputView !== undefined && inputView.members.length > 0 ? inputView : undefined;
   if (diagnostic.needs === 'host') {
     const location = await locateEtcd(connection, view?.clusterId);
     // Explicitly named files can be read even if etcd is not local.
-    if (location.why !== undefined && log.files === undefined && backups === undefined) {
-      const partial = view && diagnostic.effect === 'read' ? diagnostic.elsewhere?.(view, location.why) : undefined;
-      const result = Promise.resolve(partial ?? notKnown(location.why));
-      return { question: undefined, run: () => withResult(diagnostic, result) };
+    if (location.problem !== undefined && log.files === undefined && backups === undefined) {
+      const partial = view && diagnostic.effect === 'read' ? diagnostic.runRemote?.(view, location.problem) : undefined;
+      const result = Promise.resolve(partial ?? concludeUnknown(location.problem));
+      return { question: undefined, run: () => streamEvents(diagnostic, result) };
     }
-    const input: HostSubject = { view, place: location, log, backups };
-    const text = await diagnostic.asks?.(input);
+    const input: HostInput = { view, location, log, backups };
+    const text = await diagnostic.getPrompt?.(input);
     const confirmed = text !== undefined;
-    const run: DiagnosticRun = (signal) =>
-      withResult(diagnostic, diagnostic.run({ ...input, agreed: confirmed, signal }));
+    const run: DiagnosticRun = (signal) => streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal }));
     return { question: toPrompt(text), run };
   }
   if (view === undefined) throw new Error('no member is known yet');
   const input = { view, connection, load };
-  const text = await diagnostic.asks?.(input);
+  const text = await diagnostic.getPrompt?.(input);
   const confirmed = text !== undefined;
   return {
     question: toPrompt(text),
     async *run(signal) {
-      using clients = closing(createMemberClients(view, connection));
+      using clients = toDisposable(createMemberClients(view, connection));
       const { client, writer } = clients;
       const deadlineMs = connection.commandTimeoutMs;
-      const context: DiagnosticContext = { ...input, agreed: confirmed, client, signal, deadlineMs, earlier };
+      const context: DiagnosticContext = { ...input, confirmed, client, signal, deadlineMs, earlier };
       const running = diagnostic.effect === 'write' ? diagnostic.run({ ...context, writer }) : diagnostic.run(context);
-      yield* withResult(diagnostic, running);
+      yield* streamEvents(diagnostic, running);
     },
   };
 }
 
-const toPrompt = (text: string | undefined): Question | undefined => (text === undefined ? undefined : { text });
+const toPrompt = (text: string | undefined): ConsentPrompt | undefined => (text === undefined ? undefined : { text });
 
-async function locateEtcd(connection: ConnectionHere, clusterId: string | undefined): Promise<HostPlace> {
+async function locateEtcd(connection: LocalConnection, clusterId: string | undefined): Promise<EtcdLocation> {
   const { hostRoot: root = '/', distribution, endpoints } = connection;
-  const { found, why: problem } = await etcdBehind(connection, clusterId);
+  const { found, reason: problem } = await findQueriedEtcd(connection, clusterId);
   const [server, ...others] = found;
-  if (problem !== undefined && (server === undefined || others.length > 0))
-    return { root, clientPorts: [], why: problem };
-  const endpointPorts = endpoints.map(parseEndpoint).map(portOf);
+  if (problem !== undefined && (server === undefined || others.length > 0)) return { root, clientPorts: [], problem };
+  const endpointPorts = endpoints.map(parseEndpoint).map(getUrlPort);
   const clientPorts =
     server?.clientPorts ?? (endpointPorts.length === 0 ? [defaultClientPort] : [...new Set(endpointPorts)]);
   const isUnverified =
-    server !== undefined && connection.dataDir === undefined && (await logOwnerIn(placeIn(server))) === undefined;
+    server !== undefined &&
+    connection.dataDir === undefined &&
+    (await findWalOwner(toDataLocation(server))) === undefined;
   // Diagnostics read these directories with blocking calls.
   const hung = await runBlockingReads(() =>
     [server?.dataDir, server?.walDir].find((path) => path && !canBlockOn(path)),
   );
   if (hung !== undefined) {
     const problem = `the file system of ${hung} is not responding`;
-    return { root, distribution, ...server, clientPorts, dataDir: undefined, walDir: undefined, why: problem };
+    return { root, distribution, ...server, clientPorts, dataDir: undefined, walDir: undefined, problem };
   }
-  return { root, distribution, ...server, clientPorts, isUnchecked: isUnverified };
+  return { root, distribution, ...server, clientPorts, isUnverified };
 }
 
 const defaultClientPort = 2379;

@@ -1,11 +1,11 @@
 import { readFileSync, statSync } from 'node:fs';
-import type { FileLock } from '../model/files/lock.ts';
+import type { FileLock } from '../model/files/database.ts';
 
 /**
  * Finds the lock that a running etcd holds on a database or WAL file. Returns undefined if none is visible. A container
  * does not see the locks of outside processes.
  */
-export function lockOf(path: string, locks = '/proc/locks'): FileLock | undefined {
+export function findFileLock(path: string, locks = '/proc/locks'): FileLock | undefined {
   try {
     const { dev, ino } = statSync(path);
     return parseLocks(readFileSync(locks, 'utf8'), dev, ino);

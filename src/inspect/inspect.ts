@@ -1,20 +1,19 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../collector/etcd-files/crc32c.ts';
-import { isLogFile, logFilesIn } from '../collector/etcd-files/log-file.ts';
-import { bytes, readMessage, unsigned32 } from '../collector/wire/grpc/answers.ts';
-import { capitalised } from '../model/basics/capitalised.ts';
-import type { Database } from '../model/files/database.ts';
-import type { Inspected } from '../model/files/inspected.ts';
-import type { Log } from '../model/files/log.ts';
-import type { RaftSnapshot, StoredMember, Unread } from '../model/files/member.ts';
+import { isWalFile, listWalFiles } from '../collector/etcd-files/wal-file.ts';
+import { bytesField, decodeMessage, uint32 } from '../collector/transport/grpc/responses.ts';
+import type { DatabaseSummary } from '../model/files/database.ts';
+import type { DataDirSummary, Inspection, RaftSnapshot, UnreadableFile } from '../model/files/inspection.ts';
+import type { WalSummary } from '../model/files/wal.ts';
 import { standardInput } from '../system/input/open-file.ts';
-import { fileWords, readRegular } from '../system/regular-file.ts';
+import { fileErrorMessages, readRegularFile } from '../system/regular-file.ts';
 import { errorMessage } from '../text/errors.ts';
+import { capitalize } from '../util/strings.ts';
 import { readDatabase } from './database/read-database.ts';
-import { readLog } from './log/read-log.ts';
 import type { OnProgress } from './progress.ts';
-import { otherProgramAt, readSnapshot } from './snapshot/read-snapshot.ts';
+import { detectForeignFile, readSnapshot } from './snapshot/read-snapshot.ts';
+import { readWal } from './wal/read-wal.ts';
 
 export type InspectOptions = {
   /** The WAL directory, if it is outside the data directory. */
@@ -23,14 +22,14 @@ export type InspectOptions = {
 };
 
 /** Returns read errors as a result instead of throwing. Returns undefined for a directory without etcd files. */
-export async function inspect(path: string, options: InspectOptions = {}): Promise<Inspected | undefined> {
+export async function inspectPath(path: string, options: InspectOptions = {}): Promise<Inspection | undefined> {
   const { progress } = options;
   try {
     if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, progress);
     const directory = [join(path, 'member'), path].find(isMemberDirectory);
     if (directory !== undefined) return { path, kind: 'member', member: await inspectMember(directory, options) };
-    const files = logFilesIn(path);
-    return files.length === 0 ? undefined : { path, kind: 'log', log: await readLog(path, files, progress) };
+    const files = listWalFiles(path);
+    return files.length === 0 ? undefined : { path, kind: 'log', log: await readWal(path, files, progress) };
   } catch (error) {
     return { path, kind: 'unread', why: describeReadError(error, 'It') };
   }
@@ -46,9 +45,9 @@ function isMemberDirectory(directory: string): boolean {
   }
 }
 
-async function inspectFile(path: string, progress: OnProgress | undefined): Promise<Inspected> {
+async function inspectFile(path: string, progress: OnProgress | undefined): Promise<Inspection> {
   const name = basename(path);
-  if (isLogFile(name)) return { path, kind: 'log', log: await readLog(dirname(path), [name], progress) };
+  if (isWalFile(name)) return { path, kind: 'log', log: await readWal(dirname(path), [name], progress) };
   if (raftSnapshotName.test(name))
     return {
       path,
@@ -57,26 +56,26 @@ async function inspectFile(path: string, progress: OnProgress | undefined): Prom
     };
   const snapshot = await readSnapshot(path, { progress });
   if (snapshot.kind !== 'none') return { path, ...snapshot };
-  const { state, text, steps } = snapshot.why;
-  const failure = { broken: state === 'damaged', text: `${capitalised(text)}.`, steps };
+  const { state, text, steps } = snapshot.failure;
+  const failure = { broken: state === 'damaged', text: `${capitalize(text)}.`, steps };
   return { path, kind: 'unread', why: failure, packed: snapshot.packed };
 }
 
 /** Reads each part of `<data directory>/member` separately, so that a corrupt part does not hide the others. */
-async function inspectMember(directory: string, { walDir, progress }: InspectOptions): Promise<StoredMember> {
+async function inspectMember(directory: string, { walDir, progress }: InspectOptions): Promise<DataDirSummary> {
   const [snap, wal] = [join(directory, 'snap'), walDir ?? join(directory, 'wal')];
   const data = resolve(directory, basename(resolve(directory)) === 'member' ? '..' : '.');
   return {
     paths: { data, snap: resolve(snap), wal: resolve(wal) },
-    database: await tryRead<Database>(join(snap, 'db'), 'The database', async (path) => {
+    database: await tryRead<DatabaseSummary>(join(snap, 'db'), 'The database', async (path) => {
       // etcd does not decompress this file, so anything but a plain database prevents it from starting.
-      const foreign = await otherProgramAt(path);
+      const foreign = await detectForeignFile(path);
       if (foreign !== undefined) return { broken: true, text: `snap/db is not an etcd database: ${foreign.text}.` };
       return (await readDatabase(path, progress)) ?? describeInvalidDatabase(path);
     }),
-    log: await tryRead<Log>(wal, 'The WAL', async (path) => {
-      const files = logFilesIn(path);
-      return files.length === 0 ? undefined : readLog(path, files, progress);
+    log: await tryRead<WalSummary>(wal, 'The WAL', async (path) => {
+      const files = listWalFiles(path);
+      return files.length === 0 ? undefined : readWal(path, files, progress);
     }),
     snapshots: existsSync(snap) ? readRaftSnapshots(snap) : [],
     received: existsSync(snap) ? listReceivedDatabases(snap) : [],
@@ -86,8 +85,8 @@ async function inspectMember(directory: string, { walDir, progress }: InspectOpt
 async function tryRead<T>(
   path: string,
   subject: string,
-  read: (path: string) => Promise<T | Unread | undefined>,
-): Promise<T | Unread | undefined> {
+  read: (path: string) => Promise<T | UnreadableFile | undefined>,
+): Promise<T | UnreadableFile | undefined> {
   try {
     return await read(path);
   } catch (error) {
@@ -95,17 +94,20 @@ async function tryRead<T>(
   }
 }
 
-function describeInvalidDatabase(path: string): Unread {
+function describeInvalidDatabase(path: string): UnreadableFile {
   const name = join(basename(dirname(path)), basename(path));
   return statSync(path).size === 0
     ? { broken: true, text: `The file is empty: ${name}.` }
     : { broken: true, text: `This is not an etcd database, or its header is corrupt: ${name}.` };
 }
 
-function describeReadError(error: unknown, subject: string): Unread {
+function describeReadError(error: unknown, subject: string): UnreadableFile {
   const { code = '' } = error as NodeJS.ErrnoException;
   const advice = code === 'EACCES' ? ' Run as a user with read access (root on most hosts).' : '';
-  return { broken: false, text: `${subject} cannot be read: ${fileWords[code] ?? errorMessage(error)}.${advice}` };
+  return {
+    broken: false,
+    text: `${subject} cannot be read: ${fileErrorMessages[code] ?? errorMessage(error)}.${advice}`,
+  };
 }
 
 /** `<term>-<index>.snap`, 16 hex digits each. */
@@ -135,7 +137,7 @@ function listReceivedDatabases(directory: string): number[] {
 /** A raft snapshot has crc=1 and data=2. It holds the members and, up to etcd 3.5, the v2 store. */
 function isSnapshotIntact(path: string): boolean {
   try {
-    const { crc, data } = readMessage({ crc: unsigned32(1), data: bytes(2) }, readRegular(path));
+    const { crc, data } = decodeMessage({ crc: uint32(1), data: bytesField(2) }, readRegularFile(path));
     return data.length > 0 && crc32c(data) === crc;
   } catch {
     return false;

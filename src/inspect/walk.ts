@@ -1,22 +1,25 @@
 import { readdirSync, readSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { openRegular } from '../system/regular-file.ts';
+import { openRegularFile } from '../system/regular-file.ts';
 
 /** A file or directory found by a walk. Direct children have depth 1. */
-export type Met = { readonly path: string; readonly name: string; readonly stat: Stats; readonly depth: number };
+export type WalkEntry = { readonly path: string; readonly name: string; readonly stat: Stats; readonly depth: number };
 
 /** The parts that a walk skipped. `isUnfinished` means that it hit a limit. */
-export type Walked = { readonly denied: readonly string[]; readonly isUnfinished: boolean };
+export type WalkResult = { readonly denied: readonly string[]; readonly isUnfinished: boolean };
 
 const maxEntries = 20_000;
 const maxDepth = 12;
 const maxWalkMs = 3000;
 
 /** Visits each directory once, despite links. Sorts names in reverse, so that the newest dates come first. */
-export function* walk(directory: string, shouldEnter: (folder: Met) => boolean): Generator<Met, Walked> {
+export function* walkDirectory(
+  directory: string,
+  shouldEnter: (folder: WalkEntry) => boolean,
+): Generator<WalkEntry, WalkResult> {
   const endsAt = performance.now() + maxWalkMs;
   const toFileId = (stat: Stats | undefined) => `${stat?.dev} ${stat?.ino}`;
-  const seen = new Set([toFileId(statOf(directory))]);
+  const seen = new Set([toFileId(tryStatPath(directory))]);
   const denied = new Set<string>();
   const stack = [{ path: directory, depth: 0 }];
   let [entries, isUnfinished] = [0, false];
@@ -30,7 +33,7 @@ export function* walk(directory: string, shouldEnter: (folder: Met) => boolean):
         return undefined;
       }
     };
-    const children: Met[] = [];
+    const children: WalkEntry[] = [];
     for (const name of attempt(() => readdirSync(parent).toSorted().toReversed()) ?? []) {
       entries += 1;
       if (entries > maxEntries || performance.now() > endsAt) return { denied: [...denied], isUnfinished: true };
@@ -50,7 +53,7 @@ export function* walk(directory: string, shouldEnter: (folder: Met) => boolean):
 }
 
 /** Returns undefined if the path is missing or inaccessible. */
-export function statOf(path: string): Stats | undefined {
+export function tryStatPath(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
   } catch {
@@ -59,9 +62,9 @@ export function statOf(path: string): Stats | undefined {
 }
 
 /** Reads two pages of the usual size. Returns undefined if the file is unreadable. */
-export function firstBytesOf(path: string): Buffer | undefined {
+export function readFirstPages(path: string): Buffer | undefined {
   try {
-    using file = openRegular(path);
+    using file = openRegularFile(path);
     const bytes = Buffer.alloc(8192);
     return bytes.subarray(0, readSync(file.handle, bytes, 0, bytes.length, 0));
   } catch {

@@ -1,8 +1,8 @@
 import type { PollerOptions } from '../collector/poll/poller.ts';
 import type { ReplayOptions } from '../collector/recording/replay.ts';
-import type { Connection } from '../collector/wire/connection.ts';
+import type { Connection } from '../collector/transport/connection.ts';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
-import { asUsage, errorMessage, UsageError } from '../text/errors.ts';
+import { errorMessage, UsageError, withUsageErrors } from '../text/errors.ts';
 
 /** A source and its controls. Controls that do not apply to the source do nothing. */
 export type Feed = {
@@ -30,7 +30,7 @@ export type OpenEnricher = (connection: Connection) => Promise<{
 type FeedOptions = PollerOptions & { readonly enrich?: OpenEnricher | undefined };
 
 /** Polls once per interval, and sooner when a member exits. */
-export const liveFeed = (
+export const createLiveFeed = (
   connect: Connect,
   intervalSeconds: number,
   options?: Pick<FeedOptions, 'followsPods' | 'enrich'>,
@@ -42,7 +42,7 @@ const createPollerFeed =
   async () => {
     const [{ createPoller }, connection] = await Promise.all([import('../collector/poll/poller.ts'), connect()]);
     const enricher = await enrich?.(connection);
-    const poller = asUsage(() => createPoller(enricher?.connection ?? connection, options));
+    const poller = withUsageErrors(() => createPoller(enricher?.connection ?? connection, options));
     if (enricher === undefined) return { source: poller, ...poller };
     const source = {
       async *[Symbol.asyncIterator]() {
@@ -57,7 +57,7 @@ const createPollerFeed =
   };
 
 /** Polls for a few samples. Members get time to respond even at a short interval, twice per command timeout. */
-export const windowFeed = (
+export const createWindowFeed = (
   connect: Connect,
   intervalSeconds: number,
   commandTimeoutMs: number,
@@ -66,23 +66,23 @@ export const windowFeed = (
   createPollerFeed(connect, {
     intervalSeconds,
     enrich,
-    leastDeadlineMs: Math.min(longestAnswerMs, commandTimeoutMs / 2),
+    minDeadlineMs: Math.min(maxResponseMs, commandTimeoutMs / 2),
   });
 
 /** Polls Status only, so there are no metrics or rates. */
-export const quickFeed = (connect: Connect): OpenFeed =>
+export const createStatusFeed = (connect: Connect): OpenFeed =>
   createPollerFeed(connect, { intervalSeconds: 1, statusOnly: true });
 
 /** Even a member on a busy machine responds within this time. */
-export const longestAnswerMs = 2000;
+export const maxResponseMs = 2000;
 
-export const replayFeed =
+export const createReplayFeed =
   (file: string, options: ReplayOptions): OpenFeed =>
   async () => {
     const { createReplay } = await import('../collector/recording/replay.ts');
     const replay = createReplay(file, options);
     return {
-      source: { [Symbol.asyncIterator]: () => withUsageErrors(replay) },
+      source: { [Symbol.asyncIterator]: () => readWithUsageErrors(replay) },
       setInterval: () => {},
       sampleNow: () => {},
       setSpeed: replay.setSpeed,
@@ -90,7 +90,7 @@ export const replayFeed =
     };
   };
 
-async function* withUsageErrors(source: Source): AsyncGenerator<ClusterSample> {
+async function* readWithUsageErrors(source: Source): AsyncGenerator<ClusterSample> {
   try {
     yield* source;
   } catch (error) {

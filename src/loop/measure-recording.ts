@@ -2,10 +2,10 @@ import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { Finding } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { createGarbageCollection } from '../system/garbage.ts';
+import { createGarbageCollection } from '../system/garbage-collection.ts';
 import { canReadTwice } from '../system/regular-file.ts';
-import { errorLine, UsageError } from '../text/errors.ts';
-import { replayFeed } from './feed.ts';
+import { formatErrorLine, UsageError } from '../text/errors.ts';
+import { createReplayFeed } from './feed.ts';
 
 type ReplayOptions = MonitorOptions & {
   /** Samples after this time (ms since epoch) are ignored. */
@@ -39,11 +39,11 @@ async function replay(path: string, options: ReplayOptions, checkedMs: number | 
       monitor[method](sample);
       collectGarbage();
     } catch (error) {
-      process.stderr.write(errorLine(new Error(`derive: ${String(error)}`)));
+      process.stderr.write(formatErrorLine(new Error(`derive: ${String(error)}`)));
     }
   };
   let samples = 0;
-  for await (const sample of (await replayFeed(path, { speed: Number.POSITIVE_INFINITY })()).source) {
+  for await (const sample of (await createReplayFeed(path, { speed: Number.POSITIVE_INFINITY })()).source) {
     if (sample.at > (options.until ?? Number.POSITIVE_INFINITY)) {
       if (samples > 0) break;
       const start = new Date(sample.at).toISOString();

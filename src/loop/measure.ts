@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { errorLine } from '../text/errors.ts';
+import { formatErrorLine } from '../text/errors.ts';
 import type { Feed, OpenFeed } from './feed.ts';
 import { runLoop } from './loop.ts';
 
@@ -10,33 +10,33 @@ type MeasureOptions = MonitorOptions & {
   /** How many samples to take; undefined takes all until the source ends. */
   readonly samples: number | undefined;
   /** Extends sampling beyond `samples`. */
-  readonly more?: More | undefined;
+  readonly more?: SamplingExtension | undefined;
   /** How long to wait for the samples in ms; undefined waits until the source ends. */
   readonly limitMs: number | undefined;
   /** Whether waiting for the next sample is pointless. It is then taken early, to confirm this one. */
   readonly isFutile?: ((view: ClusterView) => boolean) | undefined;
   /** Called after each sample with the count so far, and whether sampling is being extended. */
-  readonly taken?: ((samples: number, isExtended: boolean) => void) | undefined;
+  readonly onSample?: ((samples: number, isExtended: boolean) => void) | undefined;
 };
 
-export type More = {
-  readonly needed: (view: ClusterView) => boolean;
+export type SamplingExtension = {
+  readonly isNeeded: (view: ClusterView) => boolean;
   /** Adds outside data to a view before `needed` sees it. It can request the next sample early. */
   readonly refine?: ((view: ClusterView, sampleNow: () => void) => ClusterView) | undefined;
-  readonly ms: number;
+  readonly maxMs: number;
   /** The interval during the extension. Unchanged by default. */
-  readonly everySeconds?: number | undefined;
+  readonly intervalSeconds?: number | undefined;
 };
 
 /** Leaves time for the probes of the peer ports, which run between samples. */
 const confirmAfterMs = 500;
 
 /** Samples a feed and returns the last view, or undefined if no sample arrived in time. */
-export async function measure(open: OpenFeed, options: MeasureOptions): Promise<ClusterView | undefined> {
+export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promise<ClusterView | undefined> {
   const monitor = createMonitor(options);
   const done = new AbortController();
   const failed = (step: string, error: unknown) =>
-    process.stderr.write(errorLine(new Error(`${step}: ${String(error)}`)));
+    process.stderr.write(formatErrorLine(new Error(`${step}: ${String(error)}`)));
   let samples = 0;
   let wasFutile = false;
   let latest: ClusterView | undefined;
@@ -44,7 +44,7 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
   const hasEnough = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
   const waitForLimit = async (ms: number) => {
     await pause(ms, undefined, { ref: false });
-    if (hasEnough() && options.more !== undefined) await pause(options.more.ms, undefined, { ref: false });
+    if (hasEnough() && options.more !== undefined) await pause(options.more.maxMs, undefined, { ref: false });
   };
   const take = (sample: ClusterSample) => {
     const pushed = monitor.push(sample);
@@ -55,16 +55,16 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
     if (isFutile && !hasEnough()) setTimeout(() => feed?.sampleNow(), confirmAfterMs).unref();
     const view = (hasEnough() && options.more?.refine?.(pushed, () => feed?.sampleNow())) || pushed;
     latest = view;
-    const more = hasEnough() && options.more?.needed(view) === true ? options.more : undefined;
-    options.taken?.(samples, more !== undefined);
+    const more = hasEnough() && options.more?.isNeeded(view) === true ? options.more : undefined;
+    options.onSample?.(samples, more !== undefined);
     // An unresponsive member can delay a sample past its interval, so the next one would miss the time limit.
     const isOverdue = options.limitMs !== undefined && performance.now() > sample.mono + sample.intervalSeconds * 1000;
     if (hasEnough()) extendOrStop(more);
     else if (isOverdue && !isFutile) feed?.sampleNow();
   };
-  const extendOrStop = (more: More | undefined) => {
+  const extendOrStop = (more: SamplingExtension | undefined) => {
     if (more === undefined) done.abort();
-    else if (more.everySeconds !== undefined) feed?.setInterval(more.everySeconds);
+    else if (more.intervalSeconds !== undefined) feed?.setInterval(more.intervalSeconds);
   };
   const run = async () => {
     feed = await open();

@@ -1,6 +1,6 @@
 import type { Monitor } from '../model/monitor.ts';
 import type { ClusterSample, Mark, Source } from '../model/sample/sample.ts';
-import { createGarbageCollection } from '../system/garbage.ts';
+import { createGarbageCollection } from '../system/garbage-collection.ts';
 import { errorMessage } from '../text/errors.ts';
 import type { Feed, OpenFeed } from './feed.ts';
 import { runLoop } from './loop.ts';

@@ -1,25 +1,25 @@
-import { type AlertDelay, waitOf } from './alerts/alert-delay.ts';
-import { createAlerts } from './alerts/alerts.ts';
-import { eventsOf } from './alerts/event-log.ts';
-import type { RulesOption } from './basics/rules-option.ts';
-import { judgeFindings } from './causes/judge-findings.ts';
-import type { ChecksContext } from './checks/check.ts';
+import { type AlertDelay, getAlertDelay } from './alerts/alert-delay.ts';
+import { createAlertTracker } from './alerts/alerts.ts';
+import { deriveEvents } from './alerts/event-log.ts';
+import { assessFindings } from './causes/assess-findings.ts';
+import type { SharedCheckContext } from './checks/check.ts';
 import { evaluateChecks } from './checks/evaluate-checks.ts';
-import { commandsFor } from './commands/commands.ts';
+import { createCommands } from './commands/commands.ts';
 import type { DistributionId } from './commands/distributions.ts';
 import type { ConnectionSettings } from './commands/etcdctl.ts';
-import { createHappenings } from './happenings/happenings.ts';
+import type { RulesOption } from './core/option-values.ts';
 import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
 import { createValueChanges } from './history/value-changes.ts';
-import { changedBounds, levelsWith, type Thresholds } from './metrics/thresholds.ts';
+import { createLevelsLookup, getLevelOverrides, type Thresholds } from './metrics/thresholds.ts';
 import { createTrends, type Trend, type TrendRequest } from './metrics/trends.ts';
-import { createRuleEvaluator, type RuleJudgement } from './rules/rule-findings.ts';
-import { ruleSetOf } from './rules/rule-sets.ts';
+import { createRuleEvaluator, type RuleResults } from './rules/rule-findings.ts';
+import { getRuleSet } from './rules/rule-sets.ts';
 import type { ClusterSample } from './sample/sample.ts';
+import { createTimelineBuilder } from './timeline/timeline.ts';
 import { deriveFacts } from './view/derive-view.ts';
 import type { Alert, EventEntry } from './view/finding.ts';
-import type { Happening } from './view/happening.ts';
+import type { TimelineEntry } from './view/timeline-entry.ts';
 import type { ClusterView } from './view/view.ts';
 
 export type MonitorOptions = {
@@ -37,7 +37,7 @@ export type MonitorOptions = {
   readonly distribution?: DistributionId | undefined;
   /** Connection settings for suggested commands. */
   readonly reach?: ConnectionSettings | undefined;
-  readonly getLocalId?: (() => ChecksContext['localId']) | undefined;
+  readonly getLocalId?: (() => SharedCheckContext['localId']) | undefined;
 };
 
 /** Turns samples into views, and retains the samples, alerts and events. Samples are numbered from 0. */
@@ -68,20 +68,20 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const { thresholds } = options;
   const rules = options.rules === 'etcdoc' ? undefined : options.rules;
   // Checks can run on any moment. Rules must see every sample in order, so their results are kept.
-  const evaluateRules = rules && createRuleEvaluator(ruleSetOf(rules), options.rulesStepSeconds);
-  const ruleResults = createValueChanges<RuleJudgement>((a, b) => a === b, Number.POSITIVE_INFINITY);
+  const evaluateRules = rules && createRuleEvaluator(getRuleSet(rules), options.rulesStepSeconds);
+  const ruleResults = createValueChanges<RuleResults>((a, b) => a === b, Number.POSITIVE_INFINITY);
   const history = createHistory(options.memberSamples);
-  const computeTrend = createTrends(thresholds?.ownMetrics);
+  const computeTrend = createTrends(thresholds?.customMetrics);
   // A rule set applies its own `for` delay.
-  const alerts = createAlerts(rules === undefined ? options.alertDelay : 'none');
+  const alerts = createAlertTracker(rules === undefined ? options.alertDelay : 'none');
   /** The alerts at each sample. The lists are immutable, so they are compared by reference. */
   const alertLists = createValueChanges<readonly Alert[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
-  const updateTimeline = createHappenings();
-  const timelines = createValueChanges<readonly Happening[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
+  const updateTimeline = createTimelineBuilder();
+  const timelines = createValueChanges<readonly TimelineEntry[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
   let events: readonly { readonly number: number; readonly entry: EventEntry }[] = [];
   let newestFirst: readonly EventEntry[] = [];
-  const getLevels = levelsWith(thresholds);
-  const bounds = changedBounds(thresholds);
+  const getLevels = createLevelsLookup(thresholds);
+  const bounds = getLevelOverrides(thresholds);
   let windowSeconds = options.windowSeconds;
   /** The most recently requested view of an earlier moment. */
   let cachedPast: { readonly number: number; readonly view: ClusterView } | undefined;
@@ -89,13 +89,13 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
 
   function deriveView(moment: Moment): ClusterView {
     const number = moment.sampleNumber;
-    const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds?.ownMetrics);
-    const commands = commandsFor(options.distribution, options.reach, facts);
+    const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds?.customMetrics);
+    const commands = createCommands(options.distribution, options.reach, facts);
     const currentAlerts = alertLists.at(number)?.value ?? [];
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.
     const previousAlerts = alertLists.at(number - 1)?.value ?? [];
     const localId = options.getLocalId?.();
-    const checksContext = { moment, levelsOf: getLevels, alerts: previousAlerts, etcdctl: commands.etcdctl, localId };
+    const checksContext = { moment, getLevels, alerts: previousAlerts, etcdctl: commands.etcdctl, localId };
     const { findings, unmeasured } = ruleResults.at(number)?.value ?? evaluateChecks(facts, checksContext, thresholds);
     const context = { moment, view: facts, findings, alerts: previousAlerts, commands };
     return {
@@ -104,11 +104,11 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       bounds,
       waits: rules === undefined ? thresholds?.waits : undefined,
       flags: options.reach?.envFlags,
-      ...judgeFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
+      ...assessFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
       unmeasured,
       alerts: currentAlerts,
       events: listEventsUpTo(number),
-      happenings: timelines.at(number)?.value,
+      timeline: timelines.at(number)?.value,
     };
   }
 
@@ -134,20 +134,20 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       const number = moment.sampleNumber;
       const derived = deriveView(moment);
       const changes = alerts.update(derived, derived.findings, moment.mono, (finding, defaultWait) =>
-        waitOf(finding, derived, defaultWait),
+        getAlertDelay(finding, derived, defaultWait),
       );
       alertLists.record(moment, alerts.list);
       alertLists.forgetBefore(history.oldest);
-      const entries = eventsOf(moment, previous, changes, derived.causes);
+      const entries = deriveEvents(moment, previous, changes, derived.causes);
       if (entries.length > 0) {
         events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-maxEvents);
         newestFirst = events.map(({ entry }) => entry).reverse();
       }
       const view = { ...derived, alerts: alerts.list, events: listEventsUpTo(number) };
-      const happenings = updateTimeline({ moment, view, events: entries });
-      timelines.record(moment, happenings);
+      const timeline = updateTimeline({ moment, view, events: entries });
+      timelines.record(moment, timeline);
       timelines.forgetBefore(history.oldest);
-      latest = { ...view, happenings };
+      latest = { ...view, timeline };
       cachedPast = undefined;
       return latest;
     },

@@ -1,32 +1,32 @@
 import {
   type ActionResult,
+  formatActionSummary,
   type MemberHealth,
   type MemberStates,
   type StepOutcome,
-  wholeSummary,
 } from '../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/actions/plan.ts';
-import { planStepText } from '../model/actions/steps.ts';
-import { formatBytes, formatSeconds } from '../model/basics/format.ts';
-import type { ActionId } from '../model/basics/screen-options.ts';
-import { isGiven, type Step, stepText } from '../model/basics/step.ts';
-import { clean, cleanLines, jsonText, type PrintableText } from '../text/clean.ts';
-import { paragraph, stepParagraph } from './paragraph.ts';
-import { stamp } from './table.ts';
+import { describePlanStep } from '../model/actions/steps.ts';
+import type { ActionId } from '../model/core/option-values.ts';
+import { formatStep, isPresent, type Step } from '../model/core/step.ts';
+import { clean, cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
+import { formatBytes, formatSeconds } from '../util/format.ts';
+import { formatRfc3339 } from './table.ts';
+import { wrapParagraph, wrapStep } from './text-layout.ts';
 
-export function planText({ title, steps, skipped = [], cautions }: ActionPlan): PrintableText {
+export function formatPlan({ title, steps, skipped = [], cautions }: ActionPlan): PrintableText {
   const [first, ...others] = steps;
   const isSingleStep = first !== undefined && others.length === 0;
   return cleanLines(
     [
-      paragraph(isSingleStep ? planStepText(first) : title, 'Plan: '),
-      ...(isSingleStep ? [] : steps.map((step, i) => paragraph(planStepText(step), `  ${i + 1}. `))),
-      ...[...skipped, ...cautions].map((text) => paragraph(text, '- ')),
+      wrapParagraph(isSingleStep ? describePlanStep(first) : title, 'Plan: '),
+      ...(isSingleStep ? [] : steps.map((step, i) => wrapParagraph(describePlanStep(step), `  ${i + 1}. `))),
+      ...[...skipped, ...cautions].map((text) => wrapParagraph(text, '- ')),
     ].join(''),
   );
 }
 
-const outcomeLabels: Readonly<Record<StepOutcome['how'], string>> = {
+const outcomeLabels: Readonly<Record<StepOutcome['status'], string>> = {
   done: 'done',
   skipped: 'skipped',
   failed: 'FAILED',
@@ -34,16 +34,16 @@ const outcomeLabels: Readonly<Record<StepOutcome['how'], string>> = {
 };
 
 /** Pass `at` to add a timestamp for unattended runs. */
-export const runLine = (label: string, text: string, at?: number): PrintableText =>
-  cleanLines(`${at === undefined ? '' : `${stamp(at)} `}${label.padEnd(8)}${clean(text)}\n`);
+export const formatRunLine = (label: string, text: string, at?: number): PrintableText =>
+  cleanLines(`${at === undefined ? '' : `${formatRfc3339(at)} `}${label.padEnd(8)}${clean(text)}\n`);
 
-export const outcomeText = ({ how, text }: StepOutcome, at?: number): PrintableText =>
-  runLine(outcomeLabels[how], text, at);
+export const formatStepOutcome = ({ status, text }: StepOutcome, at?: number): PrintableText =>
+  formatRunLine(outcomeLabels[status], text, at);
 
 /** Replaces the live progress line when the output is a log. */
-export const waitingText = (reason: string, at: number): PrintableText => runLine('waiting', reason, at);
+export const formatWaitingLine = (reason: string, at: number): PrintableText => formatRunLine('waiting', reason, at);
 
-const resultLabels: Readonly<Record<ActionResult['how'], string>> = {
+const resultLabels: Readonly<Record<ActionResult['status'], string>> = {
   done: 'OK',
   failed: 'FAILED',
   stopped: 'FAILED',
@@ -51,31 +51,31 @@ const resultLabels: Readonly<Record<ActionResult['how'], string>> = {
   unknown: 'UNKNOWN',
 };
 
-export const resultText = ({ how, summary, next, plan }: ActionResult): PrintableText =>
-  cleanLines(formatWithAdvice(summary, next, `${resultLabels[how]} ${plan.action}: `));
+export const formatActionResult = ({ status, summary, next, plan }: ActionResult): PrintableText =>
+  cleanLines(formatWithAdvice(summary, next, `${resultLabels[status]} ${plan.action}: `));
 
-export function noPlanText(action: string, { kind, because, first }: NoPlan): PrintableText {
+export function formatNoPlan(action: string, { kind, reason, advice }: NoPlan): PrintableText {
   const label = { refused: 'REFUSED', nothing: 'OK', unknown: 'UNKNOWN' }[kind];
   const prefix = `${label} ${action}: `;
-  const message = kind === 'nothing' ? `nothing to do: ${because}` : `nothing was changed: ${because}`;
-  return cleanLines(formatWithAdvice(message, first, prefix));
+  const message = kind === 'nothing' ? `nothing to do: ${reason}` : `nothing was changed: ${reason}`;
+  return cleanLines(formatWithAdvice(message, advice, prefix));
 }
 
 /** Puts a command on its own lines, so that it can be pasted. */
 function formatWithAdvice(text: string, advice: Step | undefined, prefix: string): string {
-  if (advice === undefined) return paragraph(text, prefix);
-  if (typeof advice === 'string') return paragraph(`${text}; ${advice}`, prefix);
+  if (advice === undefined) return wrapParagraph(text, prefix);
+  if (typeof advice === 'string') return wrapParagraph(`${text}; ${advice}`, prefix);
   const { where, ...command } = advice;
-  return paragraph(`${text}; ${where}:`, prefix) + stepParagraph(command, '  ');
+  return wrapParagraph(`${text}; ${where}:`, prefix) + wrapStep(command, '  ');
 }
 
 /** `planned` results from --dry-run, and `declined` from a missing confirmation. */
-export type ActionEnd = ActionResult['how'] | NoPlan['kind'] | 'planned' | 'declined';
+export type ActionStatus = ActionResult['status'] | NoPlan['kind'] | 'planned' | 'declined';
 
 type ActionReport = {
   readonly action: ActionId;
   readonly at: number;
-  readonly how: ActionEnd;
+  readonly how: ActionStatus;
   readonly exitCode: number;
   readonly planned: ActionPlan | NoPlan;
   readonly result?: ActionResult | undefined;
@@ -83,21 +83,30 @@ type ActionReport = {
   readonly note?: string | undefined;
 };
 
-export function actionJson({ action, at, how, exitCode, planned, result, members, note }: ActionReport): PrintableText {
+export function formatActionJson({
+  action,
+  at,
+  how,
+  exitCode,
+  planned,
+  result,
+  members,
+  note,
+}: ActionReport): PrintableText {
   const plan = isPlan(planned) ? planned : undefined;
-  return jsonText(
+  return formatJson(
     {
       schema: 'etcdoc.action/v1',
       at: new Date(at).toISOString(),
       action,
       result: how,
       exitCode,
-      summary: (result && wholeSummary(result)) ?? (isPlan(planned) ? planned.title : planned.because),
-      next: isPlan(planned) ? null : planned.first === undefined ? null : stepText(planned.first),
+      summary: (result && formatActionSummary(result)) ?? (isPlan(planned) ? planned.title : planned.reason),
+      next: isPlan(planned) ? null : planned.advice === undefined ? null : formatStep(planned.advice),
       plan: (plan?.steps ?? []).map(toStepJson),
       cautions: plan?.cautions ?? [],
       skipped: plan?.skipped ?? [],
-      steps: (result?.outcomes ?? []).map(({ step, how: status, text, seconds, bytes }) => ({
+      steps: (result?.outcomes ?? []).map(({ step, status, text, seconds, bytes }) => ({
         ...toStepJson(step),
         result: status,
         text,
@@ -105,9 +114,9 @@ export function actionJson({ action, at, how, exitCode, planned, result, members
         bytesBefore: bytes?.before ?? null,
         bytesAfter: bytes?.after ?? null,
       })),
-      notDone: (result?.left ?? []).map(toStepJson),
+      notDone: (result?.remaining ?? []).map(toStepJson),
       ...(note !== undefined && { note }),
-      ...(members && { members: memberStatesJson(members) }),
+      ...(members && { members: toMemberStatesJson(members) }),
     },
     2,
   );
@@ -116,7 +125,7 @@ export function actionJson({ action, at, how, exitCode, planned, result, members
 const toStepJson = (step: PlanStep) => ({
   kind: step.kind,
   member: 'member' in step ? step.member.label : null,
-  text: planStepText(step),
+  text: describePlanStep(step),
 });
 
 const healthLabels: Readonly<Record<MemberHealth['health'], string>> = {
@@ -126,8 +135,8 @@ const healthLabels: Readonly<Record<MemberHealth['health'], string>> = {
 };
 
 /** Uses one line per member, so that grepping a log for its name finds everything. */
-export function memberStateText({ id, label, health, problem, seconds, status, leader }: MemberHealth): string {
-  const detail = [seconds !== undefined && `read in ${formatSeconds(seconds)}`, problem].filter(isGiven).join('; ');
+export function formatMemberHealth({ id, label, health, problem, seconds, status, leader }: MemberHealth): string {
+  const detail = [seconds !== undefined && `read in ${formatSeconds(seconds)}`, problem].filter(isPresent).join('; ');
   const facts = status && [
     `leader ${leader ?? 'none'}`,
     `revision ${status.revision}`,
@@ -136,11 +145,11 @@ export function memberStateText({ id, label, health, problem, seconds, status, l
     `size ${formatBytes(status.dbSizeBytes)}`,
     status.dbInUseBytes !== undefined && `in use ${formatBytes(status.dbInUseBytes)}`,
   ];
-  return `${label} ${healthLabels[health]} (${detail}): ${[`id ${id}`, ...(facts ?? [])].filter(isGiven).join(', ')}`;
+  return `${label} ${healthLabels[health]} (${detail}): ${[`id ${id}`, ...(facts ?? [])].filter(isPresent).join(', ')}`;
 }
 
 /** IDs are hex strings, the revision, term and index are decimal strings, and unknown values are null. */
-export const memberStatesJson = ({ before, after }: MemberStates) => ({
+const toMemberStatesJson = ({ before, after }: MemberStates) => ({
   before: before?.map(toHealthJson) ?? null,
   after: after?.map(toHealthJson) ?? null,
 });

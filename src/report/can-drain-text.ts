@@ -1,10 +1,10 @@
-import { formatDuration } from '../model/basics/format.ts';
-import type { Drain, DrainAnswer } from '../model/maintenance/can-drain.ts';
-import { refusalOf, refusedErrors } from '../model/sample/refusal.ts';
-import { causeText } from '../model/view/cause.ts';
+import type { DrainAnswer, DrainAssessment } from '../model/maintenance/can-drain.ts';
+import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
+import { formatCause } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { clean, cleanLines, type PrintableText } from '../text/clean.ts';
-import { paragraph, stepParagraph } from './paragraph.ts';
+import { formatDuration } from '../util/format.ts';
+import { wrapParagraph, wrapStep } from './text-layout.ts';
 
 const answerLabels: Readonly<Record<DrainAnswer, string>> = {
   yes: 'YES',
@@ -15,36 +15,43 @@ const answerLabels: Readonly<Record<DrainAnswer, string>> = {
 };
 
 /** The result of `--can-drain` if no member was found. */
-export function noMemberText(view: ClusterView): PrintableText {
-  const [refused] = refusedErrors(view);
+export function formatNoMember(view: ClusterView): PrintableText {
+  const [refused] = listAuthErrors(view);
   if (refused !== undefined) {
-    const { why, remedy } = refusalOf(refused);
-    return cleanLines([paragraph(why, 'UNKNOWN: '), stepParagraph(remedy, '  first: ')].join(''));
+    const { reason, remedy } = explainDenial(refused);
+    return cleanLines([wrapParagraph(reason, 'UNKNOWN: '), wrapStep(remedy, '  first: ')].join(''));
   }
   const [worst] = view.causes;
-  const detail = worst === undefined ? '' : `. ${causeText(worst)}`;
+  const detail = worst === undefined ? '' : `. ${formatCause(worst)}`;
   const [first] = worst?.next ?? [];
   return cleanLines(
     [
-      paragraph(`no member was found${detail}`, 'UNKNOWN: '),
-      first === undefined ? '' : stepParagraph(first, '  first: '),
+      wrapParagraph(`no member was found${detail}`, 'UNKNOWN: '),
+      first === undefined ? '' : wrapStep(first, '  first: '),
     ].join(''),
   );
 }
 
-export function canDrainText(drains: readonly Drain[]): PrintableText {
+export function formatDrainAnswers(drains: readonly DrainAssessment[]): PrintableText {
   const answers = drains.flatMap(({ label, leader, answer, reasons, first }) => [
-    paragraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
-    ...first.map((text) => stepParagraph(text, '  first: ')),
+    wrapParagraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
+    ...first.map((text) => wrapStep(text, '  first: ')),
   ]);
   return cleanLines(answers.join(''));
 }
 
 /** Progress output while waiting for a member to become safe to stop. */
-export function notYetText({ label, answer, brief, secondsLeft, isTransient, first }: Drain): PrintableText {
+export function formatDrainProgress({
+  label,
+  answer,
+  brief,
+  secondsLeft,
+  isTransient,
+  first,
+}: DrainAssessment): PrintableText {
   const remaining = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
   const steps = first
     .filter((step) => !isTransient || typeof step === 'object')
-    .map((step) => stepParagraph(step, '  first: '));
+    .map((step) => wrapStep(step, '  first: '));
   return cleanLines([clean(`${label}: ${answerLabels[answer]}, ${brief}${remaining}`), '\n', ...steps].join(''));
 }

@@ -3,7 +3,7 @@ import { type Cause, type CauseId, formerCauseNames } from '../model/view/cause.
 type NamedCause = { readonly cause: Cause; readonly name: string; readonly formerNameOf?: CauseId | undefined };
 
 /** Lists every cause, then repeats renamed causes under their former names for backward compatibility. */
-export function underAllNames(causes: readonly Cause[]): readonly NamedCause[] {
+export function addCauseAliases(causes: readonly Cause[]): readonly NamedCause[] {
   const former = causes.flatMap((cause): NamedCause[] => {
     const name = formerCauseNames[cause.cause];
     return name === undefined ? [] : [{ cause, name, formerNameOf: cause.cause }];

@@ -1,17 +1,17 @@
-import type { CheckId } from '../model/basics/check-id.ts';
-import { firstFew } from '../model/basics/did-you-mean.ts';
-import { formatDuration, formatValue, plural } from '../model/basics/format.ts';
-import { hasNoQuota, type Unknown, unknownReasons } from '../model/basics/reading.ts';
-import { type Severity, severityWords } from '../model/basics/severity.ts';
-import { type Check, whyUnknown } from '../model/checks/check.ts';
-import { checksWith } from '../model/checks/own-limits.ts';
-import { type AnyMetricId, metricOf, readingOf } from '../model/metrics/own-metrics.ts';
-import { metricIds, registry } from '../model/metrics/registry.ts';
-import { type Access, refusesStatus } from '../model/sample/access.ts';
-import { whyRefused } from '../model/sample/refusal.ts';
+import { type Check, explainUnknownMetric } from '../model/checks/check.ts';
+import { listChecks } from '../model/checks/custom-thresholds.ts';
+import type { CheckId } from '../model/core/check-id.ts';
+import { hasNoQuota, type UnknownValue, unknownReasons } from '../model/core/reading.ts';
+import { type Severity, severityLabels } from '../model/core/severity.ts';
+import { type AnyMetricId, getMetric, getReading } from '../model/metrics/custom-metrics.ts';
+import { metricIds, metricRegistry } from '../model/metrics/registry.ts';
+import { type Access, isStatusDenied } from '../model/sample/access.ts';
+import { findDenialReason } from '../model/sample/connection-errors.ts';
 import type { UnmeasuredCheck } from '../model/view/finding.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
-import { paragraph } from './paragraph.ts';
+import { formatDuration, formatValue, plural } from '../util/format.ts';
+import { joinFirstFew } from '../util/strings.ts';
+import { wrapParagraph } from './text-layout.ts';
 
 /** `part` passed where it could be measured, `unknown` was not measured, and `off` is disabled or not applicable. */
 type CheckState = Severity | 'pass' | 'part' | 'unknown' | 'off';
@@ -20,24 +20,24 @@ export type CheckResult = {
   readonly check: Check;
   readonly state: CheckState;
   readonly unmeasured: readonly UnmeasuredCheck[];
-  readonly offBecause?: string | undefined;
+  readonly offReason?: string | undefined;
 };
 
 /** Returns a result for every check, in definition order. */
-export function checkResults(view: ClusterView, off: ReadonlyMap<CheckId, string> = new Map()): CheckResult[] {
-  return checksWith(view.bounds).map((check) => {
+export function listCheckResults(view: ClusterView, off: ReadonlyMap<CheckId, string> = new Map()): CheckResult[] {
+  return listChecks(view.bounds).map((check) => {
     const offReason = off.get(check.id) ?? (isThresholdMissing(check, view) ? noThreshold : undefined);
-    if (offReason !== undefined) return { check, state: 'off', unmeasured: [], offBecause: offReason };
+    if (offReason !== undefined) return { check, state: 'off', unmeasured: [], offReason };
     const reported = (view.unmeasured ?? []).filter((entry) => entry.check === check.id);
     const unmeasured =
       reported.length === 0 && view.members.every(({ access }) => access === 'down')
-        ? [toUnreachable(check, whyRefused(view))]
+        ? [toUnreachable(check, findDenialReason(view))]
         : reported;
     const state = deriveCheckState(check.id, view, unmeasured);
     const notApplicable = state === 'pass' ? check.notApplicable?.(view.members) : undefined;
     return notApplicable === undefined
       ? { check, state, unmeasured }
-      : { check, state: 'off', unmeasured, offBecause: notApplicable };
+      : { check, state: 'off', unmeasured, offReason: notApplicable };
   });
 }
 
@@ -62,14 +62,14 @@ const toUnreachable = ({ id }: Check, text = 'all members are unreachable'): Unm
 function isThresholdMissing({ metric }: Check, view: ClusterView): boolean {
   // A rule set has its own thresholds.
   if (metric === undefined || view.rules !== undefined) return false;
-  const entry = metricOf(view, metric);
+  const entry = getMetric(view, metric);
   return entry.check !== undefined && entry.levels === undefined && view.bounds?.[metric] === undefined;
 }
 
 const noThreshold = 'no threshold is set';
 
 const stateLabels: Readonly<Record<CheckState, string>> = {
-  ...severityWords,
+  ...severityLabels,
   pass: 'PASS',
   part: 'PART',
   unknown: '?',
@@ -77,10 +77,10 @@ const stateLabels: Readonly<Record<CheckState, string>> = {
 };
 
 /** Formats one line per check, with its result, the values it read and anything it could not measure. */
-export function checkList(view: ClusterView, results: readonly CheckResult[]): string {
+export function formatCheckList(view: ClusterView, results: readonly CheckResult[]): string {
   return results
     .map((result) =>
-      paragraph(
+      wrapParagraph(
         [result.check.id, ...describeResult(view, result)].join('; '),
         `  ${stateLabels[result.state].padEnd(4)} `,
       ),
@@ -88,7 +88,7 @@ export function checkList(view: ClusterView, results: readonly CheckResult[]): s
     .join('');
 }
 
-function describeResult(view: ClusterView, { check, state, unmeasured, offBecause: offReason }: CheckResult): string[] {
+function describeResult(view: ClusterView, { check, state, unmeasured, offReason }: CheckResult): string[] {
   if (offReason !== undefined) return [offReason];
   const measured =
     state === 'unknown'
@@ -108,9 +108,9 @@ function describeResult(view: ClusterView, { check, state, unmeasured, offBecaus
 }
 
 /** For example, "certificate expiry cp-1 364d left, cp-2 20d left". */
-function formatObservations({ members, at }: ClusterView, { title, shows }: Check): string | undefined {
+function formatObservations({ members, at }: ClusterView, { title, formatPassed }: Check): string | undefined {
   const observations = members.flatMap((member) => {
-    const text = shows?.(member, at);
+    const text = formatPassed?.(member, at);
     return text === undefined ? [] : [`${member.label} ${text}`];
   });
   return observations.length === 0 ? undefined : `${title} ${observations.join(', ')}`;
@@ -118,10 +118,10 @@ function formatObservations({ members, at }: ClusterView, { title, shows }: Chec
 
 /** For example, "cp-1 2 ms, cp-2 3 ms" after the metric's title. */
 function formatMetricValues(view: ClusterView, id: AnyMetricId): string {
-  const { title, unit } = metricOf(view, id);
+  const { title, unit } = getMetric(view, id);
   const values = view.members.flatMap((member) => {
     const { label } = member;
-    const { value, unknown } = readingOf(member, id);
+    const { value, unknown } = getReading(member, id);
     if (hasNoQuota({ unknown })) return [`${label} none`];
     return value === undefined ? [] : [`${label} ${formatValue(value, unit)}`];
   });
@@ -132,14 +132,14 @@ function formatMetricValues(view: ClusterView, id: AnyMetricId): string {
  * Explains which data is missing and how to get it. Unless `verbose` is set, omits the gaps that are normal for a new,
  * idle or older cluster. `samples` is the number of samples used, if known.
  */
-export function notMeasured(
+export function explainMissingData(
   view: ClusterView,
   results: readonly CheckResult[],
   samples: number | undefined,
   verbose = false,
 ): readonly string[] {
   const lines: string[] = [];
-  const refused = view.members.length === 0 ? whyRefused(view) : undefined;
+  const refused = view.members.length === 0 ? findDenialReason(view) : undefined;
   if (refused !== undefined) lines.push(`Nothing was measured: ${refused}.`);
   else if (view.members.length === 0) lines.push(noMember);
   // If the member list is known, each member gets its own line below.
@@ -166,11 +166,11 @@ const oneSample =
 const hasApi = ({ access }: MemberView): boolean => access === 'full' || access === 'api-only';
 
 /** Explains why a member is only partly measured, or refers to the finding that does. */
-function describeAccessProblem(view: ClusterView, { id, label, access, trouble, sample }: MemberView) {
-  if (refusesStatus(sample)) return { name: label, text: trouble ?? access };
+function describeAccessProblem(view: ClusterView, { id, label, access, problem, sample }: MemberView) {
+  if (isStatusDenied(sample)) return { name: label, text: problem ?? access };
   const hasFinding = view.findings.some(({ subject, check }) => subject === id && accessChecks.has(check));
   const missing = missingByAccess[access];
-  return { name: label, text: hasFinding ? `${missing} (see FINDINGS)` : (trouble ?? access) };
+  return { name: label, text: hasFinding ? `${missing} (see FINDINGS)` : (problem ?? access) };
 }
 
 const missingByAccess: Readonly<Record<Access, string>> = {
@@ -200,7 +200,7 @@ function describeUnmeasuredChecks(view: ClusterView, results: readonly CheckResu
   const groups = [...Map.groupBy(reasons, ({ text }) => text)].sort(([, a], [, b]) => b.length - a.length);
   const shown = groups.slice(0, maxReasons).map(([text, group]) => {
     const ids = group.map(({ id }) => id);
-    return `${text}${text === moreHistory ? formatLongestWait(group) : ''}: ${firstFew(ids, maxIds)}`;
+    return `${text}${text === moreHistory ? formatLongestWait(group) : ''}: ${joinFirstFew(ids, maxIds)}`;
   });
   const omitted = groups.slice(maxReasons).flatMap(([, group]) => group).length;
   if (omitted === 0) return shown;
@@ -229,7 +229,7 @@ function describeUnknownReadings({ members }: ClusterView): string[] {
     const reasons = metricIds.flatMap((id) => {
       const { value, unknown } = readings[id];
       if (value !== undefined || !unknown || ignoredReasons.has(unknown.reason)) return [];
-      return [{ why: whyUnknown(id, unknown).text, title: registry[id].title }];
+      return [{ why: explainUnknownMetric(id, unknown).text, title: metricRegistry[id].title }];
     });
     return [...Map.groupBy(reasons, ({ why }) => why)].map(([why, group]) => ({
       name: label,
@@ -240,4 +240,9 @@ function describeUnknownReadings({ members }: ClusterView): string[] {
 }
 
 /** The member's own line covers the first two. A missing quota and missing host metrics are normal. */
-const ignoredReasons: ReadonlySet<Unknown['reason']> = new Set(['down', 'no-metrics', 'no-quota', 'no-host'] as const);
+const ignoredReasons: ReadonlySet<UnknownValue['reason']> = new Set([
+  'down',
+  'no-metrics',
+  'no-quota',
+  'no-host',
+] as const);

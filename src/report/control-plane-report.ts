@@ -1,16 +1,16 @@
-import { controlPlaneLines } from '../model/view/control-plane.ts';
+import { describeControlPlane } from '../model/view/control-plane.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { paragraph } from './paragraph.ts';
+import { wrapParagraph } from './text-layout.ts';
 
 /** One line each for the API servers, scheduler and controller manager. Returns '' if etcd has no such leases. */
-export function controlPlaneText({ controlPlane, at }: ClusterView): string {
-  const lines = controlPlaneLines(controlPlane, at);
+export function formatControlPlane({ controlPlane, at }: ClusterView): string {
+  const lines = describeControlPlane(controlPlane, at);
   const titleWidth = Math.max(0, ...lines.map(([title]) => title.length));
-  return lines.map(([title, text]) => paragraph(text, `  ${title.padEnd(titleWidth)}  `)).join('');
+  return lines.map(([title, text]) => wrapParagraph(text, `  ${title.padEnd(titleWidth)}  `)).join('');
 }
 
 /** Returns null if etcd holds no Kubernetes data, or if it was not read. */
-export function controlPlaneReport({ controlPlane }: ClusterView) {
+export function toControlPlaneJson({ controlPlane }: ClusterView) {
   if (controlPlane === undefined) return null;
   const { readAt, components, problem, roleNodes } = controlPlane;
   return {

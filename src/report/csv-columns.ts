@@ -1,6 +1,6 @@
 // Written by `npm run generate`.
 
-/** The metrics of `-o csv` in the order of their columns, which scripts take by number: the order stays, and new metrics come at the end. */
+/** The metric columns of the CSV output. Scripts select them by position, so new metrics go at the end. */
 export const csvColumns: readonly string[] = [
   'walFsyncP99',
   'backendCommitP99',

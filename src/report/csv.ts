@@ -1,21 +1,21 @@
-import type { Reading } from '../model/basics/reading.ts';
-import { ownMetricIds } from '../model/metrics/own-metrics.ts';
+import type { Reading } from '../model/core/reading.ts';
+import { listCustomMetricIds } from '../model/metrics/custom-metrics.ts';
 import { metricIds } from '../model/metrics/registry.ts';
-import { labelOf } from '../model/sample/access.ts';
+import { getMemberLabel } from '../model/sample/access.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
 import { csvColumns } from './csv-columns.ts';
-import type { Format } from './format.ts';
+import type { ViewFormatter } from './report-options.ts';
 
 const memberColumns = ['at', 'cluster', 'member', 'name', 'endpoint', 'role', 'source', 'health', 'version'] as const;
 
 /** The stable column order, followed by any metrics added since csv-columns.ts was generated. */
-export const metricColumns: readonly string[] = [...new Set([...csvColumns, ...metricIds])];
+export const csvMetricColumns: readonly string[] = [...new Set([...csvColumns, ...metricIds])];
 
 /** Prints the header once, then one row per member and sample. Numbers are in base units, or empty if unknown. */
-export const csv: Format = (view, _, isFirst = true) => {
+export const formatCsv: ViewFormatter = (view, _, isFirst = true) => {
   const rows = view.members.map((member) => toCsvRow(view, member).map(formatCsvCell));
-  const lines = isFirst ? [[...memberColumns, ...metricColumns, ...ownMetricIds(view)], ...rows] : rows;
+  const lines = isFirst ? [[...memberColumns, ...csvMetricColumns, ...listCustomMetricIds(view)], ...rows] : rows;
   return cleanLines(lines.map((row) => `${row.join(',')}\n`).join(''));
 };
 
@@ -26,13 +26,13 @@ function toCsvRow(view: ClusterView, member: MemberView): (string | number | und
     new Date(view.at).toISOString(),
     view.clusterId,
     member.id,
-    labelOf(member.sample),
+    getMemberLabel(member.sample),
     member.sample.endpoint,
     member.role,
     member.access,
     member.health,
     member.version,
-    ...[...metricColumns, ...ownMetricIds(view)].map((id) => readings[id]?.value),
+    ...[...csvMetricColumns, ...listCustomMetricIds(view)].map((id) => readings[id]?.value),
   ];
 }
 

@@ -1,13 +1,19 @@
-import { statusLine } from '../model/summary/status-line.ts';
-import { withShortNames } from '../model/view/short-view.ts';
+import { formatStatusLine } from '../model/summary/status-line.ts';
+import { shortenViewNames } from '../model/view/short-names.ts';
 import { clean, cleanLines } from '../text/clean.ts';
-import { json, ndjson } from './check-report.ts';
-import { csv } from './csv.ts';
-import type { Format } from './format.ts';
+import { formatCheckJson, formatCheckNdjson } from './check-json.ts';
+import { formatCsv } from './csv.ts';
 import type { FormatId } from './format-id.ts';
-import { table } from './table.ts';
+import type { ViewFormatter } from './report-options.ts';
+import { formatViewTable } from './table.ts';
 
-const formatOneLine: Format = (view) => cleanLines(`${clean(statusLine(withShortNames(view)))}\n`);
+const formatOneLine: ViewFormatter = (view) => cleanLines(`${clean(formatStatusLine(shortenViewNames(view)))}\n`);
 
 /** The formats of `top -b -o`. `line` is the screen's one-line summary, for status bars. */
-export const formats: Readonly<Record<FormatId, Format>> = { table, line: formatOneLine, json, ndjson, csv };
+export const batchFormatters: Readonly<Record<FormatId, ViewFormatter>> = {
+  table: formatViewTable,
+  line: formatOneLine,
+  json: formatCheckJson,
+  ndjson: formatCheckNdjson,
+  csv: formatCsv,
+};

@@ -1,9 +1,9 @@
-import { blankView } from '../model/view/blank-view.ts';
-import { cleanLines, jsonText, type PrintableText, withoutSecrets } from '../text/clean.ts';
-import { checkReport } from './check-report.ts';
-import { paragraph } from './paragraph.ts';
-import { originText, type ReportOrigin } from './report-origin.ts';
-import { stamp } from './table.ts';
+import { blankView } from '../model/view/view.ts';
+import { cleanLines, formatJson, type PrintableText, redactUrls } from '../text/clean.ts';
+import { buildCheckReport } from './check-json.ts';
+import { formatReportOrigin, type ReportOrigin } from './report-options.ts';
+import { formatRfc3339 } from './table.ts';
+import { wrapParagraph } from './text-layout.ts';
 
 /** A check that never got a sample. */
 type NoSample = {
@@ -14,16 +14,16 @@ type NoSample = {
   readonly once?: boolean | undefined;
 };
 
-export function noSampleJson({ at, windowSeconds, from, once }: NoSample): PrintableText {
-  const report = checkReport({ ...blankView, at, windowSeconds }, { failOn: 'critical', from, once });
+export function formatNoSampleJson({ at, windowSeconds, from, once }: NoSample): PrintableText {
+  const report = buildCheckReport({ ...blankView, at, windowSeconds }, { failOn: 'critical', from, once });
   const diagnosis = { ...report.diagnosis, badge: 'UNKNOWN', headline: `${explainNoSample(from)}.`, effect: null };
   // Without a sample, listing every check as unmeasured would only be noise.
-  return withoutSecrets(jsonText({ ...report, diagnosis, unmeasured: [] }, 2));
+  return redactUrls(formatJson({ ...report, diagnosis, unmeasured: [] }, 2));
 }
 
-export function noSampleText({ at, windowSeconds, from }: NoSample): PrintableText {
-  const report = `${paragraph(explainNoSample(from), 'UNKNOWN: ')}${stamp(at)}  ${originText(from, { windowSeconds })}`;
-  return withoutSecrets(cleanLines(report));
+export function formatNoSample({ at, windowSeconds, from }: NoSample): PrintableText {
+  const report = `${wrapParagraph(explainNoSample(from), 'UNKNOWN: ')}${formatRfc3339(at)}  ${formatReportOrigin(from, { windowSeconds })}`;
+  return redactUrls(cleanLines(report));
 }
 
 function explainNoSample({ asked, recorded }: ReportOrigin): string {

@@ -1,38 +1,40 @@
-import { formatValue, plural } from '../model/basics/format.ts';
-import { hasNoQuota, type Reading } from '../model/basics/reading.ts';
-import { severitySign, severityWords } from '../model/basics/severity.ts';
-import { causeNote } from '../model/causes/cause-words.ts';
-import { type MetricId, registry } from '../model/metrics/registry.ts';
+import { formatCauseNote } from '../model/causes/causes.ts';
+import { hasNoQuota, type Reading } from '../model/core/reading.ts';
+import { getSeverityMarker, severityLabels } from '../model/core/severity.ts';
+import { type MetricId, metricRegistry } from '../model/metrics/registry.ts';
 import { hasNoLeader, isQuorumHidden } from '../model/view/quorum.ts';
-import { withShortNames } from '../model/view/short-view.ts';
+import { shortenViewNames } from '../model/view/short-names.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
-import { reportWidth } from '../text/report-width.ts';
-import { fit } from '../text/width.ts';
-import type { Format } from './format.ts';
-import { factsParagraph, paragraph } from './paragraph.ts';
+import { getReportWidth } from '../text/report-width.ts';
+import { fitText } from '../text/width.ts';
+import { formatValue, plural } from '../util/format.ts';
+import type { ViewFormatter } from './report-options.ts';
+import { wrapFacts, wrapParagraph } from './text-layout.ts';
 
 /** One block of plain text per sample, at most 80 columns wide and without escape sequences. */
-export const table: Format = (view) =>
-  cleanLines(`${clusterLines(view)}${memberTable(view)}${endpointLines(view)}${findingLines(view)}\n`);
+export const formatViewTable: ViewFormatter = (view) =>
+  cleanLines(
+    `${formatClusterSummary(view)}${formatMemberTable(view)}${formatEndpointErrors(view)}${formatFindingLines(view)}\n`,
+  );
 
 /** Lists the configured endpoints that belong to no member, followed by the collector's notices. */
-export function endpointLines(view: ClusterView, prefix = '?    '): string {
+export function formatEndpointErrors(view: ClusterView, prefix = '?    '): string {
   const endpoints = view.endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`);
-  return [...endpoints, ...(view.notices ?? [])].map((text) => paragraph(text, prefix)).join('');
+  return [...endpoints, ...(view.notices ?? [])].map((text) => wrapParagraph(text, prefix)).join('');
 }
 
-export function findingLines(view: ClusterView): string {
+export function formatFindingLines(view: ClusterView): string {
   return view.findings
     .map((finding) => {
-      const note = causeNote(finding, view.causes);
+      const note = formatCauseNote(finding, view.causes);
       const text = `${finding.subjectName}: ${finding.text}${note === '' ? '' : ` (${note})`}`;
-      return paragraph(text, `${severityWords[finding.severity].padEnd(4)} `);
+      return wrapParagraph(text, `${severityLabels[finding.severity].padEnd(4)} `);
     })
     .join('');
 }
 
-export function clusterLines(view: ClusterView): string {
+export function formatClusterSummary(view: ClusterView): string {
   const { leader } = view;
   const facts = [
     ...describeQuorum(view),
@@ -44,11 +46,11 @@ export function clusterLines(view: ClusterView): string {
     `data ${view.freshness.state}`,
     ...(view.windowSeconds === 0 ? [] : [`window ${view.windowSeconds}s`]),
   ];
-  return factsParagraph(facts, `${stamp(view.at)}  `);
+  return wrapFacts(facts, `${formatRfc3339(view.at)}  `);
 }
 
 /** RFC 3339, whole seconds. */
-export function stamp(at: number): string {
+export function formatRfc3339(at: number): string {
   return new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
@@ -70,7 +72,7 @@ type Column = {
 };
 
 const createMetricColumn = (id: MetricId, width: number): Column => ({
-  header: (registry[id].column?.header ?? id).toUpperCase(),
+  header: (metricRegistry[id].column?.header ?? id).toUpperCase(),
   width,
   align: 'right',
   text: (member) => formatReadingCell(id, member.readings[id]),
@@ -112,11 +114,11 @@ export const statusColumns: readonly Column[] = [
 ];
 
 /** At most 80 columns wide. ! and !! mark a breached threshold, and `...` a value that needs more history. */
-export function memberTable(view: ClusterView, requested = defaultColumns): string {
+export function formatMemberTable(view: ClusterView, requested = defaultColumns): string {
   const columns = dropToFit(requested);
-  const header = columns.map(({ header, width, align }) => fit(header, width, align));
-  const { members } = withShortNames(view);
-  const rows = members.map((member) => columns.map(({ text, width, align }) => fit(text(member), width, align)));
+  const header = columns.map(({ header, width, align }) => fitText(header, width, align));
+  const { members } = shortenViewNames(view);
+  const rows = members.map((member) => columns.map(({ text, width, align }) => fitText(text(member), width, align)));
   return [header, ...rows].map((row) => `${row.join(' ').trimEnd()}\n`).join('');
 }
 
@@ -124,18 +126,20 @@ export function memberTable(view: ClusterView, requested = defaultColumns): stri
 function dropToFit(requested: readonly Column[]): readonly Column[] {
   let columns = requested;
   for (const expendable of [version, ...sizes, lag, commit, fsync]) {
-    if (columns.reduce((sum, { width }) => sum + width + 1, -1) <= reportWidth()) break;
+    if (columns.reduce((sum, { width }) => sum + width + 1, -1) <= getReportWidth()) break;
     columns = columns.filter((column) => column !== expendable);
   }
   return columns;
 }
 
 /** Lists each member's advertised URLs. Returns '' if the member list is unknown. */
-export function addressLines(view: ClusterView): string {
-  return withShortNames(view)
+export function formatMemberUrls(view: ClusterView): string {
+  return shortenViewNames(view)
     .members.map(({ label, sample: { peerUrls, clientUrls } }) => {
       const facts = [...peerUrls.map((url) => `peer ${url}`), ...clientUrls.map((url) => `client ${url}`)];
-      return peerUrls.length === 0 ? '' : paragraph(facts.join(', '), `${fit(clean(label), name.width, 'left')} `);
+      return peerUrls.length === 0
+        ? ''
+        : wrapParagraph(facts.join(', '), `${fitText(clean(label), name.width, 'left')} `);
     })
     .join('');
 }
@@ -143,5 +147,5 @@ export function addressLines(view: ClusterView): string {
 function formatReadingCell(id: MetricId, { value, level, unknown }: Reading): string {
   if (hasNoQuota({ unknown })) return 'none';
   if (value === undefined) return unknown?.reason === 'collecting' ? '...' : '-';
-  return formatValue(value, registry[id].unit) + severitySign(level);
+  return formatValue(value, metricRegistry[id].unit) + getSeverityMarker(level);
 }

@@ -17,9 +17,9 @@ const systemSources: NameSources = { hostsFile: '/etc/hosts', resolvFile: '/etc/
 const defaultTimeoutMs = 4000;
 
 /** Creates a socket lookup function with a timeout. */
-export function lookUpWithin(timeoutMs = defaultTimeoutMs, sources?: NameSources): LookupFunction {
+export function createDnsLookup(timeoutMs = defaultTimeoutMs, sources?: NameSources): LookupFunction {
   return (name, { all, family }, callback) => {
-    addressesOf(name, timeoutMs, sources).then(
+    resolveHostName(name, timeoutMs, sources).then(
       (found) => {
         const matching = found.filter((entry) => (family !== 4 && family !== 6) || entry.family === family);
         const [first] = matching;
@@ -36,7 +36,7 @@ export function lookUpWithin(timeoutMs = defaultTimeoutMs, sources?: NameSources
  * Uses getaddrinfo only as a last resort, and only if the DNS servers respond. It blocks a thread until they do, so two
  * stuck names would delay all other lookups and the process exit.
  */
-export async function addressesOf(
+export async function resolveHostName(
   name: string,
   timeoutMs = defaultTimeoutMs,
   sources: NameSources = systemSources,
@@ -49,7 +49,7 @@ export async function addressesOf(
     const found = await resolveWithDns(name, timeoutMs, sources);
     return found.length > 0 ? found : await resolveWithSystem(name);
   } catch (error) {
-    const interfaces = name.toLowerCase() === hostname().toLowerCase() ? ownAddresses() : [];
+    const interfaces = name.toLowerCase() === hostname().toLowerCase() ? listLocalAddresses() : [];
     const usable = interfaces.filter(({ address }) => !address.startsWith('fe80:'));
     if (usable.length > 0) return usable;
     throw error;
@@ -143,7 +143,7 @@ function resolveWithSystem(name: string): Promise<LookupAddress[]> {
 }
 
 /** Lists loopback last. Returns none if a sandbox forbids the netlink socket that this needs. */
-export function ownAddresses(): LookupAddress[] {
+export function listLocalAddresses(): LookupAddress[] {
   try {
     const addresses = Object.values(networkInterfaces()).flatMap((entries) => entries ?? []);
     return addresses

@@ -1,6 +1,6 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
-import { lookUpWithin } from './host-addresses.ts';
+import { createDnsLookup } from './host-addresses.ts';
 
 type HttpRequest = {
   readonly method: 'GET' | 'POST';
@@ -16,21 +16,21 @@ type HttpRequest = {
   readonly signal: AbortSignal;
 };
 
-export type HttpAnswer = { readonly status: number; readonly headers: IncomingHttpHeaders; readonly body: string };
+export type HttpResult = { readonly status: number; readonly headers: IncomingHttpHeaders; readonly body: string };
 
 /**
  * Sends a request on a dedicated connection, without redirects or proxies. Rejects if no response headers arrive, and
  * throws synchronously for an invalid header.
  */
-export function requestOnce(options: HttpRequest): Promise<HttpAnswer> {
+export function sendHttpRequest(options: HttpRequest): Promise<HttpResult> {
   const { method, url, headers, body, ca, checkCertificate = true, bodyBytes, signal } = options;
-  const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
+  const { promise, resolve, reject } = Promise.withResolvers<HttpResult>();
   const send = url.protocol === 'https:' ? requestHttps : requestHttp;
   const request = send(url, {
     method,
     // The shared agent would keep the connection open and use a proxy from the environment.
     agent: false,
-    lookup: lookUpWithin(),
+    lookup: createDnsLookup(),
     signal,
     headers: { ...headers, 'accept-encoding': 'identity' },
     ...(ca !== undefined && { ca }),

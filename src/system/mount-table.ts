@@ -1,5 +1,5 @@
 /** A mounted file system, as a line of `/proc/PID/mountinfo` describes it. */
-export type Mount = {
+export type MountInfo = {
   /** The mount ID, which also appears in `/proc/PID/fdinfo`. */
   readonly id: string;
   /** For example `8:2`, or `0:42` if no single block device backs the mount. */
@@ -14,10 +14,10 @@ export type Mount = {
   readonly upper?: string | undefined;
 };
 
-export const parseMounts = (text: string): readonly Mount[] =>
+export const parseMounts = (text: string): readonly MountInfo[] =>
   text.split('\n').flatMap((line) => readMount(line) ?? []);
 
-function readMount(line: string): Mount | undefined {
+function readMount(line: string): MountInfo | undefined {
   // A variable number of optional fields precedes the dash.
   const [before = '', after] = line.split(' - ', 2);
   if (after === undefined) return undefined;
@@ -40,8 +40,8 @@ const unescapeOctal = (text: string) =>
   text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 
 /** Finds the mount that contains a path. A later mount hides an earlier one at the same mount point. */
-export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {
-  const containsPath = ({ point }: Mount) => point === '/' || path === point || path.startsWith(`${point}/`);
+export function findMountForPath(mounts: readonly MountInfo[], path: string): MountInfo | undefined {
+  const containsPath = ({ point }: MountInfo) => point === '/' || path === point || path.startsWith(`${point}/`);
   return mounts
     .filter(containsPath)
     .toSorted((a, b) => a.point.length - b.point.length)

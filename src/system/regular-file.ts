@@ -7,14 +7,14 @@ const maxFileBytes = 16 << 20;
  * Reads a key, certificate, token or config file. Throws EFTYPE for a pipe or device and EFBIG above 16 MiB, because
  * reading those could block the process forever.
  */
-export function readRegular(path: string): Buffer {
-  using file = openRegular(path);
+export function readRegularFile(path: string): Buffer {
+  using file = openRegularFile(path);
   if (file.bytes > maxFileBytes) throw createErrnoError('EFBIG', `${path} is larger than 16 MiB`);
   return readFileSync(file.handle);
 }
 
 /** Throws EISDIR for a directory, and EFTYPE for a pipe or device. */
-export function openRegular(path: string): Disposable & { readonly handle: number; readonly bytes: number } {
+export function openRegularFile(path: string): Disposable & { readonly handle: number; readonly bytes: number } {
   // Without O_NONBLOCK, opening a pipe would wait for its writer.
   const handle = openSync(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
   const stat = fstatSync(handle);
@@ -30,7 +30,7 @@ function createErrnoError(code: string, message: string): NodeJS.ErrnoException 
 }
 
 /** Messages for the error codes of `readRegularFile`. */
-export const fileWords: Readonly<Record<string, string>> = {
+export const fileErrorMessages: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
   EACCES: 'permission denied',
   EFTYPE: 'it is not a regular file',

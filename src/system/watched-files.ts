@@ -11,14 +11,14 @@ export type WatchedFiles<T> = {
 
 /** Throws if the first load fails. On a reload (`isFirst` is false), a file's config line may have moved. */
 export function watchFiles<T>(paths: Paths, load: (isFirst: boolean) => T): WatchedFiles<T> {
-  let lastFingerprint = fingerprints(paths);
+  let lastFingerprint = fingerprintFiles(paths);
   let value = load(true);
   let problem: string | undefined;
   return {
     current: () => value,
     problem: () => problem,
     refresh: () => {
-      const current = fingerprints(paths);
+      const current = fingerprintFiles(paths);
       if (current === lastFingerprint) {
         problem = undefined;
         return false;
@@ -39,7 +39,7 @@ export function watchFiles<T>(paths: Paths, load: (isFirst: boolean) => T): Watc
 
 type Paths = readonly (string | undefined)[];
 
-export const fingerprints = (paths: Paths): string =>
+export const fingerprintFiles = (paths: Paths): string =>
   paths.map((path) => (path === undefined ? '' : fingerprintFile(path))).join('\n');
 
 /** Changes if the file is rewritten or replaced, including by a symlink swap as in mounted Kubernetes Secrets. */

@@ -45,7 +45,7 @@ function escapeCharacter(character: string): string {
 }
 
 /** Removes the user, password and query from each URL in the text. */
-export function withoutSecrets<Text extends string>(text: Text): Text {
+export function redactUrls<Text extends string>(text: Text): Text {
   return text.replace(/(:\/\/)[^\s/"'?#]*@/g, '$1').replace(urlPattern, redactQuery) as Text;
 }
 
@@ -64,7 +64,7 @@ function redactQuery(url: string): string {
 const punctuation = ',;:).';
 
 /** Returns JSON and a newline. Characters that a terminal could interpret are escaped, which changes no value. */
-export function jsonText(value: unknown, indent?: number): PrintableText {
+export function formatJson(value: unknown, indent?: number): PrintableText {
   return cleanJson(`${JSON.stringify(value, null, indent)}\n`);
 }
 
@@ -75,7 +75,7 @@ export function cleanJson(chunk: string): PrintableText {
   ) as PrintableText;
 }
 
-export const joined = (texts: readonly PrintableText[]): PrintableText => texts.join('') as PrintableText;
+export const joinPrintable = (texts: readonly PrintableText[]): PrintableText => texts.join('') as PrintableText;
 
 function escapeUnits(character: string): string {
   return Array.from(

@@ -9,7 +9,7 @@ export class UsageError extends Error {
 }
 
 /** Calls `open` and rethrows any error as a UsageError. */
-export function asUsage<T>(open: () => T): T {
+export function withUsageErrors<T>(open: () => T): T {
   try {
     return open();
   } catch (error) {
@@ -17,7 +17,7 @@ export function asUsage<T>(open: () => T): T {
   }
 }
 
-export function errorLine(error: unknown): PrintableText {
+export function formatErrorLine(error: unknown): PrintableText {
   const text = error instanceof Error ? error.message || error.name : String(error);
   return cleanLines(`etcdoc: ${clean(text.trim().replace(/\s*\n\s*/g, ' '))}\n`);
 }
@@ -38,7 +38,7 @@ const writeErrorMessages: Readonly<Record<string, string>> = {
   EFTYPE: 'it is not a regular file',
 };
 
-export function writeErrorText(error: unknown): string {
+export function describeWriteError(error: unknown): string {
   const { code = '', message } = error as NodeJS.ErrnoException;
   return writeErrorMessages[code] ?? message;
 }

@@ -1,8 +1,8 @@
 import { eastAsianWidth } from 'get-east-asian-width';
 
 /** Returns the number of terminal columns that sanitized text occupies. */
-export function width(text: string): number {
-  if (oneColumnEach(text)) return text.length;
+export function measureWidth(text: string): number {
+  if (isSingleWidth(text)) return text.length;
   let columns = 0;
   for (const character of text) columns += measureCharacter(character.codePointAt(0) ?? 0);
   return columns;
@@ -12,14 +12,14 @@ const singleWidthPattern =
   /^[ -~\u00a1-\u00ac\u00ae-\u02ff\u2010-\u2027\u2030-\u205e\u2190-\u22ff\u2500-\u25fc\u2800-\u28ff]*$/;
 
 /** Whether every character takes one column in any context: Latin, dashes, arrows, lines, blocks, symbols, braille. */
-export function oneColumnEach(text: string): boolean {
+export function isSingleWidth(text: string): boolean {
   return singleWidthPattern.test(text);
 }
 
 /** Truncates or pads text to exactly `columns`. Truncated text ends in `mark`: `~` for ASCII, `…`, or '' for none. */
-export function fit(text: string, columns: number, align: 'left' | 'right' = 'left', mark = '~'): string {
+export function fitText(text: string, columns: number, align: 'left' | 'right' = 'left', mark = '~'): string {
   if (columns <= 0) return '';
-  const used = width(text);
+  const used = measureWidth(text);
   if (used === columns) return text;
   if (used > columns) return truncate(text, columns, mark);
   const padding = ' '.repeat(columns - used);
@@ -27,7 +27,7 @@ export function fit(text: string, columns: number, align: 'left' | 'right' = 'le
 }
 
 function truncate(text: string, columns: number, mark: string): string {
-  const available = columns - width(mark);
+  const available = columns - measureWidth(mark);
   if (available < 0) return ' '.repeat(columns);
   let kept = '';
   let used = 0;
@@ -47,21 +47,21 @@ function measureCharacter(code: number): number {
 }
 
 /** Unbreakable text. `ending` is appended if the line breaks after it. */
-export type Piece = { readonly text: string; readonly ending: string };
+export type TextPiece = { readonly text: string; readonly ending: string };
 
-export const wordsOf = (text: string): Piece[] =>
+export const toWordPieces = (text: string): TextPiece[] =>
   text
     .split(/[ \n]+/)
     .filter(Boolean)
     .map((word) => ({ text: word, ending: '' }));
 
 /** Fills lines of at most `columns` cells, including endings. A longer piece gets a line of its own. */
-export function fillLines(pieces: readonly Piece[], columns: number): Piece[] {
-  const lines: Piece[] = [];
+export function fillLines(pieces: readonly TextPiece[], columns: number): TextPiece[] {
+  const lines: TextPiece[] = [];
   for (const piece of pieces) {
     const line = lines.at(-1);
     const joined = { text: `${line?.text} ${piece.text}`, ending: piece.ending };
-    if (line === undefined || width(joined.text) + width(joined.ending) > columns) lines.push(piece);
+    if (line === undefined || measureWidth(joined.text) + measureWidth(joined.ending) > columns) lines.push(piece);
     else lines[lines.length - 1] = joined;
   }
   return lines;
@@ -69,7 +69,7 @@ export function fillLines(pieces: readonly Piece[], columns: number): Piece[] {
 
 /** Wraps sanitized text at spaces. A word that is longer than a line is not broken. */
 export const wrapText = (text: string, columns: number): string[] =>
-  fillLines(wordsOf(text), columns).map((line) => line.text);
+  fillLines(toWordPieces(text), columns).map((line) => line.text);
 
 /** Each sentence keeps its trailing whitespace. A dot inside a word, as in 3.5.16, does not end a sentence. */
-export const sentencesOf = (text: string): string[] => text.match(/[^.]+(?:\.(?!\s|$)[^.]*)*\.?\s*/g) ?? [text];
+export const splitSentences = (text: string): string[] => text.match(/[^.]+(?:\.(?!\s|$)[^.]*)*\.?\s*/g) ?? [text];

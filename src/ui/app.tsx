@@ -8,9 +8,8 @@ import {
   useSyncExternalStore,
 } from 'react';
 import { Dashboard } from './dashboard.tsx';
-import { msUntilStale } from './header/freshness.ts';
-import { keyNames } from './keys/key-names.ts';
-import { createPasteWatch } from './keys/paste.ts';
+import { getMsUntilStale } from './header/freshness.ts';
+import { createPasteDetector, parseKeyNames } from './keys/terminal-input.ts';
 import type { Screen } from './screen.ts';
 
 /** The Ink controls that code outside the React tree needs. */
@@ -50,10 +49,10 @@ export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): R
   const frame = screen.frame();
   useLayoutEffect(() => {
     // Each frame restarts the watchdog, so it never wakes the process while samples arrive.
-    const freshMs = frame.view ? msUntilStale(frame.view, frame.facts) : 0;
+    const freshMs = frame.view ? getMsUntilStale(frame.view, frame.facts) : 0;
     const watch = () => {
       watchdog = setTimeout(watch, watchdogMs.min);
-      screen.watch();
+      screen.refreshIfStale();
     };
     let watchdog = setTimeout(watch, Math.min(Math.max(freshMs + 1, watchdogMs.min), watchdogMs.max));
     return () => clearTimeout(watchdog);
@@ -78,11 +77,11 @@ function Keys({ screen, onRawMode }: Pick<AppProps, 'screen' | 'onRawMode'>): nu
     onRawMode?.();
     return () => setRawMode(false);
   }, [setRawMode, onRawMode]);
-  const [isPaste] = useState(() => createPasteWatch());
+  const [isPaste] = useState(() => createPasteDetector());
   usePaste(screen.paste);
   useInput((input, key) => {
     if (isPaste(input)) screen.paste(input);
-    else for (const name of keyNames(input, key)) screen.press(name);
+    else for (const name of parseKeyNames(input, key)) screen.press(name);
   });
   return null;
 }

@@ -1,26 +1,22 @@
 import { stripVTControlCharacters } from 'node:util';
 import { Box, renderToString } from 'ink';
 import { Fragment, type ReactElement } from 'react';
-import { blankView } from '../model/view/blank-view.ts';
+import { blankView } from '../model/view/view.ts';
 import { Chart } from './charts/chart.tsx';
 import { selectTimeAxis, TimeAxis } from './charts/time-axis.tsx';
-import { createContext, type Frame } from './frame.ts';
-import { Header, selectHeader } from './header/header.tsx';
-import { Status } from './header/status.tsx';
-import { hasFooter, type Layout } from './layout/layout.ts';
-import { gutter, type Stack } from './layout/stacks.ts';
-import { Members } from './members/members.tsx';
-import { selectMembers } from './members/rows.ts';
+import { Pane } from './error-boundaries.tsx';
+import { createPaneContext, type Frame } from './frame.ts';
+import { Connecting, Header, Status, selectHeader } from './header/header.tsx';
+import { gutter, hasFooter, type Layout, type Stack } from './layout.ts';
+import { Members, selectMembers } from './members/members.tsx';
 import { Overlay } from './overlays/overlays.tsx';
 import type { PaneContext } from './pane.ts';
-import { Pane } from './pane-boundary.tsx';
 import { Alerts, selectAlerts } from './panes/alerts.tsx';
-import { Connecting } from './panes/connecting.tsx';
 import { Endpoints, selectEndpoints } from './panes/endpoints.tsx';
 import { Events, selectEvents } from './panes/events.tsx';
 import { Footer, selectFooter } from './panes/footer.tsx';
 import { Leaders, selectLeaders } from './panes/leaders.tsx';
-import { Maintenance, selectMaintenance } from './panes/maintenance.tsx';
+import { MaintenancePane, selectMaintenance } from './panes/maintenance.tsx';
 import { selectWriters, Writers } from './panes/writers.tsx';
 import type { PaneId } from './state.ts';
 
@@ -44,7 +40,7 @@ export function Dashboard({ frame }: FrameProps): ReactElement {
 }
 
 /** Returns the screen as text, for files and the clipboard. */
-export function plainText(frame: Frame): string {
+export function renderScreenText(frame: Frame): string {
   const drawn = renderToString(<Dashboard frame={frame} />, { columns: frame.columns });
   return stripVTControlCharacters(drawn).replace(/ +$/gm, '');
 }
@@ -52,7 +48,7 @@ export function plainText(frame: Frame): string {
 function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): ReactElement {
   const { host, columns, view = blankView } = frame;
   if (frame.view === undefined && layout.overlay === 0) return <Connecting frame={frame} maxRows={frame.rows - 1} />;
-  const area = (rows: number) => createContext(frame, columns, rows);
+  const area = (rows: number) => createPaneContext(frame, columns, rows);
   const showsLoad = layout.stacks.some(({ slots }) => slots.some(({ hasAxis }) => hasAxis));
   return (
     <>
@@ -101,10 +97,10 @@ function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly
       {slots.map(({ pane, rows, hasAxis }, index) => (
         <Fragment key={pane}>
           {index > 0 && <Box height={1} />}
-          <Pane name={pane} context={createContext(frame, columns, rows)}>
+          <Pane name={pane} context={createPaneContext(frame, columns, rows)}>
             {(context) => renderPane(pane, context, frame)}
           </Pane>
-          <Pane name="time axis" context={createContext(frame, columns, Number(hasAxis))}>
+          <Pane name="time axis" context={createPaneContext(frame, columns, Number(hasAxis))}>
             {(context) => <TimeAxis {...selectTimeAxis(context)} />}
           </Pane>
         </Fragment>
@@ -120,7 +116,7 @@ function renderPane(pane: PaneId, context: PaneContext, { needs }: Frame): React
     case 'writers':
       return <Writers {...selectWriters(context)} />;
     case 'may':
-      return <Maintenance {...selectMaintenance(context)} />;
+      return <MaintenancePane {...selectMaintenance(context)} />;
     case 'leaders':
       return <Leaders {...selectLeaders(context)} />;
     default: {

@@ -1,13 +1,13 @@
-import { wholeSummary } from '../model/actions/outcome.ts';
-import type { Ask, Question } from '../model/basics/consent.ts';
+import { formatActionSummary } from '../model/actions/outcome.ts';
+import type { AskUser, ConsentPrompt } from '../model/core/consent.ts';
 import { errorMessage } from '../text/errors.ts';
-import { speedText } from './header/freshness.ts';
+import { formatSpeed } from './header/freshness.ts';
 import type { Host } from './host.ts';
-import { linesToSave } from './overlays/view.ts';
-import type { Action } from './reduce/action.ts';
-import { intervalOf } from './reduce/prompt.ts';
+import { getViewSnippet } from './overlays/settings.ts';
+import type { UiAction } from './reduce/action.ts';
+import { parseTypedInterval } from './reduce/prompt.ts';
 import type { ActionRunState, UiState } from './state.ts';
-import { familyConfig, familyRows } from './widgets/family-list.ts';
+import { formatFamilyConfig, listFamilyRows } from './widgets/family-list.ts';
 
 /** The operations that effects can perform on the screen itself. */
 export type ScreenTools = {
@@ -17,13 +17,19 @@ export type ScreenTools = {
   readonly notify: (text: string, tone: 'ok' | 'warning') => void;
   /** The screen as plain text. */
   readonly text: () => string;
-  readonly dispatch: (action: Action) => void;
+  readonly dispatch: (action: UiAction) => void;
 };
 
 /** Performs the side effects of an action after the reducer has run. */
-export function perform(action: Action, before: UiState, after: UiState, host: Host, tools: ScreenTools): void {
+export function performEffects(
+  action: UiAction,
+  before: UiState,
+  after: UiState,
+  host: Host,
+  tools: ScreenTools,
+): void {
   if (host.mode === 'replay' && (before.paused === undefined) !== (after.paused === undefined))
-    host.hold?.(after.paused !== undefined);
+    host.setPaused?.(after.paused !== undefined);
   if (action.kind === 'quit' || action.kind === 'repaint' || action.kind === 'suspend') tools[action.kind]();
   else if (action.kind === 'sampleNow') host.sampleNow();
   else if (action.kind === 'interval') {
@@ -41,10 +47,10 @@ export function perform(action: Action, before: UiState, after: UiState, host: H
 
 /** Returns the config snippet that the open overlay shows, if any. */
 function getConfigSnippet(state: UiState, host: Host): readonly string[] | undefined {
-  if (state.overlay.kind === 'view') return linesToSave(state, host);
+  if (state.overlay.kind === 'view') return getViewSnippet(state, host);
   if (state.overlay.kind !== 'metrics') return undefined;
-  const { rows, cursor } = familyRows(host.metricPages(state.paused), state);
-  return rows[cursor] && familyConfig(rows[cursor]);
+  const { rows, cursor } = listFamilyRows(host.metricPages(state.paused), state);
+  return rows[cursor] && formatFamilyConfig(rows[cursor]);
 }
 
 const intervals: readonly number[] = [0.5, 1, 2, 5, 10, 30];
@@ -59,7 +65,7 @@ function pickNextStep(steps: readonly number[], current: number, by: 1 | -1): nu
 function changeSpeed(host: Host, by: 1 | -1, tools: ScreenTools): void {
   const speed = pickNextStep(speeds, host.replay?.speed ?? 1, by);
   host.setSpeed?.(speed);
-  tools.notify(`speed x${speedText(speed)}`, 'ok');
+  tools.notify(`speed x${formatSpeed(speed)}`, 'ok');
 }
 
 function changeInterval(seconds: number, host: Host, tools: ScreenTools): void {
@@ -70,9 +76,9 @@ function changeInterval(seconds: number, host: Host, tools: ScreenTools): void {
 function submitPrompt({ overlay }: UiState, host: Host, tools: ScreenTools): void {
   if (overlay.kind !== 'prompt') return;
   const text = overlay.text.trim();
-  const seconds = intervalOf(text);
-  if (overlay.ask === 'interval' && seconds !== undefined) changeInterval(seconds, host, tools);
-  if (overlay.ask === 'mark') {
+  const seconds = parseTypedInterval(text);
+  if (overlay.purpose === 'interval' && seconds !== undefined) changeInterval(seconds, host, tools);
+  if (overlay.purpose === 'mark') {
     const name = text === '' ? 'mark' : text;
     host.mark(name);
     tools.notify(`marked: ${name}`, 'ok');
@@ -93,13 +99,13 @@ function notifyResult(result: Promise<string>, tools: ScreenTools): void {
 
 /** A diagnostic or cluster action that is running in the background or waiting for confirmation. */
 type Task = {
-  readonly agree: () => void;
+  readonly confirm: () => void;
   /** An action stops after its current step, and a diagnostic after cleaning up. */
   readonly cancel: () => void;
 };
 
 /** Starts, confirms and cancels diagnostics, actions and full metrics scrapes to match each state change. */
-export function createRuns(host: Host, tools: ScreenTools) {
+export function createTaskRunner(host: Host, tools: ScreenTools) {
   let diagnostic: Task | undefined;
   let action: Task | undefined;
   let stopPages: (() => void) | undefined;
@@ -115,15 +121,15 @@ export function createRuns(host: Host, tools: ScreenTools) {
       diagnostic = startDiagnostic(after.id, host, tools);
     if (before.kind !== 'diagnostic') return;
     if (after.kind !== 'diagnostic') diagnostic?.cancel();
-    else if (before.question !== undefined && after.question === undefined) diagnostic?.agree();
+    else if (before.question !== undefined && after.question === undefined) diagnostic?.confirm();
   };
   const syncAction = ({ actionRun: before }: UiState, { actionRun: after }: UiState) => {
     if (after !== undefined && after.number !== before?.number) action = startAction(after, host, tools);
     else if (after === undefined && before?.running) action?.cancel();
-    else if (before?.question !== undefined && after?.question === undefined && after?.running) action?.agree();
+    else if (before?.question !== undefined && after?.question === undefined && after?.running) action?.confirm();
   };
   return {
-    follow(before: UiState, after: UiState): void {
+    sync(before: UiState, after: UiState): void {
       syncDiagnostic(before, after);
       syncAction(before, after);
       syncPages(before, after);
@@ -138,56 +144,56 @@ export function createRuns(host: Host, tools: ScreenTools) {
 
 function startDiagnostic(id: string, host: Host, { dispatch, notify }: ScreenTools): Task {
   return startTask((signal, confirm) => host.runDiagnostic(id, signal, confirm), {
-    asked: ({ text }) => dispatch({ kind: 'diagnosticQuestion', id, question: text }),
+    onPrompt: ({ text }) => dispatch({ kind: 'diagnosticQuestion', id, question: text }),
     onEvent(event, isCanceled) {
       if (!isCanceled) dispatch({ kind: 'diagnosticEvent', id, event });
       // A canceled diagnostic has a result only if its cleanup left something behind.
       else if (event.kind === 'result') notify(event.result.summary, 'warning');
     },
-    failed: (text, isCanceled) => !isCanceled && notify(text, 'warning'),
-    ended: (isCanceled) => !isCanceled && dispatch({ kind: 'diagnosticEnd', id }),
+    onError: (text, isCanceled) => !isCanceled && notify(text, 'warning'),
+    onEnd: (isCanceled) => !isCanceled && dispatch({ kind: 'diagnosticEnd', id }),
   });
 }
 
 function startAction({ id, member }: ActionRunState, host: Host, { dispatch, notify }: ScreenTools): Task {
   return startTask((signal, confirm) => host.runAction(id, member, signal, confirm), {
-    asked: (question) => dispatch({ kind: 'actionQuestion', question }),
+    onPrompt: (question) => dispatch({ kind: 'actionQuestion', question }),
     onEvent(event) {
       dispatch({ kind: 'actionEvent', event });
       if (event.kind === 'result')
-        notify(`${id}: ${wholeSummary(event.result)}`, event.result.how === 'done' ? 'ok' : 'warning');
+        notify(`${id}: ${formatActionSummary(event.result)}`, event.result.status === 'done' ? 'ok' : 'warning');
     },
-    failed: (text) => notify(`${id}: ${text}`, 'warning'),
-    ended: () => dispatch({ kind: 'actionEnd' }),
+    onError: (text) => notify(`${id}: ${text}`, 'warning'),
+    onEnd: () => dispatch({ kind: 'actionEnd' }),
   });
 }
 
 function startTask<Event>(
-  run: (signal: AbortSignal, confirm: Ask) => AsyncIterable<Event>,
+  run: (signal: AbortSignal, confirm: AskUser) => AsyncIterable<Event>,
   handlers: {
-    readonly asked: (question: Question) => void;
+    readonly onPrompt: (question: ConsentPrompt) => void;
     readonly onEvent: (event: Event, isCanceled: boolean) => void;
-    readonly failed: (text: string, isCanceled: boolean) => void;
-    readonly ended: (isCanceled: boolean) => void;
+    readonly onError: (text: string, isCanceled: boolean) => void;
+    readonly onEnd: (isCanceled: boolean) => void;
   },
 ): Task {
   const controller = new AbortController();
   const { signal } = controller;
   let answer: ((isConfirmed: boolean) => void) | undefined;
-  const confirm: Ask = (question) =>
+  const confirm: AskUser = (question) =>
     new Promise((resolve) => {
       answer = resolve;
       if (signal.aborted) resolve(false);
-      else handlers.asked(question);
+      else handlers.onPrompt(question);
     });
   const consumeEvents = async () => {
     for await (const event of run(signal, confirm)) handlers.onEvent(event, signal.aborted);
   };
   consumeEvents()
-    .catch((error: unknown) => handlers.failed(errorMessage(error), signal.aborted))
-    .finally(() => handlers.ended(signal.aborted));
+    .catch((error: unknown) => handlers.onError(errorMessage(error), signal.aborted))
+    .finally(() => handlers.onEnd(signal.aborted));
   return {
-    agree: () => answer?.(true),
+    confirm: () => answer?.(true),
     cancel() {
       controller.abort();
       answer?.(false);

@@ -1,13 +1,11 @@
-import { type Diagnosis, diagnosisOf } from '../model/summary/diagnosis.ts';
-import { blankView } from '../model/view/blank-view.ts';
-import { withShortNames } from '../model/view/short-view.ts';
-import type { ClusterView } from '../model/view/view.ts';
+import { type Diagnosis, getDiagnosis } from '../model/summary/diagnosis.ts';
+import { shortenViewNames } from '../model/view/short-names.ts';
+import { blankView, type ClusterView } from '../model/view/view.ts';
 import { placeCharts } from './charts/charts.ts';
 import { type FrameFacts, isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
-import { layoutOf } from './layout/layout.ts';
-import { type Needs, sideColumns } from './layout/stacks.ts';
-import type { Look, PaneContext } from './pane.ts';
+import { computeLayout, getSideColumns, type LayoutNeeds } from './layout.ts';
+import type { PaneContext, TerminalLook } from './pane.ts';
 import { countAlertRows } from './panes/alerts.tsx';
 import { countEndpointRows } from './panes/endpoints.tsx';
 import { countMaintenanceRows } from './panes/maintenance.tsx';
@@ -15,13 +13,13 @@ import { rankWriters } from './panes/writers.tsx';
 import type { UiState } from './state.ts';
 
 /** Everything that one frame is drawn from. The same frame always looks the same. */
-export type Frame = ReturnType<typeof frameOf> & Pick<PaneContext, 'scrolledTo'>;
+export type Frame = ReturnType<typeof buildFrame> & Pick<PaneContext, 'onScrolled'>;
 
-export function frameOf(host: Host, state: UiState, look: Look, columns: number, rows: number) {
+export function buildFrame(host: Host, state: UiState, look: TerminalLook, columns: number, rows: number) {
   const { monitor } = host;
   const pausedSample = state.paused;
   const fullView = pausedSample === undefined ? monitor.latest : monitor.viewAt(pausedSample);
-  const view = fullView && host.replay?.seek?.hasPreview !== false ? withShortNames(fullView) : undefined;
+  const view = fullView && host.replay?.seek?.hasPreview !== false ? shortenViewNames(fullView) : undefined;
   const facts: FrameFacts = {
     mode: host.mode,
     paused: pausedSample !== undefined,
@@ -42,18 +40,18 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
     columns,
     rows,
     now: facts.paused ? shown.at : Math.max(facts.now, shown.at),
-    acts: host.whyNoActions === undefined,
+    canAct: host.actionsDisabledReason === undefined,
   };
   const hasMembers = shown.members.length > 0;
-  const needs: Needs = {
+  const needs: LayoutNeeds = {
     members: hasMembers ? Math.min(shown.members.length, maxMemberRows) : countEndpointRows(context, host),
-    goOn: diagnosis.goOn !== undefined,
+    hasProceedLine: diagnosis.goOn !== undefined,
     alerts: countAlertRows(context),
     charts: hasMembers ? placeCharts(shown, diagnosis, state) : [],
-    maintenance: countMaintenanceRows({ ...context, columns: sideColumns(columns) }),
+    maintenance: countMaintenanceRows({ ...context, columns: getSideColumns(columns) }),
     writers: rankWriters(context),
   };
-  const layout = layoutOf(columns, rows, needs, state);
+  const layout = computeLayout(columns, rows, needs, state);
   return { view, diagnosis, state, facts, columns, rows, look, context, needs, layout, host };
 }
 
@@ -62,7 +60,7 @@ const maxMemberRows = 7;
 
 /** Without new samples, a healthy diagnosis becomes unknown. */
 function diagnoseFrame(view: ClusterView, facts: FrameFacts): Diagnosis {
-  const diagnosis = diagnosisOf(view);
+  const diagnosis = getDiagnosis(view);
   if (!isStale(view, facts)) return diagnosis;
   const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is stale.' } as const);
   if (diagnosis.badge.level !== 'ok' && diagnosis.badge.word !== 'NOTICE') return { ...diagnosis, goOn };
@@ -79,9 +77,9 @@ function diagnoseFrame(view: ClusterView, facts: FrameFacts): Diagnosis {
   };
 }
 
-export const createContext = ({ context, scrolledTo }: Frame, columns: number, rows: number): PaneContext => ({
+export const createPaneContext = ({ context, onScrolled }: Frame, columns: number, rows: number): PaneContext => ({
   ...context,
   columns,
   rows,
-  scrolledTo,
+  onScrolled,
 });

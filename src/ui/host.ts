@@ -1,8 +1,7 @@
 import type { ActionEvent } from '../model/actions/outcome.ts';
-import type { ActionId } from '../model/basics/action-id.ts';
-import type { Ask } from '../model/basics/consent.ts';
-import type { DiagnosticEntry, DiagnosticEvent } from '../model/basics/diagnostic.ts';
-import type { ColorChoice, GlyphChoice } from '../model/basics/screen-options.ts';
+import type { AskUser } from '../model/core/consent.ts';
+import type { DiagnosticEntry, DiagnosticEvent } from '../model/core/diagnostic.ts';
+import type { ActionId, ColorChoice, GlyphChoice } from '../model/core/option-values.ts';
 import type { MetricPages } from '../model/metrics/families.ts';
 import type { Monitor } from '../model/monitor.ts';
 
@@ -32,21 +31,26 @@ export type Host = {
   readonly recording: { readonly path: string; readonly bytes: number } | undefined;
   readonly diagnostics: readonly DiagnosticEntry[];
   /** If the diagnostic needs confirmation, it calls `confirm` before it runs. */
-  runDiagnostic(id: string, signal: AbortSignal, confirm: Ask): AsyncIterable<DiagnosticEvent>;
+  runDiagnostic(id: string, signal: AbortSignal, confirm: AskUser): AsyncIterable<DiagnosticEvent>;
   /** Scrapes all metric families with each sample until the returned function is called. */
   watchMetricPages(onChange: () => void, onError: (error: unknown) => void): () => void;
   /** Returns the latest metric families, or those of the paused sample. */
   metricPages(paused: number | undefined): MetricPages;
   /** Why cluster actions are disabled and how to enable them. Undefined if they are enabled. */
-  readonly whyNoActions: string | undefined;
+  readonly actionsDisabledReason: string | undefined;
   /** Plans, confirms and runs an action. The signal stops it after the current step. */
-  runAction(id: ActionId, memberId: string | undefined, signal: AbortSignal, confirm: Ask): AsyncIterable<ActionEvent>;
+  runAction(
+    id: ActionId,
+    memberId: string | undefined,
+    signal: AbortSignal,
+    confirm: AskUser,
+  ): AsyncIterable<ActionEvent>;
   /** Leaves raw mode and stops the process until SIGCONT. Undefined without job control. */
   readonly suspend?: ((repaint: () => void) => void) | undefined;
   /** Replay only: sets the speed as a multiple of real time. */
   setSpeed?(speed: number): void;
   /** Replay only: pauses or resumes playback. */
-  hold?(isPaused: boolean): void;
+  setPaused?(isPaused: boolean): void;
   /** Replay only: the requested speed, whether the recording has ended, and the time of `--at` until it is reached. */
   readonly replay?:
     | { readonly speed: number; readonly ended: boolean; readonly seek?: SeekProgress | undefined }

@@ -4,7 +4,7 @@ import type { ClusterView } from '../model/view/view.ts';
 import type { PrintableText } from '../text/clean.ts';
 import type { PaneId, UiState } from './state.ts';
 
-export type Area = { readonly columns: number; readonly rows: number; readonly look: Look };
+export type Area = { readonly columns: number; readonly rows: number; readonly look: TerminalLook };
 
 /** The input of a pane's `select` function. Overlays read it directly. */
 export type PaneContext = Area & {
@@ -15,9 +15,9 @@ export type PaneContext = Area & {
   /** Wall-clock time in ms. In a replay, this is the recording's time. */
   readonly now: number;
   /** Whether actions are allowed. Steps that etcdoc can run then show their key. */
-  readonly acts?: boolean | undefined;
+  readonly canAct?: boolean | undefined;
   /** Reports the first row actually shown, because the state can scroll past the end. */
-  readonly scrolledTo?: ((target: PaneId | 'overlay', first: number) => void) | undefined;
+  readonly onScrolled?: ((target: PaneId | 'overlay', first: number) => void) | undefined;
 };
 
 export const pickArea = ({ columns, rows, look }: Area): Area => ({ columns, rows, look });
@@ -57,7 +57,7 @@ export type Span = { readonly text: PrintableText; readonly tone: Tone };
 export type Line = readonly Span[];
 
 /** The terminal's display capabilities. */
-export type Look = {
+export type TerminalLook = {
   readonly glyphs: 'ascii' | 'block';
   /** `none` keeps bold and inverse, `16` uses the terminal's own palette, and `256` uses fixed colors. */
   readonly colors: 'none' | '16' | '256';
@@ -81,4 +81,4 @@ export const panes: readonly { readonly id: PaneId; readonly digit: string; read
   { id: 'writers', digit: '0', title: 'writers' },
 ];
 
-export const digitOf = (pane: PaneId): string => panes.find(({ id }) => id === pane)?.digit ?? '';
+export const getPaneDigit = (pane: PaneId): string => panes.find(({ id }) => id === pane)?.digit ?? '';

@@ -1,15 +1,15 @@
 import { render } from 'ink';
 import { App, autowrapOff, autowrapOn, type InkApp } from './app.tsx';
-import { plainText } from './dashboard.tsx';
+import { renderScreenText } from './dashboard.tsx';
+import { ScreenBoundary } from './error-boundaries.tsx';
 import type { Host } from './host.ts';
 import { backgroundQuery, createInputFilter, filterStream } from './keys/terminal-input.ts';
-import type { Look } from './pane.ts';
-import { ScreenBoundary } from './pane-boundary.tsx';
+import type { TerminalLook } from './pane.ts';
 import { createScreen } from './screen.ts';
 import { initialState, type UiState } from './state.ts';
 
-export type RunOptions = {
-  readonly look: Look;
+export type RunScreenOptions = {
+  readonly look: TerminalLook;
   /** Whether to read keys from stdin, which must be a terminal. */
   readonly keys: boolean;
   readonly queriesBackground?: boolean | undefined;
@@ -24,7 +24,7 @@ const eraseScreen = '\u001b[H\u001b[2J';
 const queryTimeoutMs = 500;
 
 /** Shows the screen until the user quits or the signal aborts. On an error, restores the terminal and then rejects. */
-export async function runScreen(host: Host, options: RunOptions): Promise<'quit' | 'closed'> {
+export async function runScreen(host: Host, options: RunScreenOptions): Promise<'quit' | 'closed'> {
   const { stdout } = process;
   let app: InkApp | undefined;
   let reason: 'quit' | 'closed' = 'closed';
@@ -59,7 +59,7 @@ export async function runScreen(host: Host, options: RunOptions): Promise<'quit'
       },
       repaint,
       suspend: suspension.stop,
-      text: () => plainText(screen.frame()),
+      text: () => renderScreenText(screen.frame()),
     },
   });
   const onStdoutError = (error: NodeJS.ErrnoException) => {
@@ -126,7 +126,7 @@ function getTerminalSize({ columns, rows }: NodeJS.WriteStream): { columns: numb
  * Hands the terminal back to the shell until SIGCONT. Triggered by a key or by SIGTSTP (`kill -TSTP`, or Ctrl-Z before
  * raw mode). A request that arrives while the screen is resuming waits until it has resumed.
  */
-export function createSuspension(host: Host, getApp: () => InkApp | undefined, repaint: () => void) {
+function createSuspension(host: Host, getApp: () => InkApp | undefined, repaint: () => void) {
   const suspendHost = host.suspend;
   let isSuspending = false;
   let queue: Promise<void> = Promise.resolve();

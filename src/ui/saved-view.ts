@@ -1,19 +1,19 @@
 import {
   columnIds,
+  defaultViewSettings,
   paneIds,
-  type SavedView,
-  usualView,
+  type SavedViewSettings,
   type ViewKey,
+  type ViewSettings,
   viewKeys,
   viewOptions,
-  type WholeView,
 } from '../model/view/view-options.ts';
 import type { Host } from './host.ts';
 import { initialState, type UiState } from './state.ts';
 
 /** Converts the config file's `view:` section to the initial state. */
-export function stateOfView(view: SavedView): UiState {
-  const get = <Key extends ViewKey>(key: Key): WholeView[Key] => view[key] ?? usualView[key];
+export function restoreView(view: SavedViewSettings): UiState {
+  const get = <Key extends ViewKey>(key: Key): ViewSettings[Key] => view[key] ?? defaultViewSettings[key];
   const [sort, chart, panes] = [get('sort'), get('chart'), get('panes')];
   const hidden = paneIds.filter((id) => panes[id] === false);
   return {
@@ -34,10 +34,10 @@ export function stateOfView(view: SavedView): UiState {
 }
 
 /** Returns the `view:` settings that reproduce the current screen. */
-export function viewOf(
+export function captureView(
   state: UiState,
   { intervalSeconds, config }: Pick<Host, 'intervalSeconds' | 'config'>,
-): WholeView {
+): ViewSettings {
   const { sort, columns, hidden } = state;
   return {
     interval: intervalSeconds,
@@ -61,10 +61,10 @@ export function viewOf(
 }
 
 /** Returns config lines for only the settings that differ from the defaults. */
-export function viewLines(view: WholeView): readonly string[] {
+export function formatViewConfig(view: ViewSettings): readonly string[] {
   const lines = viewKeys.flatMap((key) => {
     const value = view[key];
-    if (typeof value !== 'object') return value === usualView[key] ? [] : [`  ${key}: ${value}`];
+    if (typeof value !== 'object') return value === defaultViewSettings[key] ? [] : [`  ${key}: ${value}`];
     const parts = Object.entries(value).map(([name, shown]) => `    ${name}: ${shown}`);
     return parts.length === 0 ? [] : [`  ${key}:`, ...parts];
   });
@@ -72,8 +72,10 @@ export function viewLines(view: WholeView): readonly string[] {
 }
 
 /** Returns every `view:` setting with its default and its help, as YAML comments. */
-export function usualLines(): readonly string[] {
-  const texts = viewKeys.map((key) => `${key}: ${typeof usualView[key] === 'object' ? '{}' : usualView[key]}`);
+export function formatDefaultView(): readonly string[] {
+  const texts = viewKeys.map(
+    (key) => `${key}: ${typeof defaultViewSettings[key] === 'object' ? '{}' : defaultViewSettings[key]}`,
+  );
   const maxLength = Math.max(...texts.map((text) => text.length));
   return [
     '#view:',

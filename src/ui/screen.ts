@@ -1,27 +1,23 @@
-import { actions } from '../model/actions/actions.ts';
-import { ownActionOf } from '../model/basics/step.ts';
-import { perform, type ScreenTools } from './effects.ts';
-import { type Frame, frameOf } from './frame.ts';
+import { screenActions } from '../model/actions/actions.ts';
+import { findSuggestedAction } from '../model/core/step.ts';
+import { createTaskRunner, performEffects, type ScreenTools } from './effects.ts';
+import { buildFrame, type Frame } from './frame.ts';
 import { isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
-import { diagnosticLetters } from './keys/diagnostic-keys.ts';
-import { typedBy } from './keys/key-names.ts';
-import { rowOf } from './keys/keymap.ts';
-import { pastedLine } from './keys/paste.ts';
-import { familyKeys, logKeys } from './keys/screen-keys.ts';
-import { layoutOf, visiblePanes } from './layout/layout.ts';
-import { sortableColumns } from './members/columns.ts';
-import { createRuns } from './on-demand.ts';
-import type { Background, Look } from './pane.ts';
-import type { Action, Context } from './reduce/action.ts';
+import { diagnosticLetters, familyKeys, findKeyBinding, logKeys } from './keys/keymap.ts';
+import { sanitizePaste, toTypedCharacter } from './keys/terminal-input.ts';
+import { computeLayout, listVisiblePanes } from './layout.ts';
+import { listSortColumns } from './members/columns.ts';
+import type { Background, TerminalLook } from './pane.ts';
+import type { ReducerContext, UiAction } from './reduce/action.ts';
 import { reduce } from './reduce/reduce.ts';
-import { promptOf, type UiState } from './state.ts';
+import { getOpenPrompt, type UiState } from './state.ts';
 
 /** The screen's store: state, key handling and effects. A renderer subscribes to it and reads `frame()`. */
 export type Screen = ReturnType<typeof createScreen>;
 
 export type ScreenOptions = {
-  readonly look: Look;
+  readonly look: TerminalLook;
   readonly state: UiState;
   readonly columns: number;
   readonly rows: number;
@@ -41,13 +37,13 @@ export function createScreen(host: Host, options: ScreenOptions) {
   const unsubscribe = host.subscribe(emitChange);
 
   // Clamp the scroll position to the rows actually shown, so that the next key has a visible effect.
-  const scrolledTo: Frame['scrolledTo'] = (target, first) => {
+  const onScrolled: Frame['onScrolled'] = (target, first) => {
     if (target === 'overlay') {
       if ((state.overlayScroll ?? 0) > first) state = { ...state, overlayScroll: first };
     } else if ((state.scroll[target] ?? 0) > first) state = { ...state, scroll: { ...state.scroll, [target]: first } };
   };
 
-  const build = () => frameOf(host, state, look, columns, rows);
+  const build = () => buildFrame(host, state, look, columns, rows);
   const frame = () => {
     if (cached?.version === version) return cached.frame;
     let next = build();
@@ -59,15 +55,15 @@ export function createScreen(host: Host, options: ScreenOptions) {
       state = { ...state, focus };
       next = build();
     }
-    cached = { version, frame: { ...next, scrolledTo } };
+    cached = { version, frame: { ...next, onScrolled } };
     return cached.frame;
   };
-  const dispatch = (action: Action) => {
+  const dispatch = (action: UiAction) => {
     const before = state;
     state = reduce(state, action, toReducerContext(frame()));
-    tasks.follow(before, state);
+    tasks.sync(before, state);
     emitChange();
-    perform(action, before, state, host, tools);
+    performEffects(action, before, state, host, tools);
   };
   const tools: ScreenTools = {
     ...options.tools,
@@ -75,7 +71,7 @@ export function createScreen(host: Host, options: ScreenOptions) {
     notify: (text, tone) => dispatch({ kind: 'message', message: { text, tone } }),
   };
 
-  const tasks = createRuns(host, tools);
+  const tasks = createTaskRunner(host, tools);
 
   const press = (key: string) => {
     const { message: _, ...withoutMessage } = state;
@@ -96,7 +92,7 @@ export function createScreen(host: Host, options: ScreenOptions) {
     press,
     /** Pasted text goes only into a prompt, and is never treated as key presses. */
     paste(text: string) {
-      if (promptOf(state)) dispatch({ kind: 'type', text: pastedLine(text) });
+      if (getOpenPrompt(state)) dispatch({ kind: 'type', text: sanitizePaste(text) });
       else tools.notify('pasted text is ignored outside a prompt such as /', 'warning');
     },
     dispatch,
@@ -116,7 +112,7 @@ export function createScreen(host: Host, options: ScreenOptions) {
       emitChange();
     },
     /** Redraws a stale view, so that its age keeps counting while no samples arrive. */
-    watch() {
+    refreshIfStale() {
       const { view, facts } = frame();
       if (view && isStale(view, { ...facts, now: host.now() })) emitChange();
     },
@@ -128,10 +124,10 @@ export function createScreen(host: Host, options: ScreenOptions) {
 }
 
 /** Maps a key to its action in the current state. A disabled key maps to a message with the reason. */
-function resolveKey(key: string, state: UiState, host: Host, context: () => Context): Action | undefined {
+function resolveKey(key: string, state: UiState, host: Host, context: () => ReducerContext): UiAction | undefined {
   const { overlay } = state;
   if (key === 'f10') return { kind: 'quit' };
-  if (promptOf(state)) return resolvePromptKey(key);
+  if (getOpenPrompt(state)) return resolvePromptKey(key);
   if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined) return resolveConfirmKey(key);
   if (overlay.kind === 'columns' && (key === 'space' || key === 'enter')) return { kind: 'toggleColumn' };
   if (overlay.kind === 'log' && logKeys.has(key)) return logKeys.get(key);
@@ -140,24 +136,24 @@ function resolveKey(key: string, state: UiState, host: Host, context: () => Cont
     const index = host.diagnostics.findIndex(({ id }) => diagnosticLetters.get(id) === key);
     if (index >= 0) return { kind: 'pickDiagnostic', index };
   }
-  const binding = rowOf(key);
+  const binding = findKeyBinding(key);
   if (!binding) return { kind: 'message', message: { text: 'unknown key; ? shows the keys', tone: 'warning' } };
-  const reason = binding.whenDisabled?.(state, host, context());
+  const reason = binding.guard?.(state, host, context());
   if (reason === undefined) return typeof binding.action === 'function' ? binding.action(key) : binding.action;
   return { kind: 'message', message: { text: `${key}: ${reason}`, tone: 'warning' } };
 }
 
-function resolvePromptKey(key: string): Action | undefined {
+function resolvePromptKey(key: string): UiAction | undefined {
   if (key === 'esc' || key === 'ctrl-c') return { kind: 'back' };
   if (key === 'enter') return { kind: 'submit' };
   if (key === 'backspace') return { kind: 'erase' };
   if (key === 'ctrl-u') return { kind: 'eraseAll' };
-  const text = typedBy(key);
+  const text = toTypedCharacter(key);
   return text === undefined ? undefined : { kind: 'type', text };
 }
 
 /** Handles keys while the user types the word that confirms a cluster action. */
-function resolveConfirmKey(key: string): Action | undefined {
+function resolveConfirmKey(key: string): UiAction | undefined {
   const action = resolvePromptKey(key);
   switch (action?.kind) {
     case 'submit':
@@ -174,25 +170,25 @@ function resolveConfirmKey(key: string): Action | undefined {
 
 /** Includes panes that an overlay covers. */
 const listFramePanes = ({ needs, state, columns, rows }: Frame) =>
-  visiblePanes(layoutOf(columns, rows, needs, { ...state, overlay: { kind: 'none' } }), state);
+  listVisiblePanes(computeLayout(columns, rows, needs, { ...state, overlay: { kind: 'none' } }), state);
 
-function toReducerContext(frame: Frame): Context {
+function toReducerContext(frame: Frame): ReducerContext {
   const { view, state, facts, look, columns, rows, host } = frame;
   const { monitor } = host;
   return {
     view,
-    trouble: frame.diagnosis.badge.level !== 'ok',
+    hasProblem: frame.diagnosis.badge.level !== 'ok',
     oldest: monitor.oldest,
     newest: monitor.newest,
     oldestAt: monitor.sampleAt(monitor.oldest)?.at ?? 0,
     newestAt: facts.newestAt,
     numberAt: monitor.numberAt,
     visible: listFramePanes(frame),
-    sortable: view ? sortableColumns(view, columns, state.columns, look) : ['given'],
+    sortable: view ? listSortColumns(view, columns, state.columns, look) : ['given'],
     page: Math.max(1, rows - 4),
     metricPages: state.overlay.kind === 'metrics' ? host.metricPages(state.paused) : undefined,
     diagnostics: host.diagnostics.map(({ id }) => id),
-    actions: actions.map(({ id }) => id),
-    advised: ownActionOf(frame.diagnosis.do),
+    actions: screenActions.map(({ id }) => id),
+    advised: findSuggestedAction(frame.diagnosis.do),
   };
 }

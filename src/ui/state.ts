@@ -1,9 +1,9 @@
 import type { ActionResult, StepOutcome } from '../model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../model/actions/plan.ts';
-import type { ActionId } from '../model/basics/action-id.ts';
-import type { Question } from '../model/basics/consent.ts';
-import type { DiagnosticEvent } from '../model/basics/diagnostic.ts';
-import type { AnyMetricId } from '../model/metrics/own-metrics.ts';
+import type { ConsentPrompt } from '../model/core/consent.ts';
+import type { DiagnosticEvent } from '../model/core/diagnostic.ts';
+import type { ActionId } from '../model/core/option-values.ts';
+import type { AnyMetricId } from '../model/metrics/custom-metrics.ts';
 import type { AnyChart } from '../model/view/cause.ts';
 import type { paneIds } from '../model/view/view-options.ts';
 
@@ -36,7 +36,7 @@ export type UiState = {
   readonly acknowledged: readonly string[];
   /** Hides resolved events in the events pane, but not in the event log. */
   readonly ongoingOnly: boolean;
-  readonly overlay: Overlay;
+  readonly overlay: OverlayState;
   /** The latest cluster action, which keeps running when its overlay is closed. */
   readonly actionRun?: ActionRunState | undefined;
   /** The first visible line of the open overlay. */
@@ -79,7 +79,7 @@ export type ActionRunState = {
   readonly member?: string | undefined;
   readonly planned?: ActionPlan | NoPlan | undefined;
   /** The pending confirmation. `typed` is the user's input so far. */
-  readonly question?: Question | undefined;
+  readonly question?: ConsentPrompt | undefined;
   readonly typed: string;
   readonly progress?: string | undefined;
   readonly outcomes: readonly StepOutcome[];
@@ -87,9 +87,9 @@ export type ActionRunState = {
   readonly running: boolean;
 };
 
-export type Prompt = {
+export type PromptState = {
   readonly kind: 'prompt';
-  readonly ask: 'mark' | 'filter' | 'family' | 'jump' | 'interval';
+  readonly purpose: 'mark' | 'filter' | 'family' | 'jump' | 'interval';
   readonly text: string;
 };
 
@@ -98,9 +98,9 @@ export type LogOverlay = {
   readonly kind: 'log';
   /** The key of the selected row. `expanded` lists the rows whose children are shown. */
   readonly chosen?: string | undefined;
-  readonly opened?: readonly string[] | undefined;
+  readonly expanded?: readonly string[] | undefined;
   /** Nested here so that the overlay stays open while the user types a filter. */
-  readonly prompt?: Prompt | undefined;
+  readonly prompt?: PromptState | undefined;
 };
 
 /** The metrics browser. */
@@ -110,18 +110,18 @@ export type MetricsOverlay = Omit<LogOverlay, 'kind'> & {
   readonly filter?: string | undefined;
 };
 
-const canNestPrompt = (overlay: Overlay): overlay is LogOverlay | MetricsOverlay =>
+const canNestPrompt = (overlay: OverlayState): overlay is LogOverlay | MetricsOverlay =>
   overlay.kind === 'log' || overlay.kind === 'metrics';
 
-export const promptOf = ({ overlay }: UiState): Prompt | undefined =>
+export const getOpenPrompt = ({ overlay }: UiState): PromptState | undefined =>
   overlay.kind === 'prompt' ? overlay : canNestPrompt(overlay) ? overlay.prompt : undefined;
 
-export const withPrompt = (state: UiState, prompt: Prompt | undefined): UiState => ({
+export const withPrompt = (state: UiState, prompt: PromptState | undefined): UiState => ({
   ...state,
   overlay: canNestPrompt(state.overlay) ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
 });
 
-export type Overlay =
+export type OverlayState =
   | { readonly kind: 'none' }
   | { readonly kind: 'actionRun' | 'help' | 'detail' | 'advice' | 'view' }
   | LogOverlay
@@ -130,7 +130,7 @@ export type Overlay =
   | { readonly kind: 'actions' | 'columns' | 'diagnostics'; readonly cursor: number }
   /** The keys of one writer. */
   | { readonly kind: 'writer'; readonly resource: string; readonly writer: string | undefined }
-  | Prompt
+  | PromptState
   | {
       readonly kind: 'diagnostic';
       readonly id: string;

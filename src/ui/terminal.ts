@@ -1,5 +1,5 @@
-import type { ColorChoice, GlyphChoice } from '../model/basics/screen-options.ts';
-import type { Background, Look } from './pane.ts';
+import type { ColorChoice, GlyphChoice } from '../model/core/option-values.ts';
+import type { Background, TerminalLook } from './pane.ts';
 
 export type TerminalFacts = {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -10,14 +10,14 @@ export type TerminalFacts = {
 };
 
 /** How `etcdoc top` uses the terminal. `keys` is whether it can read key presses. */
-export type TerminalUse = {
+export type TerminalSetup = {
   readonly mode: 'screen' | 'batch';
-  readonly look: Look;
+  readonly look: TerminalLook;
   readonly keys: boolean;
   readonly queriesBackground: boolean;
 };
 
-export function terminalUse(facts: TerminalFacts): TerminalUse {
+export function detectTerminal(facts: TerminalFacts): TerminalSetup {
   const drawable = facts.stdoutIsTerminal && facts.env.TERM !== 'dumb';
   const keys = drawable && facts.stdinIsTerminal;
   const look = { glyphs: detectGlyphs(facts), colors: detectColors(facts), background: guessBackground(facts) };
@@ -26,12 +26,12 @@ export function terminalUse(facts: TerminalFacts): TerminalUse {
 }
 
 /** `braille` is still accepted for compatibility, and means `block`. */
-function detectGlyphs({ env, glyphs = 'auto' }: TerminalFacts): Look['glyphs'] {
+function detectGlyphs({ env, glyphs = 'auto' }: TerminalFacts): TerminalLook['glyphs'] {
   if (glyphs !== 'auto') return glyphs === 'ascii' ? 'ascii' : 'block';
   return isUtf8(env) && !consoleTerms.test(env.TERM ?? '') ? 'block' : 'ascii';
 }
 
-function detectColors({ env, color = 'auto' }: TerminalFacts): Look['colors'] {
+function detectColors({ env, color = 'auto' }: TerminalFacts): TerminalLook['colors'] {
   if (color === '16' || color === '256') return color;
   if (color === 'never') return 'none';
   if (color === 'auto' && (env.NO_COLOR || monochromeTerms.test(env.TERM ?? ''))) return 'none';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lookUntil } from '../../src/actions/watch-cluster.ts';
+import { sampleUntil } from '../../src/actions/watch-cluster.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { clusterView, downMember, memberView } from '../model/views.ts';
 
@@ -16,7 +16,7 @@ async function looksAt(...found: readonly MemberView[]) {
     return clusterView([leader, found[looks - 1] ?? found.at(-1) ?? well]);
   };
   const accessOf = ({ members }: ClusterView) => members[1]?.access;
-  const { value } = await lookUntil({ now }, accessOf, (access) => access !== 'down');
+  const { value } = await sampleUntil({ now }, accessOf, (access) => access !== 'down');
   return { looks, access: value };
 }
 

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { clipboardSequence, copyToClipboard } from '../../src/cli/process/clipboard.ts';
-import { outputPath, shortPath, writeNew } from '../../src/cli/process/output-file.ts';
+import { buildClipboardSequence, copyToClipboard } from '../../src/cli/process/clipboard.ts';
+import { buildOutputPath, shortenPath, writeNewFile } from '../../src/cli/process/output-file.ts';
 import { createRecordingSwitch } from '../../src/cli/run/recording-switch.ts';
 import { createScreenHost } from '../../src/cli/run/screen-host.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
@@ -17,16 +17,16 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 describe('an output file', () => {
   test('is owner-only and never overwrites a file or follows a symlink', () => {
     const path = join(directory, 'a.txt');
-    expect(writeNew(path, 'one')).toBe(path);
+    expect(writeNewFile(path, 'one')).toBe(path);
     expect(statSync(path).mode & 0o777).toBe(0o600);
-    expect(writeNew(path, 'two')).toBe(join(directory, 'a-2.txt'));
+    expect(writeNewFile(path, 'two')).toBe(join(directory, 'a-2.txt'));
     expect(readFileSync(path, 'utf8')).toBe('one');
     symlinkSync('/nope/target', join(directory, 'b.txt'));
-    expect(writeNew(join(directory, 'b.txt'), 'x')).toBe(join(directory, 'b-2.txt'));
+    expect(writeNewFile(join(directory, 'b.txt'), 'x')).toBe(join(directory, 'b-2.txt'));
   });
 
   test('has a timestamp in its name', () => {
-    expect(outputPath(Date.UTC(2026, 10, 21, 14, 2, 11), '.txt')).toMatch(/\/etcdoc-20261121T140211Z\.txt$/);
+    expect(buildOutputPath(Date.UTC(2026, 10, 21, 14, 2, 11), '.txt')).toMatch(/\/etcdoc-20261121T140211Z\.txt$/);
   });
 });
 
@@ -35,16 +35,16 @@ describe('the clipboard', () => {
     Buffer.from(/52;c;([A-Za-z0-9+/=]*)/.exec(sequence)?.[1] ?? '', 'base64').toString();
 
   test('gets cleaned text by OSC 52', () => {
-    const sequence = clipboardSequence('a\x1b[2J\nb', {});
+    const sequence = buildClipboardSequence('a\x1b[2J\nb', {});
     expect(sequence).toBe(`\x1b]52;c;${Buffer.from('a\\x1b[2J\nb').toString('base64')}\x07`);
     expect(decode(sequence)).toBe('a\\x1b[2J\nb');
   });
 
   test('is reached through tmux and screen', () => {
-    expect(clipboardSequence('a', { TMUX: '/tmp/t,1,0' })).toBe(
+    expect(buildClipboardSequence('a', { TMUX: '/tmp/t,1,0' })).toBe(
       '\x1b]52;c;YQ==\x07\x1bPtmux;\x1b\x1b]52;c;YQ==\x07\x1b\\',
     );
-    const parts = clipboardSequence('x'.repeat(200), { STY: '1.pts' }) ?? '';
+    const parts = buildClipboardSequence('x'.repeat(200), { STY: '1.pts' }) ?? '';
     expect(parts.split('\x1b\\').filter(Boolean).length).toBeGreaterThan(2);
     expect(decode(parts.replaceAll('\x1bP', '').replaceAll('\x1b\\', ''))).toBe('x'.repeat(200));
   });
@@ -57,7 +57,7 @@ describe('the clipboard', () => {
     expect([message, written.length]).toEqual(['copied if the terminal allows it', 1]);
   });
 
-  test('is not flooded', () => expect(clipboardSequence('x'.repeat(100_000), {})).toBeUndefined());
+  test('is not flooded', () => expect(buildClipboardSequence('x'.repeat(100_000), {})).toBeUndefined());
 });
 
 describe('recording', () => {
@@ -69,7 +69,7 @@ describe('recording', () => {
     recording.write(sample);
     const bytes = recording.current()?.bytes ?? 0;
     expect(bytes).toBeGreaterThan(100);
-    expect(recording.toggle()).toBe(`recording stopped: ${shortPath(path)}, ${bytes} bytes`);
+    expect(recording.toggle()).toBe(`recording stopped: ${shortenPath(path)}, ${bytes} bytes`);
     expect(recording.current()).toBeUndefined();
   });
 
@@ -86,7 +86,7 @@ describe('the screen', () => {
     writer: () => undefined,
   });
   const recording = { get: async () => createRecordingSwitch(undefined), current: undefined };
-  const options = { session, monitor, endpoints: [], intervalSeconds: 2, recording, whyNoActions: undefined };
+  const options = { session, monitor, endpoints: [], intervalSeconds: 2, recording, actionsDisabledReason: undefined };
   const host = createScreenHost({ ...options, mode: 'live', speed: 1, connect: undefined, config: undefined });
 
   test('writes the sample as a recording and the screen beside it', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
-import { refusedUrl } from '../lab/hostile-tcp.ts';
+import { pickRefusedUrl } from '../lab/hostile-tcp.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { type Ended, runProgram } from './program.ts';
 
@@ -64,7 +64,7 @@ describe('help', () => {
 const hourLong = ['--window', '1h'];
 
 test('check stops early when every endpoint refuses', async () => {
-  const { code, stdout } = await runProgram(['check', ...hourLong, '--endpoints', await refusedUrl()]);
+  const { code, stdout } = await runProgram(['check', ...hourLong, '--endpoints', await pickRefusedUrl()]);
   expect(code).toBe(3);
   expect(stdout).toContain('refused');
 });

@@ -31,7 +31,7 @@ const heavy = /node_modules\/(zod|undici|js-yaml|react|ink|yoga-layout|prom-clie
 
 test.each([
   ['the version', 'src/cli/main.ts', /node_modules|src\/(model|report|collector|daemon|ui)\//],
-  ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!basics)|report\/(?!format-id)|collector|ui)/],
+  ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!core)|report\/(?!format-id)|collector|ui)/],
   ['a report', 'src/cli/run/check.ts', heavy],
   ['a report on files', 'src/cli/run/inspect.ts', heavy],
   ['a diagnostic', 'src/cli/run/diagnose.ts', /cborg|definitions\.json/],

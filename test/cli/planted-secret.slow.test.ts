@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { formatIds } from '../../src/report/format-id.ts';
 import { startDaemon } from '../daemon/start-daemon.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { storedAsProtobuf } from '../lab/kubernetes-object.ts';
+import { encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { eventually } from '../lab/wait.ts';
 import { openProgram } from '../terminal/program.ts';
@@ -25,7 +25,7 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'etcdoc-planted-'));
   let turn = 0;
   const object = (kind: string, value: string) =>
-    storedAsProtobuf({ kind, name: 'db', managers: [{ name: 'helm', seconds: 1 }], data: { password: value } });
+    encodeProtobufObject({ kind, name: 'db', managers: [{ name: 'helm', seconds: 1 }], data: { password: value } });
   writing = setInterval(() => {
     turn += 1;
     const [api, name] = [cluster.members[0]?.api, `db-${turn % 9}`];

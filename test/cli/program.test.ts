@@ -217,7 +217,7 @@ describe('check', () => {
     const endpoint = silent.url;
     const args = ['diagnose', 'health', '--command-timeout', '10m', '--dial-timeout', '10m', '--endpoints', endpoint];
     const ended = runProgram(args, { signal: interrupt.signal });
-    await eventually(() => silent.accepted() > 0, { what: 'a question' });
+    await eventually(() => silent.accepted() > 0, { label: 'a question' });
     interrupt.abort();
     expect(await ended).toEqual({ code: 130, stdout: '', stderr: '' });
   });

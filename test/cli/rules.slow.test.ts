@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { healing } from '../../scripts/incidents/watched.ts';
+import { recoveryStartMark } from '../../scripts/incidents/cause-tracker.ts';
 import { runProgram } from './program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-rules-'));
@@ -14,7 +14,7 @@ const recording = (name: string): string => {
   const lines = gunzipSync(readFileSync(join(import.meta.dirname, `../fixtures/${name}.ndjson.gz`)))
     .toString()
     .split(/(?<=\n)/);
-  const end = lines.findIndex((line) => line.includes(`"text":"${healing}"`));
+  const end = lines.findIndex((line) => line.includes(`"text":"${recoveryStartMark}"`));
   const file = join(directory, 'recording.ndjson');
   writeFileSync(file, lines.slice(0, end < 0 ? undefined : end).join(''));
   return file;

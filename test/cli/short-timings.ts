@@ -1,5 +1,5 @@
 import type { Plugin } from 'esbuild';
-import { timings } from '../../src/model/basics/timings.ts';
+import { timings } from '../../src/model/core/timings.ts';
 
 /** The waits that tests would have to sit through. The other timings describe etcd, which does not get faster. */
 const scaled = [

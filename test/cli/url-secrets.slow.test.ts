@@ -3,12 +3,12 @@ import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { normaliseEndpoint, normaliseMetricsUrl } from '../../src/cli/options/endpoint.ts';
+import { normalizeEndpoint, normalizeMetricsUrl } from '../../src/cli/options/parsers.ts';
 import { createPoller } from '../../src/collector/poll/poller.ts';
 import { formatIds } from '../../src/report/format-id.ts';
 import { startDaemon } from '../daemon/start-daemon.ts';
 import { type FakeGrpc, startFakeGrpc } from '../lab/hostile-grpc.ts';
-import { type Listening, listen } from '../lab/listen.ts';
+import { type ListeningServer, listen } from '../lab/listen.ts';
 import { encodeMessage } from '../lab/protobuf.ts';
 import { openProgram } from '../terminal/program.ts';
 import { runProgram } from './program.ts';
@@ -26,7 +26,7 @@ const answers = {
 } as const satisfies Record<string, (response: ServerResponse) => void>;
 
 let answer: (response: ServerResponse) => void = answers['is read'];
-let page: Listening;
+let page: ListeningServer;
 let member: FakeGrpc;
 
 beforeAll(async () => {
@@ -130,17 +130,17 @@ describe.each([
 });
 
 test.each([
-  [normaliseMetricsUrl, `host:2381${path}`],
-  [normaliseMetricsUrl, `ftp://host${path}`],
-  [normaliseMetricsUrl, `http://user:${secret}@host/metrics`],
-  [normaliseEndpoint, `http://host:99999/?token=${secret}`],
-  [normaliseEndpoint, `ftp://host:2379/?token=${secret}`],
-  [normaliseEndpoint, `unix:///run/etcd?token=${secret}`],
-  [normaliseEndpoint, `http://user:${secret}@host:99999`],
-  [normaliseEndpoint, `user:${secret}@host:99999`],
-  [normaliseEndpoint, `unix://user:${secret}@host`],
+  [normalizeMetricsUrl, `host:2381${path}`],
+  [normalizeMetricsUrl, `ftp://host${path}`],
+  [normalizeMetricsUrl, `http://user:${secret}@host/metrics`],
+  [normalizeEndpoint, `http://host:99999/?token=${secret}`],
+  [normalizeEndpoint, `ftp://host:2379/?token=${secret}`],
+  [normalizeEndpoint, `unix:///run/etcd?token=${secret}`],
+  [normalizeEndpoint, `http://user:${secret}@host:99999`],
+  [normalizeEndpoint, `user:${secret}@host:99999`],
+  [normalizeEndpoint, `unix://user:${secret}@host`],
 ])('%o says what is wrong with %s without its secret', (normalise, url) => {
   const read = () =>
-    normalise === normaliseEndpoint ? normaliseEndpoint(url, true, 'here') : normaliseMetricsUrl(url, 'here');
+    normalise === normalizeEndpoint ? normalizeEndpoint(url, true, 'here') : normalizeMetricsUrl(url, 'here');
   expect(read).toThrow(new RegExp(`^here: (?!.*${secret})`));
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createStartFlags, startFlagsIn } from '../../src/collector/poll/start-flags.ts';
+import { createStartFlags, parseStartFlags } from '../../src/collector/poll/start-flags.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
 import { memberOf, pageAfter } from '../model/samples.ts';
 
@@ -15,13 +15,13 @@ test('only the numbers and the switch are taken from a command line', () => {
     '--force-new-cluster',
     '--discovery-password=1234',
   ];
-  expect(startFlagsIn(pageOf(...flags))).toEqual({
+  expect(parseStartFlags(pageOf(...flags))).toEqual({
     heartbeatMs: 250,
     electionMs: 2500,
     forcesNewCluster: true,
     tuning: ['heartbeat-interval=250', 'election-timeout=2500'],
   });
-  expect(startFlagsIn(pageOf(own, '--force-new-cluster=false', '--election-timeout=soon'))).toEqual({ tuning: [] });
+  expect(parseStartFlags(pageOf(own, '--force-new-cluster=false', '--election-timeout=soon'))).toEqual({ tuning: [] });
 });
 
 test.each([
@@ -31,7 +31,7 @@ test.each([
   '<html>',
   'null',
   '{"cmdline":7}',
-])('nothing is known from %s', (page) => expect(startFlagsIn(page)).toBeUndefined());
+])('nothing is known from %s', (page) => expect(parseStartFlags(page)).toBeUndefined());
 
 function member(name: string, connectedMono: number, endpoint = `https://${name}:2379`): MemberSample {
   const sample = memberOf(name, { page: pageAfter(0), status: { connectedMono } }, 0);

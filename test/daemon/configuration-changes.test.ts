@@ -1,40 +1,40 @@
 import { expect, test } from 'vitest';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
-import { type Configuration, changesBetween, takenOver } from '../../src/daemon/configuration.ts';
+import { type DaemonConfig, diffConfigs, mergeReloadable } from '../../src/daemon/configuration.ts';
 
 const old = {
   settings: readServeSettings({}, {}, undefined),
   plan: { endpoints: ['http://a:2379'] },
   thresholds: undefined,
   outputs: {},
-} as unknown as Configuration;
+} as unknown as DaemonConfig;
 
-const withSetting = (key: string): Configuration => ({ ...old, settings: { ...old.settings, [key]: 'another' } });
+const withSetting = (key: string): DaemonConfig => ({ ...old, settings: { ...old.settings, [key]: 'another' } });
 
 test('the same configuration has no changes', () => {
-  expect(changesBetween(old, structuredClone(old))).toEqual({ now: [], later: [] });
+  expect(diffConfigs(old, structuredClone(old))).toEqual({ now: [], later: [] });
 });
 
 test('a line of the config file that has only moved is no change', () => {
-  expect(changesBetween(old, withSetting('certFrom'))).toEqual({ now: [], later: [] });
+  expect(diffConfigs(old, withSetting('certFrom'))).toEqual({ now: [], later: [] });
 });
 
 test.each(Object.keys(old.settings).filter((key) => !key.endsWith('From')))(
   'a changed %s applies immediately, or keeps its old value and is reported as needing a restart',
   (key) => {
     const fresh = withSetting(key);
-    const { now, later } = changesBetween(old, fresh);
+    const { now, later } = diffConfigs(old, fresh);
     expect(now.length + later.length).toBe(1);
-    const { settings } = takenOver(old, fresh);
+    const { settings } = mergeReloadable(old, fresh);
     expect(settings).toEqual(later.length > 0 ? old.settings : fresh.settings);
   },
 );
 
 test('only the settings of the listener need a restart', () => {
-  const waits = Object.keys(old.settings).filter((key) => changesBetween(old, withSetting(key)).later.length > 0);
+  const waits = Object.keys(old.settings).filter((key) => diffConfigs(old, withSetting(key)).later.length > 0);
   expect(waits.sort()).toEqual(['listen', 'metrics', 'tlsCertFile', 'tlsKeyFile', 'tokenFile']);
-  const { plan } = { plan: { endpoints: ['http://b:2379'] } } as unknown as Configuration;
-  expect(changesBetween(old, { ...old, plan, outputs: { webhook: { url: 'http://h' } } })).toEqual({
+  const { plan } = { plan: { endpoints: ['http://b:2379'] } } as unknown as DaemonConfig;
+  expect(diffConfigs(old, { ...old, plan, outputs: { webhook: { url: 'http://h' } } })).toEqual({
     now: ['connection', 'outputs'],
     later: [],
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createDaemon, type DaemonOptions, type DaemonSettings } from '../../src/daemon/daemon.ts';
-import { statusOf } from '../../src/daemon/state/daemon-state.ts';
-import type { Notice } from '../../src/model/alerts/notice.ts';
+import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
+import type { Notification } from '../../src/model/alerts/notification.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { beginning, idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../model/samples.ts';
 
@@ -18,9 +18,9 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
   const daemon = createDaemon({
     settings: { ...settings, ...change },
     node: 'cp-3',
-    localIdOf: ({ members }) => members.find(({ name, status }) => name === 'c' && status)?.id,
+    findLocalId: ({ members }) => members.find(({ name, status }) => name === 'c' && status)?.id,
     peers,
-    report: (notices: readonly Notice[]) => {
+    report: (notices: readonly Notification[]) => {
       said.push(
         ...notices.map((notice) =>
           notice.kind === 'heartbeat'
@@ -44,12 +44,12 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
     news,
     wait: (seconds: number) => {
       mono += seconds * 1000;
-      daemon.watch();
+      daemon.checkStalled();
       return news();
     },
-    take: (sample: ClusterSample) => {
+    addSample: (sample: ClusterSample) => {
       mono = sample.mono;
-      daemon.take(sample);
+      daemon.addSample(sample);
       return news();
     },
   };
@@ -60,7 +60,7 @@ const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as cons
 describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
   /** a ends at second 60; b reads at that second, fails, and leads then. Its result stays for two more samples. */
   function saidUntil(last: number, failedReadAt: number): string[] {
-    const { take } = daemonBesideC({ scope: 'cluster' });
+    const { addSample } = daemonBesideC({ scope: 'cluster' });
     return Array.from({ length: last / 15 + 1 }, (_, index) => 15 * index).flatMap((seconds) => {
       const status = seconds > 60 ? { leaderId: idOf('b'), term: 3n } : {};
       const well = { status, page: pageAfter(seconds), node: {} };
@@ -69,7 +69,9 @@ describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
       const hasFailed = seconds > failedReadAt && seconds <= failedReadAt + 30;
       const read = hasFailed ? { at: beginning + failedReadAt * 1000, error } : { at: beginning, seconds: 0.002 };
       const a: MemberPlan = seconds >= 60 ? { status: false, node } : { ...well, node };
-      return take(sampleOf({ seconds, interval: 15, members: { a, b: { ...well, linearizable: read }, c: well } }));
+      return addSample(
+        sampleOf({ seconds, interval: 15, members: { a, b: { ...well, linearizable: read }, c: well } }),
+      );
     });
   }
 
@@ -94,88 +96,88 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
   const alarm = expect.stringMatching(/^raised endpoint-down/);
 
   test('waits for it, and is not healthy meanwhile', () => {
-    const { take, state } = daemonBesideC({}, undefined, 20);
-    expect([0, 15, 30, 45, 60].flatMap((seconds) => take(nobodyAt(seconds)))).toEqual(['heartbeat initializing']);
-    expect(statusOf(state)).toBe('initializing');
-    expect(take(threeAt(75))).toEqual([]);
-    expect(statusOf(state)).toBe('healthy');
+    const { addSample, state } = daemonBesideC({}, undefined, 20);
+    expect([0, 15, 30, 45, 60].flatMap((seconds) => addSample(nobodyAt(seconds)))).toEqual(['heartbeat initializing']);
+    expect(getHealthStatus(state)).toBe('initializing');
+    expect(addSample(threeAt(75))).toEqual([]);
+    expect(getHealthStatus(state)).toBe('healthy');
   });
 
   test('raises the alert when the host has run for three minutes', () => {
-    const { take } = daemonBesideC({}, undefined, 20);
-    expect(take(nobodyAt(0))).not.toContainEqual(alarm);
-    expect(take(nobodyAt(150))).not.toContainEqual(alarm);
-    expect(take(nobodyAt(165))).toContainEqual(alarm);
+    const { addSample } = daemonBesideC({}, undefined, 20);
+    expect(addSample(nobodyAt(0))).not.toContainEqual(alarm);
+    expect(addSample(nobodyAt(150))).not.toContainEqual(alarm);
+    expect(addSample(nobodyAt(165))).toContainEqual(alarm);
   });
 
   test('waits no more once etcd has answered', () => {
-    const { take } = daemonBesideC({}, undefined, 20);
-    take(threeAt(0));
-    expect(take(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
+    const { addSample } = daemonBesideC({}, undefined, 20);
+    addSample(threeAt(0));
+    expect(addSample(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
   });
 
   test.each([{ scope: 'cluster' }, { bootWaitSeconds: 0 }] as const)('does not wait with %o', (change) => {
-    expect(daemonBesideC(change, undefined, 20).take(nobodyAt(0))).toContainEqual(alarm);
+    expect(daemonBesideC(change, undefined, 20).addSample(nobodyAt(0))).toContainEqual(alarm);
   });
 });
 
 describe('a daemon', () => {
   test('reports with its first sample, and knows its local member', () => {
-    const { take, state } = daemonBesideC();
-    expect(statusOf(state)).toBe('initializing');
-    expect(take(threeAt(0))).toEqual(['heartbeat healthy']);
+    const { addSample, state } = daemonBesideC();
+    expect(getHealthStatus(state)).toBe('initializing');
+    expect(addSample(threeAt(0))).toEqual(['heartbeat healthy']);
     expect(state.localId).toBe(idOf('c'));
-    expect(take(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
+    expect(addSample(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
     expect(state.localId).toBe(idOf('c'));
-    expect(statusOf(state)).toBe('unhealthy');
+    expect(getHealthStatus(state)).toBe('unhealthy');
   });
 
   test('that is denied Status reports no member down and cluster health as unknown', () => {
-    const { take, state } = daemonBesideC({ scope: 'cluster' });
+    const { addSample, state } = daemonBesideC({ scope: 'cluster' });
     const denied = { status: false, page: false, error: 'auth' } as const;
     const all = { a: denied, b: denied, c: denied };
-    take(threeAt(0, all));
-    expect(take(threeAt(15, all))).toEqual(['raised access-denied cluster']);
-    expect(statusOf(state)).toBe('unknown');
-    expect(take(threeAt(30))).toEqual(['cleared access-denied cluster']);
-    expect(statusOf(state)).toBe('healthy');
+    addSample(threeAt(0, all));
+    expect(addSample(threeAt(15, all))).toEqual(['raised access-denied cluster']);
+    expect(getHealthStatus(state)).toBe('unknown');
+    expect(addSample(threeAt(30))).toEqual(['cleared access-denied cluster']);
+    expect(getHealthStatus(state)).toBe('healthy');
   });
 
   test('whose loop hangs reports that, repeats it, and ends it with the next sample', () => {
-    const { take, wait, state } = daemonBesideC();
-    take(threeAt(0));
+    const { addSample, wait, state } = daemonBesideC();
+    addSample(threeAt(0));
     expect(wait(45)).toEqual([]);
     expect(wait(1)).toEqual(['raised stale etcdoc']);
-    expect(statusOf(state)).toBe('stale');
+    expect(getHealthStatus(state)).toBe('stale');
     expect(state.firing).toHaveLength(1);
     expect(wait(100)).toEqual([]);
     expect(wait(200)).toEqual(['repeated stale etcdoc']);
-    expect(take(threeAt(360))).toEqual(['cleared stale etcdoc']);
-    expect(statusOf(state)).toBe('healthy');
+    expect(addSample(threeAt(360))).toEqual(['cleared stale etcdoc']);
+    expect(getHealthStatus(state)).toBe('healthy');
   });
 
   test('reports a missing first sample too', () => {
     const { wait, state } = daemonBesideC();
     expect(wait(46)).toEqual(['raised stale etcdoc']);
-    expect(statusOf(state)).toBe('stale');
+    expect(getHealthStatus(state)).toBe('stale');
   });
 
   test('leaves the alerts of the cluster to the daemon of the lowest id, but shows and counts them', () => {
-    const { take, state } = daemonBesideC({}, { ask: () => undefined, answers: () => true });
-    take(threeAt(0));
-    expect(take(threeAt(15, full))).toEqual([]);
+    const { addSample, state } = daemonBesideC({}, { probe: () => undefined, isAlive: () => true });
+    addSample(threeAt(0));
+    expect(addSample(threeAt(15, full))).toEqual([]);
     expect(state.firing.map(({ alert }) => alert.check)).toContain('alarm-nospace');
     expect(state.totals.alerts.get('alarm-nospace critical')).toBe(1);
   });
 
   test('of scope cluster reports everything', () => {
-    const { take } = daemonBesideC({ scope: 'cluster' }, { ask: () => undefined, answers: () => true });
-    take(threeAt(0));
-    expect(take(threeAt(15, full))).toContain('raised alarm-nospace cluster');
+    const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
+    addSample(threeAt(0));
+    expect(addSample(threeAt(15, full))).toContain('raised alarm-nospace cluster');
   });
 
   test('resolves only the alerts that new thresholds no longer raise', () => {
-    const { take, reconfigure, news } = daemonBesideC({ scope: 'cluster' });
+    const { addSample, reconfigure, news } = daemonBesideC({ scope: 'cluster' });
     const slow: MemberPlan = {
       status: { rttSeconds: 0.002, errors: ['memberID:1 alarm:NOSPACE'], dbSizeBytes: 1.8e9, dbInUseBytes: 1.8e9 },
     };
@@ -183,7 +185,7 @@ describe('a daemon', () => {
     const next = () => {
       const sample = threeAt(seconds, { a: { ...slow, page: pageAfter(seconds) } }, { interval: 15 });
       seconds += 15;
-      return take(sample);
+      return addSample(sample);
     };
     const lines = [...next(), ...next(), ...next(), ...next(), ...next(), ...next()];
     expect(lines).toEqual(expect.arrayContaining(['raised alarm-nospace cluster', 'raised quota-used a']));
@@ -195,19 +197,19 @@ describe('a daemon', () => {
   });
 
   test('warns of the metrics of its own member that cannot be read, and of no others', () => {
-    const { take } = daemonBesideC({ scope: 'cluster' });
+    const { addSample } = daemonBesideC({ scope: 'cluster' });
     const lines: string[] = [];
     for (let seconds = 0; seconds <= 60; seconds += 15)
-      lines.push(...take(threeAt(seconds, { b: { page: false }, c: { page: false } }, { interval: 15 })));
+      lines.push(...addSample(threeAt(seconds, { b: { page: false }, c: { page: false } }, { interval: 15 })));
     expect(lines).toEqual(['heartbeat healthy', 'raised metrics-unavailable c']);
-    expect(take(threeAt(75, { b: { page: false } }, { interval: 15 }))).toEqual(['cleared metrics-unavailable c']);
+    expect(addSample(threeAt(75, { b: { page: false } }, { interval: 15 }))).toEqual(['cleared metrics-unavailable c']);
   });
 
   test('counts polls that failed, but not the metrics that a distribution keeps to the host', () => {
-    const { take, state } = daemonBesideC();
-    take(threeAt(0, { a: { page: false }, b: 'down' }));
+    const { addSample, state } = daemonBesideC();
+    addSample(threeAt(0, { a: { page: false }, b: 'down' }));
     expect([...state.totals.scrapeErrors]).toEqual([['refused', 1]]);
-    take(threeAt(15, { a: { page: false }, b: 'hung', c: { page: false } }));
+    addSample(threeAt(15, { a: { page: false }, b: 'hung', c: { page: false } }));
     expect([...state.totals.scrapeErrors]).toEqual([
       ['refused', 2],
       ['timeout', 1],
@@ -215,10 +217,10 @@ describe('a daemon', () => {
     const sample = threeAt(20);
     const never = { kind: 'unstarted', text: 'added to the cluster, but never started' } as const;
     const row = { id: '9', name: '', peerUrls: ['http://10.0.0.9:2380'], clientUrls: [], endpoint: '', learner: false };
-    take({ ...sample, members: [...sample.members, { ...row, statusError: never, metricsError: never }] });
+    addSample({ ...sample, members: [...sample.members, { ...row, statusError: never, metricsError: never }] });
     expect(state.totals.scrapeErrors.has('unstarted')).toBe(false);
     const error = { kind: 'tls', text: 'unknown authority' } as const;
-    take(sampleOf({ seconds: 30, members: {}, endpoints: [{ endpoint: 'https://a', error }] }));
+    addSample(sampleOf({ seconds: 30, members: {}, endpoints: [{ endpoint: 'https://a', error }] }));
     expect(state.totals.scrapeErrors.get('tls')).toBe(1);
   });
 });

@@ -3,11 +3,10 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
 import { createDaemon } from '../../src/daemon/daemon.ts';
-import { entryOf } from '../../src/daemon/log/alert-line.ts';
+import { formatLogLine, toDaemonLogEntry } from '../../src/daemon/log/daemon-log.ts';
 import { createLineQueue } from '../../src/daemon/log/line-queue.ts';
-import { logLine } from '../../src/daemon/log/log-line.ts';
-import type { Notice } from '../../src/model/alerts/notice.ts';
-import { wantedFamilies } from '../../src/model/metrics/registry.ts';
+import type { Notification } from '../../src/model/alerts/notification.ts';
+import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { fixturePages } from '../collector/metrics/fixture-pages.ts';
 import { threeAt } from '../model/samples.ts';
@@ -25,7 +24,7 @@ function heapBytes(): number {
   return heapUsed + external;
 }
 
-const page = parseMetrics(Buffer.from([...fixturePages.values()].at(-1) ?? ''), wantedFamilies);
+const page = parseMetrics(Buffer.from([...fixturePages.values()].at(-1) ?? ''), collectedFamilies);
 
 /** Each member that answers with a page of its own, as large as a real one. */
 function withPages(sample: ClusterSample): ClusterSample {
@@ -53,10 +52,10 @@ test('after a day of samples the daemon uses no more memory than after its first
       bootWaitSeconds: 180,
       rules: 'etcdoc',
     },
-    ...{ node: 'cp-1', localIdOf: ({ members }) => members[0]?.id, peers: undefined, lines },
-    report: (notices: readonly Notice[]) => {
+    ...{ node: 'cp-1', findLocalId: ({ members }) => members[0]?.id, peers: undefined, lines },
+    report: (notices: readonly Notification[]) => {
       said += notices.length;
-      for (const notice of notices) lines.write(logLine(entryOf(notice, 'cp-1'), 'json'));
+      for (const notice of notices) lines.write(formatLogLine(toDaemonLogEntry(notice, 'cp-1'), 'json'));
     },
     hostUptimeSeconds: () => 86_400,
     clock: () => ({ at: mono, mono }),
@@ -78,7 +77,7 @@ test('after a day of samples the daemon uses no more memory than after its first
       ),
     );
     mono = sample.mono;
-    daemon.take(sample);
+    daemon.addSample(sample);
   };
   let number = 0;
   while (number < day / 4) take(number++);

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Assembly } from '../../src/daemon/assembly.ts';
-import type { Listener } from '../../src/daemon/http/listener.ts';
+import type { DaemonComponents } from '../../src/daemon/assembly.ts';
+import type { HttpListener } from '../../src/daemon/http/listener.ts';
 import { startPeriodicChecks } from '../../src/daemon/run.ts';
 
 afterEach(() => vi.useRealTimers());
@@ -28,7 +28,7 @@ test('each file that cannot be used is reported once, and again when it has been
     log: { message: (level: string, msg: string, text: string) => void said.push(`${level} ${msg} ${text}`) },
   };
   const listener = { problems: () => now.ofListener };
-  const stop = startPeriodicChecks(assembly as unknown as Assembly, listener as unknown as Listener);
+  const stop = startPeriodicChecks(assembly as unknown as DaemonComponents, listener as unknown as HttpListener);
   vi.advanceTimersByTime(2000);
   expect(said).toEqual([]);
   now.notices = ['client.crt contains no certificate'];

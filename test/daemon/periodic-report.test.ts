@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
-import type { Configuration } from '../../src/daemon/configuration.ts';
-import { createPeriodicReport } from '../../src/daemon/periodic-report.ts';
+import { createPeriodicReport } from '../../src/daemon/assembly.ts';
+import type { DaemonConfig } from '../../src/daemon/configuration.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { type MemberPlan, threeAt } from '../model/samples.ts';
 
 /** The reports of a daemon that takes these samples, and at which of the seconds each came. */
 function reports(reportEvery: string | undefined, seconds: readonly number[], c: MemberPlan | 'down' = {}) {
   const settings = readServeSettings({ reportEvery }, {}, undefined);
-  const configuration = { settings, plan: {}, thresholds: undefined, outputs: {} } as unknown as Configuration;
+  const configuration = { settings, plan: {}, thresholds: undefined, outputs: {} } as unknown as DaemonConfig;
   const monitor = createMonitor({ windowSeconds: 60 });
   const report = createPeriodicReport();
   return seconds.flatMap((at) => {

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { oneAtATime, watchConfig } from '../../src/daemon/reload.ts';
+import { coalesceCalls, watchConfig } from '../../src/daemon/run.ts';
 import { eventually, sleep } from '../lab/wait.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-watch-'));
@@ -27,7 +27,7 @@ async function changesAfter(file: string, work: () => void): Promise<number> {
   await someLooks(file);
   expect(changes).toBe(0);
   work();
-  await eventually(() => changes > 0, { what: 'the change' });
+  await eventually(() => changes > 0, { label: 'the change' });
   await someLooks(file);
   return changes;
 }
@@ -73,7 +73,7 @@ test('a file that appears or disappears is one change', async () => {
 test('all calls that come during a run lead to one more run after it', async () => {
   const begun: string[] = [];
   const ends: (() => void)[] = [];
-  const call = oneAtATime((why) => {
+  const call = coalesceCalls((why) => {
     begun.push(why);
     return new Promise((resolve) => ends.push(resolve));
   });

@@ -16,9 +16,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { programCommand, runProgram } from '../cli/program.ts';
-import { type Authority, createAuthority, serverCertificate, writePem } from '../lab/certificates.ts';
+import { type Authority, createAuthority, issueServerCert, writePem } from '../lab/certificates.ts';
 import { listen } from '../lab/listen.ts';
-import { freePort } from '../lab/ports.ts';
+import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
 import { type RunningDaemon, startDaemon } from './start-daemon.ts';
 
@@ -178,7 +178,7 @@ describe('the configuration', () => {
 
 test('reloads a renewed server certificate while running', async () => {
   const [one, other] = [await createAuthority('one'), await createAuthority('other')];
-  const { cert, key } = writePem(directory, 'pages', await serverCertificate(one));
+  const { cert, key } = writePem(directory, 'pages', await issueServerCert(one));
   const daemon = await start([...nowhere, '--tls-cert-file', cert, '--tls-key-file', key]);
   const port = Number(new URL(daemon.url).port);
   const status = ({ pem }: Authority) =>
@@ -189,8 +189,8 @@ test('reloads a renewed server certificate while running', async () => {
       }).on('error', reject);
     });
   expect(await status(one)).toBe(200);
-  writePem(directory, 'pages', await serverCertificate(other));
-  await eventually(async () => (await status(other)) === 200, { what: 'the new certificate' });
+  writePem(directory, 'pages', await issueServerCert(other));
+  await eventually(async () => (await status(other)) === 200, { label: 'the new certificate' });
   await expect(status(one)).rejects.toThrow();
   expect(await daemon.stop()).toBe(0);
   expect(daemon.stderr()).toBe('');
@@ -198,7 +198,7 @@ test('reloads a renewed server certificate while running', async () => {
 
 describe('stdout', () => {
   test('that is full does not stop the daemon, and lines follow once it drains', async () => {
-    const port = await freePort();
+    const port = await findFreePort();
     const { fd, take } = fullPipe();
     const args = ['serve', ...nowhere, '--repeat', '1', '--boot-wait', '0', '--listen', `127.0.0.1:${port}`];
     const [file, ...words] = await programCommand(...args);
@@ -209,14 +209,14 @@ describe('stdout', () => {
     const ended = new Promise((resolve) => child.on('exit', resolve));
     try {
       const samples = async () => (await samplesOf(`http://127.0.0.1:${port}`)) >= 4;
-      await eventually(samples, { what: 'samples while nothing can be written' });
+      await eventually(samples, { label: 'samples while nothing can be written' });
       const text = () => take().replaceAll('x', '');
       let read = '';
       const wait = () => {
         read += text();
         return read.includes('"occasion":"repeated"');
       };
-      await eventually(wait, { what: 'the lines that waited' });
+      await eventually(wait, { label: 'the lines that waited' });
       const said = read
         .trimEnd()
         .split('\n')
@@ -235,7 +235,7 @@ describe('stdout', () => {
     daemon.hangUp();
     const before = await samplesOf(daemon.url);
     // Two seconds of them: a heartbeat at least is due meanwhile.
-    await eventually(async () => (await samplesOf(daemon.url)) >= before + 5, { what: 'samples after it' });
+    await eventually(async () => (await samplesOf(daemon.url)) >= before + 5, { label: 'samples after it' });
     expect((await fetch(`${daemon.url}/livez`)).status).toBe(200);
     expect(await daemon.stop()).toBe(0);
   });

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { takeSignals } from '../../src/daemon/signals.ts';
+import { installSignalHandlers } from '../../src/daemon/run.ts';
 
 const names = ['SIGHUP', 'SIGTERM', 'SIGINT'] as const;
 const before = names.map((name) => process.listeners(name));
@@ -17,13 +17,13 @@ function told() {
     calls.push(`exit ${code}`);
     throw new Error('nothing comes after the end');
   });
-  return { calls, handlers: { reload: () => void calls.push('reload'), end: () => void calls.push('end') } };
+  return { calls, handlers: { reload: () => void calls.push('reload'), stop: () => void calls.push('end') } };
 }
 
 describe('a signal of the daemon', () => {
   test('that comes during the start does not end it: a SIGHUP takes effect after the start', () => {
     const { calls, handlers } = told();
-    const started = takeSignals();
+    const started = installSignalHandlers();
     process.emit('SIGHUP', 'SIGHUP');
     process.emit('SIGHUP', 'SIGHUP');
     expect(calls).toEqual([]);
@@ -35,14 +35,14 @@ describe('a signal of the daemon', () => {
 
   test.each(['SIGTERM', 'SIGINT'] as const)('%s exits immediately while there is nothing to shut down', (name) => {
     const { calls } = told();
-    takeSignals();
+    installSignalHandlers();
     expect(() => process.emit(name, name)).toThrow('nothing comes after');
     expect(calls).toEqual(['exit 0']);
   });
 
   test('shuts it down gracefully, and a second one exits immediately', () => {
     const { calls, handlers } = told();
-    takeSignals()(handlers);
+    installSignalHandlers()(handlers);
     process.emit('SIGTERM', 'SIGTERM');
     expect(calls).toEqual(['end']);
     expect(() => process.emit('SIGINT', 'SIGINT')).toThrow('nothing comes after');

@@ -74,12 +74,12 @@ export async function startDaemon(
   process.once('exit', killAtExit);
   const until: RunningDaemon['until'] = (what, wanted, timeoutMs) =>
     eventually(() => lines.find(wanted), {
-      what: `${what} (stderr: ${stderr}; said ${lines
+      label: `${what} (stderr: ${stderr}; said ${lines
         .slice(-6)
         .map((line) => JSON.stringify(line))
         .join('\n')})`,
       timeoutMs,
-      unless: () => {
+      failFast: () => {
         if (child.exitCode !== null) throw new Error(`the daemon exited with ${child.exitCode}: ${stderr}`);
       },
     });

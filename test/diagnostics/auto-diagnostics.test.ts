@@ -1,10 +1,10 @@
 import { appendFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { ConnectionHere } from '../../src/collector/write-log/connection-here.ts';
+import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
 import { createAutoDiagnostics } from '../../src/diagnostics/auto/auto-diagnostics.ts';
 import { sampleKeyspace } from '../../src/diagnostics/auto/sample-keyspace.ts';
-import type { AskKeys } from '../../src/diagnostics/keyspace/find-groups.ts';
+import type { FetchKeys } from '../../src/diagnostics/keyspace/find-groups.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { makeDataDirectory } from '../inspect/data-directory.ts';
 import { viewOf } from '../model/causes/views.ts';
@@ -30,11 +30,11 @@ function createHost(log: string, walSecondsAgo = 600) {
   const written = Date.now() / 1000 - walSecondsAgo;
   utimesSync(join(dataDir, 'member/wal/0000000000000001-000000000000000b.wal'), written, written);
   let searches = 0;
-  const searchHere = async () => {
+  const searchLocal = async () => {
     searches += 1;
     return { found: [{ dataDir, logs: [{ files: '/etcd.log' }] }] };
   };
-  const auto = createAutoDiagnostics({ hostRoot: root, searchHere } as unknown as ConnectionHere, 60_000);
+  const auto = createAutoDiagnostics({ hostRoot: root, searchLocal } as unknown as LocalConnection, 60_000);
   onTestFinished(auto.close);
   const samples: ClusterSample[] = [];
   const poll = async (parts: Pick<ClusterSample, 'members' | 'endpoints'>) => {
@@ -128,7 +128,7 @@ test('the keyspace sample finds the largest resource by bytes, and reads no Secr
   const create = (resource: string, length: number, valueBytes: number) =>
     Array.from({ length }, (_, at) => ({ key: Buffer.from(`/registry/${resource}/ns/${100 + at}`), valueBytes }));
   const all = [...create('configmaps', 20, 50_000), ...create('pods', 200, 100), ...create('secrets', 5, 10)];
-  const ask: AskKeys = async ({ key, end, limit, want }) => {
+  const ask: FetchKeys = async ({ key, end, limit, want }) => {
     const found = all.filter((one) => one.key.compare(key) >= 0 && (end[0] === 0 || one.key.compare(end) < 0));
     const keys = found.slice(0, limit);
     if (want === 'sizes') expect(keys.map((one) => one.key).join()).not.toContain('secrets');

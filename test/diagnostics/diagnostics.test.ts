@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { defragPlan } from '../../src/diagnostics/defrag-plan.ts';
+import { defragPlanDiagnostic } from '../../src/diagnostics/defrag-plan.ts';
 import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
-import { hashKv } from '../../src/diagnostics/hashkv.ts';
-import { health } from '../../src/diagnostics/health.ts';
-import { network } from '../../src/diagnostics/network.ts';
+import { hashKvDiagnostic } from '../../src/diagnostics/hashkv.ts';
+import { healthDiagnostic } from '../../src/diagnostics/health.ts';
+import { networkDiagnostic } from '../../src/diagnostics/network.ts';
 import type { Levels } from '../../src/model/metrics/registry.ts';
 import { viewAfter } from '../model/causes/views.ts';
 import { idOf, pageAfter, roundTripsAfter } from '../model/samples.ts';
@@ -20,18 +20,24 @@ describe('every diagnostic', () => {
     expect(result?.id).toBe(diagnostic.id);
   });
 
-  test.each([health, hashKv, network])('$id yields progress up to the number of members', async (diagnostic) => {
-    const { progress } = await runAll(diagnostic, fakeContext(view));
-    expect(progress[0]).toMatchObject({ kind: 'progress', done: 0, total: 3 });
-    expect(progress.at(-1)).toMatchObject({ done: 3, total: 3 });
-  });
+  test.each([healthDiagnostic, hashKvDiagnostic, networkDiagnostic])(
+    '$id yields progress up to the number of members',
+    async (diagnostic) => {
+      const { progress } = await runAll(diagnostic, fakeContext(view));
+      expect(progress[0]).toMatchObject({ kind: 'progress', done: 0, total: 3 });
+      expect(progress.at(-1)).toMatchObject({ done: 3, total: 3 });
+    },
+  );
 
-  test.each([health, hashKv, network])('$id ends without a result when it is cancelled', async (diagnostic) => {
-    const context = { ...fakeContext(view, { a: { never: true } }), deadlineMs: 600_000 };
-    const running = runAll(diagnostic, context);
-    context.cancel();
-    expect((await running).result).toBeUndefined();
-  });
+  test.each([healthDiagnostic, hashKvDiagnostic, networkDiagnostic])(
+    '$id ends without a result when it is cancelled',
+    async (diagnostic) => {
+      const context = { ...fakeContext(view, { a: { never: true } }), deadlineMs: 600_000 };
+      const running = runAll(diagnostic, context);
+      context.cancel();
+      expect((await running).result).toBeUndefined();
+    },
+  );
 
   test('has JSON for data', async () => {
     for (const diagnostic of diagnostics) {
@@ -45,7 +51,7 @@ test('does not query a member known only by its metrics page', async () => {
   const [only] = view.members;
   if (only === undefined) throw new Error('no member');
   const known = { ...only, sample: { ...only.sample, endpoint: 'http://10.0.0.11:2381/metrics' } };
-  const { result } = await runPrepared(health, fakeContext({ ...view, members: [known] }));
+  const { result } = await runPrepared(healthDiagnostic, fakeContext({ ...view, members: [known] }));
   expect(result).toMatchObject({
     verdict: 'unknown',
     summary: 'all members are unreachable',
@@ -55,14 +61,14 @@ test('does not query a member known only by its metrics page', async () => {
 
 describe('health', () => {
   test('is ok when all answer both ways', async () => {
-    const { result } = await runAll(health, fakeContext(view));
+    const { result } = await runAll(healthDiagnostic, fakeContext(view));
     expect(result).toMatchObject({ verdict: 'ok', notes: [] });
     expect(result?.table?.rows).toHaveLength(3);
   });
 
   test('tells an alarm from Status and a missing quorum from a missing member', async () => {
     const { result } = await runAll(
-      health,
+      healthDiagnostic,
       fakeContext(view, {
         a: { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] },
         b: { linearizableError: 'no quorum' },
@@ -79,23 +85,29 @@ describe('health', () => {
 
   test('is unknown, with a reason, for a member that denies requests', async () => {
     const refused = fakeContext(view, { b: { locked: true } });
-    expect((await runAll(health, refused)).result).toMatchObject({
+    expect((await runAll(healthDiagnostic, refused)).result).toMatchObject({
       verdict: 'unknown',
       summary: 'b: health unknown, access denied',
       notes: ['b: access denied: user name is empty'],
     });
     const alsoSick = fakeContext(view, { b: { locked: true }, c: { linearizableError: 'no quorum' } });
-    expect((await runAll(health, alsoSick)).result).toMatchObject({ verdict: 'critical', summary: 'c: not healthy' });
+    expect((await runAll(healthDiagnostic, alsoSick)).result).toMatchObject({
+      verdict: 'critical',
+      summary: 'c: not healthy',
+    });
   });
 
   test('does not ask a learner through the leader', async () => {
-    const { result } = await runAll(health, fakeContext(withLearner, { d: { linearizableError: 'not for learners' } }));
+    const { result } = await runAll(
+      healthDiagnostic,
+      fakeContext(withLearner, { d: { linearizableError: 'not for learners' } }),
+    );
     expect(result).toMatchObject({ verdict: 'ok', notes: ['d is a learner and serves only serializable reads.'] });
   });
 
   test('is unknown when no member responds', async () => {
     const silent = { never: true };
-    const { result } = await runAll(health, fakeContext(view, { a: silent, b: silent, c: silent }));
+    const { result } = await runAll(healthDiagnostic, fakeContext(view, { a: silent, b: silent, c: silent }));
     expect(result?.verdict).toBe('unknown');
   });
 });
@@ -103,13 +115,13 @@ describe('health', () => {
 describe('hashkv', () => {
   test('queries all members at the lowest revision', async () => {
     const context = fakeContext(view, { b: { revision: 97n } });
-    const { result } = await runAll(hashKv, context);
+    const { result } = await runAll(hashKvDiagnostic, context);
     expect(context.asked).toEqual([97n, 97n, 97n]);
     expect(result).toMatchObject({ verdict: 'ok', summary: '3 members have the same hash at revision 97' });
   });
 
   test('is critical when hashes differ', async () => {
-    const { result } = await runAll(hashKv, fakeContext(view, { c: { hash: 8 } }));
+    const { result } = await runAll(hashKvDiagnostic, fakeContext(view, { c: { hash: 8 } }));
     expect(result).toMatchObject({
       verdict: 'critical',
       summary: 'members hold different data at revision 100: a, b vs c',
@@ -117,14 +129,14 @@ describe('hashkv', () => {
   });
 
   test('does not compare hashes of different compactions', async () => {
-    const { result } = await runAll(hashKv, fakeContext(view, { c: { hash: 8, compactRevision: 50n } }));
+    const { result } = await runAll(hashKvDiagnostic, fakeContext(view, { c: { hash: 8, compactRevision: 50n } }));
     expect(result).toMatchObject({ verdict: 'warning', summary: 'hashes could not all be compared at revision 100' });
     expect(result?.notes.join()).toContain('compaction');
   });
 
   test('says who could not be compared, and leaves learners out', async () => {
     const context = fakeContext(withLearner, { b: { never: true } });
-    const { result } = await runAll(hashKv, context);
+    const { result } = await runAll(hashKvDiagnostic, context);
     expect(result).toMatchObject({
       verdict: 'warning',
       summary: '1 member returned a hash at revision 100; not compared: b',
@@ -135,7 +147,9 @@ describe('hashkv', () => {
 
   test('is unknown without a revision', async () => {
     const down = { error: 'refused' };
-    expect((await runAll(hashKv, fakeContext(view, { a: down, b: down, c: down }))).result?.verdict).toBe('unknown');
+    expect((await runAll(hashKvDiagnostic, fakeContext(view, { a: down, b: down, c: down }))).result?.verdict).toBe(
+      'unknown',
+    );
   });
 });
 
@@ -156,31 +170,31 @@ describe('network', () => {
     [0.4, { warning: 1, critical: 2 }, 'ok'],
     [0.001, { warning: 0.0001 }, 'warning'],
   ])('rates a round trip of %d s with thresholds %j as %s', async (seconds, levels, verdict) => {
-    const { result } = await runAll(network, fakeContext(rtt(seconds, levels)));
+    const { result } = await runAll(networkDiagnostic, fakeContext(rtt(seconds, levels)));
     expect(result?.verdict).toBe(verdict);
     expect(result?.summary).toContain('slowest link');
   });
 
   test('has a column per peer and a gap on the diagonal', async () => {
-    const { result } = await runAll(network, fakeContext(rtt(0.001)));
+    const { result } = await runAll(networkDiagnostic, fakeContext(rtt(0.001)));
     expect(result?.table?.columns.slice(5)).toEqual(['>a', '>b', '>c']);
     expect(result?.table?.rows[0]?.slice(5)).toEqual(['', '1 ms', '-']);
   });
 
   test('is no worse where reads need a user', async () => {
     const [a, b, c] = [{ readsLocked: true }, { readsLocked: true }, { readsLocked: true }];
-    const { result } = await runAll(network, fakeContext(rtt(0.001), { a, b, c }));
+    const { result } = await runAll(networkDiagnostic, fakeContext(rtt(0.001), { a, b, c }));
     expect(result?.verdict).toBe('ok');
     expect(result?.table?.rows.map((row) => row[4])).toEqual(['-', '-', '-']);
   });
 
   test('is critical when a member does not answer', async () => {
-    const { result } = await runAll(network, fakeContext(view, { c: { never: true } }));
+    const { result } = await runAll(networkDiagnostic, fakeContext(view, { c: { never: true } }));
     expect(result).toMatchObject({ verdict: 'critical', summary: 'c did not respond to every call' });
   });
 });
 
 test('defrag-plan sends no requests', async () => {
   const context = { ...fakeContext(view), client: () => expect.unreachable('a member was asked') };
-  expect((await runAll(defragPlan, context)).result?.verdict).toBe('ok');
+  expect((await runAll(defragPlanDiagnostic, context)).result?.verdict).toBe('ok');
 });

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openHost } from '../../src/collector/discovery/host-files.ts';
-import { activityOf, readDisks } from '../../src/collector/host/disk-statistics.ts';
-import { concludeDisk, type DiskEvidence, disk } from '../../src/diagnostics/disk.ts';
+import { computeDiskActivity, readDiskCounters } from '../../src/collector/host/disk-statistics.ts';
+import { concludeDisk, type DiskEvidence, diskDiagnostic } from '../../src/diagnostics/disk.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
 
@@ -23,7 +23,7 @@ const backup = { pid: 11, name: 'backup', bytes: 300 * mib, isEtcd: false, onSam
 const conclude = (change: Partial<DiskEvidence>) =>
   concludeDisk({
     dataDir: '/var/lib/etcd',
-    device: { name: 'sda2', label: 'sda2', on: [{ name: 'sda', label: 'sda', on: [] }] },
+    device: { name: 'sda2', label: 'sda2', lowerDevices: [{ name: 'sda', label: 'sda', lowerDevices: [] }] },
     seconds: 5,
     layers: [
       { label: 'sda2', ...busy, writeSeconds: 0.02 },
@@ -49,11 +49,11 @@ test('does not blame writers to another disk', () => {
 });
 
 test('assesses a dedicated WAL disk and also reports the data disk', () => {
-  const apart = { note: 'This is the disk of the WAL.', layers: [{ label: 'sdb', ...busy }] };
-  const { summary, notes } = conclude({ dataDir: '/fast/wal', apart });
+  const dataDisk = { note: 'This is the disk of the WAL.', layers: [{ label: 'sdb', ...busy }] };
+  const { summary, notes } = conclude({ dataDir: '/fast/wal', dataDisk });
   expect(summary).toMatch(/^a write to sda2 takes 30 ms/);
   expect(notes[0]).toBe("etcd's WAL is in /fast/wal, on sda2.");
-  expect(notes).toContain(apart.note);
+  expect(notes).toContain(dataDisk.note);
   expect(notes).toContainEqual(expect.stringMatching(/^sdb: 300 writes\/s/));
 });
 
@@ -75,12 +75,12 @@ test('the counters of the kernel become times and rates', () => {
   mkdirSync(join(root, 'proc'));
   const read = (line: string) => {
     writeFileSync(join(root, 'proc/diskstats'), `   8       0 sda ${line}\n`);
-    return readDisks(openHost(root)).get('sda');
+    return readDiskCounters(openHost(root)).get('sda');
   };
   const before = read('1 2 3 4 100 0 2000 500 0 1000 700 0 0 0 0 10 100');
   const after = read('1 2 3 4 300 0 6000 2500 0 3000 4700 0 0 0 0 20 200');
   rmSync(root, { recursive: true });
-  expect(before && after && activityOf(before, after, 4)).toEqual({
+  expect(before && after && computeDiskActivity(before, after, 4)).toEqual({
     writesPerSecond: 50,
     bytesPerSecond: 512_000,
     writeSeconds: 0.01,
@@ -91,7 +91,7 @@ test('the counters of the kernel become times and rates', () => {
 });
 
 test('without a data directory nothing is watched, and it says so', async () => {
-  expect((await runAll(disk, fakeContext(healthyView()))).result).toMatchObject({
+  expect((await runAll(diskDiagnostic, fakeContext(healthyView()))).result).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringContaining('data directory was not found'),
   });

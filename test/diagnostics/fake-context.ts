@@ -1,13 +1,13 @@
 import { expect } from 'vitest';
-import { EtcdError } from '../../src/collector/wire/etcd-error.ts';
-import type { EtcdClient } from '../../src/collector/wire/grpc/etcd-client.ts';
+import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
+import type { EtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
 import {
   type Diagnostic,
   type HostContext,
+  streamEvents,
   type WritingContext,
-  withResult,
 } from '../../src/diagnostics/diagnostic.ts';
-import type { DiagnosticEvent, DiagnosticResult } from '../../src/model/basics/diagnostic.ts';
+import type { DiagnosticEvent, DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { idOf, memberOf } from '../model/samples.ts';
 
@@ -47,9 +47,9 @@ export function fakeContext(view: ClusterView, members: Readonly<Record<string, 
       metricsUrls: [],
       expand: true,
     },
-    agreed: true,
+    confirmed: true,
     client: (id) => fakeClient(Object.entries(members).find(([name]) => idOf(name) === id)?.[1] ?? {}, asked),
-    place: { root: '/nonexistent', clientPorts: [2379] },
+    location: { root: '/nonexistent', clientPorts: [2379] },
     log: {},
     load: {},
     writer: () => expect.unreachable('nothing is written to a fake member'),
@@ -67,7 +67,7 @@ export async function runAll(
 ): Promise<{ readonly progress: DiagnosticEvent[]; readonly result: DiagnosticResult | undefined }> {
   const progress: DiagnosticEvent[] = [];
   let result: DiagnosticResult | undefined;
-  for await (const event of withResult(diagnostic, diagnostic.run(context))) {
+  for await (const event of streamEvents(diagnostic, diagnostic.run(context))) {
     if (event.kind === 'result') result = event.result;
     else progress.push(event);
   }

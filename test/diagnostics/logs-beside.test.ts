@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { clients } from '../../src/diagnostics/clients.ts';
-import { logs } from '../../src/diagnostics/logs.ts';
-import { newsIn } from '../../src/diagnostics/server-log/witness.ts';
+import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
+import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
+import { parseServiceEvent } from '../../src/diagnostics/server-log/exits.ts';
 import { write } from '../collector/discovery/lay-out.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
@@ -22,15 +22,15 @@ const ofEtcd = (rest: string, level = 'info') => `{"level":"${level}","ts":"${ag
 const quiet = ofEtcd('"msg":"quiet"');
 
 /** On the files of a host of kubeadm, or on a file with these lines. */
-async function run(lines?: readonly string[], diagnostic = logs) {
+async function run(lines?: readonly string[], diagnostic = logsDiagnostic) {
   write(join(root, '/var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'), `${quiet}\n`);
   const file = lines && join(root, 'named.log');
   if (file !== undefined) write(file, `${lines?.join('\n')}\n`);
-  const place = { root, distribution: 'kubeadm', clientPorts: [] } as const;
+  const location = { root, distribution: 'kubeadm', clientPorts: [] } as const;
   return (
     await runAll(diagnostic, {
       ...fakeContext(healthyView()),
-      place,
+      location,
       log: { files: file === undefined ? undefined : [file] },
     })
   ).result;
@@ -114,8 +114,8 @@ describe('the exit reason', () => {
       .map(([line, at, put]) => line.slice(0, at) + put + line.slice(at + 1));
     const isSound = (lines: readonly string[]) =>
       lines
-        .map((text) => newsIn({ text }))
-        .every((news) => news?.is !== 'end' || Number.isInteger(news.witness.exitCode));
+        .map((text) => parseServiceEvent({ text }))
+        .every((news) => news?.type !== 'end' || Number.isInteger(news.report.exitCode));
     fc.assert(fc.property(fc.array(damaged), isSound));
   });
 });
@@ -141,7 +141,10 @@ test('a client that hangs up was not refused', async () => {
 
 test('labels a full-keyspace read and gives the version-specific reason for an unknown client', async () => {
   const request = String.raw`"prefix":"read-only range ","request":"key:\"\\000\" range_end:\"\\000\" "`;
-  const result = await run([ofEtcd(`"msg":"apply request took too long","took":"200ms",${request}`, 'warn')], clients);
+  const result = await run(
+    [ofEtcd(`"msg":"apply request took too long","took":"200ms",${request}`, 'warn')],
+    clientsDiagnostic,
+  );
   expect(result?.summary).toMatch(/1 slow request in the log, most for all keys$/);
   expect(result?.notes.join()).toMatch(/for more than 300 ms\./);
 });
@@ -165,6 +168,6 @@ describe('slow requests of the API server', () => {
     const log = join(root, '/var/log/pods/kube-system_kube-apiserver-cp-1_0b/kube-apiserver/0.log');
     write(log, `${[trace(48 * 3600, list, 9000), ...lines].join('\n')}\n`);
     expect(await run()).toMatchObject({ verdict: 'warning', data: { apiServer } });
-    expect((await run(undefined, clients))?.summary).toMatch(/requests are List pods by shop-operator$/);
+    expect((await run(undefined, clientsDiagnostic))?.summary).toMatch(/requests are List pods by shop-operator$/);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clients } from '../../src/diagnostics/clients.ts';
+import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import { diagnosed, said, slow, start } from './named-log.ts';
 
 const waits = [100, 101, 102]
@@ -29,7 +29,7 @@ test('an unknown authority can be a replaced CA', async () => {
 
 test('slow logins have no size, and their own advice', async () => {
   const fields = { 'time spent': '1s', 'response type': '/etcdserverpb.Auth/Authenticate', 'response size': -1 };
-  const { notes, data } = await diagnosed(said(0, 'request stats', fields, 'warn'), {}, clients);
+  const { notes, data } = await diagnosed(said(0, 'request stats', fields, 'warn'), {}, clientsDiagnostic);
   expect(data).toMatchObject({ resources: [{ name: 'logins', bytes: 0 }] });
   expect(notes.join()).toContain('reuse its token');
 });

@@ -2,11 +2,11 @@ import { readFileSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { since } from '../../src/cli/options/since.ts';
-import { clients } from '../../src/diagnostics/clients.ts';
-import { logs } from '../../src/diagnostics/logs.ts';
-import { createLastPart } from '../../src/diagnostics/server-log/last-part.ts';
-import { archived, compressed } from '../lab/saved-as.ts';
+import { asSince } from '../../src/cli/options/parsers.ts';
+import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
+import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
+import { createTailWindow } from '../../src/diagnostics/server-log/filters.ts';
+import { compressWith, createArchive } from '../lab/file-formats.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
 import { at, diagnosed, directoryOf, quiet, slow } from './named-log.ts';
@@ -14,12 +14,12 @@ import { at, diagnosed, directoryOf, quiet, slow } from './named-log.ts';
 const snapshot = readFileSync(new URL('../fixtures/files/07-snapshot.db.gz', import.meta.url));
 const picture = Buffer.from('\x89PNG\r\n\x1a\n\0\0', 'latin1');
 const run = async (...files: readonly string[]) =>
-  (await runAll(logs, { ...fakeContext(healthyView()), log: { files } })).result;
+  (await runAll(logsDiagnostic, { ...fakeContext(healthyView()), log: { files } })).result;
 
 describe('a bundle', () => {
   const files = {
     'pods/kube-system_etcd-cp-1_0a/etcd/0.log': slow(9),
-    'pods/kube-system_etcd-cp-1_0a/etcd/0.log.20250304-100000.gz': compressed('gzip', slow(1)),
+    'pods/kube-system_etcd-cp-1_0a/etcd/0.log.20250304-100000.gz': compressWith('gzip', slow(1)),
     'pods/shop_api-1_0b/api/0.log': `{"level":"error","ts":"${at(3)}","caller":"shop/a.go:1","msg":"no"}\npanic: no\n`,
     'snapshot.db.gz': snapshot,
     'screen.png': picture,
@@ -27,8 +27,8 @@ describe('a bundle', () => {
 
   test.each([
     ['a directory', files],
-    ['a tar', { 'etcd.tgz': compressed('gzip', archived('tar', files)) }],
-    ['a zip', { 'etcd.zip': archived('zip', files) }],
+    ['a tar', { 'etcd.tgz': compressWith('gzip', createArchive('tar', files)) }],
+    ['a zip', { 'etcd.zip': createArchive('zip', files) }],
   ])('as %s has the lines of etcd read, and the rest passed over', async (_, bundle) => {
     const { summary, notes } = await diagnosed(bundle);
     expect(summary).toBe('slow fdatasync 2 times, longest 2 s');
@@ -70,7 +70,7 @@ test.each([
   expect(await diagnosed({ a })).toMatchObject({ verdict: 'unknown', summary, notes: [] });
 });
 
-describe.each([logs, clients])('$id does not treat a lack of findings as healthy', (diagnostic) => {
+describe.each([logsDiagnostic, clientsDiagnostic])('$id does not treat a lack of findings as healthy', (diagnostic) => {
   const cut = `${slow(1).slice(0, 50)}\n`;
 
   test('where lines were not understood', async () => {
@@ -84,7 +84,7 @@ describe.each([logs, clients])('$id does not treat a lack of findings as healthy
   });
 
   test('where a file ends too early', async () => {
-    const files = { 'a.gz': compressed('gzip', quiet(0).repeat(9)).subarray(0, -4) };
+    const files = { 'a.gz': compressWith('gzip', quiet(0).repeat(9)).subarray(0, -4) };
     expect(await diagnosed(files, {}, diagnostic)).toMatchObject({
       verdict: 'unknown',
       data: { notRead: [expect.stringMatching(/^a\.gz: its gzip data is truncated, or/)] },
@@ -132,7 +132,7 @@ describe('--since', () => {
     const isSound = (times: readonly number[], span: number) => {
       const taken: number[] = [];
       let dropped = 0;
-      const part = createLastPart<[number, string]>(
+      const part = createTailWindow<[number, string]>(
         span,
         false,
         ([one]) => taken.push(one),
@@ -156,14 +156,14 @@ describe('--since', () => {
     ['2026-12-01 10:05', { at: Date.UTC(2026, 11, 1, 10, 5) }],
     ['2026-12-01T10:05:07.5+0530', { at: Date.UTC(2026, 11, 1, 4, 35, 7, 500) }],
     ['@1795234404', { at: 1_795_234_404_000 }],
-  ])('takes %s', (text, meant) => expect(since('--since')(text)).toEqual(meant));
+  ])('takes %s', (text, meant) => expect(asSince('--since')(text)).toEqual(meant));
 
   test.each(['', '0', '-5', 'yesterday', '2026-02-30', '2026-13-01', '2026-12-01T25:00'])('refuses "%s"', (text) =>
-    expect(() => since('--since')(text)).toThrow(/^--since: /),
+    expect(() => asSince('--since')(text)).toThrow(/^--since: /),
   );
 
   test('accepts any timestamp as printed', () => {
     const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true });
-    fc.assert(fc.property(date, (one) => void expect(since('')(one.toISOString())).toEqual({ at: one.getTime() })));
+    fc.assert(fc.property(date, (one) => void expect(asSince('')(one.toISOString())).toEqual({ at: one.getTime() })));
   });
 });

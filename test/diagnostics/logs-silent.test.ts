@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { logs } from '../../src/diagnostics/logs.ts';
+import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { clusterView, downMember, memberView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
 import { at, diagnosed, directoryOf, quiet, said, slow } from './named-log.ts';
@@ -55,9 +55,9 @@ test('a log that stops abruptly is not problem-free while its member is down', a
   const verdictOf = async (id: string, given: object, pid?: number) => {
     const root = directoryOf({ 'etcd.log': said(0, 'compact tree index', { 'local-member-id': id }) });
     const context = { ...fakeContext(clusterView([up, down])), ...given };
-    const place = { root, clientPorts: [], logs: [{ files: '/etcd.log' }], pid };
+    const location = { root, clientPorts: [], logs: [{ files: '/etcd.log' }], pid };
     const log = 'view' in given ? { since: { at: 0 } } : { files: [join(root, 'etcd.log')] };
-    return (await runAll(logs, { ...context, place, log })).result?.verdict;
+    return (await runAll(logsDiagnostic, { ...context, location, log })).result?.verdict;
   };
   expect([await verdictOf('a1', {}), await verdictOf('b2', {})]).toEqual(['ok', 'unknown']);
   // On its host, where nobody answers: only a process shows that it runs.

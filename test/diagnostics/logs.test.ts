@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import type { LogChoice } from '../../src/diagnostics/diagnostic.ts';
-import { logs } from '../../src/diagnostics/logs.ts';
-import { patternOf, secondsIn } from '../../src/diagnostics/server-log/pattern-of.ts';
-import { patterns } from '../../src/diagnostics/server-log/patterns.ts';
+import type { LogSelection } from '../../src/diagnostics/diagnostic.ts';
+import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
+import { extractLoggedSeconds, matchLogPattern } from '../../src/diagnostics/server-log/match-pattern.ts';
+import { logPatterns } from '../../src/diagnostics/server-log/patterns.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
@@ -31,9 +31,9 @@ function write(path: string, text: string | Buffer): string {
   return file;
 }
 
-const run = async (log: LogChoice = {}, distribution?: DistributionId) => {
-  const place = { root: join(directory, 'host'), distribution, clientPorts: [] };
-  return (await runAll(logs, { ...fakeContext(healthyView()), place, log })).result;
+const run = async (log: LogSelection = {}, distribution?: DistributionId) => {
+  const location = { root: join(directory, 'host'), distribution, clientPorts: [] };
+  return (await runAll(logsDiagnostic, { ...fakeContext(healthyView()), location, log })).result;
 };
 
 describe('the log of a pod', () => {
@@ -179,13 +179,13 @@ test.each([
   ['data-lost', readLine('panic: tocommit(11) is out of range [lastIndex(9)]'), undefined],
   ['fatal', readLine('panic: runtime error: index out of range'), undefined],
 ])('%s is known by its message', (id, line, seconds) => {
-  const pattern = line && patternOf(line);
+  const pattern = line && matchLogPattern(line);
   expect(pattern?.id).toBe(id);
-  expect(pattern && line && secondsIn(pattern, line)).toBe(seconds);
+  expect(pattern && line && extractLoggedSeconds(pattern, line)).toBe(seconds);
 });
 
 test('no two patterns have one id', () => {
-  expect(new Set(patterns.map(({ id }) => id)).size).toBe(patterns.length);
+  expect(new Set(logPatterns.map(({ id }) => id)).size).toBe(logPatterns.length);
 });
 
 test('a panic that Go prints once more counts once', async () => {
@@ -201,9 +201,9 @@ describe('shows current member status alongside a log file', () => {
     ['of no other cluster, whoever named the members', ',"cluster-id":"5"', false, false],
     ['that names no cluster, where a person named the members', '', false, true],
     ['that names no cluster, nowhere else', '', true, false],
-  ])('%s', async (_, field, isOfAnyCluster, isTold) => {
+  ])('%s', async (_, field, isClusterImplicit, isTold) => {
     const file = write('a.log', linesOf([fsync('1.3s') + field]));
-    const result = await run({ files: [file], isOfAnyCluster });
+    const result = await run({ files: [file], isClusterImplicit });
     expect(JSON.stringify(result?.notes).includes('Now: ')).toBe(isTold);
   });
 });

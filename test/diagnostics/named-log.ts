@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import type { Diagnostic, LogChoice } from '../../src/diagnostics/diagnostic.ts';
-import { logs } from '../../src/diagnostics/logs.ts';
-import type { DiagnosticResult } from '../../src/model/basics/diagnostic.ts';
+import type { Diagnostic, LogSelection } from '../../src/diagnostics/diagnostic.ts';
+import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
+import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
 
@@ -32,10 +32,14 @@ export function directoryOf(files: Files): string {
 }
 
 /** What is made of a text, or of a directory with these files, that may be of any cluster. The paths are without the directory. */
-export async function diagnosed(files: Files | string, log: LogChoice = {}, diagnostic: Diagnostic = logs) {
+export async function diagnosed(
+  files: Files | string,
+  log: LogSelection = {},
+  diagnostic: Diagnostic = logsDiagnostic,
+) {
   const directory = directoryOf(typeof files === 'string' ? { 'a.log': files } : files);
   const paths = (log.files ?? ['']).map((name) => join(directory, name));
-  const context = { ...fakeContext(healthyView()), log: { ...log, files: paths, isOfAnyCluster: true } };
+  const context = { ...fakeContext(healthyView()), log: { ...log, files: paths, isClusterImplicit: true } };
   const { result = expect.fail('no result') } = await runAll(diagnostic, context);
   return JSON.parse(JSON.stringify(result).replaceAll(`${directory}/`, '')) as DiagnosticResult;
 }

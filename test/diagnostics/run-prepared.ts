@@ -1,11 +1,11 @@
 import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
-import { prepareDiagnostic, type Subject } from '../../src/diagnostics/run.ts';
-import type { DiagnosticResult } from '../../src/model/basics/diagnostic.ts';
+import { type DiagnosticInput, prepareDiagnostic } from '../../src/diagnostics/run.ts';
+import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 
 /** Runs a diagnostic as the program does, and agrees to what it asks. Gives its result and its question. */
 export async function runPrepared(
   diagnostic: Diagnostic,
-  subject: Subject,
+  subject: DiagnosticInput,
   signal = new AbortController().signal,
 ): Promise<{ readonly question: string | undefined; readonly result: DiagnosticResult | undefined }> {
   let question: string | undefined;

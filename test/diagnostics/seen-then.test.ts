@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seenThen } from '../../src/diagnostics/now-line.ts';
+import { describeNearbyEvent } from '../../src/diagnostics/cluster-notes.ts';
 import type { EventEntry } from '../../src/model/view/finding.ts';
 import { healthyView } from '../model/views.ts';
 
@@ -23,10 +23,10 @@ test.each([
   [18, ' At that time etcdoc saw: leader changed: cp-1 -> cp-2.'],
   [90, ''],
 ])('annotates a message %d s after the hour with what was observed then', (seconds, said) =>
-  expect(seenThen(view, at + seconds * 1000)).toBe(said),
+  expect(describeNearbyEvent(view, at + seconds * 1000)).toBe(said),
 );
 
 test('adds nothing for unobserved periods', () => {
-  expect(seenThen(undefined, at)).toBe('');
-  expect(seenThen(view, undefined)).toBe('');
+  expect(describeNearbyEvent(undefined, at)).toBe('');
+  expect(describeNearbyEvent(view, undefined)).toBe('');
 });

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { createKnownKeys } from '../../src/inspect/database/known-keys.ts';
+import { createKeyHashTable } from '../../src/inspect/database/key-hash-table.ts';
 import { readDatabase } from '../../src/inspect/database/read-database.ts';
-import { judgeDatabase } from '../../src/model/files/judge-database.ts';
+import { assessDatabase } from '../../src/model/files/assess-database.ts';
 import { type Buckets, boltBytes } from '../collector/etcd-files/write-bolt.ts';
 import { keyBucket, type StoredWrite, usualBuckets } from './stored.ts';
 
@@ -19,7 +19,7 @@ const read = (bytes: Buffer) => {
 };
 const levelOf = async (bytes: Buffer) => {
   const database = await read(bytes);
-  return database && judgeDatabase(database).level;
+  return database && assessDatabase(database).level;
 };
 
 const writes: readonly StoredWrite[] = [
@@ -88,7 +88,7 @@ describe('a database', () => {
     const alarm = Buffer.from([8, 1, 16, 1]);
     const found = await read(boltBytes({ ...usualBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
     expect(found?.alarms).toEqual(['NOSPACE']);
-    expect(found && judgeDatabase(found)).toMatchObject({
+    expect(found && assessDatabase(found)).toMatchObject({
       level: 'warning',
       notes: [{ steps: [{ where: 'after it has started', command: 'etcdoc disarm' }] }],
     });
@@ -98,7 +98,7 @@ describe('a database', () => {
     const alarm = Buffer.from([16, 2]);
     const found = await read(boltBytes({ ...usualBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
     expect(found?.alarms).toEqual(['CORRUPT']);
-    expect(found && judgeDatabase(found).notes).toMatchObject([{ steps: [{ command: 'etcdoc diagnose hashkv' }] }]);
+    expect(found && assessDatabase(found).notes).toMatchObject([{ steps: [{ command: 'etcdoc diagnose hashkv' }] }]);
   });
 });
 
@@ -132,7 +132,7 @@ describe('the known keys', () => {
   const keys = Array.from({ length: 3000 }, (_, at) => Buffer.from(`/registry/pods/default/web-${at}`));
 
   test('are told apart, however many there are', () => {
-    const known = createKnownKeys();
+    const known = createKeyHashTable();
     for (let round = 0; round < 3; round += 1) for (const key of keys) known.add(key);
     const counts = known.columns().revisions.filter((count) => count > 0);
     expect(counts).toHaveLength(keys.length);
@@ -140,7 +140,7 @@ describe('the known keys', () => {
   });
 
   test('are capped', () => {
-    const known = createKnownKeys(2048);
+    const known = createKeyHashTable(2048);
     for (const key of keys) known.add(key);
     expect(known.isFull()).toBe(true);
     expect(known.columns().revisions).toHaveLength(2048);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { lockOf } from '../../src/inspect/file-lock.ts';
+import { findFileLock } from '../../src/inspect/file-lock.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-lock-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -21,8 +21,8 @@ test.each([
 ])('%s', (_, line, lock) => {
   const locks = join(folder, 'locks');
   writeFileSync(locks, `9: POSIX  ADVISORY  WRITE 7 00:1a:5 0 EOF\n${line}\n`);
-  expect(lockOf(file, locks)).toEqual(lock);
+  expect(findFileLock(file, locks)).toEqual(lock);
 });
 
 test('the result is unknown on a system that lists no locks', () =>
-  expect(lockOf(file, join(folder, 'nowhere'))).toBeUndefined());
+  expect(findFileLock(file, join(folder, 'nowhere'))).toBeUndefined());

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { inspect } from '../../src/inspect/inspect.ts';
+import { inspectPath } from '../../src/inspect/inspect.ts';
+import { assessInspection } from '../../src/model/files/assess.ts';
 import { compareFiles } from '../../src/model/files/compare.ts';
-import { judgeInspected } from '../../src/model/files/judge.ts';
 import { type Buckets, boltBytes } from '../collector/etcd-files/write-bolt.ts';
 import { textsOf } from '../model/steps.ts';
 import { entries, makeDataDirectory, type Shape } from './data-directory.ts';
@@ -16,8 +16,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const dataDirectory = (shape: Shape = {}) => makeDataDirectory(mkdtempSync(join(folder, 'etcd-')), shape);
 
 const judged = async (path: string) => {
-  const inspected = (await inspect(path)) ?? expect.fail(`${path} holds nothing`);
-  return { inspected, judgement: judgeInspected(inspected) };
+  const inspected = (await inspectPath(path)) ?? expect.fail(`${path} holds nothing`);
+  return { inspected, judgement: assessInspection(inspected) };
 };
 const verdict = async (shape: Shape) => {
   const { level, headline, notes } = (await judged(dataDirectory(shape))).judgement;
@@ -224,7 +224,7 @@ test('no WAL content crashes the process', async () => {
       const broken = Buffer.from(whole);
       for (const { at, byte } of changes) broken[at] = byte;
       writeFileSync(path, broken);
-      expect(await inspect(wal)).toMatchObject({ kind: 'log' });
+      expect(await inspectPath(wal)).toMatchObject({ kind: 'log' });
     }),
     { numRuns: 300 },
   );
@@ -274,9 +274,9 @@ describe('several directories', () => {
 test('reads a single WAL file and identifies a raft snapshot', async () => {
   const member = join(dataDirectory({ snapshots: [10] }), 'member');
   const file = join(member, 'wal/0000000000000001-000000000000000b.wal');
-  expect(await inspect(file)).toMatchObject({ kind: 'log', log: { first: 11, last: 20, gaps: [] } });
+  expect(await inspectPath(file)).toMatchObject({ kind: 'log', log: { first: 11, last: 20, gaps: [] } });
   const snapshot = join(member, 'snap/0000000000000001-000000000000000a.snap');
-  expect(await inspect(snapshot)).toMatchObject({
+  expect(await inspectPath(snapshot)).toMatchObject({
     kind: 'unread',
     why: { text: expect.stringContaining('raft snapshot') },
   });
@@ -287,12 +287,12 @@ test('reads a WAL from a separate directory', async () => {
   const elsewhere = join(path, 'elsewhere');
   renameSync(join(path, 'member/wal'), elsewhere);
   const levels = [undefined, elsewhere].map(async (walDir) => {
-    const inspected = (await inspect(path, { walDir })) ?? expect.fail('nothing was found');
-    return judgeInspected(inspected).level;
+    const inspected = (await inspectPath(path, { walDir })) ?? expect.fail('nothing was found');
+    return assessInspection(inspected).level;
   });
   expect(await Promise.all(levels)).toEqual(['unknown', 'ok']);
 });
 
 test('a directory without etcd files is not a data directory', async () => {
-  expect(await inspect(folder)).toBeUndefined();
+  expect(await inspectPath(folder)).toBeUndefined();
 });

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
-import { inspect } from '../../src/inspect/inspect.ts';
-import { findKey } from '../../src/inspect/keys/find-key.ts';
+import { inspectPath } from '../../src/inspect/inspect.ts';
+import { findKeyInFile } from '../../src/inspect/keys/open-database.ts';
 import { readSnapshot } from '../../src/inspect/snapshot/read-snapshot.ts';
+import { assessInspection } from '../../src/model/files/assess.ts';
 import { compareFiles } from '../../src/model/files/compare.ts';
-import { judgeInspected } from '../../src/model/files/judge.ts';
 import { boltBytes } from '../collector/etcd-files/write-bolt.ts';
-import { archived, compressed, compressors } from '../lab/saved-as.ts';
+import { compressors, compressWith, createArchive } from '../lab/file-formats.ts';
 import { makeDataDirectory } from './data-directory.ts';
 import { keyBucket, usualBuckets } from './stored.ts';
 
@@ -26,11 +26,11 @@ async function judged(bytes: Buffer | string, at = path) {
   return await judgedAt(at);
 }
 async function judgedAt(at: string) {
-  const inspected = (await inspect(at)) ?? expect.fail('a file gives a result');
-  const judgement = judgeInspected(inspected);
+  const inspected = (await inspectPath(at)) ?? expect.fail('a file gives a result');
+  const judgement = assessInspection(inspected);
   return { inspected, judgement, ...judgement, said: judgement.notes.map(({ text }) => text).join(' ') };
 }
-const find = (key: string) => findKey(path, key, new AbortController().signal);
+const find = (key: string) => findKeyInFile(path, key, new AbortController().signal);
 
 const withChecksum = (bytes: Buffer) => Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
 const databaseOf = (keys: number, valueBytes: number) =>
@@ -41,11 +41,12 @@ const databaseOf = (keys: number, valueBytes: number) =>
 const snapshot = withChecksum(databaseOf(40, 900));
 
 const packings: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
-  ...Object.fromEntries(compressors.map((program) => [program, (bytes: Buffer) => compressed(program, bytes)])),
-  zip: (bytes) => archived('zip', { 'backup/on demand [1]': bytes, 'cluster.rkestate': '{}' }),
-  tar: (bytes) => archived('tar', { 'a.lock': '', monday: bytes, 'snapshot.lock': '' }),
-  'tar.gz': (bytes) => gzipSync(archived('tar', { 'static.tar.gz': gzipSync(archived('tar', { a: 'b' })), s: bytes })),
-  'gzip in tar': (bytes) => archived('tar', { 's.gz': gzipSync(bytes) }),
+  ...Object.fromEntries(compressors.map((program) => [program, (bytes: Buffer) => compressWith(program, bytes)])),
+  zip: (bytes) => createArchive('zip', { 'backup/on demand [1]': bytes, 'cluster.rkestate': '{}' }),
+  tar: (bytes) => createArchive('tar', { 'a.lock': '', monday: bytes, 'snapshot.lock': '' }),
+  'tar.gz': (bytes) =>
+    gzipSync(createArchive('tar', { 'static.tar.gz': gzipSync(createArchive('tar', { a: 'b' })), s: bytes })),
+  'gzip in tar': (bytes) => createArchive('tar', { 's.gz': gzipSync(bytes) }),
 };
 
 test('a compressed snapshot once misreported as damaged is intact', async () => {
@@ -132,14 +133,14 @@ describe('a snapshot too large to buffer', () => {
 
 describe('an archive', () => {
   test('with several snapshots says which was looked at, and gives keys of none', async () => {
-    const { said } = await judged(archived('tar', { 'a.db': snapshot, 'b.db': snapshot }));
+    const { said } = await judged(createArchive('tar', { 'a.db': snapshot, 'b.db': snapshot }));
     expect(said).toBe('The archive has 2 snapshots. Only b.db was verified, not a.db.');
     await expect(find('/k/7')).rejects.toThrow('it contains several snapshots (b.db and a.db)');
   });
 
   test('is not judged by an empty file beside its snapshot', async () => {
-    expect((await judged(archived('tar', { 'a.db': snapshot, 'cache.db': '' }))).level).toBe('ok');
-    expect((await judged(archived('tar', { 'a.db': '' }))).level).toBe('critical');
+    expect((await judged(createArchive('tar', { 'a.db': snapshot, 'cache.db': '' }))).level).toBe('ok');
+    expect((await judged(createArchive('tar', { 'a.db': '' }))).level).toBe('critical');
   });
 
   test('of a data directory reports that the WAL was not inspected', async () => {
@@ -163,8 +164,8 @@ test.each<[string, Buffer | string]>([
   ['nor a file type that etcdoc knows', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
   ['another program (buckets: v1)', boltBytes({ v1: [] })],
   ['another program (buckets: v1)', gzipSync(boltBytes({ v1: [] }))],
-  ['an archive of a.txt', archived('zip', { 'a.txt': 'a' })],
-  ['s.age in it cannot be opened', archived('tar', { 's.age': 'age-encryption.org/v1\n' })],
+  ['an archive of a.txt', createArchive('zip', { 'a.txt': 'a' })],
+  ['s.age in it cannot be opened', createArchive('tar', { 's.age': 'age-encryption.org/v1\n' })],
 ])('identifies a non-snapshot without calling it damaged: %s', async (words, bytes) => {
   expect(await judged(bytes)).toMatchObject({ level: 'unknown', headline: expect.stringContaining(words) });
   await expect(find('/k/7')).rejects.toThrow(words.slice(1));

@@ -1,12 +1,12 @@
 import { connect, createServer } from 'node:net';
 import { restart } from './faults.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { type Listening, listen } from './listen.ts';
+import { type ListeningServer, listen } from './listen.ts';
 import type { LabMember } from './member.ts';
-import { freePort } from './ports.ts';
+import { findFreePort } from './ports.ts';
 
 /** Restarts each member with a new advertised client URL. The listen addresses do not change. */
-export async function advertise(
+export async function advertiseClientUrls(
   cluster: LabCluster,
   pickUrl: (member: LabMember) => string | Promise<string>,
 ): Promise<void> {
@@ -17,11 +17,11 @@ export async function advertise(
 }
 
 /** Returns a URL with the member's scheme and a port that nothing listens on. */
-export const closedUrl = async ({ clientUrl }: LabMember): Promise<string> =>
-  `${new URL(clientUrl).protocol}//127.0.0.1:${await freePort()}`;
+export const pickClosedUrl = async ({ clientUrl }: LabMember): Promise<string> =>
+  `${new URL(clientUrl).protocol}//127.0.0.1:${await findFreePort()}`;
 
 /** Starts a round-robin TCP proxy. It reads `endpoints` again for each connection. */
-export function balance(endpoints: readonly string[]): Promise<Listening> {
+export function startLoadBalancer(endpoints: readonly string[]): Promise<ListeningServer> {
   let nextIndex = 0;
   const server = createServer((client) => {
     const target = new URL(endpoints[nextIndex++ % endpoints.length] ?? '');

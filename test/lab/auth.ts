@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeAtExit } from './children.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { currentLeader } from './leadership.ts';
+import { waitForLeader } from './leadership.ts';
 import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
 /** Creates the root user and enables authentication. The lab's later calls use root's token. */
 export async function enableAuth(cluster: LabCluster, password: string): Promise<void> {
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   await api.userAdd('root', password);
   await api.roleAdd('root');
   await api.grantRole('root', 'root');
@@ -20,12 +20,12 @@ export async function enableAuth(cluster: LabCluster, password: string): Promise
 
 /** Adds a user without roles. */
 export async function addUser(cluster: LabCluster, user: string, password: string): Promise<void> {
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   await api.userAdd(user, password);
 }
 
 /** Returns the flag that makes etcd issue JWTs with a new key pair. Any user or role change invalidates them. */
-export function jwtFlag(): string {
+export function createJwtFlag(): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-jwt-'));
   removeAtExit(directory);
   const pair = generateKeyPairSync('rsa', {
@@ -40,7 +40,7 @@ export function jwtFlag(): string {
 }
 
 export async function disableAuth(cluster: LabCluster): Promise<void> {
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   await api.authDisable();
   cluster.token = undefined;
 }
@@ -49,6 +49,6 @@ export async function disableAuth(cluster: LabCluster): Promise<void> {
 export async function renewToken(cluster: LabCluster, { api }: LabMember): Promise<void> {
   const password = cluster.options.auth?.password;
   if (cluster.token === undefined || password === undefined) return;
-  const what = 'a new token of root';
-  cluster.token = await eventually(() => api.authenticate('root', password), { what });
+  const label = 'a new token of root';
+  cluster.token = await eventually(() => api.authenticate('root', password), { label });
 }

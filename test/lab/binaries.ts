@@ -4,7 +4,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { unpackFromSuite } from './apt.ts';
 import { resolveCachePath } from './cache.ts';
-import { buildServers, type GoRelease, goReleases, pinnedVersion } from './go-servers.ts';
+import { buildServers, type GoRelease, goReleases, readPinnedVersion } from './go-servers.ts';
 import { withLock } from './lock.ts';
 
 const run = promisify(execFile);
@@ -23,7 +23,7 @@ const suites: Record<DebianRelease, readonly string[]> = { '3.4': ['bookworm'], 
 const binaryCache = new Map<EtcdVersion, Promise<EtcdBinary>>();
 
 /** Looks in ETCD_BIN_3_4 (3_5, ...), ETCD_BIN, PATH and the cache, then fetches with apt or builds with Go. */
-export function etcdBinary(version: EtcdVersion): Promise<EtcdBinary> {
+export function resolveEtcdBinary(version: EtcdVersion): Promise<EtcdBinary> {
   let binary = binaryCache.get(version);
   if (binary === undefined) {
     binary = findOrFetch(version);
@@ -33,7 +33,7 @@ export function etcdBinary(version: EtcdVersion): Promise<EtcdBinary> {
 }
 
 /** Like `resolveEtcdBinary`, but never fetches or builds. */
-export async function etcdHere(version: EtcdVersion): Promise<EtcdBinary | undefined> {
+export async function findEtcdBinary(version: EtcdVersion): Promise<EtcdBinary | undefined> {
   const explicitPath = process.env[toEnvName(version)];
   if (explicitPath !== undefined && explicitPath !== '')
     return matchBinary(await resolveEtcdPath(explicitPath), version);
@@ -43,7 +43,7 @@ export async function etcdHere(version: EtcdVersion): Promise<EtcdBinary | undef
 }
 
 /** Drops the releases that `npm run test:all` skips because Go is not installed. */
-export function testedHere(...requested: readonly EtcdVersion[]): readonly EtcdVersion[] {
+export function filterTestable(...requested: readonly EtcdVersion[]): readonly EtcdVersion[] {
   const skipped = process.env.ETCDOC_LAB_WITHOUT?.split(',') ?? [];
   return requested.filter((release) => !skipped.includes(release));
 }
@@ -57,8 +57,8 @@ async function findOrFetch(version: EtcdVersion): Promise<EtcdBinary> {
   }
   const root = resolveInstallRoot(version);
   return (
-    (await etcdHere(version)) ??
-    (await withLock(`${root}.lock`, async () => (await etcdHere(version)) ?? (await fetchBinary(version, root))))
+    (await findEtcdBinary(version)) ??
+    (await withLock(`${root}.lock`, async () => (await findEtcdBinary(version)) ?? (await fetchBinary(version, root))))
   );
 }
 
@@ -75,9 +75,9 @@ async function findInstalled(version: EtcdVersion): Promise<EtcdBinary | undefin
 
 async function fetchBinary(version: EtcdVersion, root: string): Promise<EtcdBinary> {
   const failures: string[] = [];
-  for (const { name, bring } of listOrigins(version)) {
+  for (const { name, install } of listOrigins(version)) {
     try {
-      await bring(root);
+      await install(root);
       const binary = await matchBinary(join(root, 'usr/bin/etcd'), version);
       if (binary !== undefined) return binary;
       failures.push(`${name} has another version`);
@@ -90,13 +90,13 @@ async function fetchBinary(version: EtcdVersion, root: string): Promise<EtcdBina
   );
 }
 
-type Origin = { readonly name: string; readonly bring: (root: string) => Promise<void> };
+type Origin = { readonly name: string; readonly install: (root: string) => Promise<void> };
 
 function listOrigins(version: EtcdVersion): readonly Origin[] {
-  if (isBuilt(version)) return [{ name: 'Go', bring: (root) => buildServers(version, root) }];
+  if (isGoRelease(version)) return [{ name: 'Go', install: (root) => buildServers(version, root) }];
   return suites[version].map((suite) => ({
     name: `Debian ${suite}`,
-    bring: (root) => unpackFromSuite(suite, ['etcd-server', 'etcd-client'], root),
+    install: (root) => unpackFromSuite(suite, ['etcd-server', 'etcd-client'], root),
   }));
 }
 
@@ -121,7 +121,7 @@ function toEnvName(version: EtcdVersion): string {
   return `ETCD_BIN_${version.replaceAll('.', '_')}`;
 }
 
-export const isBuilt = (version: EtcdVersion): version is GoRelease =>
+export const isGoRelease = (version: EtcdVersion): version is GoRelease =>
   goReleases.some((release) => release === version);
 
 /** Patch releases of `version` match too. */
@@ -129,7 +129,7 @@ const isRelease = (binary: EtcdBinary, version: EtcdVersion): boolean => `${bina
 
 /** A Go build is cached under its full version, so that pinning a newer one triggers a rebuild. */
 const resolveInstallRoot = (version: EtcdVersion): string =>
-  resolveCachePath(isBuilt(version) ? pinnedVersion(version) : version);
+  resolveCachePath(isGoRelease(version) ? readPinnedVersion(version) : version);
 
 async function resolveEtcdPath(explicitPath: string): Promise<string> {
   const isDirectory = await stat(explicitPath).then(

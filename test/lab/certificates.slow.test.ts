@@ -4,19 +4,19 @@ import { connect, createServer, type TlsOptions } from 'node:tls';
 import { expect, test } from 'vitest';
 import {
   type Authority,
-  clientCertificate,
   createAuthority,
   expired,
   expiresSoon,
+  issueClientCert,
+  issueServerCert,
+  issueWrongNameCert,
   type Pem,
-  serverCertificate,
-  wrongNameCertificate,
 } from './certificates.ts';
 
 test('client and server trust each other through their CA', async () => {
   const authority = await createAuthority();
-  const server = await serverCertificate(authority, { names: ['10.0.0.1', 'etcd-1.example'] });
-  expect(await handshake(authority, server, await clientCertificate(authority))).toBe('etcdoc-lab');
+  const server = await issueServerCert(authority, { names: ['10.0.0.1', 'etcd-1.example'] });
+  expect(await handshake(authority, server, await issueClientCert(authority))).toBe('etcdoc-lab');
   const parsed = new X509Certificate(server.cert);
   for (const name of ['localhost', 'etcd-1.example']) expect(parsed.checkHost(name)).toBe(name);
   for (const ip of ['127.0.0.1', '::1', '10.0.0.1']) expect(parsed.checkIP(ip)).toBe(ip);
@@ -24,28 +24,26 @@ test('client and server trust each other through their CA', async () => {
 
 test('each invalid certificate fails with the intended error', async () => {
   const authority = await createAuthority();
-  const client = await clientCertificate(authority);
+  const client = await issueClientCert(authority);
   const connectTo = async (server: Pem) => handshake(authority, server, client);
-  await expect(connectTo(await serverCertificate(authority, expired()))).rejects.toMatchObject({
+  await expect(connectTo(await issueServerCert(authority, expired()))).rejects.toMatchObject({
     code: 'CERT_HAS_EXPIRED',
   });
-  await expect(connectTo(await wrongNameCertificate(authority))).rejects.toMatchObject({
+  await expect(connectTo(await issueWrongNameCert(authority))).rejects.toMatchObject({
     code: 'ERR_TLS_CERT_ALTNAME_INVALID',
   });
   const untrustedCa = await createAuthority('another CA');
-  await expect(connectTo(await serverCertificate(untrustedCa))).rejects.toMatchObject({
+  await expect(connectTo(await issueServerCert(untrustedCa))).rejects.toMatchObject({
     code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
   });
 });
 
 test('issues certificates that expire soon, have no common name or are server-only', async () => {
   const authority = await createAuthority();
-  const soon = new X509Certificate((await clientCertificate(authority, expiresSoon(3))).cert);
+  const soon = new X509Certificate((await issueClientCert(authority, expiresSoon(3))).cert);
   expect(Math.round((soon.validToDate.getTime() - Date.now()) / 86_400_000)).toBe(3);
-  expect(new X509Certificate((await clientCertificate(authority, { commonName: '' })).cert).subject).not.toContain(
-    'CN=',
-  );
-  expect(new X509Certificate((await serverCertificate(authority, { usage: ['server'] })).cert).keyUsage).toEqual([
+  expect(new X509Certificate((await issueClientCert(authority, { commonName: '' })).cert).subject).not.toContain('CN=');
+  expect(new X509Certificate((await issueServerCert(authority, { usage: ['server'] })).cert).keyUsage).toEqual([
     '1.3.6.1.5.5.7.3.1',
   ]);
 });

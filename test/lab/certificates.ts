@@ -46,13 +46,13 @@ export async function createAuthority(name = 'etcdoc lab CA'): Promise<Authority
 }
 
 /** Valid for loopback and `names`. By default it also allows client auth, which etcd's JSON gateway needs. */
-export function serverCertificate(authority: Authority, options: CertificateOptions = {}): Promise<Pem> {
+export function issueServerCert(authority: Authority, options: CertificateOptions = {}): Promise<Pem> {
   const names = [...loopbackNames, ...(options.names ?? [])];
   return issue(authority, { usage: ['server', 'client'], commonName: 'etcd', ...options, names });
 }
 
 /** With authentication enabled, etcd uses the common name as the user name. */
-export function clientCertificate(authority: Authority, options: CertificateOptions = {}): Promise<Pem> {
+export function issueClientCert(authority: Authority, options: CertificateOptions = {}): Promise<Pem> {
   return issue(authority, { usage: ['client'], commonName: 'etcdoc-lab', names: [], ...options });
 }
 
@@ -65,7 +65,7 @@ export function expiresSoon(days = 3): CertificateOptions {
 }
 
 /** Issues a server certificate that is valid except for its names. */
-export function wrongNameCertificate(authority: Authority): Promise<Pem> {
+export function issueWrongNameCert(authority: Authority): Promise<Pem> {
   return issue(authority, {
     usage: ['server', 'client'],
     commonName: 'elsewhere',

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
-import { type Listening, listen } from './listen.ts';
+import { type ListeningServer, listen } from './listen.ts';
 
-export type ShiftedClock = Listening & { readonly setSeconds: (seconds: number) => void };
+export type ShiftedClock = ListeningServer & { readonly setSeconds: (seconds: number) => void };
 
 /**
  * Proxies a member's metrics page and shifts only its Date header by `seconds`. The clock of a single etcd process

@@ -1,6 +1,6 @@
 import { enableAuth } from './auth.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { launchMember, untilReady, untilServesPeers } from './member.ts';
+import { launchMember, waitForPeerServer, waitUntilReady } from './member.ts';
 import type { ClusterOptions } from './options.ts';
 import { prepareCluster } from './prepare.ts';
 
@@ -13,9 +13,9 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LabClu
       for (const member of cluster.members) {
         await launchMember(member, { initialCluster, state: 'new' });
         // A new member queries its peers first, and waits a second for each one that is listening but not yet serving.
-        await untilServesPeers(member);
+        await waitForPeerServer(member);
       }
-      await untilReady(cluster.members);
+      await waitUntilReady(cluster.members);
       if (options.auth !== undefined) await enableAuth(cluster, options.auth.password);
       return cluster;
     } catch (error) {

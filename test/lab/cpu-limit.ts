@@ -3,7 +3,7 @@ import type { LabMember } from './member.ts';
 
 /** A cgroup with a CPU limit. */
 export type CpuLimit = {
-  readonly putOn: (member: LabMember) => void;
+  readonly applyTo: (member: LabMember) => void;
   /** Removes the limit. The members stay in the cgroup. */
   readonly lift: () => void;
   /** Moves the remaining processes to the parent cgroup and deletes this one. */
@@ -33,7 +33,7 @@ export function createCpuLimit(share: number): CpuLimit | undefined {
     return undefined;
   }
   return {
-    putOn: ({ pid }) => writeFileSync(`${group}/cgroup.procs`, String(pid)),
+    applyTo: ({ pid }) => writeFileSync(`${group}/cgroup.procs`, String(pid)),
     lift: () => writeFileSync(quotaFile, isCgroupV1 ? '-1' : 'max'),
     remove,
   };

@@ -1,5 +1,14 @@
 import type { Channel } from './grpc.ts';
-import { decodeMessage, encodeMessage, type Field, integer, type Message, messages, text, texts } from './protobuf.ts';
+import {
+  decodeMessage,
+  encodeMessage,
+  type Field,
+  getInteger,
+  getMessages,
+  getString,
+  getStrings,
+  type Message,
+} from './protobuf.ts';
 
 /** A Status response. IDs are in hex, as etcd prints them. */
 export type LabStatus = {
@@ -15,7 +24,7 @@ export type LabStatus = {
   readonly isLearner: boolean;
 };
 
-export type LabListed = {
+export type LabListedMember = {
   readonly id: string;
   readonly name: string;
   readonly peerUrls: readonly string[];
@@ -23,13 +32,13 @@ export type LabListed = {
   readonly isLearner: boolean;
 };
 
-export type EtcdApi = ReturnType<typeof etcdApi>;
+export type EtcdApi = ReturnType<typeof createEtcdApi>;
 export type Alarm = 'NOSPACE' | 'CORRUPT';
 
 const alarmNumbers: Record<Alarm, number> = { NOSPACE: 1, CORRUPT: 2 };
 
 /** Creates the lab's read-write client for one member. `getToken` returns undefined unless auth is enabled. */
-export function etcdApi(channel: Channel, getToken: () => string | undefined) {
+export function createEtcdApi(channel: Channel, getToken: () => string | undefined) {
   const call = async (method: string, fields: readonly Field[] = [], deadlineMs?: number): Promise<Message> =>
     decodeMessage(
       await channel.call(`etcdserverpb.${method}`, encodeMessage(fields), { deadlineMs, token: getToken() }),
@@ -43,9 +52,10 @@ export function etcdApi(channel: Channel, getToken: () => string | undefined) {
   return {
     status: async (deadlineMs?: number): Promise<LabStatus> =>
       decodeStatus(await call('Maintenance/Status', [], deadlineMs)),
-    memberList: async (): Promise<LabListed[]> => messages(await call('Cluster/MemberList'), 2).map(decodeMember),
-    memberAdd: async (peerUrl: string, learner: boolean): Promise<LabListed> => {
-      const added = messages(
+    memberList: async (): Promise<LabListedMember[]> =>
+      getMessages(await call('Cluster/MemberList'), 2).map(decodeMember),
+    memberAdd: async (peerUrl: string, learner: boolean): Promise<LabListedMember> => {
+      const added = getMessages(
         await call('Cluster/MemberAdd', [
           [1, peerUrl],
           [2, learner],
@@ -96,7 +106,8 @@ export function etcdApi(channel: Channel, getToken: () => string | undefined) {
         [1, prefix],
         [2, toRangeEnd(prefix)],
       ]),
-    leaseGrant: async (seconds: number): Promise<bigint> => integer(await call('Lease/LeaseGrant', [[1, seconds]]), 2),
+    leaseGrant: async (seconds: number): Promise<bigint> =>
+      getInteger(await call('Lease/LeaseGrant', [[1, seconds]]), 2),
     /** Renews a lease once. A follower forwards the request to the leader. */
     leaseKeepAlive: (lease: bigint, deadlineMs?: number) => call('Lease/LeaseKeepAlive', [[1, lease]], deadlineMs),
     compact: (revision: bigint) =>
@@ -112,7 +123,7 @@ export function etcdApi(channel: Channel, getToken: () => string | undefined) {
     hash: () => call('Maintenance/Hash', [], 20_000),
     defragment: () => call('Maintenance/Defragment', [], 20_000),
     authenticate: async (user: string, password: string) =>
-      text(
+      getString(
         await call('Auth/Authenticate', [
           [1, user],
           [2, password],
@@ -149,29 +160,29 @@ export function etcdApi(channel: Channel, getToken: () => string | undefined) {
 }
 
 function decodeStatus(message: Message): LabStatus {
-  const header = messages(message, 1)[0] ?? new Map();
-  const leader = integer(message, 4);
+  const header = getMessages(message, 1)[0] ?? new Map();
+  const leader = getInteger(message, 4);
   return {
-    clusterId: toHex(integer(header, 1)),
-    memberId: toHex(integer(header, 2)),
-    revision: integer(header, 3),
-    version: text(message, 2),
-    dbSize: integer(message, 3),
+    clusterId: toHex(getInteger(header, 1)),
+    memberId: toHex(getInteger(header, 2)),
+    revision: getInteger(header, 3),
+    version: getString(message, 2),
+    dbSize: getInteger(message, 3),
     leader: leader === 0n ? undefined : toHex(leader),
-    raftIndex: integer(message, 5),
-    term: integer(message, 6),
-    errors: texts(message, 8),
-    isLearner: integer(message, 10) === 1n,
+    raftIndex: getInteger(message, 5),
+    term: getInteger(message, 6),
+    errors: getStrings(message, 8),
+    isLearner: getInteger(message, 10) === 1n,
   };
 }
 
-function decodeMember(message: Message): LabListed {
+function decodeMember(message: Message): LabListedMember {
   return {
-    id: toHex(integer(message, 1)),
-    name: text(message, 2),
-    peerUrls: texts(message, 3),
-    clientUrls: texts(message, 4),
-    isLearner: integer(message, 5) === 1n,
+    id: toHex(getInteger(message, 1)),
+    name: getString(message, 2),
+    peerUrls: getStrings(message, 3),
+    clientUrls: getStrings(message, 4),
+    isLearner: getInteger(message, 5) === 1n,
   };
 }
 

@@ -1,17 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { renewToken } from './auth.ts';
 import type { EtcdVersion } from './binaries.ts';
-import { endChild } from './children.ts';
+import { killChild } from './children.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { isRunning, type LabMember, launchMember, untilReady } from './member.ts';
+import { isRunning, type LabMember, launchMember, waitUntilReady } from './member.ts';
 
 export async function kill9(member: LabMember): Promise<void> {
-  if (member.child !== undefined) await endChild(member.child, 'SIGKILL');
+  if (member.child !== undefined) await killChild(member.child, 'SIGKILL');
 }
 
 /** Shuts a member down gracefully. A leader transfers leadership first. */
 export async function terminate(member: LabMember): Promise<void> {
-  if (member.child !== undefined) await endChild(member.child, 'SIGTERM');
+  if (member.child !== undefined) await killChild(member.child, 'SIGTERM');
 }
 
 /** Freezes a member, so that it accepts connections but never responds. */
@@ -55,5 +55,5 @@ export async function restart(cluster: LabCluster, member: LabMember, options: R
   await launchMember(member, { initialCluster, state: 'existing' });
   if (options.wait === false) return;
   await renewToken(cluster, member);
-  await untilReady([member]);
+  await waitUntilReady([member]);
 }

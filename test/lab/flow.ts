@@ -6,15 +6,15 @@ export type Flow = {
   readonly cut: () => void;
   readonly delay: (milliseconds: number) => void;
   /** Drops larger chunks, like a tunnel whose MTU is too small. The affected connection then stays silent. */
-  readonly loseAbove: (bytes: number) => void;
+  readonly dropAbove: (bytes: number) => void;
   /** Clears all faults and delivers buffered data. A connection that lost data is closed at its next chunk. */
   readonly heal: () => void;
   readonly isCut: () => boolean;
   /** Pipes `source` to `sink`, subject to this flow's faults. */
-  readonly carry: (source: Socket, sink: Socket) => void;
+  readonly pipe: (source: Socket, sink: Socket) => void;
 };
 
-type QueuedItem = { readonly due: number; readonly what: Buffer | 'end' | 'close' };
+type QueuedItem = { readonly due: number; readonly payload: Buffer | 'end' | 'close' };
 
 const highWaterBytes = 1 << 20;
 
@@ -31,7 +31,7 @@ export function openFlow(): Flow {
   return {
     cut: () => setFaults(true, delayMs),
     delay: (milliseconds) => setFaults(cut, milliseconds),
-    loseAbove: (bytes) => {
+    dropAbove: (bytes) => {
       maxChunkBytes = bytes;
     },
     heal: () => {
@@ -39,12 +39,12 @@ export function openFlow(): Flow {
       setFaults(false, 0);
     },
     isCut: () => cut,
-    carry: (source, sink) => {
+    pipe: (source, sink) => {
       const queue: QueuedItem[] = [];
       let queuedBytes = 0;
       let timer: NodeJS.Timeout | undefined;
       let hasLost = false;
-      const deliver = (payload: QueuedItem['what']) => {
+      const deliver = (payload: QueuedItem['payload']) => {
         if (payload === 'close') {
           flushers.delete(flush);
           sink.destroy();
@@ -65,13 +65,13 @@ export function openFlow(): Flow {
             break;
           }
           queue.shift();
-          deliver(item.what);
+          deliver(item.payload);
         }
         if (queuedBytes < highWaterBytes) source.resume();
       };
       // A FIN or reset is queued like data, so a cut hides it too.
-      const enqueue = (payload: QueuedItem['what']) => {
-        queue.push({ due: performance.now() + delayMs, what: payload });
+      const enqueue = (payload: QueuedItem['payload']) => {
+        queue.push({ due: performance.now() + delayMs, payload });
         flush();
       };
       flushers.add(flush);

@@ -1,16 +1,16 @@
 import { connect, createServer } from 'node:net';
-import { type Listening, listen } from './listen.ts';
+import { type ListeningServer, listen } from './listen.ts';
 
 /** A TCP proxy that stands in for a DNS name or a load balancer. */
-export type Forward = Listening & {
+export type TcpProxy = ListeningServer & {
   /** Closes the open connections and switches to another endpoint. */
-  readonly leadTo: (endpoint: string) => void;
+  readonly retarget: (endpoint: string) => void;
   /** Silently drops all traffic on open connections, like a firewall that lost their state. New connections work. */
-  readonly forget: () => void;
+  readonly blackhole: () => void;
 };
 
 /** Proxies TCP to the host and port of `endpoint`. Each new connection stalls for its first `stallMs`. */
-export async function forward(endpoint: string, stallMs = 0): Promise<Forward> {
+export async function startTcpProxy(endpoint: string, stallMs = 0): Promise<TcpProxy> {
   let target = new URL(endpoint);
   let disconnect = new AbortController();
   let blackhole = new AbortController();
@@ -31,12 +31,12 @@ export async function forward(endpoint: string, stallMs = 0): Promise<Forward> {
   });
   return {
     ...(await listen(server)),
-    leadTo: (nextEndpoint) => {
+    retarget: (nextEndpoint) => {
       target = new URL(nextEndpoint);
       disconnect.abort();
       disconnect = new AbortController();
     },
-    forget: () => {
+    blackhole: () => {
       blackhole.abort();
       blackhole = new AbortController();
     },

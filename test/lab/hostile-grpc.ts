@@ -1,8 +1,8 @@
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { pipeline } from 'node:stream';
-import { type Listening, listen } from './listen.ts';
+import { type ListeningServer, listen } from './listen.ts';
 
-export type GrpcAnswer =
+export type FakeGrpcResponse =
   /** One message, which need not be valid protobuf, and status OK. */
   | { readonly message: Uint8Array }
   /** A stream of messages that respects backpressure, and then status OK. */
@@ -17,39 +17,39 @@ export type GrpcAnswer =
   | 'close'
   | 'no-trailers';
 
-export type GrpcAnswers = Record<string, GrpcAnswer | ((headers: IncomingHttpHeaders) => GrpcAnswer)>;
-export type FakeGrpc = Listening & { readonly answers: GrpcAnswers; readonly calls: readonly string[] };
+export type FakeGrpcResponses = Record<string, FakeGrpcResponse | ((headers: IncomingHttpHeaders) => FakeGrpcResponse)>;
+export type FakeGrpc = ListeningServer & { readonly responses: FakeGrpcResponses; readonly calls: readonly string[] };
 
 /**
  * Starts a plaintext HTTP/2 server with a response per method, such as 'Maintenance/Status'. The responses can be
  * changed while it runs. Other methods return UNIMPLEMENTED.
  */
-export async function startFakeGrpc(answers: GrpcAnswers): Promise<FakeGrpc> {
+export async function startFakeGrpc(responses: FakeGrpcResponses): Promise<FakeGrpc> {
   const calls: string[] = [];
   const server = createServer();
   server.on('stream', (stream, headers) => {
     const method = String(headers[':path']).replace(/^\/(etcdserverpb\.)?/, '');
     calls.push(method);
     stream.on('error', () => undefined);
-    const handler = answers[method] ?? { status: 12, text: `unknown method ${method}` };
+    const handler = responses[method] ?? { status: 12, text: `unknown method ${method}` };
     // Read the request first, because an earlier reset would look like a different fault.
     stream.resume().on('end', () => {
       // The client might have disconnected in the meantime.
       if (!stream.destroyed) respond(stream, typeof handler === 'function' ? handler(headers) : handler);
     });
   });
-  return { ...(await listen(server)), answers, calls };
+  return { ...(await listen(server)), responses, calls };
 }
 
 /** Encodes a length-prefixed gRPC frame. `claimedLength` lets a test send a wrong length. */
-export function grpcFrame(message: Uint8Array, claimedLength = message.length, compressed = false): Uint8Array {
+export function encodeGrpcFrame(message: Uint8Array, claimedLength = message.length, compressed = false): Uint8Array {
   const prefix = Buffer.alloc(5);
   prefix.writeUInt8(compressed ? 1 : 0, 0);
   prefix.writeUInt32BE(claimedLength, 1);
   return Buffer.concat([prefix, message]);
 }
 
-function respond(stream: ServerHttp2Stream, response: GrpcAnswer): void {
+function respond(stream: ServerHttp2Stream, response: FakeGrpcResponse): void {
   const head = { ':status': 200, 'content-type': 'application/grpc' };
   if (response === 'never') return;
   if (response === 'reset') return void stream.close(2);
@@ -66,7 +66,7 @@ function respond(stream: ServerHttp2Stream, response: GrpcAnswer): void {
   }
   const body = sendHeaders({ 'grpc-status': '0' });
   if ('messages' in response) pipeline(encodeFrames(response.messages), body, () => undefined);
-  else body.end('raw' in response ? response.raw : grpcFrame(response.message));
+  else body.end('raw' in response ? response.raw : encodeGrpcFrame(response.message));
 
   function sendHeaders(trailers: Record<string, string>): ServerHttp2Stream {
     stream.respond(head, { waitForTrailers: true });
@@ -75,5 +75,5 @@ function respond(stream: ServerHttp2Stream, response: GrpcAnswer): void {
 }
 
 async function* encodeFrames(messages: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  for await (const message of messages) yield grpcFrame(message);
+  for await (const message of messages) yield encodeGrpcFrame(message);
 }

@@ -1,12 +1,12 @@
 import { createServer, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { type Listening, listen } from './listen.ts';
+import { type ListeningServer, listen } from './listen.ts';
 
 export type HostileKind = keyof typeof behaviors;
-export type HostileServer = Listening & {
+export type HostileServer = ListeningServer & {
   /** Takes effect from the next request. */
-  readonly become: (kind: HostileKind, body?: string) => void;
+  readonly setBehavior: (kind: HostileKind, body?: string) => void;
   /** The number of requests received. */
   readonly requests: () => number;
 };
@@ -89,7 +89,7 @@ export async function startHostileHttp(kind: HostileKind, body = 'etcd_server_ha
   return {
     ...listening,
     requests: () => requests,
-    become: (next, nextBody = current.body) => {
+    setBehavior: (next, nextBody = current.body) => {
       current = { kind: next, body: nextBody };
     },
   };

@@ -1,9 +1,9 @@
 import { createServer, type Socket } from 'node:net';
-import { type Listening, listen } from './listen.ts';
-import { freePort } from './ports.ts';
+import { type ListeningServer, listen } from './listen.ts';
+import { findFreePort } from './ports.ts';
 
 /** Starts a server that accepts connections but never reads or responds. `accepted` counts the connections. */
-export async function startSilentTcp(): Promise<Listening & { readonly accepted: () => number }> {
+export async function startSilentTcp(): Promise<ListeningServer & { readonly accepted: () => number }> {
   let accepted = 0;
   const server = createServer({ pauseOnConnect: true }, (_socket: Socket) => {
     accepted += 1;
@@ -13,6 +13,6 @@ export async function startSilentTcp(): Promise<Listening & { readonly accepted:
 }
 
 /** Returns a URL that nothing listens on. */
-export async function refusedUrl(scheme = 'http'): Promise<string> {
-  return `${scheme}://127.0.0.1:${await freePort()}`;
+export async function pickRefusedUrl(scheme = 'http'): Promise<string> {
+  return `${scheme}://127.0.0.1:${await findFreePort()}`;
 }

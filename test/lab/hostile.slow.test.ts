@@ -2,11 +2,11 @@ import { request } from 'node:http';
 import { connect } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { etcdApi } from './etcd-api.ts';
+import { createEtcdApi } from './etcd-api.ts';
 import { GrpcError, openChannel } from './grpc.ts';
 import { startFakeGrpc } from './hostile-grpc.ts';
 import { type HostileKind, startHostileHttp } from './hostile-http.ts';
-import { refusedUrl, startSilentTcp } from './hostile-tcp.ts';
+import { pickRefusedUrl, startSilentTcp } from './hostile-tcp.ts';
 import { encodeMessage } from './protobuf.ts';
 
 type ResponseSummary = {
@@ -64,7 +64,7 @@ test('the silent server accepts connections, and an unused port refuses them', a
   await new Promise((resolve) => socket.once('connect', resolve));
   socket.destroy();
   await expect.poll(() => server.accepted()).toBe(1);
-  await expect(fetchOnce(await refusedUrl())).rejects.toThrow(/ECONNREFUSED/);
+  await expect(fetchOnce(await pickRefusedUrl())).rejects.toThrow(/ECONNREFUSED/);
 });
 
 test('the fake gRPC server sends messages and statuses, hangs or resets as configured', async () => {
@@ -79,19 +79,19 @@ test('the fake gRPC server sends messages and statuses, hangs or resets as confi
   });
   servers.push(server);
   const channel = openChannel(server.url, undefined);
-  const api = etcdApi(channel, () => undefined);
+  const api = createEtcdApi(channel, () => undefined);
   expect(await api.status()).toMatchObject({ version: '3.9.\u001b[2J', leader: 'ffffffffffffffff' });
   await expect(api.memberList()).rejects.toMatchObject(new GrpcError(14, '\u001b[31mgone\nnext'));
   await expect(api.defragment()).rejects.toMatchObject({ code: 12 });
-  server.answers['Maintenance/Status'] = { status: 7, text: 'permission denied' };
+  server.responses['Maintenance/Status'] = { status: 7, text: 'permission denied' };
   await expect(api.status()).rejects.toMatchObject({ code: 7, message: 'permission denied' });
-  server.answers['Maintenance/Status'] = 'never';
+  server.responses['Maintenance/Status'] = 'never';
   await expect(api.status(200)).rejects.toMatchObject({ code: 4 });
-  server.answers['Maintenance/Status'] = 'reset';
+  server.responses['Maintenance/Status'] = 'reset';
   await expect(api.status(10_000)).rejects.toMatchObject({ code: -1 });
-  server.answers['Maintenance/Status'] = 'close';
+  server.responses['Maintenance/Status'] = 'close';
   await expect(api.status(10_000)).rejects.toMatchObject({ code: -1 });
-  server.answers['Maintenance/Status'] = { raw: new Uint8Array([0, 0, 0, 0, 9, 1]) };
+  server.responses['Maintenance/Status'] = { raw: new Uint8Array([0, 0, 0, 0, 9, 1]) };
   await expect(api.status(10_000)).rejects.toThrow(/protobuf/);
   expect(server.calls.filter((call) => call === 'Maintenance/Status')).toHaveLength(6);
   api.close();

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, readlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { endChild, hasExited, removeAtExit, removeDirectory, startChild } from './children.ts';
+import { hasExited, killChild, removeAtExit, removeDirectory, startChild } from './children.ts';
 import { eventually } from './wait.ts';
 
 const run = promisify(execFile);
@@ -13,7 +13,7 @@ export type LabHost = {
   /** The IP address on the bridge. */
   readonly address: string;
   /** Prepend these arguments to a command to run it on this host. */
-  readonly enter: readonly string[];
+  readonly commandPrefix: readonly string[];
   /** Starts a program on this host and logs its output under `name`. It is killed when the hosts stop. */
   readonly start: (name: string, command: string, args: readonly string[]) => ChildProcess;
   /** Returns the output of the program that was started as `name`. */
@@ -37,7 +37,7 @@ export async function openHosts(count: number): Promise<LabHosts> {
     return child;
   };
   const stop = async () => {
-    for (const child of children.reverse()) await endChild(child);
+    for (const child of children.reverse()) await killChild(child);
     removeDirectory(directory);
   };
   try {
@@ -63,12 +63,13 @@ export async function openHosts(count: number): Promise<LabHosts> {
     );
     await Promise.all(hostSetups);
     const hosts = pids.map((pid, index): LabHost => {
-      const enter = ['nsenter', `--net=/proc/${pid}/ns/net`];
+      const commandPrefix = ['nsenter', `--net=/proc/${pid}/ns/net`];
       const toLogName = (name: string) => `host-${index + 1}-${name}`;
       return {
         address: addresses[index] ?? '',
-        enter,
-        start: (name, command, args) => start(toLogName(name), 'nsenter', [...enter.slice(1), command, ...args]),
+        commandPrefix,
+        start: (name, command, args) =>
+          start(toLogName(name), 'nsenter', [...commandPrefix.slice(1), command, ...args]),
         output: (name) => {
           const file = join(directory, `${toLogName(name)}.log`);
           return existsSync(file) ? readFileSync(file, 'utf8') : '';
@@ -85,8 +86,8 @@ export async function openHosts(count: number): Promise<LabHosts> {
 async function waitForNamespace(child: ChildProcess, log: string): Promise<void> {
   const parentNamespace = readlinkSync('/proc/self/ns/net');
   await eventually(() => readlinkSync(`/proc/${child.pid}/ns/net`) !== parentNamespace, {
-    what: 'a network namespace (needs root)',
-    unless: () => {
+    label: 'a network namespace (needs root)',
+    failFast: () => {
       if (hasExited(child)) throw new Error(`lab: no network namespace (needs root): ${readFileSync(log, 'utf8')}`);
     },
   });

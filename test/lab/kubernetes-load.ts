@@ -1,14 +1,14 @@
-import { storedAsProtobuf } from './kubernetes-object.ts';
+import { encodeProtobufObject } from './kubernetes-object.ts';
 import type { LabCluster } from './lab-cluster.ts';
 import type { Load } from './load.ts';
 import { sleep } from './wait.ts';
 
 /** The write pattern of one Kubernetes client. */
-export type Writing = {
+export type Workload = {
   readonly writer: string;
   readonly kind: string;
   /** The part of the key after `/registry/`, without the name. */
-  readonly place: string;
+  readonly keyPath: string;
   readonly perSecond: number;
   /** The number of objects that the client cycles through. */
   readonly objects: number;
@@ -16,26 +16,26 @@ export type Writing = {
 };
 
 /** The writes of an idle Kubernetes cluster with a dozen nodes. */
-const idleWorkloads: readonly Writing[] = [
-  { writer: 'kubelet', kind: 'Lease', place: 'leases/kube-node-lease', perSecond: 1.2, objects: 12 },
-  { writer: 'kube-controller-manager', kind: 'Lease', place: 'leases/kube-system', perSecond: 0.5, objects: 1 },
-  { writer: 'kube-scheduler', kind: 'Lease', place: 'leases/kube-system', perSecond: 0.5, objects: 1 },
-  { writer: 'kubelet', kind: 'Pod', place: 'pods/web', perSecond: 3, objects: 40, bytes: 3_000 },
-  { writer: 'kube-controller-manager', kind: 'EndpointSlice', place: 'endpointslices/web', perSecond: 1, objects: 8 },
+const idleWorkloads: readonly Workload[] = [
+  { writer: 'kubelet', kind: 'Lease', keyPath: 'leases/kube-node-lease', perSecond: 1.2, objects: 12 },
+  { writer: 'kube-controller-manager', kind: 'Lease', keyPath: 'leases/kube-system', perSecond: 0.5, objects: 1 },
+  { writer: 'kube-scheduler', kind: 'Lease', keyPath: 'leases/kube-system', perSecond: 0.5, objects: 1 },
+  { writer: 'kubelet', kind: 'Pod', keyPath: 'pods/web', perSecond: 3, objects: 40, bytes: 3_000 },
+  { writer: 'kube-controller-manager', kind: 'EndpointSlice', keyPath: 'endpointslices/web', perSecond: 1, objects: 8 },
   {
     writer: 'argocd-controller',
     kind: 'Application',
-    place: 'argoproj.io/applications/argocd',
+    keyPath: 'argoproj.io/applications/argocd',
     perSecond: 2,
     objects: 9,
   },
 ];
 
 /** A client that keeps rewriting the same ConfigMaps. */
-export const runawayWriting: Writing = {
+export const runawayWorkload: Workload = {
   writer: 'label-sync',
   kind: 'ConfigMap',
-  place: 'configmaps/ci',
+  keyPath: 'configmaps/ci',
   perSecond: 120,
   objects: 50,
   bytes: 4_000,
@@ -44,16 +44,16 @@ export const runawayWriting: Writing = {
 /** Writes objects as kube-apiserver does, until stopped. */
 export function startKubernetesLoad(
   cluster: LabCluster,
-  workloads: readonly Writing[] = idleWorkloads,
+  workloads: readonly Workload[] = idleWorkloads,
 ): Pick<Load, 'stop'> {
   let stopped = false;
   const pending = new Set<Promise<unknown>>();
-  const write = ({ writer, kind, place, objects, bytes = 400 }: Writing, sequence: number) => {
+  const write = ({ writer, kind, keyPath, objects, bytes = 400 }: Workload, sequence: number) => {
     const member = cluster.members[sequence % cluster.members.length];
     const name = `${kind.toLowerCase()}-${sequence % objects}`;
     const managers = [{ name: writer, seconds: Math.floor(Date.now() / 1000) }];
-    const object = storedAsProtobuf({ kind, name, managers, data: { filling: 'x'.repeat(bytes) } });
-    const call = member?.api.put(`/registry/${place}/${name}`, object, 2_000).catch(() => {
+    const object = encodeProtobufObject({ kind, name, managers, data: { filling: 'x'.repeat(bytes) } });
+    const call = member?.api.put(`/registry/${keyPath}/${name}`, object, 2_000).catch(() => {
       // The test might have stopped this member. The next write goes to another one.
     });
     if (call === undefined) return;

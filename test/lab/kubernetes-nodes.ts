@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { LabCluster } from './lab-cluster.ts';
-import { currentLeader } from './leadership.ts';
+import { waitForLeader } from './leadership.ts';
 import { decodeMessage, encodeMessage, type Field } from './protobuf.ts';
 
 /** `lost` means that the kubelet has stopped reporting. */
@@ -20,8 +20,8 @@ export type PodOptions = { readonly owner?: 'ReplicaSet' | 'DaemonSet' | 'Node';
 const deletions = new Map<string, number>();
 
 /** Writes nodes, leases and pods through the leader. They are renamed copies of real Kubernetes objects. */
-export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
-  const getLeaderApi = async () => (await currentLeader(cluster)).api;
+export function createFakeKubernetes(cluster: LabCluster, prefix = '/registry') {
+  const getLeaderApi = async () => (await waitForLeader(cluster)).api;
   const put = async (key: string, value: Uint8Array): Promise<void> => {
     await (await getLeaderApi()).put(`${prefix}/${key}`, value);
   };
@@ -29,16 +29,17 @@ export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
     await (await getLeaderApi()).delete(`${prefix}/${key}`);
   };
   const putNode = (name: string, state: NodeState, options?: NodeOptions) =>
-    put(`minions/${name}`, storedNode(name, state, options));
-  const renewLease = (name: string, at = Date.now()) => put(`leases/kube-node-lease/${name}`, storedLease(name, at));
+    put(`minions/${name}`, encodeNode(name, state, options));
+  const renewLease = (name: string, at = Date.now()) =>
+    put(`leases/kube-node-lease/${name}`, encodeNodeLease(name, at));
   const putPod = (name: string, node: string, options?: PodOptions) =>
-    put(`pods/shop/${name}`, storedPod(name, node, options));
+    put(`pods/shop/${name}`, encodePod(name, node, options));
   return {
     putNode,
     renewLease,
     putPod,
     /** Writes a lease in kube-system, as held by a control plane component. */
-    holdLease: (name: string, lease: HeldLease) => put(`leases/kube-system/${name}`, storedHeldLease(name, lease)),
+    holdLease: (name: string, lease: HeldLease) => put(`leases/kube-system/${name}`, encodeHeldLease(name, lease)),
     /** Adds ready nodes with their leases. By default there is one per member, with the member's name. */
     addNodes: async (names: readonly string[] = cluster.members.map(({ name }) => name)): Promise<void> => {
       await Promise.all(names.flatMap((name) => [putNode(name, 'ready'), renewLease(name)]));
@@ -52,7 +53,7 @@ export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
   };
 }
 
-export function storedNode(
+export function encodeNode(
   name: string,
   state: NodeState,
   { cordonedAt, address, roles }: NodeOptions = {},
@@ -67,7 +68,7 @@ export function storedNode(
   return patchFixture(`node-cp-1-${state}`, edits);
 }
 
-export const storedLease = (name: string, at: number): Uint8Array =>
+export const encodeNodeLease = (name: string, at: number): Uint8Array =>
   patchFixture('lease-cp-1', [
     [[1, 1], () => [name]],
     [[2, 1], () => [name]],
@@ -83,7 +84,7 @@ export type HeldLease = {
   readonly labels?: Readonly<Record<string, string>>;
 };
 
-export const storedHeldLease = (
+export const encodeHeldLease = (
   name: string,
   { holder, since, renewedAt, seconds, labels = {} }: HeldLease,
 ): Uint8Array =>
@@ -96,7 +97,7 @@ export const storedHeldLease = (
     [[2, 4], () => [encodeTime(renewedAt)]],
   ]);
 
-export function storedPod(name: string, node: string, { owner = 'ReplicaSet', evicted }: PodOptions = {}): Uint8Array {
+export function encodePod(name: string, node: string, { owner = 'ReplicaSet', evicted }: PodOptions = {}): Uint8Array {
   return patchFixture('api-6b4b594df5-2tfzc-on-cp-1', [
     [[1, 1], () => [name]],
     [[1, 5], () => [`${name}-${deletions.get(name) ?? 0}`]],

@@ -19,7 +19,7 @@ export type KubernetesObject = {
  * Encodes an object as kube-apiserver stores it: `k8s\0` followed by a runtime.Unknown. The field numbers are from
  * k8s.io/apimachinery and k8s.io/api.
  */
-export function storedAsProtobuf(object: KubernetesObject): Uint8Array {
+export function encodeProtobufObject(object: KubernetesObject): Uint8Array {
   const { apiVersion = 'v1', kind, spec, data = {} } = object;
   const raw = encodeMessage([
     [1, encodeMetadata(object)],
@@ -85,7 +85,7 @@ function encodeMetadata({ name, namespace = '', managers = [], owner }: Kubernet
 }
 
 /** kube-apiserver stores custom resources as JSON. */
-export function storedAsJson(object: KubernetesObject): string {
+export function encodeJsonObject(object: KubernetesObject): string {
   const { apiVersion = 'example.com/v1', kind, name, namespace, managers = [], owner } = object;
   const managedFields = managers.map(({ name: manager, seconds }) => ({
     manager,
@@ -97,5 +97,5 @@ export function storedAsJson(object: KubernetesObject): string {
 }
 
 /** Imitates encryption at rest: the provider prefix followed by opaque bytes. */
-export const storedEncrypted = (bytes: number): Uint8Array =>
+export const encodeEncryptedObject = (bytes: number): Uint8Array =>
   Buffer.concat([Buffer.from('k8s:enc:aescbc:v1:key1:'), Buffer.alloc(bytes, 0xa7)]);

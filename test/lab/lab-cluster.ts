@@ -1,5 +1,5 @@
 import type { Authority } from './certificates.ts';
-import type { Layout } from './layout.ts';
+import type { AddressLayout } from './layout.ts';
 import type { LabMember } from './member.ts';
 import type { ClusterOptions } from './options.ts';
 import type { PeerLinks } from './peer-links.ts';
@@ -17,12 +17,12 @@ export type LabCluster = {
   readonly tls: TlsFiles | undefined;
   readonly authority: Authority | undefined;
   readonly directory: string;
-  readonly layout: Layout;
+  readonly layout: AddressLayout;
   /** The connections between peers; undefined without `proxyPeers`. */
   readonly links: PeerLinks | undefined;
   /** The token for the lab's calls while authentication is enabled. */
   token: string | undefined;
   /** Never decreases, so that directories and hosts are not reused. */
-  seats: number;
+  nextMemberIndex: number;
   readonly stop: () => Promise<void>;
 };

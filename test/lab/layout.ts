@@ -1,43 +1,52 @@
 import { join } from 'node:path';
 import type { MemberUrls } from './member.ts';
 import type { ClusterOptions } from './options.ts';
-import { freePort } from './ports.ts';
+import { findFreePort } from './ports.ts';
 
-export type PlaceOptions = Pick<ClusterOptions, 'tls' | 'metricsUrls' | 'splitHttp' | 'advertise' | 'proxyPeers'>;
+export type AddressOptions = Pick<ClusterOptions, 'tls' | 'metricsUrls' | 'splitHttp' | 'advertise' | 'proxyPeers'>;
 
 /** With `advertise: 'loopback'`, each member has its own host address and all share one client port. */
-export type Layout = { readonly hostOf: (index: number) => string; readonly sharedPort: number | undefined };
+export type AddressLayout = { readonly getHost: (index: number) => string; readonly sharedPort: number | undefined };
 
 /** A shared port must be free on all hosts. */
-export async function chooseLayout(options: PlaceOptions): Promise<Layout> {
-  if (options.advertise !== 'loopback') return { hostOf: () => '127.0.0.1', sharedPort: undefined };
+export async function chooseLayout(options: AddressOptions): Promise<AddressLayout> {
+  if (options.advertise !== 'loopback') return { getHost: () => '127.0.0.1', sharedPort: undefined };
   const getHost = (index: number) => `127.77.0.${index + 11}`;
   const hosts = ['127.0.0.1', ...Array.from({ length: 9 }, (_, index) => getHost(index))];
-  return { hostOf: getHost, sharedPort: await freePort(hosts) };
+  return { getHost, sharedPort: await findFreePort(hosts) };
 }
 
-export async function placeMember(layout: Layout, index: number, options: PlaceOptions): Promise<MemberUrls> {
+export async function allocateMemberUrls(
+  layout: AddressLayout,
+  index: number,
+  options: AddressOptions,
+): Promise<MemberUrls> {
   const scheme = options.tls === 'mtls' ? 'https' : 'http';
-  const host = layout.hostOf(index);
-  const clientPort = layout.sharedPort ?? (await freePort());
+  const host = layout.getHost(index);
+  const clientPort = layout.sharedPort ?? (await findFreePort());
   const clientUrl = `${scheme}://${host}:${clientPort}`;
   const loopbackUrl = `${scheme}://127.0.0.1:${clientPort}`;
   const loopbackUrls = layout.sharedPort !== undefined && index === 0 ? [loopbackUrl] : [];
-  const listenPeerUrl = `${scheme}://${host}:${await freePort()}`;
-  const httpUrl = options.splitHttp === true ? `${scheme}://${host}:${await freePort()}` : undefined;
-  const plainMetrics = options.metricsUrls === true ? `http://127.0.0.1:${await freePort()}` : undefined;
+  const listenPeerUrl = `${scheme}://${host}:${await findFreePort()}`;
+  const httpUrl = options.splitHttp === true ? `${scheme}://${host}:${await findFreePort()}` : undefined;
+  const plainMetrics = options.metricsUrls === true ? `http://127.0.0.1:${await findFreePort()}` : undefined;
   return {
     clientUrl,
     advertisedUrl: layout.sharedPort === undefined ? clientUrl : loopbackUrl,
     listenClientUrls: [clientUrl, ...loopbackUrls],
     listenPeerUrl,
-    peerUrl: options.proxyPeers === true ? `${scheme}://127.0.0.1:${await freePort()}` : listenPeerUrl,
+    peerUrl: options.proxyPeers === true ? `${scheme}://127.0.0.1:${await findFreePort()}` : listenPeerUrl,
     httpUrl,
     metricsUrl: plainMetrics ?? httpUrl ?? clientUrl,
   };
 }
 
-export function flagsOf(options: ClusterOptions, urls: MemberUrls, pki: string | undefined, token: string): string[] {
+export function buildEtcdFlags(
+  options: ClusterOptions,
+  urls: MemberUrls,
+  pki: string | undefined,
+  token: string,
+): string[] {
   const flags = [
     '--logger=zap',
     '--log-outputs=stderr',

@@ -3,7 +3,7 @@ import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
 /** Waits for a member that reports itself as leader. If several do, the highest term wins. */
-export function currentLeader(cluster: LabCluster, timeoutMs = 60_000): Promise<LabMember> {
+export function waitForLeader(cluster: LabCluster, timeoutMs = 60_000): Promise<LabMember> {
   return eventually(
     async () => {
       const results = await Promise.allSettled(cluster.members.map((member) => member.api.status(1_000)));
@@ -13,14 +13,14 @@ export function currentLeader(cluster: LabCluster, timeoutMs = 60_000): Promise<
       const newest = claims.sort((a, b) => Number(b.term - a.term))[0];
       return cluster.members.find((member) => member.id === newest?.memberId);
     },
-    { timeoutMs, what: 'a leader' },
+    { timeoutMs, label: 'a leader' },
   );
 }
 
 /** Waits for a reachable voter that is not the leader. */
-export function someFollower(cluster: LabCluster): Promise<LabMember> {
+export function pickFollower(cluster: LabCluster): Promise<LabMember> {
   const findFollower = async () => {
-    const leader = await currentLeader(cluster);
+    const leader = await waitForLeader(cluster);
     for (const member of cluster.members) {
       if (member === leader) continue;
       const status = await member.api.status(1_000).catch(() => undefined);
@@ -28,12 +28,12 @@ export function someFollower(cluster: LabCluster): Promise<LabMember> {
     }
     return undefined;
   };
-  return eventually(findFollower, { what: 'a follower that answers' });
+  return eventually(findFollower, { label: 'a follower that answers' });
 }
 
 /** Transfers leadership and waits until the transfer is complete. */
 export async function moveLeader(cluster: LabCluster, to: LabMember): Promise<void> {
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   if (leader !== to) await leader.api.moveLeader(to.id);
-  await eventually(async () => (await currentLeader(cluster)) === to, { what: `${to.name} leads` });
+  await eventually(async () => (await waitForLeader(cluster)) === to, { label: `${to.name} leads` });
 }

@@ -1,9 +1,9 @@
 import type { AddressInfo, Server, Socket } from 'node:net';
 
-export type Listening = { readonly port: number; readonly url: string; readonly close: () => Promise<void> };
+export type ListeningServer = { readonly port: number; readonly url: string; readonly close: () => Promise<void> };
 
 /** Listens on an ephemeral port of 127.0.0.1. `close` also destroys open connections. */
-export async function listen(server: Server, scheme = 'http'): Promise<Listening> {
+export async function listen(server: Server, scheme = 'http'): Promise<ListeningServer> {
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => {
     sockets.add(socket);

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { type EtcdVersion, etcdBinary } from './binaries.ts';
+import { type EtcdVersion, resolveEtcdBinary } from './binaries.ts';
 import { hasExited, startChild } from './children.ts';
 import type { EtcdApi } from './etcd-api.ts';
 import { eventually } from './wait.ts';
@@ -41,7 +41,7 @@ export type Bootstrap = { readonly initialCluster: string; readonly state: 'new'
 
 /** Starts the member's etcd, which ignores `bootstrap` if its data directory exists. */
 export async function launchMember(member: LabMember, bootstrap: Bootstrap): Promise<void> {
-  const binary = await etcdBinary(member.version);
+  const binary = await resolveEtcdBinary(member.version);
   member.child = startChild(binary.etcd, buildArgs(member, bootstrap), member.logFile);
 }
 
@@ -50,7 +50,7 @@ export async function joinCluster(member: LabMember, initialCluster: string): Pr
   for (let attempt = 1; ; attempt += 1) {
     await launchMember(member, { initialCluster, state: 'existing' });
     try {
-      return await untilReady([member]);
+      return await waitUntilReady([member]);
     } catch (error) {
       if (isRunning(member) || attempt === 10) throw error;
     }
@@ -58,21 +58,21 @@ export async function joinCluster(member: LabMember, initialCluster: string): Pr
 }
 
 /** Waits until the server log reports that the member is serving peer traffic. */
-export async function untilServesPeers(member: LabMember): Promise<void> {
+export async function waitForPeerServer(member: LabMember): Promise<void> {
   const isServing = async () => /now serving peer|serving peer traffic/.test(await readFile(member.logFile, 'utf8'));
-  const what = `${JSON.stringify(member.name)} serving peers`;
-  await eventually(isServing, { everyMs: 5, unless: () => assertRunning(member), what });
+  const label = `${JSON.stringify(member.name)} serving peers`;
+  await eventually(isServing, { intervalMs: 5, failFast: () => assertRunning(member), label });
 }
 
 /** Waits until each member responds and knows a leader. */
-export async function untilReady(members: readonly LabMember[], timeoutMs = 90_000): Promise<void> {
+export async function waitUntilReady(members: readonly LabMember[], timeoutMs = 90_000): Promise<void> {
   for (const member of members) {
     const status = await eventually(
       async () => {
         const response = await member.api.status(1_000);
         return response.leader === undefined ? undefined : response;
       },
-      { timeoutMs, unless: () => assertRunning(member), what: `member ${JSON.stringify(member.name)} ready` },
+      { timeoutMs, failFast: () => assertRunning(member), label: `member ${JSON.stringify(member.name)} ready` },
     );
     member.id = status.memberId;
   }

@@ -1,7 +1,7 @@
 import type { EtcdVersion } from './binaries.ts';
-import { endChild } from './children.ts';
+import { killChild } from './children.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { currentLeader } from './leadership.ts';
+import { waitForLeader } from './leadership.ts';
 import { joinCluster, type LabMember } from './member.ts';
 import { prepareMember } from './prepare.ts';
 import { eventually } from './wait.ts';
@@ -19,8 +19,8 @@ export async function addMember(cluster: LabCluster, name: string, options: AddO
   const member = await prepareMember(cluster, name, options.version ?? cluster.members[0]?.version ?? '3.4');
   const added = await eventually(
     // etcd rejects this with "unhealthy cluster" until the peers have been connected for five seconds.
-    async () => (await currentLeader(cluster)).api.memberAdd(member.peerUrl, options.learner === true),
-    { everyMs: 250, what: `adding ${JSON.stringify(name)}` },
+    async () => (await waitForLeader(cluster)).api.memberAdd(member.peerUrl, options.learner === true),
+    { intervalMs: 250, label: `adding ${JSON.stringify(name)}` },
   );
   member.id = added.id;
   if (options.start !== false) await joinCluster(member, [...existing, `${name}=${member.peerUrl}`].join(','));
@@ -34,24 +34,24 @@ export function addLearner(cluster: LabCluster, name: string, options: AddOption
 
 /** Promotes a learner as soon as it has caught up. */
 export async function promote(cluster: LabCluster, member: LabMember): Promise<void> {
-  await eventually(async () => (await currentLeader(cluster)).api.memberPromote(member.id), {
-    everyMs: 250,
-    what: `promoting ${JSON.stringify(member.name)}`,
+  await eventually(async () => (await waitForLeader(cluster)).api.memberPromote(member.id), {
+    intervalMs: 250,
+    label: `promoting ${JSON.stringify(member.name)}`,
   });
 }
 
 /** Removes a member from the cluster and kills its process. */
 export async function removeMember(cluster: LabCluster, member: LabMember): Promise<void> {
-  await eventually(async () => (await currentLeader(cluster)).api.memberRemove(member.id), {
-    everyMs: 250,
-    what: `removing ${JSON.stringify(member.name)}`,
+  await eventually(async () => (await waitForLeader(cluster)).api.memberRemove(member.id), {
+    intervalMs: 250,
+    label: `removing ${JSON.stringify(member.name)}`,
   });
-  await endRemoved(cluster, member);
+  await killRemovedMember(cluster, member);
 }
 
 /** Kills a member that is no longer in etcd's member list, and drops it from `cluster.members`. */
-export async function endRemoved(cluster: LabCluster, member: LabMember): Promise<void> {
+export async function killRemovedMember(cluster: LabCluster, member: LabMember): Promise<void> {
   member.api.close();
-  if (member.child !== undefined) await endChild(member.child);
+  if (member.child !== undefined) await killChild(member.child);
   cluster.members.splice(cluster.members.indexOf(member), 1);
 }

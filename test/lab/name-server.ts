@@ -2,9 +2,9 @@ import { createSocket } from 'node:dgram';
 
 export type NameServer = {
   /** `host:port`, the format that resolvers accept. */
-  readonly at: string;
+  readonly address: string;
   /** Includes both A and AAAA queries. */
-  readonly asked: readonly string[];
+  readonly queriedNames: readonly string[];
   readonly close: () => Promise<void>;
 };
 
@@ -14,17 +14,17 @@ export type NameAnswer = readonly string[] | 'never';
 /** Starts a DNS server on 127.0.0.1. Unlisted names get NXDOMAIN. */
 export async function startNameServer(names: Readonly<Record<string, NameAnswer>>): Promise<NameServer> {
   const socket = createSocket('udp4');
-  const asked: string[] = [];
+  const queriedNames: string[] = [];
   socket.on('message', (query, sender) => {
     const { name, type, end } = parseQuestion(query);
-    asked.push(name);
+    queriedNames.push(name);
     const answer = names[name] ?? [];
     if (answer !== 'never') socket.send(encodeResponse(query, end, type === 1 ? answer : [], names[name]), sender.port);
   });
   await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
   return {
-    at: `127.0.0.1:${socket.address().port}`,
-    asked,
+    address: `127.0.0.1:${socket.address().port}`,
+    queriedNames,
     close: () => new Promise((resolve) => socket.close(() => resolve())),
   };
 }

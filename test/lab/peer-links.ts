@@ -9,7 +9,7 @@ export type PeerLinks = {
   /** Cuts all links between the two groups, in both directions. */
   readonly partition: (side: readonly LabMember[], other: readonly LabMember[]) => void;
   /** Lets heartbeats reach these members, but no entries larger than about a kilobyte. */
-  readonly loseLargePackets: (to: readonly LabMember[]) => void;
+  readonly dropLargePackets: (to: readonly LabMember[]) => void;
   readonly healAll: () => void;
   /** Starts the proxy at a member's advertised peer URL. */
   readonly serve: (member: LabMember) => Promise<void>;
@@ -39,8 +39,8 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
       sockets.add(socket);
       socket.once('close', () => sockets.delete(socket));
     }
-    link(from, to).carry(client, upstream);
-    link(to, from).carry(upstream, client);
+    link(from, to).pipe(client, upstream);
+    link(to, from).pipe(upstream, client);
   };
   return {
     link,
@@ -52,9 +52,9 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
         }
       }
     },
-    loseLargePackets: (to) => {
+    dropLargePackets: (to) => {
       for (const member of to)
-        for (const other of members) if (other !== member) link(other, member).loseAbove(maxPacketBytes);
+        for (const other of members) if (other !== member) link(other, member).dropAbove(maxPacketBytes);
     },
     healAll: () => {
       for (const flow of flows.values()) flow.heal();

@@ -7,7 +7,7 @@ const portCount = 22_000;
 let nextOffset = (process.pid * 97 + threadId * 4_001) % portCount;
 
 /** Returns a port that is free on all `hosts`. A process reuses a port only after cycling through the range. */
-export async function freePort(hosts: readonly string[] = ['127.0.0.1']): Promise<number> {
+export async function findFreePort(hosts: readonly string[] = ['127.0.0.1']): Promise<number> {
   for (let attempt = 0; attempt < 1_000; attempt += 1) {
     const port = minPort + nextOffset;
     nextOffset = (nextOffset + 1) % portCount;

@@ -2,20 +2,20 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import type { SecureClientSessionOptions } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type EtcdVersion, releases, testedHere } from './binaries.ts';
+import { type EtcdVersion, filterTestable, releases } from './binaries.ts';
 import {
   type Authority,
-  clientCertificate,
   createAuthority,
-  serverCertificate,
+  issueClientCert,
+  issueServerCert,
   writeAuthority,
   writePem,
 } from './certificates.ts';
-import { endChild, removeAtExit, removeDirectory } from './children.ts';
-import { etcdApi } from './etcd-api.ts';
+import { killChild, removeAtExit, removeDirectory } from './children.ts';
+import { createEtcdApi } from './etcd-api.ts';
 import { openChannel } from './grpc.ts';
 import type { LabCluster, TlsFiles } from './lab-cluster.ts';
-import { chooseLayout, flagsOf, type Layout, placeMember } from './layout.ts';
+import { type AddressLayout, allocateMemberUrls, buildEtcdFlags, chooseLayout } from './layout.ts';
 import type { LabMember } from './member.ts';
 import type { ClusterOptions } from './options.ts';
 import { openPeerLinks } from './peer-links.ts';
@@ -40,10 +40,10 @@ export async function prepareCluster(options: ClusterOptions): Promise<LabCluste
     layout,
     links,
     token: undefined,
-    seats: 0,
+    nextMemberIndex: 0,
     stop: async () => {
       for (const member of members) member.api.close();
-      await Promise.all(members.map((member) => member.child && endChild(member.child)));
+      await Promise.all(members.map((member) => member.child && killChild(member.child)));
       await links?.close();
       removeDirectory(directory);
     },
@@ -60,13 +60,13 @@ export async function prepareCluster(options: ClusterOptions): Promise<LabCluste
 
 /** ETCDOC_LAB_VERSION overrides the version of any single-version cluster. Skipped releases fall back to 3.5. */
 const resolveVersion = (requested: EtcdVersion): EtcdVersion =>
-  releases.find((release) => release === process.env.ETCDOC_LAB_VERSION) ?? testedHere(requested)[0] ?? '3.5';
+  releases.find((release) => release === process.env.ETCDOC_LAB_VERSION) ?? filterTestable(requested)[0] ?? '3.5';
 
 /** Allocates a member's addresses, flags and paths without starting it. */
 export async function prepareMember(cluster: LabCluster, name: string, version: EtcdVersion): Promise<LabMember> {
   const { options, directory } = cluster;
-  const index = cluster.seats++;
-  const urls = await placeMember(cluster.layout, index, options);
+  const index = cluster.nextMemberIndex++;
+  const urls = await allocateMemberUrls(cluster.layout, index, options);
   const pki = cluster.tls === undefined ? undefined : join(directory, 'pki');
   const member: LabMember = {
     ...urls,
@@ -79,8 +79,8 @@ export async function prepareMember(cluster: LabCluster, name: string, version: 
     },
     dataDir: join(directory, `data-${index}`),
     logFile: join(directory, `etcd-${index}.log`),
-    flags: flagsOf(options, urls, pki, directory.slice(-6)),
-    api: etcdApi(openChannel(urls.clientUrl, readTlsOptions(cluster.tls)), () => cluster.token),
+    flags: buildEtcdFlags(options, urls, pki, directory.slice(-6)),
+    api: createEtcdApi(openChannel(urls.clientUrl, readTlsOptions(cluster.tls)), () => cluster.token),
   };
   cluster.members.push(member);
   await cluster.links?.serve(member);
@@ -91,16 +91,16 @@ async function writePki(
   directory: string,
   authority: Authority,
   options: ClusterOptions,
-  layout: Layout,
+  layout: AddressLayout,
 ): Promise<TlsFiles> {
-  const names = Array.from({ length: 9 }, (_, index) => layout.hostOf(index));
+  const names = Array.from({ length: 9 }, (_, index) => layout.getHost(index));
   writePem(
     directory,
     'server',
-    await serverCertificate(authority, { names, usage: options.serverUsage ?? ['server', 'client'] }),
+    await issueServerCert(authority, { names, usage: options.serverUsage ?? ['server', 'client'] }),
   );
-  writePem(directory, 'peer', await serverCertificate(authority, { names, commonName: 'peer' }));
-  const client = await clientCertificate(authority, { commonName: options.clientName ?? 'etcdoc-lab' });
+  writePem(directory, 'peer', await issueServerCert(authority, { names, commonName: 'peer' }));
+  const client = await issueClientCert(authority, { commonName: options.clientName ?? 'etcdoc-lab' });
   return { ca: writeAuthority(directory, authority), ...writePem(directory, 'client', client) };
 }
 

@@ -56,21 +56,21 @@ export function decodeMessage(bytes: Uint8Array): Message {
 }
 
 /** Returns 0 if the field is absent. */
-export function integer(message: Message, number: number): bigint {
+export function getInteger(message: Message, number: number): bigint {
   const value = message.get(number)?.at(-1);
   return typeof value === 'bigint' ? value : 0n;
 }
 
 /** Returns an empty string if the field is absent. */
-export function text(message: Message, number: number): string {
-  return texts(message, number).at(-1) ?? '';
+export function getString(message: Message, number: number): string {
+  return getStrings(message, number).at(-1) ?? '';
 }
 
-export function texts(message: Message, number: number): string[] {
+export function getStrings(message: Message, number: number): string[] {
   return getByteValues(message, number).map((value) => Buffer.from(value).toString('utf8'));
 }
 
-export function messages(message: Message, number: number): Message[] {
+export function getMessages(message: Message, number: number): Message[] {
   return getByteValues(message, number).map(decodeMessage);
 }
 

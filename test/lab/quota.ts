@@ -1,6 +1,6 @@
 import { GrpcError } from './grpc.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { currentLeader } from './leadership.ts';
+import { waitForLeader } from './leadership.ts';
 import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
@@ -10,7 +10,7 @@ const maxWrites = 2_000;
 
 /** Writes until NOSPACE and returns the number of writes. Gives up after 128 MB, so `quotaBytes` must be small. */
 export async function fillQuota(cluster: LabCluster): Promise<number> {
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   for (let written = 0; written < maxWrites; written += 1) {
     try {
       await api.put(`${prefix}${written}`, value);
@@ -26,7 +26,7 @@ export async function fillQuota(cluster: LabCluster): Promise<number> {
 
 /** Writes until the leader's database reaches this fraction of the quota, without raising the alarm. */
 export async function fillQuotaUpTo(cluster: LabCluster, share: number): Promise<void> {
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   const targetBytes = (cluster.options.quotaBytes ?? Number.NaN) * share;
   let written = 0;
   while (written < maxWrites) {
@@ -42,7 +42,7 @@ export async function fillQuotaUpTo(cluster: LabCluster, share: number): Promise
 
 /** Deletes the filler keys, compacts, defragments every member and disarms the alarms. */
 export async function recoverQuota(cluster: LabCluster): Promise<void> {
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   await api.deleteRange(prefix);
   await api.compact((await api.status()).revision);
   for (const member of cluster.members) await shrinkDatabase(member);
@@ -57,6 +57,6 @@ async function shrinkDatabase({ name, api }: LabMember): Promise<void> {
       await api.defragment();
       return (await api.status()).dbSize < initialSize / 2n;
     },
-    { what: `the database of ${name} is smaller`, everyMs: 200 },
+    { label: `the database of ${name} is smaller`, intervalMs: 200 },
   );
 }

@@ -1,12 +1,12 @@
 import { type ChildProcess, execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { etcdBinary } from './binaries.ts';
+import { resolveEtcdBinary } from './binaries.ts';
 import {
-  clientCertificate,
   createAuthority,
+  issueClientCert,
+  issueServerCert,
   type PemFiles,
-  serverCertificate,
   writeAuthority,
   writePem,
 } from './certificates.ts';
@@ -16,7 +16,7 @@ import { eventually } from './wait.ts';
 const run = promisify(execFile);
 
 /** Three hosts set up like RKE2: only gRPC on 2379 with mTLS, and plain HTTP metrics on each host's loopback. */
-export type Rke2 = {
+export type Rke2Cluster = {
   readonly hosts: readonly LabHost[];
   /** The etcd process of each host. */
   readonly etcds: readonly ChildProcess[];
@@ -32,15 +32,15 @@ export type Rke2 = {
 };
 
 /** Starts etcd 3.5 on every host and waits until each member accepts a write. */
-export async function startRke2(): Promise<Rke2> {
-  const { etcd, etcdctl } = await etcdBinary('3.5');
+export async function startRke2(): Promise<Rke2Cluster> {
+  const { etcd, etcdctl } = await resolveEtcdBinary('3.5');
   const { hosts, directory, stop } = await openHosts(3);
   const pki = join(directory, 'pki');
   const authority = await createAuthority();
   const ca = writeAuthority(pki, authority);
   const names = hosts.map(({ address }) => address);
-  const server = writePem(pki, 'server', await serverCertificate(authority, { names }));
-  const client = writePem(pki, 'client', await clientCertificate(authority));
+  const server = writePem(pki, 'server', await issueServerCert(authority, { names }));
+  const client = writePem(pki, 'client', await issueClientCert(authority));
   const flags = ['--endpoints', 'https://127.0.0.1:2379', '--cacert', ca, '--cert', client.cert, '--key', client.key];
   const toMemberName = (index: number) => `cp-${index + 1}`;
   const initialCluster = hosts.map(({ address }, index) => `${toMemberName(index)}=https://${address}:2380`).join(',');
@@ -65,7 +65,7 @@ export async function startRke2(): Promise<Rke2> {
       `--peer-key-file=${server.key}`,
     ]),
   );
-  const serving = hosts.map(({ enter: [nsenter = '', ...nsenterArgs] }) =>
+  const serving = hosts.map(({ commandPrefix: [nsenter = '', ...nsenterArgs] }) =>
     eventually(
       () =>
         run(nsenter, [
@@ -79,7 +79,7 @@ export async function startRke2(): Promise<Rke2> {
           'x',
         ]),
       {
-        what: 'an etcd that serves',
+        label: 'an etcd that serves',
       },
     ),
   );

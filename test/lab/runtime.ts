@@ -5,7 +5,7 @@
 export const onBun = 'bun' in process.versions;
 
 /** The command that runs a project file, or a module passed with `-e`, on the same runtime as the tests. */
-export const runtimeWords: readonly [string, ...string[]] = [
+export const runtimeCommand: readonly [string, ...string[]] = [
   process.execPath,
   ...(onBun ? [] : ['--disable-warning=ExperimentalWarning']),
 ];

@@ -7,7 +7,7 @@ import type { LabMember } from './member.ts';
 export type Page = { readonly status: number; readonly body: string };
 
 /** Requests a path from the member's metrics listener, with the cluster's client certificate if it uses TLS. */
-export function get(cluster: LabCluster, member: LabMember, path: string): Promise<Page> {
+export function fetchMemberPage(cluster: LabCluster, member: LabMember, path: string): Promise<Page> {
   const url = new URL(path, member.metricsUrl);
   const { tls } = cluster;
   const files = tls && { ca: readFileSync(tls.ca), cert: readFileSync(tls.cert), key: readFileSync(tls.key) };
@@ -29,17 +29,19 @@ export function get(cluster: LabCluster, member: LabMember, path: string): Promi
 
 /** Returns the member's /metrics page. */
 export async function scrape(cluster: LabCluster, member: LabMember): Promise<string> {
-  return (await get(cluster, member, '/metrics')).body;
+  return (await fetchMemberPage(cluster, member, '/metrics')).body;
 }
 
 /** `series` must match the name and labels exactly. Returns undefined if the page lacks it. */
-export function seriesValue(page: string, series: string): number | undefined {
+export function findSeriesValue(page: string, series: string): number | undefined {
   const line = page.split('\n').find((candidate) => candidate.startsWith(`${series} `));
   return line === undefined ? undefined : Number(line.slice(series.length + 1));
 }
 
 /** Sums the Range calls (including rejected ones) and all response bytes sent to clients, over all members. */
-export async function readsOf(cluster: LabCluster): Promise<{ readonly ranges: number; readonly bytes: number }> {
+export async function readClientTraffic(
+  cluster: LabCluster,
+): Promise<{ readonly ranges: number; readonly bytes: number }> {
   const pages = (await Promise.all(cluster.members.map((member) => scrape(cluster, member)))).join('\n');
   const sum = (series: RegExp) => [...pages.matchAll(series)].reduce((total, [, value]) => total + Number(value), 0);
   return {

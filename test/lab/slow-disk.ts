@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { endChild, hasExited, startChild } from './children.ts';
+import { hasExited, killChild, startChild } from './children.ts';
 import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
 /** Delays each fdatasync of a member until the returned function is called. Needs strace and ptrace permission. */
-export async function slowDisk(member: LabMember, milliseconds: number): Promise<() => Promise<void>> {
+export async function slowDownDisk(member: LabMember, milliseconds: number): Promise<() => Promise<void>> {
   await assertStrace();
   const delay = `inject=fdatasync:delay_exit=${Math.round(milliseconds * 1000)}`;
   const log = `${member.logFile}.strace`;
@@ -16,10 +16,10 @@ export async function slowDisk(member: LabMember, milliseconds: number): Promise
       if (hasExited(tracer)) throw new Error(readFileSync(log, 'utf8').trim());
       return listThreads(member.pid).every((thread) => readTracerPid(member.pid, thread) === tracer.pid);
     },
-    { what: `strace on ${JSON.stringify(member.name)}` },
+    { label: `strace on ${JSON.stringify(member.name)}` },
   );
   // SIGTERM lets strace detach cleanly. SIGKILL would leave the delayed calls to the kernel.
-  return () => endChild(tracer, 'SIGTERM');
+  return () => killChild(tracer, 'SIGTERM');
 }
 
 function listThreads(pid: number): string[] {

@@ -9,7 +9,7 @@ export type SmallDisk = {
   readonly dataDir: string;
   /** Uses up all free space with a filler file. */
   readonly fill: () => void;
-  readonly makeRoom: () => void;
+  readonly freeSpace: () => void;
   readonly close: () => void;
 };
 
@@ -42,7 +42,7 @@ export async function moveToSmallDisk(cluster: LabCluster, member: LabMember): P
       const { bavail, bsize } = statfsSync(mountPoint);
       writeFileSync(fillerFile, Buffer.alloc(bavail * bsize));
     },
-    makeRoom: () => {
+    freeSpace: () => {
       rmSync(fillerFile);
       resize(diskBytes);
     },

@@ -2,20 +2,20 @@ import { execFile } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { etcdBinary } from './binaries.ts';
+import { resolveEtcdBinary } from './binaries.ts';
 import { kill9, restart } from './faults.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { currentLeader } from './leadership.ts';
-import { untilReady } from './member.ts';
+import { waitForLeader } from './leadership.ts';
+import { waitUntilReady } from './member.ts';
 
 const run = (program: string, args: readonly string[]) =>
   promisify(execFile)(program, args, { env: { ETCDCTL_API: '3' } });
 
 /** Saves a snapshot and returns its path. The cluster must not use TLS. */
 export async function saveSnapshot(cluster: LabCluster, name: string): Promise<string> {
-  const { version, clientUrl } = await currentLeader(cluster);
+  const { version, clientUrl } = await waitForLeader(cluster);
   const file = join(cluster.directory, name);
-  await run((await etcdBinary(version)).etcdctl, ['--endpoints', clientUrl, 'snapshot', 'save', file]);
+  await run((await resolveEtcdBinary(version)).etcdctl, ['--endpoints', clientUrl, 'snapshot', 'save', file]);
   return file;
 }
 
@@ -25,7 +25,7 @@ export async function restoreSnapshot(cluster: LabCluster, file: string, ...flag
   const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
   await Promise.all(members.map(kill9));
   for (const { name, peerUrl, dataDir, version } of members) {
-    const { etcdctl } = await etcdBinary(version);
+    const { etcdctl } = await resolveEtcdBinary(version);
     const etcdutl = join(dirname(etcdctl), 'etcdutl');
     const memberFlags = ['--name', name, '--data-dir', dataDir, '--initial-advertise-peer-urls', peerUrl];
     rmSync(dataDir, { recursive: true });
@@ -40,5 +40,5 @@ export async function restoreSnapshot(cluster: LabCluster, file: string, ...flag
     ]);
   }
   for (const member of members) await restart(cluster, member, { wait: false });
-  await untilReady(members);
+  await waitUntilReady(members);
 }

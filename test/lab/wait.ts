@@ -1,9 +1,9 @@
 export type EventuallyOptions = {
   /** Called before each attempt. If it throws, the wait fails immediately. */
-  readonly unless?: (() => void) | undefined;
+  readonly failFast?: (() => void) | undefined;
   readonly timeoutMs?: number | undefined;
-  readonly what?: string | undefined;
-  readonly everyMs?: number | undefined;
+  readonly label?: string | undefined;
+  readonly intervalMs?: number | undefined;
 };
 
 /** Retries `attempt` while it throws or returns false or undefined. A timeout error includes the last failure. */
@@ -11,11 +11,11 @@ export async function eventually<T>(
   attempt: () => T | Promise<T>,
   options: EventuallyOptions = {},
 ): Promise<Exclude<T, false | undefined>> {
-  const { timeoutMs = 90_000, what = 'condition', everyMs } = options;
+  const { timeoutMs = 90_000, label = 'condition', intervalMs } = options;
   const startedAt = performance.now();
   let lastError: unknown;
   for (;;) {
-    options.unless?.();
+    options.failFast?.();
     try {
       const value = await attempt();
       if (value !== false && value !== undefined) return value as Exclude<T, false | undefined>;
@@ -25,10 +25,10 @@ export async function eventually<T>(
     }
     const waitedMs = performance.now() - startedAt;
     if (waitedMs >= timeoutMs) break;
-    await sleep(everyMs ?? pickRetryDelayMs(waitedMs));
+    await sleep(intervalMs ?? pickRetryDelayMs(waitedMs));
   }
   const reason = lastError instanceof Error ? `: ${lastError.message}` : '';
-  throw new Error(`${what}: not within ${timeoutMs} ms${reason}`, { cause: lastError });
+  throw new Error(`${label}: not within ${timeoutMs} ms${reason}`, { cause: lastError });
 }
 
 /** Backs off during a long wait, so that polling does not take CPU time from what is being waited for. */

@@ -6,14 +6,14 @@ import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { openRecorder } from '../../src/collector/recording/recorder.ts';
 import { measureRecording } from '../../src/loop/measure-recording.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { diagnosisOf } from '../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { beginning, threeAt } from '../model/samples.ts';
 
 const options = { windowSeconds: 5 };
 
 const reported = (view: ClusterView | undefined) =>
-  view && { findings: view.findings, causes: view.causes, unmeasured: view.unmeasured, diagnosis: diagnosisOf(view) };
+  view && { findings: view.findings, causes: view.causes, unmeasured: view.unmeasured, diagnosis: getDiagnosis(view) };
 
 test('the report equals that of a monitor that checked every sample', async () => {
   const path = 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { measure } from '../../src/loop/measure.ts';
-import { canDrain } from '../../src/model/maintenance/can-drain.ts';
-import { isTooSoon, judge } from '../../src/model/summary/verdict.ts';
+import { sampleFeed } from '../../src/loop/measure.ts';
+import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
+import { assessCluster, needsMoreSamples } from '../../src/model/summary/verdict.ts';
 import { type MemberPlan, pageAfter, threeAt } from '../model/samples.ts';
 
 /** A feed of three members, whose samples come one interval of their time after the other. */
@@ -20,14 +20,17 @@ test('members without a known uptime are measured for a minute before one may be
   const member = { page: false } as const;
   const hidden = () => feedOf(5, () => ({ a: member, b: member, c: member }));
   const samples: number[] = [];
-  const options = { windowSeconds: 5, samples: 2, limitMs: 30_000, taken: (count: number) => samples.push(count) };
-  const short = await measure(hidden(), options);
-  expect([samples.length, short && canDrain(short).map(({ answer }) => answer)]).toEqual([2, ['wait', 'wait', 'wait']]);
-  const long = await measure(hidden(), {
+  const options = { windowSeconds: 5, samples: 2, limitMs: 30_000, onSample: (count: number) => samples.push(count) };
+  const short = await sampleFeed(hidden(), options);
+  expect([samples.length, short && assessDrains(short).map(({ answer }) => answer)]).toEqual([
+    2,
+    ['wait', 'wait', 'wait'],
+  ]);
+  const long = await sampleFeed(hidden(), {
     ...options,
-    more: { needed: (view) => canDrain(view).some(({ answer }) => answer === 'wait'), ms: 30_000 },
+    more: { isNeeded: (view) => assessDrains(view).some(({ answer }) => answer === 'wait'), maxMs: 30_000 },
   });
-  expect([samples.length - 2, long && canDrain(long).map(({ answer }) => answer)]).toEqual([
+  expect([samples.length - 2, long && assessDrains(long).map(({ answer }) => answer)]).toEqual([
     13,
     ['after', 'yes', 'yes'],
   ]);
@@ -37,16 +40,16 @@ describe('a voter that sees no leader while others have one', () => {
   const blind = (seconds: number) => ({ c: { status: { leaderId: undefined }, page: pageAfter(seconds) } });
   const checked = async (windowSeconds: number, plan: Parameters<typeof feedOf>[1]) => {
     let samples = 0;
-    const view = await measure(feedOf(windowSeconds, plan), {
+    const view = await sampleFeed(feedOf(windowSeconds, plan), {
       windowSeconds,
       samples: 2,
       limitMs: 30_000,
-      more: { needed: isTooSoon, ms: 30_000, everySeconds: 1 },
-      taken: (count) => {
+      more: { isNeeded: needsMoreSamples, maxMs: 30_000, intervalSeconds: 1 },
+      onSample: (count) => {
         samples = count;
       },
     });
-    return { samples, exitCode: judge(view).exitCode, causes: view?.causes.map(({ cause }) => cause) };
+    return { samples, exitCode: assessCluster(view).exitCode, causes: view?.causes.map(({ cause }) => cause) };
   };
   test.each([
     [0.5, 6],

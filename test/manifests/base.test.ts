@@ -1,7 +1,7 @@
 import type { DaemonSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { ConfigMap, Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test } from 'vitest';
-import { parseConfig } from '../../src/cli/options/config-text.ts';
+import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { typeErrors } from './kubernetes-types.ts';
 import { objectsIn, only, readText } from './objects.ts';
 import { podOf } from './pods.ts';
@@ -66,7 +66,7 @@ test('selectors match labels', () => {
 
 test('one port everywhere: configuration, container, probes, service', () => {
   const settings = parseConfig(config, 'config.yaml');
-  const listen = String(settings.valueAt('serve.listen'));
+  const listen = String(settings.getValue('serve.listen'));
   const ports = container.ports?.map(({ name, containerPort }) => ({ name, containerPort }));
   expect(ports).toEqual([{ name: 'http', containerPort: Number(listen.split(':').at(-1)) }]);
   expect(container.livenessProbe?.httpGet).toEqual({ path: '/livez', port: 'http' });
@@ -79,7 +79,7 @@ test('the configuration is one that etcdoc accepts, where its argument says, and
   const settings = parseConfig(config, 'config.yaml');
   expect(settings.etcd).toEqual({ endpoints: [], metrics_urls: 'http://127.0.0.1:2381/metrics' });
   // In the pod's own namespace, and what a pod on the host's network asks for it too.
-  expect(settings.valueAt('serve.peers')).toBe(only<Service>(objects, 'Service').metadata?.name);
+  expect(settings.getValue('serve.peers')).toBe(only<Service>(objects, 'Service').metadata?.name);
   expect(pod.dnsPolicy).toBe('ClusterFirstWithHostNet');
   const mount = container.volumeMounts?.find(({ name }) => name === 'config');
   expect(container.args).toEqual(['serve', '--config', `${mount?.mountPath}/config.yaml`]);

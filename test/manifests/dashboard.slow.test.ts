@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { PlacedPanel, PlacedRow } from '../../scripts/manifests/dashboard.ts';
-import { metricIds, registry } from '../../src/model/metrics/registry.ts';
-import { metricName } from '../../src/report/metrics/exposition-names.ts';
+import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
+import { toExportedName } from '../../src/report/metrics/view-families.ts';
 import { exposedBy } from './exposed.ts';
 import { objectsIn, only, readText } from './objects.ts';
 import { checkRules } from './promtool.ts';
@@ -26,11 +26,11 @@ test('the ConfigMap holds the dashboard', () => {
 
 test('every metric of the registry has a panel with its title, its bounds and what it is', () => {
   for (const id of metricIds) {
-    const name = metricName(id);
+    const name = toExportedName(id);
     const found = panels.filter(({ targets }) => targets.some(({ expr }) => namesIn(expr).includes(name)));
-    expect([id, found.map(({ title }) => title)]).toEqual([id, [registry[id].title]]);
-    expect(found[0]?.description).toContain(registry[id].help);
-    const { warning, critical } = registry[id].levels ?? {};
+    expect([id, found.map(({ title }) => title)]).toEqual([id, [metricRegistry[id].title]]);
+    expect(found[0]?.description).toContain(metricRegistry[id].help);
+    const { warning, critical } = metricRegistry[id].levels ?? {};
     const bounds = found[0]?.fieldConfig.defaults.thresholds.steps.flatMap(({ value }) => value ?? []);
     expect([id, bounds]).toEqual([id, [warning, critical].filter((bound) => bound !== undefined)]);
   }

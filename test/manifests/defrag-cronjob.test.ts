@@ -1,12 +1,11 @@
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test } from 'vitest';
-import { chooseCommand } from '../../src/cli/arguments.ts';
+import { chooseCommand, createProgram } from '../../src/cli/command-line.ts';
 import { readDefragSettings } from '../../src/cli/options/defrag-settings.ts';
-import { createProgram } from '../../src/cli/program.ts';
 import type { DefragCommandFlags } from '../../src/cli/run/defrag.ts';
 import { parseDefragRule } from '../../src/model/actions/defrag-rule.ts';
-import { isDue } from '../../src/model/actions/room.ts';
+import { shouldDefragment } from '../../src/model/actions/space.ts';
 import { planDefrag } from '../../src/model/maintenance/defrag-plan.ts';
 import { lastView } from '../model/views.ts';
 import { objectsIn, only, readText } from './objects.ts';
@@ -51,7 +50,7 @@ describe('its arguments', () => {
 
 test('the rule is true where the plan of the diagnostic advises a defragmentation that returns something', async () => {
   const rule = parseDefragRule(readDefragSettings(await flagsIn(args), {}).defragRule);
-  if (!('holds' in rule)) throw new Error(rule.message);
+  if (!('matches' in rule)) throw new Error(rule.message);
   const mebi = 2 ** 20;
   const judged = [90, 190, 300, 900, 1600, 1700, 2000].flatMap((size) =>
     [0.02, 0.3, 0.49, 0.51, 0.8, 0.94, 0.96, 1].map((share) => {
@@ -60,7 +59,7 @@ test('the rule is true where the plan of the diagnostic advises a defragmentatio
       const { steps, warnings } = planDefrag(view);
       const [member] = view.members;
       const advised = steps.length > 0 && !warnings.some((text) => text.includes('almost nothing'));
-      return { size, share, advised, due: member && isDue(member, { rule, quotaBytes: undefined }, view) };
+      return { size, share, advised, due: member && shouldDefragment(member, { rule, quotaBytes: undefined }, view) };
     }),
   );
   expect(judged.filter(({ advised, due }) => advised !== due)).toEqual([]);

@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import { daemonFamilies } from '../../src/daemon/http/daemon-metrics.ts';
-import { watchProcess } from '../../src/daemon/http/process-metrics.ts';
-import type { Totals } from '../../src/daemon/state/daemon-state.ts';
+import { collectDaemonMetrics, watchProcess } from '../../src/daemon/http/metrics-page.ts';
+import type { DaemonTotals } from '../../src/daemon/state/daemon-state.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { viewFamilies } from '../../src/report/metrics/exposition-view.ts';
+import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
 import { daemonStateOf, noTotals } from '../daemon/http/daemon-states.ts';
 import { writesOf } from '../model/samples.ts';
 
@@ -20,7 +19,10 @@ export async function exposedBy(...recordings: readonly string[]): Promise<Expos
       monitor.push({ ...sample, writes });
       const view = monitor.latest;
       if (view === undefined) continue;
-      for (const { name, series } of [...viewFamilies(view), ...daemonFamilies(daemonStateOf(view, { totals }), own)]) {
+      for (const { name, series } of [
+        ...buildViewFamilies(view),
+        ...collectDaemonMetrics(daemonStateOf(view, { totals }), own),
+      ]) {
         const labels = exposed.get(name) ?? new Set();
         exposed.set(name, labels);
         for (const one of series) for (const label of Object.keys(one.labels)) labels.add(label);
@@ -34,7 +36,7 @@ export async function exposedBy(...recordings: readonly string[]): Promise<Expos
 const writes = writesOf([{ resource: 'configmaps', writer: 'label-sync', puts: 9 }]);
 
 /** Something of everything that is counted. */
-const totals: Totals = {
+const totals: DaemonTotals = {
   ...noTotals,
   samples: 1,
   scrapeErrors: new Map([['timeout', 1]]),
@@ -43,7 +45,7 @@ const totals: Totals = {
 };
 
 const thisProcess = watchProcess();
-const own: Parameters<typeof daemonFamilies>[1] = {
+const own: Parameters<typeof collectDaemonMetrics>[1] = {
   version: '0.0.0',
   traffic: { answered: new Map(), refused: new Map(), openConnections: 0 },
   process: thisProcess.families(),

@@ -1,8 +1,8 @@
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Role, RoleBinding } from 'kubernetes-types/rbac/v1.d.ts';
 import { describe, expect, test, vi } from 'vitest';
-import { parseConfig } from '../../src/cli/options/config-text.ts';
-import { namespaceOf } from '../../src/daemon/outputs/kubernetes-events.ts';
+import { parseConfig } from '../../src/cli/options/parse-config.ts';
+import { getEventNamespace } from '../../src/daemon/outputs/kubernetes-events.ts';
 import { kustomize } from './kubectl.ts';
 import { typeErrors } from './kubernetes-types.ts';
 import { objectsIn, only, readText } from './objects.ts';
@@ -93,7 +93,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     const config = configOf(await rendered);
     expect(config.etcd).toMatchObject({ endpoints: 'https://127.0.0.1:2379' });
     const { container } = podOf(await rendered);
-    expect(config.valueAt('serve.listen')).toBe(`:${container.ports?.[0]?.containerPort}`);
+    expect(config.getValue('serve.listen')).toBe(`:${container.ports?.[0]?.containerPort}`);
   });
 });
 
@@ -143,7 +143,7 @@ describe('with-events', () => {
   test('only permits creating Events in the namespace of node Events', async () => {
     const role = only<Role>(await rendered, 'Role');
     expect(role.rules).toEqual([{ apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] }]);
-    const node = namespaceOf({ kind: 'Node', apiVersion: 'v1', name: 'n1', uid: 'n1' });
+    const node = getEventNamespace({ kind: 'Node', apiVersion: 'v1', name: 'n1', uid: 'n1' });
     const binding = only<RoleBinding>(await rendered, 'RoleBinding');
     expect([role.metadata?.namespace, binding.metadata?.namespace]).toEqual([node, node]);
     expect(binding.roleRef).toMatchObject({ kind: 'Role', name: role.metadata?.name });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { table } from '../../src/report/table.ts';
+import { formatViewTable } from '../../src/report/table.ts';
 import { threeAt } from './samples.ts';
 
 const notice = 'TLS files changed but are not usable yet';
@@ -15,5 +15,5 @@ test('a collector notice logs one event when it starts and one when it clears', 
 
 test('reports include an active notice', () => {
   const view = createMonitor({ windowSeconds: 60 }).push({ ...threeAt(0), notices: [notice] });
-  expect(table(view, { failOn: 'warning' })).toContain(`?    ${notice}`);
+  expect(formatViewTable(view, { failOn: 'warning' })).toContain(`?    ${notice}`);
 });

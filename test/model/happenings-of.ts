@@ -1,9 +1,9 @@
-import type { Happening } from '../../src/model/view/happening.ts';
+import type { TimelineEntry } from '../../src/model/view/timeline-entry.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 
 /** A view that is made by hand, with one happening for each of its events unless it has some. */
 export function withHappenings(view: ClusterView): ClusterView {
-  const happenings = view.events.map((event, index): Happening => {
+  const timeline = view.events.map((event, index): TimelineEntry => {
     const alert = view.alerts.find(({ key, clearedAt }) => key === event.alertKey && clearedAt === undefined);
     const text = [event.subjectName, event.text].filter(Boolean).join(' ');
     return {
@@ -18,5 +18,5 @@ export function withHappenings(view: ClusterView): ClusterView {
       events: [event],
     };
   });
-  return { happenings, ...view };
+  return { timeline, ...view };
 }

@@ -1,10 +1,15 @@
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
-import { histogramIndex, total } from '../../src/model/sample/series-index.ts';
+import { getHistogramIndex, sumSeries } from '../../src/model/sample/series-index.ts';
 
 /** A histogram as its page gives it: cumulative counts per upper bound, the last of which is Infinity. */
 export function histogramOf(set: MetricSet, family: string) {
-  const index = histogramIndex(set.shape, family);
+  const index = getHistogramIndex(set.shape, family);
   if (!index) return undefined;
   const counts = index.buckets.map((bucket) => bucket.reduce((sum, at) => sum + (set.values[at] ?? 0), 0));
-  return { bounds: index.bounds, counts, sum: total(set, `${family}_sum`), count: total(set, `${family}_count`) };
+  return {
+    bounds: index.bounds,
+    counts,
+    sum: sumSeries(set, `${family}_sum`),
+    count: sumSeries(set, `${family}_count`),
+  };
 }

@@ -1,18 +1,24 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import type { CheckId } from '../../src/model/basics/check-id.ts';
-import { canDrain } from '../../src/model/maintenance/can-drain.ts';
+import type { CheckId } from '../../src/model/core/check-id.ts';
+import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { judge, type Verdict } from '../../src/model/summary/verdict.ts';
+import { assessCluster, type ClusterVerdict } from '../../src/model/summary/verdict.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
-import { told } from './happenings/told.ts';
+import { told } from './timeline/told.ts';
 import { clock, type Looker, type Seen, saidAboveInfo, watch } from './watch-recording.ts';
 
 const file = join(import.meta.dirname, '../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 
 /** ★ What was done to a real Kubernetes, and what is true to say of its etcd then: verdict, first cause, checks above info. */
-const moments: readonly (readonly [utc: string, what: string, Verdict, CauseId | undefined, readonly CheckId[]])[] = [
+const moments: readonly (readonly [
+  utc: string,
+  what: string,
+  ClusterVerdict,
+  CauseId | undefined,
+  readonly CheckId[],
+])[] = [
   ['06:28:30', 'idle', 'healthy', undefined, []],
   ['06:29:50', 'idle, a noisy disk', 'degraded', 'slow-disk', ['wal-fsync-p99', 'backend-commit-p99']],
   ['06:34:00', 'idle', 'healthy', undefined, []],
@@ -112,7 +118,7 @@ describe.each(['screen', 'check', 'daemon'] as const)(
     const judged = who === 'daemon' ? [] : moments.filter(([, , , cause]) => who === 'screen' || cause !== 'slow-disk');
     test.each(judged)('%s %s: %s, %s', (utc, _what, verdict, cause, checks) => {
       const view = seen.views.findLast((one) => clock(one.at) <= utc);
-      expect({ verdict: judge(view).verdict, cause: view?.causes[0]?.cause }).toEqual({ verdict, cause });
+      expect({ verdict: assessCluster(view).verdict, cause: view?.causes[0]?.cause }).toEqual({ verdict, cause });
       const loud = new Set(view?.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check));
       if (verdict === 'healthy') expect([...loud]).toEqual([]);
       else expect([...loud]).toEqual(expect.arrayContaining([...checks]));
@@ -130,7 +136,7 @@ describe.each(['screen', 'check', 'daemon'] as const)(
 
     test('no member is safe to stop just after another returns, even without its uptime', () => {
       const at = (utc: string) => seen.views.findLast((one) => clock(one.at) <= utc);
-      const answers = (utc: string) => canDrain(at(utc) ?? never()).map(({ answer }) => answer);
+      const answers = (utc: string) => assessDrains(at(utc) ?? never()).map(({ answer }) => answer);
       expect(answers('07:06:08')).toEqual(['wait', 'wait', 'yes']);
       expect(answers('07:15:30').filter((answer) => answer === 'yes')).toHaveLength(2);
     });

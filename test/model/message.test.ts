@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { plural } from '../../src/model/basics/format.ts';
-import { listForms, withDetails } from '../../src/model/basics/message.ts';
+import { listForms, withDetails } from '../../src/model/core/message.ts';
+import { plural } from '../../src/util/format.ts';
 
 test('plural picks the form by count', () => {
   expect([0, 1, 2, 1200].map((count) => plural(count, '# member'))).toEqual([

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
-import { type MetricId, metricIds, registry, wantedFamilies } from '../../src/model/metrics/registry.ts';
+import { collectedFamilies, type MetricId, metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { fixturePages } from '../collector/metrics/fixture-pages.ts';
 import { histogramOf } from './histogram-of.ts';
@@ -11,7 +11,7 @@ const absent: Readonly<Record<string, readonly MetricId[]>> = { '3.4.23': ['seco
 
 describe.each([...fixturePages])('etcd %s', (name, text) => {
   const version = name.split('-')[0] ?? '';
-  const set = parseMetrics(Buffer.from(text), wantedFamilies);
+  const set = parseMetrics(Buffer.from(text), collectedFamilies);
   const start = {
     shape: set.shape,
     values: set.values.map((value, at) => (isCounter(set.shape.keys[at] ?? '') ? 0 : value)),
@@ -29,7 +29,7 @@ describe.each([...fixturePages])('etcd %s', (name, text) => {
 
   test('has every metric that its release exposes', () => {
     const missing = metricIds.filter((id) => member?.readings[id].unknown?.reason === 'not-exposed');
-    expect(missing.filter((id) => registry[id].needs === undefined)).toEqual(absent[version] ?? []);
+    expect(missing.filter((id) => metricRegistry[id].needs === undefined)).toEqual(absent[version] ?? []);
     expect(member?.readings.snapshotsInFlight.unknown?.reason).toBe('no-observations');
   });
 

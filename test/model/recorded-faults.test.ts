@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import type { CheckId } from '../../src/model/basics/check-id.ts';
+import type { CheckId } from '../../src/model/core/check-id.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import type { ClusterView, HealthWord, MemberView } from '../../src/model/view/view.ts';
+import type { ClusterView, HealthLabel, MemberView } from '../../src/model/view/view.ts';
 
 // Tests on live clusters only wait for the id of a fault. Recordings do not depend on the machine, so the delays, the
 // complete lists and the wording are asserted here.
@@ -30,7 +30,7 @@ const hasNoLeader = ({ status }: RawSample) => status !== undefined && status.le
 const hasAlarm = ({ status }: RawSample) => status?.errors.join().includes('NOSPACE') === true;
 
 describe('the first sample that contains a fault reports it', () => {
-  test.each<[string, CheckId, (sample: RawSample) => boolean, HealthWord[]]>([
+  test.each<[string, CheckId, (sample: RawSample) => boolean, HealthLabel[]]>([
     ['recordings/member-killed', 'member-down', isRefused, ['DOWN', 'ok', 'ok']],
     ['recordings/hung', 'member-down', hasTimedOut, ['HUNG', 'ok', 'ok']],
     ['recordings/quorum-lost-and-regained', 'quorum-margin', isRefused, ['DOWN', 'DOWN', 'ok']],
@@ -47,7 +47,7 @@ describe('the first sample that contains a fault reports it', () => {
   });
 });
 
-test.each<[string, CheckId, (sample: RawSample) => boolean, HealthWord[]]>([
+test.each<[string, CheckId, (sample: RawSample) => boolean, HealthLabel[]]>([
   ['recordings/member-killed', 'member-down', isRefused, ['RESTARTED', 'ok', 'ok']],
   ['recordings/quorum-lost-and-regained', 'quorum-lost', isRefused, ['RESTARTED', 'RESTARTED', 'ok']],
   ['recordings/nospace', 'alarm-nospace', hasAlarm, ['ok', 'ok', 'ok']],
@@ -88,7 +88,7 @@ async function formatFinding(fixture: string, id: CheckId): Promise<string[]> {
   const view = (await replay(fixture)).find((one) => hasFinding(one, id)) ?? expect.fail(`no ${id} in ${fixture}`);
   const finding = view.findings.find(({ check }) => check === id);
   const causes = view.causes.filter(({ because }) => because.includes(id));
-  const trouble = view.members.find((member) => member.trouble !== undefined)?.trouble;
+  const trouble = view.members.find((member) => member.problem !== undefined)?.problem;
   return [finding?.text, ...causes.map(({ headline }) => headline), trouble].flatMap((text) =>
     text ? `  ${text}` : [],
   );

@@ -1,6 +1,6 @@
-import type { HostNumbers, HostSample } from '../../src/model/sample/host-sample.ts';
-import type { MemberNode } from '../../src/model/sample/member-node.ts';
-import { type MetricSet, type Shape, shapeOf } from '../../src/model/sample/metric-set.ts';
+import type { HostSample, HostStats } from '../../src/model/sample/host-sample.ts';
+import type { MemberNode } from '../../src/model/sample/kubernetes-sample.ts';
+import { createShape, type MetricSet, type PageShape } from '../../src/model/sample/metric-set.ts';
 import type {
   CertificateSample,
   ClockSample,
@@ -163,7 +163,7 @@ function statusOf(status: Partial<StatusSample>, mono: number, learner = false):
   };
 }
 
-const shapes = new Map<string, Shape>();
+const shapes = new Map<string, PageShape>();
 
 /** A page as the parser would give it; pages with the same keys share their shape. */
 export function setOf(page: Page): MetricSet {
@@ -176,7 +176,7 @@ export function setOf(page: Page): MetricSet {
     } else addHistogram(key, value, keys, values);
   }
   const text = keys.join('\n');
-  const shape = shapes.get(text) ?? shapeOf(keys);
+  const shape = shapes.get(text) ?? createShape(keys);
   shapes.set(text, shape);
   return { shape, values: Float64Array.from(values) };
 }
@@ -235,9 +235,9 @@ export function threeAt(
 export const roundTripsAfter = (seconds: number): number => 2 * Math.floor((seconds + 14) / 16);
 
 /** A calm host of two processors after `seconds`; `perSecond` says which counters grow by something else, `now` what else is so. */
-export function hostAfter(seconds: number, perSecond: HostNumbers = {}, now: Partial<HostSample> = {}): HostSample {
-  const calm: HostNumbers = { cpuSeconds: 2, busySeconds: 0.2, stolenSeconds: 0, ioWaitSeconds: 0.02, swappedPages: 0 };
-  const etcd: HostNumbers = { etcdWaitSeconds: 0.005, etcdTurns: 100, etcdThrottles: 0, etcdMajorFaults: 0 };
+export function hostAfter(seconds: number, perSecond: HostStats = {}, now: Partial<HostSample> = {}): HostSample {
+  const calm: HostStats = { cpuSeconds: 2, busySeconds: 0.2, stolenSeconds: 0, ioWaitSeconds: 0.02, swappedPages: 0 };
+  const etcd: HostStats = { etcdWaitSeconds: 0.005, etcdTurns: 100, etcdThrottles: 0, etcdMajorFaults: 0 };
   const grown = Object.entries({ ...calm, ...etcd, ...perSecond }).flatMap(([name, rate]) =>
     rate === undefined ? [] : [[name, rate * (1000 + seconds)]],
   );

@@ -1,6 +1,6 @@
-import type { Reading, Unknown } from '../../src/model/basics/reading.ts';
+import type { Reading, UnknownValue } from '../../src/model/core/reading.ts';
 import { withLevel } from '../../src/model/metrics/read-metric.ts';
-import { type MetricId, metricIds, registry } from '../../src/model/metrics/registry.ts';
+import { type MetricId, metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
 import type { Alert, EventEntry, Finding } from '../../src/model/view/finding.ts';
@@ -51,20 +51,20 @@ const usual: Readonly<Partial<Record<MetricId, number>>> = {
 };
 
 /** A reading whose level follows from the registry's bounds. */
-export function readingOf(id: MetricId, value: number | undefined, unknown?: Unknown): Reading {
+export function readingOf(id: MetricId, value: number | undefined, unknown?: UnknownValue): Reading {
   if (value === undefined) return { level: 'unknown', unknown: unknown ?? { reason: 'not-asked' } };
-  const { level } = withLevel({ value }, registry[id].levels);
+  const { level } = withLevel({ value }, metricRegistry[id].levels);
   return { value, level, observations: 1204, windowSeconds: id === 'dbGrowthBytesPerSecond' ? 1800 : 60 };
 }
 
 /** Readings of a healthy member but for what is given; `undefined` takes a number away. */
 export function readingsOf(
   given: Readonly<Partial<Record<MetricId, number | undefined>>> = {},
-  unknown?: Unknown,
+  unknown?: UnknownValue,
 ): Record<MetricId, Reading> {
   const values: Readonly<Partial<Record<MetricId, number | undefined>>> = unknown ? given : { ...usual, ...given };
   // What has bounds and is not named here is well: a new metric must not make every healthy member unmeasured.
-  const calm = (id: MetricId) => (unknown || id in given || registry[id].levels === undefined ? undefined : 0);
+  const calm = (id: MetricId) => (unknown || id in given || metricRegistry[id].levels === undefined ? undefined : 0);
   return Object.fromEntries(metricIds.map((id) => [id, readingOf(id, values[id] ?? calm(id), unknown)])) as Record<
     MetricId,
     Reading
@@ -107,7 +107,7 @@ export function memberView(label: string, given: Partial<MemberView> = {}): Memb
 }
 
 /** A member that does not answer. */
-export function downMember(label: string, trouble = 'connect ECONNREFUSED 10.0.0.13:2379'): MemberView {
+export function downMember(label: string, problem = 'connect ECONNREFUSED 10.0.0.13:2379'): MemberView {
   return memberView(label, {
     role: 'unknown',
     health: 'DOWN',
@@ -115,7 +115,7 @@ export function downMember(label: string, trouble = 'connect ECONNREFUSED 10.0.0
     access: 'down',
     version: undefined,
     ageSeconds: 14,
-    trouble,
+    problem,
     readings: readingsOf({}, { reason: 'down' }),
   });
 }
@@ -199,7 +199,7 @@ export function breach(
   metric: MetricId,
   seconds: number,
 ): { finding: Finding; alert: Alert; event: EventEntry } {
-  const { title, check, unit, levels } = registry[metric];
+  const { title, check, unit, levels } = metricRegistry[metric];
   const value = member.readings[metric].value ?? 0;
   const threshold = levels?.warning ?? 0;
   const finding: Finding = {

@@ -1,8 +1,8 @@
-import { createNotices } from '../../src/model/alerts/notices.ts';
+import { createNotifier } from '../../src/model/alerts/notifier.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { causeText } from '../../src/model/view/cause.ts';
+import { formatCause } from '../../src/model/view/cause.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 
 /** Who looks: with which window, how often, and whether alerts wait as those of the daemon do. */
@@ -29,7 +29,7 @@ export async function watch(
 ): Promise<Seen> {
   const { everySeconds, ...looker } = lookers[who];
   const monitor = createMonitor({ ...looker, thresholds });
-  const notices = createNotices(300);
+  const notices = createNotifier(300);
   const views: ClusterView[] = [];
   const lines: { at: number; check: string }[] = [];
   let number = 0;
@@ -51,7 +51,7 @@ export function saidAboveInfo({ views, lines }: Seen, isAsked: (at: number) => b
   const said = views
     .filter(({ at }) => isAsked(at))
     .flatMap(({ at, findings, causes, events }) => [
-      ...[...findings, ...causes.map((cause) => ({ ...cause, text: causeText(cause) }))]
+      ...[...findings, ...causes.map((cause) => ({ ...cause, text: formatCause(cause) }))]
         .filter(({ severity }) => severity !== 'info')
         .map(({ text }) => `${clock(at)} ${text}`),
       ...events

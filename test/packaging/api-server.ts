@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFile
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { resolveCachePath } from '../lab/cache.ts';
-import { endChild, hasExited, removeDirectory, startChild } from '../lab/children.ts';
+import { hasExited, killChild, removeDirectory, startChild } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { freePort } from '../lab/ports.ts';
+import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
 import { kubectlFile } from '../manifests/kubectl.ts';
 
@@ -36,7 +36,7 @@ export async function apiServerMissing(): Promise<string | undefined> {
 export async function startApiServer(): Promise<ApiServer> {
   if (!existsSync(program)) await fetchProgram();
   const cluster = await startCluster({ members: 1, version: '3.5' });
-  const [port, token] = [await freePort(), 'of-this-test'];
+  const [port, token] = [await findFreePort(), 'of-this-test'];
   const file = (name: string) => join(cluster.directory, name);
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   writeFileSync(file('accounts.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
@@ -68,13 +68,13 @@ export async function startApiServer(): Promise<ApiServer> {
       })
     ).stdout;
   const stop = async () => {
-    await endChild(child);
+    await killChild(child);
     await cluster.stop();
   };
   try {
     await eventually(() => kubectl('get', 'namespace', 'kube-system'), {
-      what: 'the API server answers',
-      unless: () => {
+      label: 'the API server answers',
+      failFast: () => {
         if (hasExited(child)) throw new Error(readFileSync(file('kube-apiserver.log'), 'utf8').slice(-2000));
       },
     });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { expect, test } from 'vitest';
-import { parseConfig } from '../../src/cli/options/config-text.ts';
+import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { runProgram } from '../cli/program.ts';
 import { objectsIn } from '../manifests/objects.ts';
 

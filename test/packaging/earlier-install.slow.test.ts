@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { formats, pack } from '../../scripts/package/formats.ts';
+import { buildPackage, formats } from '../../scripts/package/formats.ts';
 import { type CopiedHost, copyHost } from '../real/packaging/copied-host.ts';
 import { isolationRefused } from '../real/packaging/isolation.ts';
 
@@ -28,7 +28,7 @@ async function packageOf(version: string, kind: 'deb' | 'rpm'): Promise<string> 
   const executable = join(directory, 'program');
   writeFileSync(executable, `#!/bin/sh\necho ${version}\n`);
   const about = { version, date: new Date(), notices: '', description: 'for this test', licence: 'Apache-2.0' };
-  return `/mnt/${basename(await pack(format, { ...about, architecture: 'x64', executable }, directory))}`;
+  return `/mnt/${basename(await buildPackage(format, { ...about, architecture: 'x64', executable }, directory))}`;
 }
 
 const rpm = 'rpm --dbpath /var/lib/packages-of-this-test';

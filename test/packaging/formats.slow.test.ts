@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { formats, pack } from '../../scripts/package/formats.ts';
+import { buildPackage, formats } from '../../scripts/package/formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-formats-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -26,7 +26,7 @@ async function packAll(architecture: 'x64' | 'arm64', into: string): Promise<rea
   const about = { description: 'for this test', licence: 'Apache-2.0' };
   const made: string[] = [];
   // One after the other, as for a release: each links the executable, and tar takes a new link for a change of the file.
-  for (const format of formats) made.push(await pack(format, { ...input, ...about }, target));
+  for (const format of formats) made.push(await buildPackage(format, { ...input, ...about }, target));
   return made;
 }
 

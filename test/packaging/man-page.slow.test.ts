@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { manPage } from '../../scripts/package/man-page.ts';
-import { plain } from '../../scripts/package/roff.ts';
-import { createProgram } from '../../src/cli/program.ts';
+import { renderManPage } from '../../scripts/package/man-page.ts';
+import { escapeRoff } from '../../scripts/package/roff.ts';
+import { createProgram } from '../../src/cli/command-line.ts';
 
 const program = createProgram();
-const page = manPage(program, '1.2.3', new Date('2026-12-17'));
+const page = renderManPage(program, '1.2.3', new Date('2026-12-17'));
 const mandoc = (input: string, ...flags: readonly string[]) =>
   // A letter that is bold is printed twice, one that is underlined over a line.
   execFileSync('mandoc', flags, { input, encoding: 'utf8' }).replace(/.[\b]/g, '');
@@ -33,7 +33,7 @@ test('it shows every command with every flag', () => {
 
 test('escapes roff syntax in text', () => {
   const text = ".TH is no request, \\fB no font; --flag 'a' \"b\" `c` ^ ~ is ASCII\n'so is this";
-  expect(mandoc(`.TH X 1 2026-12-17\n.SH NAME\nx \\- y\n.SH Z\n.nf\n${plain(text)}\n.fi\n`, '-Tascii')).toContain(
+  expect(mandoc(`.TH X 1 2026-12-17\n.SH NAME\nx \\- y\n.SH Z\n.nf\n${escapeRoff(text)}\n.fi\n`, '-Tascii')).toContain(
     text.replace(/^/gm, '       '),
   );
 });

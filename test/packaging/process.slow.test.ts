@@ -24,7 +24,7 @@ test.each([
   const args = ['check', '--endpoints', silent.url, '--command-timeout', '60s'];
   const { child, ended } = await startApart(['--pid', '--fork', '--kill-child'], args);
   try {
-    await eventually(() => asked > 0, { what: 'the check asks' });
+    await eventually(() => asked > 0, { label: 'the check asks' });
     const first = Number(readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8'));
     process.kill(first, signal);
     expect((await ended)[0]).toBe(code);

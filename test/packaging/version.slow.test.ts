@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { whatShips } from '../../scripts/release/what-ships.ts';
+import { hashShippedParts } from '../../scripts/release/shipped-hashes.ts';
 import { copyCheckout } from './copied-checkout.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-version-'));
@@ -25,8 +25,9 @@ function run(...words: readonly string[]) {
 const npm = (...words: readonly string[]) => run('npm', '--silent', ...words);
 
 test('what ships has the same hashes in another folder', async () => {
-  const print = "console.log(JSON.stringify(await (await import('./scripts/release/what-ships.ts')).whatShips()))";
-  expect(JSON.parse(run('node', '--input-type=module', '--eval', print).stdout)).toEqual(await whatShips());
+  const print =
+    "console.log(JSON.stringify(await (await import('./scripts/release/shipped-hashes.ts')).hashShippedParts()))";
+  expect(JSON.parse(run('node', '--input-type=module', '--eval', print).stdout)).toEqual(await hashShippedParts());
 });
 
 test('an edit builds as a development version, and only packaging refuses the released number', () => {

@@ -14,10 +14,10 @@ import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { etcdBinary } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
+import { compressors, compressWith, createArchive } from '../lab/file-formats.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { archived, compressed, compressors } from '../lab/saved-as.ts';
 import { programsInPath } from './programs-in-path.ts';
 import { runLine } from './run-line.ts';
 
@@ -43,7 +43,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     for (let at = 0; at < 120; at += 1) await member.api.put(`/registry/pods/shop/web-${at}`, 'spec'.repeat(50));
     const path = join(directory, 'snapshot.db');
     const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: member.clientUrl };
-    await promisify(execFile)((await etcdBinary(version)).etcdctl, ['snapshot', 'save', path], { env });
+    await promisify(execFile)((await resolveEtcdBinary(version)).etcdctl, ['snapshot', 'save', path], { env });
     return path;
   }
 
@@ -94,10 +94,10 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
 
   test('compressed ones are read, too', async () => {
     const bytes = readFileSync(snapshots[0] ?? '');
-    writeFileSync(join(backups, 'etcd-snapshot-cp-1.zip'), archived('zip', { 'etcd-snapshot-cp-1': bytes }));
+    writeFileSync(join(backups, 'etcd-snapshot-cp-1.zip'), createArchive('zip', { 'etcd-snapshot-cp-1': bytes }));
     writeFileSync(
       join(backups, 'k0s_backup.tar.gz'),
-      gzipSync(archived('tar', { 'k0s.yaml': Buffer.from('a'), 'etcd.db': bytes })),
+      gzipSync(createArchive('tar', { 'k0s.yaml': Buffer.from('a'), 'etcd.db': bytes })),
     );
     writeFileSync(join(backups, 'snapshot.db.gz'), gzipSync(bytes));
     writeFileSync(join(backups, 'cut.db.gz'), gzipSync(bytes).subarray(0, 400));
@@ -126,9 +126,9 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
       return [inspected.stdout.replace(/^(?:packed|read) .*\n/gm, ''), keys.stdout, object.stdout];
     };
     const plain = await read(bytes);
-    for (const program of compressors) expect(await read(compressed(program, bytes))).toEqual(plain);
-    expect(await read(archived('zip', { 'backup/monday': bytes, 'etc/monday.rkestate': '{}' }))).toEqual(plain);
-    expect(await read(gzipSync(archived('tar', { monday: bytes })))).toEqual(plain);
+    for (const program of compressors) expect(await read(compressWith(program, bytes))).toEqual(plain);
+    expect(await read(createArchive('zip', { 'backup/monday': bytes, 'etc/monday.rkestate': '{}' }))).toEqual(plain);
+    expect(await read(gzipSync(createArchive('tar', { monday: bytes })))).toEqual(plain);
   });
 
   test('reports an old snapshot and one from another cluster', async () => {

@@ -5,9 +5,9 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { CheckV1 } from '../../src/report/schema/check-v1.ts';
 import { programCommand } from '../cli/program.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { createCpuLimit } from '../lab/cpu-limit.ts';
-import { someFollower } from '../lab/leadership.ts';
+import { pickFollower } from '../lab/leadership.ts';
 import { startLoad } from '../lab/load.ts';
 import { pollingOfFile } from './collector-polling.ts';
 
@@ -15,13 +15,13 @@ const { clusterOf, polling, open } = pollingOfFile();
 
 test.for(['before', 'after'])('reports a CPU-throttled member when monitoring since %s', async (since, { skip }) => {
   const cluster = await clusterOf({ members: 3, version: '3.5' });
-  const follower = await someFollower(cluster);
+  const follower = await pickFollower(cluster);
   const limit = createCpuLimit(0.01) ?? skip('no control group can be made');
   open.push({ stop: async () => limit.remove() }, startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
-  if (since === 'after') limit.putOn(follower);
-  const { until } = polling(connectionTo(cluster), { intervalSeconds: 1 });
+  if (since === 'after') limit.applyTo(follower);
+  const { until } = polling(toLabConnection(cluster), { intervalSeconds: 1 });
   await until('its host', ({ members }) => members.length === 3 && members.every(({ host }) => host !== undefined));
-  limit.putOn(follower);
+  limit.applyTo(follower);
   const monitor = createMonitor({ windowSeconds: 10 });
   const headline = `${follower.name} is starved of CPU: its CPU limit is too low.`;
   const isSaid = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);

@@ -3,13 +3,13 @@ import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { createScraper } from '../../src/collector/metrics/scrape.ts';
-import type { TlsFiles } from '../../src/collector/wire/connection.ts';
-import { createEtcdClient } from '../../src/collector/wire/grpc/etcd-client.ts';
-import { createTokens } from '../../src/collector/wire/grpc/tokens.ts';
-import { openTlsStore } from '../../src/collector/wire/tls-store.ts';
-import { wantedFamilies } from '../../src/model/metrics/registry.ts';
+import type { TlsFiles } from '../../src/collector/transport/connection.ts';
+import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
+import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
+import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
-import { clientCertificate, createAuthority, expired, type Pem, writePem } from '../lab/certificates.ts';
+import { createAuthority, expired, issueClientCert, type Pem, writePem } from '../lab/certificates.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { pause, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -22,9 +22,9 @@ afterEach(() => {
 function open(files: Partial<TlsFiles> = {}) {
   const tls = openTlsStore({ insecureSkipVerify: false, ...files });
   const signal = new AbortController().signal;
-  const scraper = createScraper({ tls, dialTimeoutMs: 2_000, wanted: wantedFamilies, signal });
+  const scraper = createScraper({ tls, dialTimeoutMs: 2_000, families: collectedFamilies, signal });
   const client = (endpoint: string) =>
-    createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls, tokens: createTokens(undefined) });
+    createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls, tokens: createTokenCache(undefined) });
   closers.push(() => scraper.drop());
   return { scraper, client };
 }
@@ -48,12 +48,12 @@ describe('a server that speaks TLS 1.2 at most', () => {
     ['none', async () => ({ ca: cluster.tls?.ca }), /requires a client certificate: pass one with --cert and --key/],
     [
       'one of another CA',
-      async () => pairOf('foreign', await clientCertificate(await createAuthority('another CA'))),
+      async () => pairOf('foreign', await issueClientCert(await createAuthority('another CA'))),
       /rejects the client certificate .*foreign\.crt, issued by CN=another CA/,
     ],
     [
       'one that is over',
-      async () => pairOf('over', await clientCertificate(cluster.authority ?? (await createAuthority()), expired(3))),
+      async () => pairOf('over', await issueClientCert(cluster.authority ?? (await createAuthority()), expired(3))),
       /the client certificate .*over\.crt expired on \d{4}-\d\d-\d\d/,
     ],
   ])('accepts the client certificate, or the error explains why not: %s', async (_, files, text) => {

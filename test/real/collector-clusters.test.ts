@@ -1,11 +1,11 @@
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { endChild } from '../lab/children.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { killChild } from '../lab/children.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { kill9, pause, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { launchMember, untilReady } from '../lab/member.ts';
+import { launchMember, waitUntilReady } from '../lab/member.ts';
 import { allFull, pollingOfFile, rowOf } from './collector-polling.ts';
 
 const { clusterOf, polling, open } = pollingOfFile();
@@ -20,7 +20,7 @@ async function realAndStray(members: 1 | 3): Promise<readonly [LabCluster, LabCl
 test('selects the cluster in use even if an empty one is listed first', async () => {
   const [real, stray] = await realAndStray(3);
   const endpoints = [...stray.endpoints, ...real.endpoints];
-  const one = polling(connectionTo(real, { endpoints, endpointsGiven: true }));
+  const one = polling(toLabConnection(real, { endpoints, hasExplicitEndpoints: true }));
   const sample = await one.until('its members', ({ members }) => members.length > 1);
   expect(sample.members.map(({ id }) => id).sort()).toEqual(real.members.map(({ id }) => id).sort());
   const [{ name, peerUrl } = expect.fail('it has a member')] = stray.members;
@@ -34,7 +34,7 @@ test('a cluster that answers later than a stray one takes its place, and keeps i
   const [real, stray] = await realAndStray(1);
   const [member = expect.fail('it has a member')] = real.members;
   pause(member);
-  const one = polling(connectionTo(real, { endpoints: [...stray.endpoints, ...real.endpoints] }));
+  const one = polling(toLabConnection(real, { endpoints: [...stray.endpoints, ...real.endpoints] }));
   const strayId = (await one.until('the stray one', ({ members }) => members.length > 0)).clusterId;
   resume(member);
   const found = await one.until('the cluster in use', ({ members: [row] }) => row?.id === member.id);
@@ -49,15 +49,15 @@ test('a cluster that answers later than a stray one takes its place, and keeps i
 test('a wiped member does not replace a down cluster until it receives writes', async () => {
   const cluster = await clusterOf({ members: 3 });
   await cluster.members[0]?.api.put('a', '1');
-  const one = polling(connectionTo(cluster));
+  const one = polling(toLabConnection(cluster));
   const { clusterId } = await one.until('all members', allFull(3));
   await Promise.all(cluster.members.map(kill9));
   const [member = expect.fail('it has a member')] = cluster.members;
   rmSync(member.dataDir, { recursive: true });
   const again = { ...member, child: undefined };
-  open.push({ stop: async () => again.child && endChild(again.child) });
+  open.push({ stop: async () => again.child && killChild(again.child) });
   await launchMember(again, { initialCluster: `${member.name}=${member.peerUrl}`, state: 'new' });
-  await untilReady([again]);
+  await waitUntilReady([again]);
   const isElsewhere = (sample: ClusterSample) => rowOf(sample, 'm1')?.statusError?.kind === 'cluster-mismatch';
   for (let polls = 0; polls < 3; polls += 1) {
     const sample = await one.until('the other cluster', isElsewhere);

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createEtcdClient, type EtcdClient } from '../../src/collector/wire/grpc/etcd-client.ts';
-import { createTokens } from '../../src/collector/wire/grpc/tokens.ts';
-import { openTlsStore } from '../../src/collector/wire/tls-store.ts';
-import type { Write } from '../../src/collector/wire/write.ts';
+import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
+import { createEtcdClient, type EtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
+import type { KeyWrite } from '../../src/collector/transport/key-write.ts';
+import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { kill9 } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -19,7 +19,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
     cluster = await startCluster({ members: 1, version });
     [member] = cluster.members as [LabMember];
     const tls = openTlsStore({ insecureSkipVerify: false });
-    client = createEtcdClient(member.clientUrl, { dialTimeoutMs: 10_000, tls, tokens: createTokens(undefined) });
+    client = createEtcdClient(member.clientUrl, { dialTimeoutMs: 10_000, tls, tokens: createTokenCache(undefined) });
     for (let at = 0; at < 25; at += 1) await member.api.put(`/a/${at % 20}`, 'x'.repeat(100 * (1 + (at % 20))));
     await member.api.put('/b/1', '');
   });
@@ -42,11 +42,11 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
   });
 
   /** Watches until `enough` holds for all that was written; `ready` is called when the member has the watch. */
-  async function watchUntil(enough: (seen: readonly Write[]) => boolean, ready: () => Promise<unknown>) {
+  async function watchUntil(enough: (seen: readonly KeyWrite[]) => boolean, ready: () => Promise<unknown>) {
     const stopping = new AbortController();
-    const seen: Write[] = [];
+    const seen: KeyWrite[] = [];
     let begun: Promise<unknown> | undefined;
-    const onWrites = (writes: readonly Write[]) => {
+    const onWrites = (writes: readonly KeyWrite[]) => {
       begun ??= ready();
       seen.push(...writes.filter(({ key }) => Buffer.from(key).toString() !== '/first'));
       if (enough(seen)) stopping.abort();

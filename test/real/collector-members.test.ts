@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { watchMembers } from '../../src/collector/poll/watch-members.ts';
-import { createMemberClients, type MemberClients } from '../../src/collector/wire/member-clients.ts';
+import { createMemberClients, type MemberClients } from '../../src/collector/transport/member-clients.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
-import { type Forward, forward } from '../lab/forward.ts';
+import { toLabConnection } from '../lab/connection.ts';
+import { startTcpProxy, type TcpProxy } from '../lab/forward.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
 import { addMember } from '../lab/membership.ts';
 
@@ -14,11 +14,11 @@ const keepAlive = { everyMs: 10_000, timeoutMs: 10_000 };
 let cluster: LabCluster;
 let other: LabCluster;
 /** Stands for a load balancer: where it leads changes with each connection. */
-let balancer: Forward;
+let balancer: TcpProxy;
 let clients: MemberClients | undefined;
 beforeAll(async () => {
   [cluster, other] = await Promise.all([startCluster({ members: 3 }), startCluster()]);
-  balancer = await forward(cluster.endpoints[0] ?? '');
+  balancer = await startTcpProxy(cluster.endpoints[0] ?? '');
 });
 afterEach(() => clients?.close());
 afterAll(async () => {
@@ -27,7 +27,7 @@ afterAll(async () => {
 });
 
 async function look(): Promise<ClusterView> {
-  const watch = watchMembers(connectionTo(cluster), { windowSeconds: 5, signal: new AbortController().signal });
+  const watch = watchMembers(toLabConnection(cluster), { windowSeconds: 5, signal: new AbortController().signal });
   try {
     return (await watch.now()) ?? expect.fail('it was not stopped');
   } finally {
@@ -43,7 +43,7 @@ async function behindBalancer({ id }: LabMember, clientUrls?: readonly string[])
     const behind = { ...sample, endpoint: balancer.url, clientUrls: clientUrls ?? sample.clientUrls, peerUrls: [] };
     return member.id === id ? { ...member, sample: behind } : member;
   };
-  const connection = connectionTo({ endpoints: [balancer.url], tls: undefined });
+  const connection = toLabConnection({ endpoints: [balancer.url], tls: undefined });
   clients = createMemberClients({ ...view, members: view.members.map(changed) }, connection);
   return clients;
 }
@@ -61,29 +61,29 @@ test('defragments the intended member wherever the address routes', async () => 
   const [first, second] = cluster.members;
   if (!first || !second) throw new Error('there are three members');
   const { writer, client } = await behindBalancer(first);
-  balancer.leadTo(second.clientUrl);
+  balancer.retarget(second.clientUrl);
   await writer(first.id).defragment(10_000, keepAlive);
   expect(await defragmented()).toEqual([1, 0, 0]);
   expect((await client(first.id).status(5_000)).from.memberId).toBe(first.id);
 });
 
 test('sends the transfer to the leader, not to whichever member is at its address', async () => {
-  const [leader, follower] = [await currentLeader(cluster), await someFollower(cluster)];
+  const [leader, follower] = [await waitForLeader(cluster), await pickFollower(cluster)];
   const { writer } = await behindBalancer(leader);
-  balancer.leadTo(follower.clientUrl);
+  balancer.retarget(follower.clientUrl);
   await writer(leader.id).moveLeader(follower.id, 5_000);
-  await expect.poll(async () => (await currentLeader(cluster)).name).toBe(follower.name);
+  await expect.poll(async () => (await waitForLeader(cluster)).name).toBe(follower.name);
 });
 
 test('re-identifies the member on a new connection, and the error says what to do', async () => {
   const [first, second] = cluster.members;
   if (!first || !second) throw new Error('there are three members');
-  balancer.leadTo(first.clientUrl);
+  balancer.retarget(first.clientUrl);
   const { writer, client } = await behindBalancer(first, []);
   const before = await defragmented();
   await writer(first.id).compact(1n, 5_000, keepAlive);
   await client(first.id).status(5_000);
-  balancer.leadTo(second.clientUrl);
+  balancer.retarget(second.clientUrl);
   const refused = `no known address reaches ${first.name} (${balancer.url} is served by ${second.name}): pass its own address with --endpoints`;
   const eventually = { timeout: 30_000 };
   // The call that finds the old connection closed may fail with it.
@@ -99,7 +99,7 @@ test('another cluster behind the address gets no call, not even one that any mem
   const [first] = cluster.members;
   if (!first) throw new Error('there are three members');
   const { writer } = await behindBalancer(first, []);
-  balancer.leadTo(other.endpoints[0] ?? '');
+  balancer.retarget(other.endpoints[0] ?? '');
   const refused = new RegExp(`${balancer.url} is served by another cluster \\(`);
   await expect(writer(first.id).grantLease(60, 5_000)).rejects.toThrow(refused);
   await expect(writer(first.id).defragment(5_000, keepAlive)).rejects.toThrow(refused);
@@ -108,11 +108,11 @@ test('another cluster behind the address gets no call, not even one that any mem
 test('a member that was added is known from a newer view, and the clients of the others stay', async () => {
   const [first] = cluster.members;
   if (!first) throw new Error('there are three members');
-  clients = createMemberClients(await look(), connectionTo(cluster));
+  clients = createMemberClients(await look(), toLabConnection(cluster));
   const kept = clients.writer(first.id);
   const added = await addMember(cluster, 'm4');
   expect(() => clients?.writer(added.id)).toThrow('not in the view');
-  clients.see(await look());
+  clients.setView(await look());
   await clients.writer(added.id).defragment(10_000, keepAlive);
   expect(clients.writer(first.id)).toBe(kept);
 });

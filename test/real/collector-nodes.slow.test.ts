@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { readNodes, type StoredNodes } from '../../src/collector/nodes/read-nodes.ts';
 import { addUser } from '../lab/auth.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { pause, resume } from '../lab/faults.ts';
-import { kubernetesIn, storedNode } from '../lab/kubernetes-nodes.ts';
-import { storedEncrypted } from '../lab/kubernetes-object.ts';
+import { createFakeKubernetes, encodeNode } from '../lab/kubernetes-nodes.ts';
+import { encodeEncryptedObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../lab/leadership.ts';
 import { openReadValues } from '../lab/read-values.ts';
-import { readsOf } from '../lab/scrape.ts';
+import { readClientTraffic } from '../lab/scrape.ts';
 import { inStep, nodeIn, sampling } from './collector-nodes.ts';
 import { pollingOfFile } from './collector-polling.ts';
 
@@ -21,28 +21,28 @@ async function rangesIn(seconds: number, cluster: LabCluster, samples: ReturnTyp
   const { until } = samples;
   // A slow read through the leader is made again, and is a Range too.
   const first = await until(({ members }) => members.some(({ linearizable }) => (linearizable?.seconds ?? 1) <= 0.25));
-  const before = await readsOf(cluster);
+  const before = await readClientTraffic(cluster);
   const last = await until(({ mono }) => mono > first.mono + seconds * 1000);
   if (last.controlPlane?.readAt !== first.controlPlane?.readAt) return rangesIn(seconds, cluster, samples);
-  return (await readsOf(cluster)).ranges - before.ranges;
+  return (await readClientTraffic(cluster)).ranges - before.ranges;
 }
 
 test('an idle etcd without Kubernetes is asked once, and nodes that come later are found', async () => {
   const cluster = await clusterOf({ names });
-  const samples = sampling(connectionTo(cluster), seldom);
+  const samples = sampling(toLabConnection(cluster), seldom);
   expect(Object.keys((await samples.next()).members[0] ?? {}).join()).not.toContain('node');
   expect(await rangesIn(9, cluster, samples)).toBe(0);
-  await kubernetesIn(cluster).addNodes();
+  await createFakeKubernetes(cluster).addNodes();
   await samples.until((sample) => nodeIn(sample, 'cp-1'));
 });
 
 test("does not query nodes on a member's host until that member is partitioned", async () => {
   const cluster = await clusterOf({ members: 3, names, version: '3.5', proxyPeers: true });
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes();
   await inStep(cluster);
-  const local = await someFollower(cluster);
-  const samples = sampling(connectionTo(cluster, { dataDir: local.dataDir }), seldom);
+  const local = await pickFollower(cluster);
+  const samples = sampling(toLabConnection(cluster, { dataDir: local.dataDir }), seldom);
   await samples.next();
   const renewedAt = Date.now();
   await kubernetes.renewLease('cp-2', renewedAt);
@@ -61,11 +61,11 @@ test("does not query nodes on a member's host until that member is partitioned",
 
 test('the sample in which the leader is frozen has its cordon', async () => {
   const cluster = await clusterOf({ members: 3, names });
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes();
-  const { next } = sampling(connectionTo(cluster));
+  const { next } = sampling(toLabConnection(cluster));
   await next();
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   await kubernetes.putNode(leader.name, 'cordoned');
   await inStep(cluster);
   pause(leader);
@@ -80,13 +80,13 @@ test.each(['3.4', '3.5'] as const)(
   'reports that a user on %s cannot read nodes, and stops querying',
   async (version) => {
     const cluster = await clusterOf({ names, version, auth: { password: 'root' } });
-    await kubernetesIn(cluster, '/kubernetes.io').addNodes();
+    await createFakeKubernetes(cluster, '/kubernetes.io').addNodes();
     await addUser(cluster, 'monitor', 'secret');
-    const connection = connectionTo(cluster, { user: { name: 'monitor', password: 'secret' } });
+    const connection = toLabConnection(cluster, { user: { name: 'monitor', password: 'secret' } });
     const samples = sampling(connection, seldom);
     expect((await samples.next()).members[0]?.nodeProblem).toBe('this user is not allowed to read nodes');
     expect(await rangesIn(9, cluster, samples)).toBe(0);
-    const { api } = await currentLeader(cluster);
+    const { api } = await waitForLeader(cluster);
     await api.roleAdd('nodes');
     await api.grantKeys('nodes', '/kubernetes.io/minions/');
     await api.grantRole('monitor', 'nodes');
@@ -96,18 +96,20 @@ test.each(['3.4', '3.5'] as const)(
 
 test('reports an encrypted node', async () => {
   const cluster = await clusterOf({ names });
-  await cluster.members[0]?.api.put('/registry/minions/cp-1', storedEncrypted(3000));
-  expect((await sampling(connectionTo(cluster)).next()).members[0]?.nodeProblem).toBe('its node is encrypted in etcd');
+  await cluster.members[0]?.api.put('/registry/minions/cp-1', encodeEncryptedObject(3000));
+  expect((await sampling(toLabConnection(cluster)).next()).members[0]?.nodeProblem).toBe(
+    'its node is encrypted in etcd',
+  );
 });
 
 test('matches a node by an address unique to one member and one node, and does not refetch unchanged nodes', async () => {
   const cluster = await clusterOf();
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   const addNodes = (group: number) =>
     cluster.members[0]?.api.putAll(
       Array.from({ length: 120 }, (_, at) => [
         `/registry/minions/w-${group}-${at}`,
-        storedNode('w', 'ready', { address: '192.0.2.200' }),
+        encodeNode('w', 'ready', { address: '192.0.2.200' }),
       ]),
     );
   await Promise.all([1, 2].map(addNodes));
@@ -129,7 +131,7 @@ test('matches a node by an address unique to one member and one node, and does n
   using values = openReadValues(cluster);
   let stored: StoredNodes | undefined;
   const found = async (now: number) => {
-    do stored = await readNodes({ read: values.read, members, whole: false, now }, stored);
+    do stored = await readNodes({ read: values.read, members, isFull: false, now }, stored);
     while (stored.search?.next !== undefined);
     return hosts.map((id) => stored?.nodes.get(id)).map((node) => node?.name ?? node?.problem?.split(', and ')[1]);
   };
@@ -142,9 +144,9 @@ test('matches a node by an address unique to one member and one node, and does n
     'no node has its address',
   ];
   expect(await found(0)).toEqual(expected);
-  const before = await readsOf(cluster);
+  const before = await readClientTraffic(cluster);
   expect(await found(60_000)).toEqual(expected);
-  expect((await readsOf(cluster)).bytes - before.bytes).toBeLessThan(1000);
+  expect((await readClientTraffic(cluster)).bytes - before.bytes).toBeLessThan(1000);
   await kubernetes.putNode('late', 'ready', { address: '192.0.2.7' });
   expect((await found(70_000)).at(-1)).toBe('late');
   await Promise.all([3, 4, 5, 6, 7, 8, 9].map(addNodes));

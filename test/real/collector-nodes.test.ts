@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { watchCluster } from '../../src/actions/watch-cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { kill9 } from '../lab/faults.ts';
-import { kubernetesIn } from '../lab/kubernetes-nodes.ts';
-import { currentLeader, someFollower } from '../lab/leadership.ts';
+import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
+import { pickFollower, waitForLeader } from '../lab/leadership.ts';
 import { inStep, nodeIn, sampling } from './collector-nodes.ts';
 import { pollingOfFile } from './collector-polling.ts';
 
@@ -11,22 +11,22 @@ const { clusterOf } = pollingOfFile();
 
 test('the first sample has the nodes, and the one in which a member is gone has its cordon', async () => {
   const cluster = await clusterOf({ members: 3, names: ['cp-1', 'cp-2-1a2b3c4d', 'cp-3'] });
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes(['cp-1', 'cp-2', 'cp-3']);
   await kubernetes.renewLease('cp-2', 1_790_000_000_123);
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const before = await leader.api.status();
   const expected = { name: 'cp-2', cordoned: false, ready: true, kubeletAt: 1_790_000_000_123 };
-  expect(nodeIn(await sampling(connectionTo(cluster), { statusOnly: true }).next(), 'cp-2')).toEqual(expected);
-  const watch = watchCluster(connectionTo(cluster), new AbortController().signal);
+  expect(nodeIn(await sampling(toLabConnection(cluster), { statusOnly: true }).next(), 'cp-2')).toEqual(expected);
+  const watch = watchCluster(toLabConnection(cluster), new AbortController().signal);
   expect((await watch.now().finally(watch.close))?.members.map(({ sample }) => sample.node)).toContainEqual(expected);
-  const { next, until } = sampling(connectionTo(cluster));
+  const { next, until } = sampling(toLabConnection(cluster));
   expect(nodeIn(await next(), 'cp-2')).toEqual(expected);
   // Only an election may have added an entry.
   const after = await leader.api.status();
   expect(after.raftIndex - before.raftIndex).toBeLessThanOrEqual(after.term - before.term);
 
-  const follower = await someFollower(cluster);
+  const follower = await pickFollower(cluster);
   const name = follower.name.slice(0, 4);
   await kubernetes.putNode(name, 'cordoned', { cordonedAt: 1_790_000_001_000 });
   await inStep(cluster);
@@ -35,17 +35,17 @@ test('the first sample has the nodes, and the one in which a member is gone has 
   expect(node).toMatchObject({ cordoned: true, cordonedAt: 1_790_000_001_000 });
   expect(node?.podsLeft).toBeUndefined();
 
-  await kill9(await currentLeader(cluster));
+  await kill9(await waitForLeader(cluster));
   const lost = await until(({ members }) => members.every(({ status }) => status?.leaderId === undefined));
   expect(nodeIn(lost, name)).toBe(node);
-  expect(nodeIn(await sampling(connectionTo(cluster)).next(), name)).toEqual(node);
+  expect(nodeIn(await sampling(toLabConnection(cluster)).next(), name)).toEqual(node);
 });
 
 test('an unchanged node stays, and a deleted one is said to be gone', async () => {
   const cluster = await clusterOf({ names: ['cp-1'] });
-  const kubernetes = kubernetesIn(cluster, '/kubernetes.io');
+  const kubernetes = createFakeKubernetes(cluster, '/kubernetes.io');
   await kubernetes.addNodes(['cp-1', 'w-1']);
-  const { now, until } = sampling(connectionTo(cluster));
+  const { now, until } = sampling(toLabConnection(cluster));
   const node = nodeIn(await now(), 'cp-1');
   expect(node?.ready).toBe(true);
   expect(nodeIn(await now(), 'cp-1')).toBe(node);
@@ -56,9 +56,9 @@ test('an unchanged node stays, and a deleted one is said to be gone', async () =
 
 test('the WAL shows drain progress unless nodes are disabled', async () => {
   const cluster = await clusterOf({ names: ['cp-1'] });
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes();
-  const connection = connectionTo(cluster, { dataDir: cluster.members[0]?.dataDir });
+  const connection = toLabConnection(cluster, { dataDir: cluster.members[0]?.dataDir });
   const { now } = sampling(connection, { intervalSeconds: 30, followsPods: true });
   const off = sampling({ ...connection, withoutNodes: true }, { intervalSeconds: 30 });
   await Promise.all([now(), off.now()]);

@@ -1,15 +1,15 @@
 import { onTestFinished } from 'vitest';
 import { createPoller, type PollerOptions } from '../../src/collector/poll/poller.ts';
-import type { ConnectionHere } from '../../src/collector/write-log/connection-here.ts';
-import type { MemberNode } from '../../src/model/sample/member-node.ts';
+import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
+import type { MemberNode } from '../../src/model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { eventually } from '../lab/wait.ts';
 import { sampleDeadlineMs } from './collector-polling.ts';
 
 /** A poller that takes a sample only when the test asks for one. */
-export function sampling(connection: ConnectionHere, options: Partial<PollerOptions> = {}) {
-  const poller = createPoller(connection, { intervalSeconds: 0.5, leastDeadlineMs: sampleDeadlineMs, ...options });
+export function sampling(connection: LocalConnection, options: Partial<PollerOptions> = {}) {
+  const poller = createPoller(connection, { intervalSeconds: 0.5, minDeadlineMs: sampleDeadlineMs, ...options });
   onTestFinished(poller.close);
   const samples = poller[Symbol.asyncIterator]();
   const next = async (): Promise<ClusterSample> => (await samples.next()).value;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { createTokens } from '../../src/collector/wire/grpc/tokens.ts';
-import { createWritingClient } from '../../src/collector/wire/grpc/writing-client.ts';
-import { openTlsStore } from '../../src/collector/wire/tls-store.ts';
+import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
+import { createWritingClient } from '../../src/collector/transport/grpc/writing-client.ts';
+import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { pause, resume } from '../lab/faults.ts';
 
@@ -14,7 +14,7 @@ test('a member that freezes during a compaction is noticed by its pings, and a p
   const context = {
     dialTimeoutMs: 10_000,
     tls: openTlsStore({ insecureSkipVerify: false }),
-    tokens: createTokens(undefined),
+    tokens: createTokenCache(undefined),
   };
   const client = createWritingClient(member.clientUrl, context);
   try {

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { endChild } from '../lab/children.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { killChild } from '../lab/children.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { kill9, pause, restart, resume } from '../lab/faults.ts';
-import { currentLeader, someFollower } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../lab/leadership.ts';
 import { joinCluster, launchMember } from '../lab/member.ts';
 import { addLearner, addMember, promote, removeMember } from '../lab/membership.ts';
 import { eventually } from '../lab/wait.ts';
@@ -18,7 +18,7 @@ describe('a healthy cluster', () => {
     ['3.5', 'none'],
   ] as const)('of %s (%s) is followed from one endpoint', async (version, tls) => {
     const cluster = await clusterOf({ members: 3, version, tls });
-    const one = polling(connectionTo(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
+    const one = polling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
     const sample = await one.until(
       'all members with one leader',
       (next) => allFull(3)(next) && new Set(next.members.map(({ status }) => status?.leaderId)).size === 1,
@@ -37,7 +37,7 @@ describe('a healthy cluster', () => {
     const [cluster, other] = [await clusterOf({ members: 1 }), await clusterOf({ members: 1 })];
     const [url = '', foreign = ''] = [cluster.endpoints[0], other.endpoints[0]];
     const again = url.replace('127.0.0.1', 'localhost');
-    const one = polling(connectionTo(cluster, { endpoints: [url, again, foreign, 'http://127.0.0.1:9'] }));
+    const one = polling(toLabConnection(cluster, { endpoints: [url, again, foreign, 'http://127.0.0.1:9'] }));
     const sample = await one.until('the member', allFull(1));
     expect(sample.members[0]?.id).toBe(cluster.members[0]?.id);
     expect(sample.endpoints).toMatchObject([
@@ -54,21 +54,21 @@ describe('a healthy cluster', () => {
 
   test('without expansion only the given endpoints count', async () => {
     const cluster = await clusterOf({ members: 3 });
-    const one = polling(connectionTo(cluster, { endpoints: cluster.endpoints.slice(0, 2), expand: false }));
+    const one = polling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(0, 2), expand: false }));
     const sample = await one.until('two members', allFull(2));
     expect(sample.members.map(({ name }) => name).sort()).toEqual(['m1', 'm2']);
   });
 
   test('whose members advertise loopback is found by the hosts of their peer URLs', async () => {
     const cluster = await clusterOf({ members: 3, advertise: 'loopback' });
-    const one = polling(connectionTo(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
+    const one = polling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
     const sample = await one.until('all members', allFull(3));
     for (const member of cluster.members) expect(rowOf(sample, member.name)?.id).toBe(member.id);
   });
 
   test('is polled gently: per tick one Status and one page a member, one member list in all, nothing in the raft log', async () => {
     const cluster = await clusterOf({ members: 3, version: '3.7' });
-    const one = polling(connectionTo(cluster), { intervalSeconds: 0.5, linearizableEverySeconds: 1 });
+    const one = polling(toLabConnection(cluster), { intervalSeconds: 0.5, linearizableEverySeconds: 1 });
     const first = await one.until('all members', allFull(3));
     const started = one.samples.indexOf(first);
     await one.until('ten more ticks', () => one.samples.length >= started + 12);
@@ -101,9 +101,9 @@ describe('a healthy cluster', () => {
 describe('failures', () => {
   test('a frozen member is late, the others stay on time, and it is read again when it is back', async () => {
     const cluster = await clusterOf({ members: 3, tls: 'mtls' });
-    const one = polling(connectionTo(cluster));
+    const one = polling(toLabConnection(cluster));
     await one.until('all members', allFull(3));
-    const frozen = await someFollower(cluster);
+    const frozen = await pickFollower(cluster);
     pause(frozen);
     await one.until('its error', (sample) => rowOf(sample, frozen.name)?.statusError?.kind === 'timeout');
     const from = one.samples.length;
@@ -127,11 +127,11 @@ describe('failures', () => {
 
   test('a killed member is refused at once and found again after its restart', async () => {
     const cluster = await clusterOf({ members: 3 });
-    const one = polling(connectionTo(cluster));
+    const one = polling(toLabConnection(cluster));
     await one.until('all members', allFull(3));
-    const patient = polling(connectionTo(cluster), { intervalSeconds: 60, sampleAfterLoss: true });
+    const patient = polling(toLabConnection(cluster), { intervalSeconds: 60, sampleAfterLoss: true });
     await patient.until('all members', allFull(3));
-    const killed = await someFollower(cluster);
+    const killed = await pickFollower(cluster);
     const isRefused = (next: ClusterSample) => rowOf(next, killed.name)?.statusError?.kind === 'refused';
     const seenEarly = patient.until('its error, long before the next sample is due', isRefused);
     await kill9(killed);
@@ -144,7 +144,7 @@ describe('failures', () => {
 
   test('without quorum the survivor is read on, and the linearizable read says why it fails', async () => {
     const cluster = await clusterOf({ members: 3 });
-    const one = polling(connectionTo(cluster, { commandTimeoutMs: 1_000 }), {
+    const one = polling(toLabConnection(cluster, { commandTimeoutMs: 1_000 }), {
       intervalSeconds: 0.5,
       linearizableEverySeconds: 1,
     });
@@ -185,9 +185,9 @@ describe('shutdown', () => {
     const cluster = await clusterOf({ members: 3, tls: 'mtls' });
     // The deadline of a sample is then far beyond the timeout of this test.
     const timeouts = { commandTimeoutMs: 3_600_000, dialTimeoutMs: 3_600_000 };
-    const one = polling(connectionTo(cluster, timeouts), { intervalSeconds: 3600 });
+    const one = polling(toLabConnection(cluster, timeouts), { intervalSeconds: 3600 });
     await one.until('all members', allFull(3));
-    const frozen = await someFollower(cluster);
+    const frozen = await pickFollower(cluster);
     pause(frozen);
     one.poller.sampleNow();
     await expect(frozen.api.status(300)).rejects.toThrow();
@@ -200,7 +200,7 @@ describe('shutdown', () => {
 describe('members that come and go', () => {
   test('a cluster made anew where the old one was', async () => {
     const cluster = await clusterOf({ members: 1 });
-    const one = polling(connectionTo(cluster));
+    const one = polling(toLabConnection(cluster));
     const before = await one.until('the member', allFull(1));
     const [member] = cluster.members;
     if (member === undefined) throw new Error('no member');
@@ -210,7 +210,7 @@ describe('members that come and go', () => {
       flag.includes('-cluster-token=') ? '--initial-cluster-token=anew' : flag,
     );
     const again = { ...member, flags };
-    open.push({ stop: async () => again.child && endChild(again.child) });
+    open.push({ stop: async () => again.child && killChild(again.child) });
     await launchMember(again, { initialCluster: `${member.name}=${member.peerUrl}`, state: 'new' });
     const after = await one.until(
       'its successor',
@@ -221,15 +221,15 @@ describe('members that come and go', () => {
 
   test('replaced at the same URLs: the new id takes the row of the old one', async () => {
     const cluster = await clusterOf({ members: 3 });
-    const one = polling(connectionTo(cluster));
+    const one = polling(toLabConnection(cluster));
     await one.until('all members', allFull(3));
-    const old = await someFollower(cluster);
+    const old = await pickFollower(cluster);
     await removeMember(cluster, old);
-    const { api } = await currentLeader(cluster);
+    const { api } = await waitForLeader(cluster);
     const added = await eventually(async () => api.memberAdd(old.peerUrl, false));
     rmSync(old.dataDir, { recursive: true });
     const again = { ...old, child: undefined };
-    open.push({ stop: async () => again.child && endChild(again.child) });
+    open.push({ stop: async () => again.child && killChild(again.child) });
     const peers = [...cluster.members, old].map(({ name, peerUrl }) => `${name}=${peerUrl}`);
     await joinCluster(again, peers.join(','));
     const replaced = await one.until(
@@ -242,7 +242,7 @@ describe('members that come and go', () => {
 
   test('added, unstarted, learner, promoted, removed', async () => {
     const cluster = await clusterOf({ members: 3 });
-    const one = polling(connectionTo(cluster));
+    const one = polling(toLabConnection(cluster));
     await one.until('all members', allFull(3));
     const api = cluster.members[0]?.api;
     // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
@@ -260,7 +260,7 @@ describe('members that come and go', () => {
     expect(rowOf(learning, 'l1')?.metrics).toBeDefined();
     await promote(cluster, learner);
     await one.until('a voter', (sample) => rowOf(sample, 'l1')?.learner === false && allFull(4)(sample));
-    const gone = await someFollower(cluster);
+    const gone = await pickFollower(cluster);
     await removeMember(cluster, gone);
     await one.until('it removed', (sample) => rowOf(sample, gone.name) === undefined && allFull(3)(sample));
     await addMember(cluster, 'n1');

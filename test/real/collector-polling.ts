@@ -1,6 +1,6 @@
 import { afterEach } from 'vitest';
 import { createPoller, type Poller, type PollerOptions } from '../../src/collector/poll/poller.ts';
-import type { Connection } from '../../src/collector/wire/connection.ts';
+import type { Connection } from '../../src/collector/transport/connection.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -25,7 +25,7 @@ export const sampleDeadlineMs = 4_000;
 
 /** Starts polling in the background. */
 export function startPolling(connection: Connection, options: PollerOptions = { intervalSeconds: 0.5 }): Polling {
-  const poller = createPoller(connection, { leastDeadlineMs: sampleDeadlineMs, ...options });
+  const poller = createPoller(connection, { minDeadlineMs: sampleDeadlineMs, ...options });
   const samples: ClusterSample[] = [];
   const arrivals: number[] = [];
   let arrived = () => {};

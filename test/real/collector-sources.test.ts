@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { addUser } from '../lab/auth.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { restart } from '../lab/faults.ts';
 import { allFull, pollingOfFile, rowOf } from './collector-polling.ts';
 
@@ -10,7 +10,7 @@ const { clusterOf, polling, open } = pollingOfFile();
 describe('where the metrics come from', () => {
   test('gRPC-only ports leave members api-only and list the URLs tried', async () => {
     const cluster = await clusterOf({ members: 3, version: '3.5', splitHttp: true, tls: 'mtls' });
-    const one = polling(connectionTo(cluster));
+    const one = polling(toLabConnection(cluster));
     const sample = await one.until(
       'status of all',
       ({ members }) => members.length === 3 && members.every(({ status }) => status),
@@ -27,8 +27,8 @@ describe('where the metrics come from', () => {
     const cluster = await clusterOf({ members: 3, version: '3.5', splitHttp: true });
     const metricsUrls = cluster.members.map(({ metricsUrl }) => metricsUrl).reverse();
     // What counts is that the first sample has all, however long this machine takes for it.
-    const options = { intervalSeconds: 0.5, leastDeadlineMs: 30_000 };
-    const one = polling(connectionTo(cluster, { metricsUrls }), options);
+    const options = { intervalSeconds: 0.5, minDeadlineMs: 30_000 };
+    const one = polling(toLabConnection(cluster, { metricsUrls }), options);
     const sample = await one.until('all members', allFull(3));
     expect(one.samples.indexOf(sample)).toBe(0);
     for (const { name, metricsUrl } of cluster.members) {
@@ -39,7 +39,7 @@ describe('where the metrics come from', () => {
   test('prefers a dedicated metrics port to the client URL', async () => {
     const cluster = await clusterOf({ members: 1, metricsUrls: true, tls: 'mtls' });
     const metricsUrls = [cluster.members[0]?.metricsUrl ?? ''];
-    const one = polling(connectionTo(cluster, { metricsUrls }));
+    const one = polling(toLabConnection(cluster, { metricsUrls }));
     const sample = await one.until('the member', allFull(1));
     expect(sample.members[0]?.metrics?.from).toBe(`${metricsUrls[0]}/metrics`);
   });
@@ -57,7 +57,7 @@ describe('other ways to a member', () => {
     await new Promise<void>((resolve) => forwarder.listen(0, '::1', resolve));
     open.push({ stop: async () => void forwarder.close() });
     const endpoint = `http://[::1]:${(forwarder.address() as AddressInfo).port}`;
-    const one = polling(connectionTo(cluster, { endpoints: [endpoint] }));
+    const one = polling(toLabConnection(cluster, { endpoints: [endpoint] }));
     const sample = await one.until('the member', allFull(1));
     expect(sample.members[0]).toMatchObject({ endpoint, metrics: { from: `${endpoint}/metrics` } });
   });
@@ -65,7 +65,7 @@ describe('other ways to a member', () => {
   test('a metrics page alone makes a row, which says that the API is not reached', async () => {
     const cluster = await clusterOf({ members: 1, metricsUrls: true });
     const metricsUrls = [cluster.members[0]?.metricsUrl ?? ''];
-    const one = polling(connectionTo(cluster, { endpoints: ['http://127.0.0.1:9'], metricsUrls }));
+    const one = polling(toLabConnection(cluster, { endpoints: ['http://127.0.0.1:9'], metricsUrls }));
     const sample = await one.until('the page', ({ members }) => members[0]?.metrics !== undefined);
     expect(sample.members[0]).toMatchObject({ id: cluster.members[0]?.id, name: '', statusError: { kind: 'refused' } });
     expect(sample.clusterId).toBeUndefined();
@@ -77,7 +77,7 @@ describe('user and password', () => {
 
   test('a token is renewed when etcd has forgotten it', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
-    const one = polling(connectionTo(cluster, { user: { name: 'root', password } }));
+    const one = polling(toLabConnection(cluster, { user: { name: 'root', password } }));
     await one.until('the member', allFull(1));
     await one.until('a linearizable read', ({ members }) => members[0]?.linearizable?.seconds !== undefined);
     const [member] = cluster.members;
@@ -94,7 +94,7 @@ describe('user and password', () => {
 
   test('reports a wrong password without printing it', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
-    const one = polling(connectionTo(cluster, { user: { name: 'root', password: 'the wrong member' } }));
+    const one = polling(toLabConnection(cluster, { user: { name: 'root', password: 'the wrong member' } }));
     const sample = await one.until('the refusal', ({ endpoints }) => endpoints.length > 0);
     expect(sample.endpoints[0]?.error).toEqual({
       kind: 'auth',
@@ -107,7 +107,7 @@ describe('user and password', () => {
   test('without a user, a server that wants one says so', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
     await addUser(cluster, 'nobody', 'x');
-    const one = polling(connectionTo(cluster));
+    const one = polling(toLabConnection(cluster));
     const sample = await one.until('a response', ({ members, endpoints }) => members.length + endpoints.length > 0);
     const [member] = sample.members;
     // Newer releases do not even tell who the members are.
@@ -120,7 +120,7 @@ describe('user and password', () => {
 
   test('a user is no harm where authentication is off', async () => {
     const cluster = await clusterOf({ members: 1 });
-    const one = polling(connectionTo(cluster, { user: { name: 'root', password } }));
+    const one = polling(toLabConnection(cluster, { user: { name: 'root', password } }));
     await one.until('the member', allFull(1));
   });
 });

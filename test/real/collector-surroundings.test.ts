@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { totalmem } from 'node:os';
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { controlPlaneText } from '../../src/report/control-plane-report.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { formatControlPlane } from '../../src/report/control-plane-report.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { kill9, restart } from '../lab/faults.ts';
-import { kubernetesIn } from '../lab/kubernetes-nodes.ts';
+import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import { sampling } from './collector-nodes.ts';
 import { pollingOfFile } from './collector-polling.ts';
 
@@ -14,7 +14,7 @@ const { clusterOf } = pollingOfFile();
 test('a local member has host and data directory stats across restarts, and only disk stats while down', async () => {
   const cluster = await clusterOf({ quotaBytes: 16 * 2 ** 30 });
   const [member = expect.fail()] = cluster.members;
-  const { until } = sampling(connectionTo(cluster));
+  const { until } = sampling(toLabConnection(cluster));
   const monitor = createMonitor({ windowSeconds: 10 });
   const used = Number.parseInt(execFileSync('du', ['-sB1', member.dataDir], { encoding: 'utf8' }), 10);
   await until((sample) => {
@@ -35,7 +35,7 @@ test('a local member has host and data directory stats across restarts, and only
 test('the control plane is read without a write, unless nodes are turned off', async () => {
   const cluster = await clusterOf({ names: ['cp-1'] });
   const [{ api } = expect.fail()] = cluster.members;
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes(['cp-1', 'cp-2']);
   await kubernetes.putNode('w-1', 'ready', { roles: [] });
   const holder = 'cp-2_0b0c1f1e-7c0a-4f5e-9d55-3c1f6f0a8e11';
@@ -47,9 +47,9 @@ test('the control plane is read without a write, unless nodes are turned off', a
   });
   await api.put('/registry/masterleases/10.0.0.11', 'x');
   const { raftIndex } = await api.status();
-  const sample = await sampling(connectionTo(cluster)).until(({ controlPlane }) => controlPlane?.roleNodes);
+  const sample = await sampling(toLabConnection(cluster)).until(({ controlPlane }) => controlPlane?.roleNodes);
   const view = createMonitor({ windowSeconds: 10 }).push(sample);
-  expect(controlPlaneText(view).split('\n')).toEqual([
+  expect(formatControlPlane(view).split('\n')).toEqual([
     '  API servers         10.0.0.11 is alive',
     '  scheduler           cp-2 has been the leader since 2026-09-21 14:13',
     '  controller manager  no lease in etcd',
@@ -59,5 +59,5 @@ test('the control plane is read without a write, unless nodes are turned off', a
     'no member was found on node cp-2 with the control-plane role',
   );
   expect((await api.status()).raftIndex).toBe(raftIndex);
-  expect((await sampling(connectionTo(cluster, { withoutNodes: true })).next()).controlPlane).toBeUndefined();
+  expect((await sampling(toLabConnection(cluster, { withoutNodes: true })).next()).controlPlane).toBeUndefined();
 });

@@ -4,27 +4,27 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createScraper } from '../../src/collector/metrics/scrape.ts';
-import type { TlsFiles } from '../../src/collector/wire/connection.ts';
-import { createEtcdClient } from '../../src/collector/wire/grpc/etcd-client.ts';
-import { createTokens } from '../../src/collector/wire/grpc/tokens.ts';
-import { openTlsStore } from '../../src/collector/wire/tls-store.ts';
-import { wantedFamilies } from '../../src/model/metrics/registry.ts';
+import type { TlsFiles } from '../../src/collector/transport/connection.ts';
+import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
+import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
+import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import {
   type Authority,
   type CertificateOptions,
-  clientCertificate,
   createAuthority,
   expired,
   expiresSoon,
+  issueClientCert,
+  issueServerCert,
+  issueWrongNameCert,
   type Pem,
-  serverCertificate,
   writeAuthority,
   writePem,
-  wrongNameCertificate,
 } from '../lab/certificates.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { startPolling } from './collector-polling.ts';
 
@@ -35,11 +35,11 @@ const both = ['Status', '/metrics'] as const;
 /** What Status and the metrics page of an endpoint fail with. */
 async function failures(endpoint: string, files: Partial<TlsFiles>): Promise<(Failure | undefined)[]> {
   const tls = openTlsStore({ insecureSkipVerify: false, ...files });
-  const client = createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls, tokens: createTokens(undefined) });
+  const client = createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls, tokens: createTokenCache(undefined) });
   const scraper = createScraper({
     tls,
     dialTimeoutMs: 2_000,
-    wanted: wantedFamilies,
+    families: collectedFamilies,
     signal: new AbortController().signal,
   });
   const asFailure = (error: { kind: string; message: string }) => ({ kind: error.kind, text: error.message });
@@ -113,7 +113,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   });
 
   test('a client certificate of another CA', async () => {
-    const pem = await clientCertificate(await createAuthority('another CA'));
+    const pem = await issueClientCert(await createAuthority('another CA'));
     expectBoth(
       await failures(endpoint, client('foreign', pem)),
       /rejects the client certificate .*foreign\.crt, issued by CN=another CA \(.*\): use one signed by a CA that it trusts$/,
@@ -121,7 +121,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   });
 
   test('an expired client certificate, by date', async () => {
-    const pem = await clientCertificate(authority, expired(3));
+    const pem = await issueClientCert(authority, expired(3));
     const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
     expectBoth(
       await failures(endpoint, client('old', pem)),
@@ -138,7 +138,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   test('a server certificate that is expired, or of another name; etcd reads it anew at each handshake', async () => {
     const [cert, key] = [readFileSync(serverFile('server.crt')), readFileSync(serverFile('server.key'))];
     try {
-      writePem(join(cluster.directory, 'pki'), 'server', await serverCertificate(authority, expired(2)));
+      writePem(join(cluster.directory, 'pki'), 'server', await issueServerCert(authority, expired(2)));
       const day = new Date(Date.now() - 2 * 86_400_000).toISOString().slice(0, 10);
       expectBoth(
         await failures(endpoint, good),
@@ -146,7 +146,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
           `the certificate of 127\\.0\\.0\\.1:\\d+ \\(O=etcdoc lab, CN=etcd\\) expired on ${day}: renew it on that member$`,
         ),
       );
-      writePem(join(cluster.directory, 'pki'), 'server', await wrongNameCertificate(authority));
+      writePem(join(cluster.directory, 'pki'), 'server', await issueWrongNameCert(authority));
       expectBoth(
         await failures(endpoint, good),
         /is not valid for that name, only for elsewhere\.invalid, 192\.0\.2\.1: use one of these/,
@@ -161,7 +161,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     const generation = async (name: string, lasts: CertificateOptions = expiresSoon(3)) => {
       const directory = join(cluster.directory, name);
       mkdirSync(directory);
-      writePem(directory, 'client', await clientCertificate(authority, lasts));
+      writePem(directory, 'client', await issueClientCert(authority, lasts));
       return directory;
     };
     const link = join(cluster.directory, 'current');
@@ -173,7 +173,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
       insecureSkipVerify: false,
     };
     const certificateFiles = [{ what: 'client certificate', path: files.cert }];
-    const one = startPolling(connectionTo(cluster, { tls: files, certificateFiles }), { intervalSeconds: 0.3 });
+    const one = startPolling(toLabConnection(cluster, { tls: files, certificateFiles }), { intervalSeconds: 0.3 });
     const days = (sample: ClusterSample) =>
       (sample.certificates ?? []).map(({ notAfter }) => Math.round((notAfter - Date.now()) / 86_400_000));
     const full = ({ members }: { members: readonly { status?: unknown }[] }) => members[0]?.status !== undefined;
@@ -212,8 +212,8 @@ test('files that cannot be used are named before anything is dialled', async () 
   const authority = await createAuthority();
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-tls-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const one = writePem(directory, 'one', await clientCertificate(authority));
-  const two = writePem(directory, 'two', await clientCertificate(authority));
+  const one = writePem(directory, 'one', await issueClientCert(authority));
+  const two = writePem(directory, 'two', await issueClientCert(authority));
   const store = (files: Partial<TlsFiles>) => () => openTlsStore({ insecureSkipVerify: false, ...files });
   writeFileSync(join(directory, 'text'), 'hello');
   expect(store({ cert: one.cert, key: two.key })).toThrow(`${two.key} is not the key of ${one.cert}`);

@@ -1,10 +1,10 @@
 import { afterAll, expect, test } from 'vitest';
-import { createEtcdClient } from '../../src/collector/wire/grpc/etcd-client.ts';
-import { createWritingClient } from '../../src/collector/wire/grpc/writing-client.ts';
-import { clientContextOf } from '../../src/collector/wire/member-clients.ts';
-import { jwtFlag } from '../lab/auth.ts';
+import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
+import { createWritingClient } from '../../src/collector/transport/grpc/writing-client.ts';
+import { createClientContext } from '../../src/collector/transport/member-clients.ts';
+import { createJwtFlag } from '../lab/auth.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 
 const closers: (() => unknown)[] = [];
 afterAll(async () => {
@@ -12,11 +12,11 @@ afterAll(async () => {
 });
 
 test('no call fails when a user change invalidates all JSON Web Tokens', async () => {
-  const cluster = await startCluster({ auth: { password: 'secret' }, extraArgs: [jwtFlag()] });
+  const cluster = await startCluster({ auth: { password: 'secret' }, extraArgs: [createJwtFlag()] });
   closers.push(cluster.stop);
   const [member] = cluster.members;
   if (member === undefined) throw new Error('the cluster has a member');
-  const context = clientContextOf(connectionTo(cluster, { user: { name: 'root', password: 'secret' } }));
+  const context = createClientContext(toLabConnection(cluster, { user: { name: 'root', password: 'secret' } }));
   const reader = createEtcdClient(member.clientUrl, context);
   const writer = createWritingClient(member.clientUrl, context);
   closers.push(reader.close, writer.close);

@@ -54,7 +54,7 @@ test('on a terminal the demo opens the screen; q and SIGTERM end everything it s
       else terminal.kill('SIGTERM');
       await terminal.exited;
       await terminal.until(() => !terminal.alternateScreen && !terminal.cursorHidden, 'the main screen');
-      await eventually(() => processesWith(mark).length === 0, { what: 'nothing left' });
+      await eventually(() => processesWith(mark).length === 0, { label: 'nothing left' });
       expect(readdirSync(tmpdir()).filter((name) => directories.has(name))).toEqual([]);
     } finally {
       await terminal.close();

@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { etcdBinary } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { storedAsProtobuf } from '../lab/kubernetes-object.ts';
+import { encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 import { eventually } from '../lab/wait.ts';
@@ -15,7 +15,7 @@ let member: LabMember;
 /** As the user root; gives what it prints. */
 async function etcdctl(args: readonly string[], input = ''): Promise<string> {
   const words = ['--endpoints', member.clientUrl, '--user', 'root:root-password', '--command-timeout', '30s', ...args];
-  const running = promisify(execFile)((await etcdBinary('3.4')).etcdctl, words);
+  const running = promisify(execFile)((await resolveEtcdBinary('3.4')).etcdctl, words);
   running.child.stdin?.end(input);
   return (await running).stdout;
 }
@@ -35,7 +35,7 @@ const whatIn = (text: string) =>
 const grant = async () => (await member.api.leaseGrant(600)).toString(16).padStart(16, '0');
 
 const changedAt = (time: string, writer = 'kubelet') =>
-  storedAsProtobuf({
+  encodeProtobufObject({
     kind: 'Pod',
     name: 'web',
     managers: [{ name: writer, seconds: Date.parse(`2025-03-04T${time}Z`) / 1000 }],

@@ -3,7 +3,7 @@ import { enableAuth } from '../lab/auth.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { pause, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader, moveLeader, someFollower } from '../lab/leadership.ts';
+import { moveLeader, pickFollower, waitForLeader } from '../lab/leadership.ts';
 import { addLearner, removeMember } from '../lab/membership.ts';
 import { openTerminal } from '../terminal/terminal.ts';
 import { programsInPath } from './programs-in-path.ts';
@@ -30,8 +30,8 @@ test.each([
   ['dash', (words: string) => `eval $(etcdoc env ${words})`],
   ['fish', (words: string) => `etcdoc env --shell fish ${words} | source`],
 ])('in %s, etcdctl reaches every member without a flag, the leader last', async (shell, read) => {
-  const leader = await currentLeader(cluster);
-  const heir = await someFollower(cluster);
+  const leader = await waitForLeader(cluster);
+  const heir = await pickFollower(cluster);
   const done = async (command: string) => {
     const { stdout, ...ended } = await run(shell, `${read(flags)}; etcdctl ${command}`);
     expect(ended).toEqual({ code: 0, stderr: '' });
@@ -45,12 +45,12 @@ test.each([
   expect(defragmented.filter((line) => line.startsWith('Finished defragmenting'))).toHaveLength(3);
   expect(defragmented.at(-1)).toContain(leader.clientUrl);
   expect(await done(`move-leader ${heir.id}`)).toEqual([expect.stringContaining('Leadership transferred')]);
-  expect(await currentLeader(cluster)).toBe(heir);
+  expect(await waitForLeader(cluster)).toBe(heir);
 });
 
 test('a learner and a member that hangs are left out', async () => {
   const learner = await addLearner(cluster, 'late');
-  const hung = await someFollower(cluster);
+  const hung = await pickFollower(cluster);
   pause(hung);
   try {
     const { stdout } = await run(

@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { inspect } from '../../src/inspect/inspect.ts';
-import { partsOf } from '../../src/model/files/inspected.ts';
-import { judgeInspected } from '../../src/model/files/judge.ts';
-import { type EtcdVersion, etcdBinary, testedHere } from '../lab/binaries.ts';
+import { inspectPath } from '../../src/inspect/inspect.ts';
+import { assessInspection } from '../../src/model/files/assess.ts';
+import { getReadableParts } from '../../src/model/files/inspection.ts';
+import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { kill9, restart, terminate } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader } from '../lab/leadership.ts';
+import { waitForLeader } from '../lab/leadership.ts';
 import { addLearner, promote, removeMember } from '../lab/membership.ts';
 
 // What healthy members leave on their disks must not look like trouble.
@@ -21,7 +21,7 @@ const upgrades: readonly (readonly [before: EtcdVersion, version: EtcdVersion])[
   ['3.6', '3.7'],
 ];
 
-describe.each(upgrades.filter(([, version]) => testedHere(version).length > 0))(
+describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 0))(
   'members upgraded from etcd %s to %s',
   (before, version) => {
     let cluster: LabCluster;
@@ -32,15 +32,15 @@ describe.each(upgrades.filter(([, version]) => testedHere(version).length > 0))(
     afterAll(() => cluster?.stop());
 
     const write = async () => {
-      const { api } = await currentLeader(cluster);
+      const { api } = await waitForLeader(cluster);
       for (let at = 0; at < 120; at += 1) await api.put(`/registry/pods/shop/web-${at % 30}`, 'v'.repeat(300));
     };
 
     const judged = async (path: string) => {
-      const inspected = (await inspect(path)) ?? expect.fail('nothing was found');
-      const { level, notes } = judgeInspected(inspected);
+      const inspected = (await inspectPath(path)) ?? expect.fail('nothing was found');
+      const { level, notes } = assessInspection(inspected);
       expect({ path, level, notes }).toEqual({ path, level: 'ok', notes: [] });
-      return partsOf(inspected);
+      return getReadableParts(inspected);
     };
 
     test('can start in the middle of it', async () => {
@@ -60,7 +60,7 @@ describe.each(upgrades.filter(([, version]) => testedHere(version).length > 0))(
     });
 
     test('can start after a defragmentation, a learner and a change of members', async () => {
-      const { api } = await currentLeader(cluster);
+      const { api } = await waitForLeader(cluster);
       await api.compact((await api.status()).revision);
       for (const member of cluster.members) await member.api.defragment();
       const learner = await addLearner(cluster, 'learner', { version });
@@ -70,7 +70,7 @@ describe.each(upgrades.filter(([, version]) => testedHere(version).length > 0))(
       expect(database?.members.filter((member) => member.learner)).toHaveLength(1);
       await restart(cluster, learner);
       await promote(cluster, learner);
-      const leader = await currentLeader(cluster);
+      const leader = await waitForLeader(cluster);
       const follower = cluster.members.find((member) => member !== leader && member !== learner);
       if (follower !== undefined) await removeMember(cluster, follower);
       await write();
@@ -82,7 +82,7 @@ describe.each(upgrades.filter(([, version]) => testedHere(version).length > 0))(
     });
 
     test('can start after a restore, with the new revisions', async () => {
-      const { etcdctl } = await etcdBinary(version);
+      const { etcdctl } = await resolveEtcdBinary(version);
       const etcdutl = join(dirname(etcdctl), 'etcdutl');
       if (!existsSync(etcdutl)) return;
       const [member] = cluster.members;

@@ -2,25 +2,25 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { inspect } from '../../src/inspect/inspect.ts';
-import { judgeInspected } from '../../src/model/files/judge.ts';
-import { testedHere } from '../lab/binaries.ts';
+import { inspectPath } from '../../src/inspect/inspect.ts';
+import { assessInspection } from '../../src/model/files/assess.ts';
+import { filterTestable } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { restart, terminate } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader } from '../lab/leadership.ts';
+import { waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
 
 // A member that was away for long has a log with a gap, which only a snapshot covers.
 
-describe.each(testedHere('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s that got a snapshot', (version) => {
+describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s that got a snapshot', (version) => {
   const copy = mkdtempSync(join(tmpdir(), 'etcdoc-received-'));
   let cluster: LabCluster;
   let member: LabMember;
 
   beforeAll(async () => {
     cluster = await startCluster({ version, members: 3, snapshotCount: 100 });
-    const leader = await currentLeader(cluster);
+    const leader = await waitForLeader(cluster);
     member = cluster.members.find((one) => one !== leader) ?? expect.fail('a member follows');
     await terminate(member);
     // etcd keeps 5000 entries for members that are behind.
@@ -57,8 +57,8 @@ describe.each(testedHere('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s that 
     // What the leader has seen confirmed must not be lost: that alone would end a member.
     replace(copy, member.dataDir);
     damage();
-    const inspected = (await inspect(member.dataDir)) ?? expect.fail('nothing was found');
-    const { level, headline, notes } = judgeInspected(inspected);
+    const inspected = (await inspectPath(member.dataDir)) ?? expect.fail('nothing was found');
+    const { level, headline, notes } = assessInspection(inspected);
     const started = await restart(cluster, member).then(
       () => true,
       () => false,

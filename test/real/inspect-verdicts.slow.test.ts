@@ -2,9 +2,9 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { inspect } from '../../src/inspect/inspect.ts';
-import { judgeInspected } from '../../src/model/files/judge.ts';
-import { testedHere } from '../lab/binaries.ts';
+import { inspectPath } from '../../src/inspect/inspect.ts';
+import { assessInspection } from '../../src/model/files/assess.ts';
+import { filterTestable } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { restart, terminate } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -12,7 +12,7 @@ import type { LabMember } from '../lab/member.ts';
 
 // What is said of damaged files must be what a real etcd does with them.
 
-describe.each(testedHere('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) => {
+describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-verdicts-'));
   const [early, late] = [join(directory, 'early'), join(directory, 'late')];
   let cluster: LabCluster;
@@ -76,8 +76,8 @@ describe.each(testedHere('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) => {
     rmSync(member.dataDir, { recursive: true });
     cpSync(late, member.dataDir, { recursive: true });
     damage();
-    const inspected = (await inspect(member.dataDir)) ?? expect.fail('nothing was found');
-    const { level, headline } = judgeInspected(inspected);
+    const inspected = (await inspectPath(member.dataDir)) ?? expect.fail('nothing was found');
+    const { level, headline } = assessInspection(inspected);
     const started = await restart(cluster, member).then(
       () => 'starts',
       () => 'fails',

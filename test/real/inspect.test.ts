@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { etcdBinary } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
@@ -21,7 +21,7 @@ beforeAll(async () => {
   const [first] = cluster.members;
   if (first === undefined) throw new Error('the cluster has a member');
   member = first;
-  const { etcdctl: program } = await etcdBinary('3.4');
+  const { etcdctl: program } = await resolveEtcdBinary('3.4');
   etcdctl = async (...args) => {
     const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: member.clientUrl };
     return (await promisify(execFile)(program, args, { env })).stdout;

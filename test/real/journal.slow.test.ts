@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { removeAtExit } from '../lab/children.ts';
-import { freePort } from '../lab/ports.ts';
+import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
 import { isolationRefused } from './packaging/isolation.ts';
 import { bootHost, type SystemdHost } from './packaging/systemd-host.ts';
@@ -17,7 +17,7 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
   const shell = async (script: string) => (await host.run('sh', '-c', script)).stdout;
   const untilJournalHas = (unit: string, words: string) =>
     eventually(async () => (await shell(`journalctl -u ${unit} --no-pager`)).includes(words), {
-      what: `the journal has "${words}"`,
+      label: `the journal has "${words}"`,
     });
 
   async function diagnosed(unit: string, form: string) {
@@ -35,7 +35,7 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
     const none = join(directory, 'none');
     writeFileSync(none, '');
     host = await bootHost({ ca: none, cert: none, key: none }, '', directory);
-    const [client, peer] = [await freePort(), await freePort()];
+    const [client, peer] = [await findFreePort(), await findFreePort()];
     endpoint = `http://127.0.0.1:${client}`;
     const peerUrl = `http://127.0.0.1:${peer}`;
     flags = [

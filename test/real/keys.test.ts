@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createMemberClients } from '../../src/collector/wire/member-clients.ts';
-import { keysInCluster } from '../../src/diagnostics/key-list/keys-in-cluster.ts';
-import { quickFeed } from '../../src/loop/feed.ts';
-import { measure } from '../../src/loop/measure.ts';
+import { createMemberClients } from '../../src/collector/transport/member-clients.ts';
+import { listClusterKeys } from '../../src/diagnostics/key-list/list-keys.ts';
+import { createStatusFeed } from '../../src/loop/feed.ts';
+import { sampleFeed } from '../../src/loop/measure.ts';
 import type { KeyList } from '../../src/model/files/key-list.ts';
-import { closing } from '../../src/system/closing.ts';
+import { toDisposable } from '../../src/system/disposable.ts';
 import { runProgram } from '../cli/program.ts';
 import { enableAuth } from '../lab/auth.ts';
-import { etcdBinary } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 
@@ -54,7 +54,7 @@ beforeAll(async () => {
   ]);
   await api.delete('/registry/deployments/shop/gone');
   await api.userAdd('reader', 'reader-password');
-  const { etcdctl } = await etcdBinary('3.4');
+  const { etcdctl } = await resolveEtcdBinary('3.4');
   await promisify(execFile)(etcdctl, ['--endpoints', member.clientUrl, 'snapshot', 'save', snapshot]);
 });
 afterAll(async () => {
@@ -121,16 +121,16 @@ test.each(sources)('the list of %s ends quietly when nobody reads it', async (na
 });
 
 test('a list is of one revision, and fails when that is compacted', async () => {
-  const connection = connectionTo(cluster);
+  const connection = toLabConnection(cluster);
   const once = { windowSeconds: 0, samples: 1, limitMs: 20_000 };
   const view =
-    (await measure(
-      quickFeed(async () => connection),
+    (await sampleFeed(
+      createStatusFeed(async () => connection),
       once,
     )) ?? expect.fail('no view');
-  using clients = closing(createMemberClients(view, connection));
+  using clients = toDisposable(createMemberClients(view, connection));
   const wanted = { prefixes: [Buffer.from('/registry/namespaces/')], order: 'key', withSizes: false } as const;
-  const begin = () => keysInCluster({ view, client: clients.client, deadlineMs: 20_000 }, wanted, () => {});
+  const begin = () => listClusterKeys({ view, client: clients.client, deadlineMs: 20_000 }, wanted, () => {});
   const [one, other] = [await begin(), await begin()];
   await member.api.put('/registry/namespaces/later', '');
   expect(await namesIn(one)).toEqual(['/registry/namespaces/shop']);

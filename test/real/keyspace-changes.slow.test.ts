@@ -7,7 +7,7 @@ import { createScreenHost } from '../../src/cli/run/screen-host.ts';
 import { createSession } from '../../src/loop/session.ts';
 import { runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 import { watch } from './scenarios/watch.ts';
@@ -87,9 +87,14 @@ test('in top the second count is compared with the first', async () => {
       intervalSeconds: 1,
       recording,
       config: undefined,
-      whyNoActions: undefined,
+      actionsDisabledReason: undefined,
     };
-    const host = createScreenHost({ ...options, mode: 'live', speed: 1, connect: async () => connectionTo(cluster) });
+    const host = createScreenHost({
+      ...options,
+      mode: 'live',
+      speed: 1,
+      connect: async () => toLabConnection(cluster),
+    });
     const count = async () => {
       for await (const event of host.runDiagnostic('keyspace', new AbortController().signal, async () => false))
         if (event.kind === 'result') return event.result.summary;

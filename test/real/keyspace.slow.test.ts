@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { crc32 } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { etcdBinary } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 
@@ -55,7 +55,7 @@ describe.each([
     if (data === null) expect.fail(summary);
 
     const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: member.clientUrl };
-    const command = `${(await etcdBinary(version)).etcdctl} get "" --prefix --keys-only | grep -c .`;
+    const command = `${(await resolveEtcdBinary(version)).etcdctl} get "" --prefix --keys-only | grep -c .`;
     const counted = Number(execFileSync('sh', ['-c', command], { env, encoding: 'utf8' }));
     expect({ counted, keys: data.keys }).toEqual({ counted: inAll + 40, keys: inAll + 40 });
     for (const [resource, { count, bytes }] of sums) {

@@ -6,15 +6,15 @@ import { describe, expect, test } from 'vitest';
 import { addUser, disableAuth } from '../lab/auth.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { restart } from '../lab/faults.ts';
-import { currentLeader } from '../lab/leadership.ts';
-import { get } from '../lab/scrape.ts';
+import { waitForLeader } from '../lab/leadership.ts';
+import { fetchMemberPage } from '../lab/scrape.ts';
 import { eventually } from '../lab/wait.ts';
 
 describe('clusters of other shapes', () => {
   test('a rolling upgrade from 3.4 to 3.5 passes through a mixed cluster', async () => {
     const cluster = await startCluster({ members: 3, version: '3.4', names: ['a', 'b', 'c'] });
     try {
-      await (await currentLeader(cluster)).api.put('kept', 'x');
+      await (await waitForLeader(cluster)).api.put('kept', 'x');
       for (const member of cluster.members) {
         await restart(cluster, member, { version: '3.5' });
         expect((await member.api.status()).version).toMatch(/^3\.5\./);
@@ -45,7 +45,7 @@ describe('clusters of other shapes', () => {
       if (member === undefined) throw new Error('no member');
       expect(member.metricsUrl).toBe(member.httpUrl);
       expect(member.metricsUrl).not.toBe(member.clientUrl);
-      expect((await get(cluster, member, '/version')).body).toContain('3.5.');
+      expect((await fetchMemberPage(cluster, member, '/version')).body).toContain('3.5.');
       await member.api.put('x', 'y');
       await addUser(cluster, 'guest', 'guest');
       expect(await member.api.authenticate('guest', 'guest')).not.toBe('');
@@ -75,7 +75,7 @@ describe('clusters of other shapes', () => {
 
   test('seven members, and an impossible start fails fast with a reason', async () => {
     const cluster = await startCluster({ members: 7 });
-    expect(await (await currentLeader(cluster)).api.memberList()).toHaveLength(7);
+    expect(await (await waitForLeader(cluster)).api.memberList()).toHaveLength(7);
     await cluster.stop();
     await expect(startCluster({ extraArgs: ['--no-such-flag'] })).rejects.toThrow(/m1.*has ended/);
   });
@@ -84,7 +84,7 @@ describe('clusters of other shapes', () => {
     const name = '\u001b[31mred\u202e';
     const cluster = await startCluster({ names: [name] });
     try {
-      const { api, id } = await currentLeader(cluster);
+      const { api, id } = await waitForLeader(cluster);
       expect((await api.memberList())[0]?.name).toBe(name);
       await api.raiseAlarm(id, 'CORRUPT');
       expect((await api.status()).errors.join()).toContain('CORRUPT');
@@ -104,7 +104,7 @@ describe('clusters of other shapes', () => {
     holder.kill(signal);
     await once(holder, 'exit');
     expect(holder.signalCode).toBe(signal);
-    await eventually(() => members.every((pid) => !lives(pid)), { what: 'all members gone' });
+    await eventually(() => members.every((pid) => !lives(pid)), { label: 'all members gone' });
     // Nobody can clean up after SIGKILL but who sent it.
     if (signal === 'SIGTERM') expect(existsSync(directory)).toBe(false);
     rmSync(directory, { recursive: true, force: true });

@@ -5,7 +5,7 @@ import { load, loadAll } from 'js-yaml';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { programCommand, runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { storedAsProtobuf, storedEncrypted } from '../lab/kubernetes-object.ts';
+import { encodeEncryptedObject, encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { openProgram } from '../terminal/program.ts';
 
@@ -24,8 +24,8 @@ let cluster: LabCluster;
 beforeAll(async () => {
   cluster = await startCluster({ members: 1 });
   const others = {
-    '/registry/configmaps/shop/encrypted': storedEncrypted(40),
-    [secretKey]: storedAsProtobuf({ kind: 'Secret', name: 'db', data: { password: planted } }),
+    '/registry/configmaps/shop/encrypted': encodeEncryptedObject(40),
+    [secretKey]: encodeProtobufObject({ kind: 'Secret', name: 'db', data: { password: planted } }),
   };
   for (const [key, value] of Object.entries({ ...objects, ...others })) await cluster.members[0]?.api.put(key, value);
 });

@@ -6,13 +6,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { programCommand, runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { terminate } from '../lab/faults.ts';
-import { storedAsProtobuf } from '../lab/kubernetes-object.ts';
+import { encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 
 const planted = 'hunter2-planted';
 const secretKey = '/registry/secrets/shop/db';
 const podKey = '/registry/pods/shop/web';
-const secret = storedAsProtobuf({ kind: 'Secret', name: 'db', namespace: 'shop', data: { password: planted } });
+const secret = encodeProtobufObject({ kind: 'Secret', name: 'db', namespace: 'shop', data: { password: planted } });
 const managers = [{ name: 'kubelet', seconds: 1_790_000_000 }];
 
 let cluster: LabCluster;
@@ -20,8 +20,8 @@ beforeAll(async () => {
   cluster = await startCluster({ members: 1 });
   const [member] = cluster.members;
   await member?.api.put(secretKey, secret);
-  await member?.api.put(podKey, storedAsProtobuf({ kind: 'Pod', name: 'web', namespace: 'shop' }));
-  await member?.api.put(podKey, storedAsProtobuf({ kind: 'Pod', name: 'web', namespace: 'shop', managers }));
+  await member?.api.put(podKey, encodeProtobufObject({ kind: 'Pod', name: 'web', namespace: 'shop' }));
+  await member?.api.put(podKey, encodeProtobufObject({ kind: 'Pod', name: 'web', namespace: 'shop', managers }));
 });
 afterAll(() => cluster?.stop());
 

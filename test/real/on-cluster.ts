@@ -1,6 +1,6 @@
-import { shapeOf } from '../../src/model/sample/metric-set.ts';
+import { createShape } from '../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
-import { revisionOf } from '../../src/model/view/revision.ts';
+import { getMaxRevision } from '../../src/model/view/revision.ts';
 import type { LabMember } from '../lab/member.ts';
 import { idOf } from '../model/samples.ts';
 
@@ -21,12 +21,12 @@ export function asIfOf(
   ]);
   const real = (text: string) => replaced.reduce((said, [from, to]) => said.replaceAll(from, to), text);
   const last = samples.at(-1);
-  const later = revision - ((last && revisionOf(last)) ?? 0n);
+  const later = revision - ((last && getMaxRevision(last)) ?? 0n);
   const memberOf = ({ metrics, status, ...member }: MemberSample): MemberSample => ({
     ...withTexts(member, real),
     ...(status && { status: { ...withTexts(status, real), revision: (status.revision ?? 0n) + later } }),
     ...(metrics && {
-      metrics: { ...metrics, set: { ...metrics.set, shape: shapeOf(metrics.set.shape.keys.map(real)) } },
+      metrics: { ...metrics, set: { ...metrics.set, shape: createShape(metrics.set.shape.keys.map(real)) } },
     }),
   });
   return samples.map((sample) => ({ ...sample, members: sample.members.map(memberOf) }));

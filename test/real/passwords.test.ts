@@ -4,16 +4,16 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
 import { addUser } from '../lab/auth.ts';
 import { startCluster } from '../lab/cluster.ts';
+import { textEncoders } from '../lab/file-formats.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader } from '../lab/leadership.ts';
-import { savedTexts } from '../lab/saved-as.ts';
+import { waitForLeader } from '../lab/leadership.ts';
 
 const passwords = ['0123', '12345678901234567890', '1e10', '0x1F', '1.50', 'true'];
 
 let cluster: LabCluster;
 beforeAll(async () => {
   cluster = await startCluster({ members: 1, auth: { password: 'secret' } });
-  const { api } = await currentLeader(cluster);
+  const { api } = await waitForLeader(cluster);
   for (const [index, password] of passwords.entries()) {
     await addUser(cluster, `00${index}`, password);
     await api.grantRole(`00${index}`, 'root');
@@ -23,7 +23,7 @@ afterAll(() => cluster.stop());
 
 function checkWith(config: string, env: Readonly<Record<string, string>> = {}) {
   const file = join(cluster.directory, 'config.yaml');
-  writeFileSync(file, savedTexts['UTF-16 of PowerShell']?.(config) ?? '');
+  writeFileSync(file, textEncoders['UTF-16 of PowerShell']?.(config) ?? '');
   const endpoints = cluster.members.map(({ clientUrl }) => clientUrl).join();
   return runProgram(['check', '--quick', '--endpoints', endpoints, '--daemon-port', '0', '--config', file], { env });
 }

@@ -1,18 +1,18 @@
 import { afterEach, expect, test } from 'vitest';
 import { createPoller } from '../../src/collector/poll/poller.ts';
 import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
-import { perf } from '../../src/diagnostics/perf/perf.ts';
-import type { Subject } from '../../src/diagnostics/run.ts';
+import { perfDiagnostic } from '../../src/diagnostics/perf/perf.ts';
+import type { DiagnosticInput } from '../../src/diagnostics/run.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { runProgram } from '../cli/program.ts';
 import { runPrepared } from '../diagnostics/run-prepared.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { kill9, pause, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 import type { ClusterOptions } from '../lab/options.ts';
-import { integer } from '../lab/protobuf.ts';
+import { getInteger } from '../lab/protobuf.ts';
 import { fillQuota } from '../lab/quota.ts';
 import { eventually } from '../lab/wait.ts';
 import { openProgram } from '../terminal/program.ts';
@@ -29,14 +29,14 @@ const start = async (options: ClusterOptions = {}) => {
 };
 
 /** How many keys of any run there are, as this member has it. */
-const keysOn = async ({ api }: LabMember) => Number(integer(await api.range('etcdoc/', { prefix: true }), 4));
+const keysOn = async ({ api }: LabMember) => Number(getInteger(await api.range('etcdoc/', { prefix: true }), 4));
 
 const perfOn = ({ endpoints }: LabCluster, ...more: readonly string[]) => [
   ...['diagnose', 'perf', '--endpoints', endpoints.join(','), '--window', '0.5', ...more],
 ];
 
-async function subjectOf(of: LabCluster, seconds: number): Promise<Subject> {
-  const connection = connectionTo(of);
+async function subjectOf(of: LabCluster, seconds: number): Promise<DiagnosticInput> {
+  const connection = toLabConnection(of);
   const monitor = createMonitor({ windowSeconds: 1 });
   const poller = createPoller(connection, { intervalSeconds: 0.5 });
   for await (const sample of poller) if (monitor.push(sample) && monitor.newest > 0) break;
@@ -49,7 +49,7 @@ test('runs and evaluates a load, leaving no keys', async () => {
   const [member] = on.members as [LabMember];
   const { revision } = await member.api.status();
   const run = runProgram([...perfOn(on), '--duration', '4', '--yes', '-o', 'json']);
-  await eventually(async () => (await keysOn(member)) > 0, { what: 'keys of the load' });
+  await eventually(async () => (await keysOn(member)) > 0, { label: 'keys of the load' });
   const { stdout, stderr } = await run;
   expect(stderr).toMatch(/^Writes 150 times per second for 4 s to keys under etcdoc\/perf\/, \S+ in total\. This/);
   const [{ summary, data, table }] = JSON.parse(stdout).results;
@@ -62,7 +62,7 @@ test('runs and evaluates a load, leaving no keys', async () => {
   const written = (await member.api.status()).revision - revision;
   expect(written).toBeGreaterThan(40n);
   expect(written).toBeLessThanOrEqual(4n * 150n + 1n);
-  for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { what: 'no key' });
+  for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { label: 'no key' });
 });
 
 test('Ctrl-C half way removes the keys before the program ends', async () => {
@@ -70,17 +70,17 @@ test('Ctrl-C half way removes the keys before the program ends', async () => {
   const [member] = on.members as [LabMember];
   const interrupt = new AbortController();
   const run = runProgram([...perfOn(on), '--yes'], { signal: interrupt.signal });
-  await eventually(async () => (await keysOn(member)) > 50, { what: 'keys of the load' });
+  await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
   interrupt.abort();
   expect(await run).toMatchObject({ code: 130, stdout: '' });
-  for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { what: 'no key' });
+  for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { label: 'no key' });
 });
 
 test('a member that is killed half way ends the load, and no key is left', async () => {
   const on = await start();
   const [killed, member] = on.members as [LabMember, LabMember];
-  const run = runPrepared(perf, await subjectOf(on, 60));
-  await eventually(async () => (await keysOn(member)) > 50, { what: 'keys of the load' });
+  const run = runPrepared(perfDiagnostic, await subjectOf(on, 60));
+  await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
   await kill9(killed);
   const { result } = await run;
   expect(result).toMatchObject({ verdict: 'critical', data: { passes: false, left: null } });
@@ -94,8 +94,8 @@ test('reports leftover keys with a cleanup command, and they are gone once quoru
   const cancel = new AbortController();
   const subject = await subjectOf(on, 1);
   const connection = { ...subject.connection, commandTimeoutMs: 1500 };
-  const run = runPrepared(perf, { ...subject, connection, load: { size: 's', seconds: 30 } }, cancel.signal);
-  await eventually(async () => (await keysOn(member)) > 50, { what: 'keys of the load' });
+  const run = runPrepared(perfDiagnostic, { ...subject, connection, load: { size: 's', seconds: 30 } }, cancel.signal);
+  await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
   for (const other of others) pause(other);
   cancel.abort();
   const { result } = await run;
@@ -103,7 +103,7 @@ test('reports leftover keys with a cleanup command, and they are gone once quoru
   expect(result?.summary).toMatch(
     /keys are left under (etcdoc\/perf\/\w+\/), .* etcdctl del --prefix \1, or etcd deletes them/,
   );
-  await eventually(async () => (await keysOn(member)) === 0, { timeoutMs: 150_000, what: 'no key' });
+  await eventually(async () => (await keysOn(member)) === 0, { timeoutMs: 150_000, label: 'no key' });
 });
 
 test('in top Enter confirms, Esc removes the keys, and quitting removes them first', async () => {
@@ -121,13 +121,13 @@ test('in top Enter confirms, Esc removes the keys, and quitting removes them fir
     await terminal.until((screen) => /Writes 150 times[\s\S]*Enter runs it/.test(screen), 'the question');
     expect(await keysOn(member)).toBe(0);
     terminal.send('\r');
-    await eventually(async () => (await keysOn(member)) > 50, { what: 'keys of the load' });
+    await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
     terminal.send('\u001b');
-    await eventually(async () => (await keysOn(member)) === 0, { what: 'no key after Esc' });
+    await eventually(async () => (await keysOn(member)) === 0, { label: 'no key after Esc' });
     terminal.send('\r');
     await terminal.until((screen) => screen.includes('Enter runs it'), 'the question again');
     terminal.send('\r');
-    await eventually(async () => (await keysOn(member)) > 50, { what: 'keys of the second load' });
+    await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the second load' });
     terminal.send('q');
     expect((await terminal.exited).code).toBe(0);
     expect(await keysOn(member)).toBe(0);

@@ -2,20 +2,20 @@ import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { programCommand } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { integer } from '../lab/protobuf.ts';
+import { getInteger } from '../lab/protobuf.ts';
 import { eventually } from '../lab/wait.ts';
 
 test('when etcdoc is killed during a load, etcd removes its keys', async () => {
   const cluster = await startCluster({ members: 1 });
   onTestFinished(() => cluster.stop());
   const [member] = cluster.members;
-  const keys = async () => Number(integer((await member?.api.range('etcdoc/', { prefix: true })) ?? new Map(), 4));
+  const keys = async () => Number(getInteger((await member?.api.range('etcdoc/', { prefix: true })) ?? new Map(), 4));
   const args = ['--duration', '20s', '--yes', '--endpoints', cluster.endpoints.join(',')];
   const [file, ...words] = await programCommand('diagnose', 'perf', ...args);
   const child = spawn(file, words, { env: { HOME: '/nonexistent' }, stdio: 'ignore' });
-  await eventually(async () => (await keys()) > 50, { what: 'keys of the load' });
+  await eventually(async () => (await keys()) > 50, { label: 'keys of the load' });
   child.kill('SIGKILL');
   await new Promise((resolve) => child.on('close', resolve));
   expect(await keys()).toBeGreaterThan(50);
-  await eventually(async () => (await keys()) === 0, { timeoutMs: 120_000, what: 'no key' });
+  await eventually(async () => (await keys()) === 0, { timeoutMs: 120_000, label: 'no key' });
 });

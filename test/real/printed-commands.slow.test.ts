@@ -3,15 +3,15 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { planConnection } from '../../src/cli/options/connection-plan.ts';
 import { readSettings } from '../../src/cli/options/read-settings.ts';
 import { connectionKeys } from '../../src/cli/options/settings.ts';
-import { shortStep } from '../../src/model/basics/step.ts';
 import { type ConnectionSettings, etcdctlCommands } from '../../src/model/commands/etcdctl.ts';
+import { toShortStep } from '../../src/model/core/step.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { type CauseId, causeIds } from '../../src/model/view/cause.ts';
 import type { Ended } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader } from '../lab/leadership.ts';
-import { addLearner, endRemoved, removeMember } from '../lab/membership.ts';
+import { waitForLeader } from '../lab/leadership.ts';
+import { addLearner, killRemovedMember, removeMember } from '../lab/membership.ts';
 import { eventually } from '../lab/wait.ts';
 import { incidents } from '../model/causes/incidents.ts';
 import { viewOf } from '../model/causes/views.ts';
@@ -72,14 +72,14 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     // On a busy machine, a batch can miss its deadline or meet an election.
     for (let batch = 0; batch < 11; batch += 1)
       await eventually(async () => {
-        const { api } = await currentLeader(cluster);
+        const { api } = await waitForLeader(cluster);
         return Promise.all(Array.from({ length: 100 }, (_, index) => api.put(`written/${batch * 100 + index}`, 'x')));
       });
   }
 
   /** The commands that are printed for a cause when it comes about now, each with the exports that it needs. */
   async function commandsNow(samples: readonly ClusterSample[], id: CauseId): Promise<(string | undefined)[]> {
-    const a = await currentLeader(cluster);
+    const a = await waitForLeader(cluster);
     const [b, c] = cluster.members.filter((member) => member !== a && member.name !== 'late');
     const isLate = samples.some(({ members }) => members.some(({ learner }) => learner));
     const d = cluster.members.find(({ name }) => name === 'late') ?? (isLate && (await addLearner(cluster, 'late')));
@@ -89,7 +89,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     const cause = view.causes.find((one) => one.cause === id);
     if (cause === undefined) throw new Error(`${id} did not come about`);
     const exports = cause.exports === undefined ? '' : `${cause.exports}; `;
-    const short = cause.do.map((step) => commandOf(shortStep(step))).map((command) => command && exports + command);
+    const short = cause.do.map((step) => commandOf(toShortStep(step))).map((command) => command && exports + command);
     const all = [...short, ...cause.next.map((step) => commandOf(step))];
     const names: Readonly<Record<string, string>> = { a: a.name, b: b.name, c: c.name };
     return all.map(
@@ -114,19 +114,19 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     expect(ended, `${command}\n${ended.stderr}${ended.stdout}`).toMatchObject(ending);
     if (/ compaction |etcdoc (rescue|defrag|compact)\b/.test(command)) await writeMuch();
     const removed = command.includes(' member remove ') && cluster.members.find(({ name }) => name === 'late');
-    if (removed) await endRemoved(cluster, removed);
+    if (removed) await killRemovedMember(cluster, removed);
     const promoted = command.includes(' member promote ') && cluster.members.find(({ name }) => name === 'late');
     if (promoted) await removeMember(cluster, promoted);
     if (adds) await removeLearners();
   }
 
   async function removeLearners() {
-    const { api } = await currentLeader(cluster);
+    const { api } = await waitForLeader(cluster);
     for (const { id, isLearner } of await api.memberList()) {
       if (!isLearner) continue;
       await api.memberRemove(id);
       const ended = cluster.members.find((member) => member.id === id);
-      if (ended) await endRemoved(cluster, ended);
+      if (ended) await killRemovedMember(cluster, ended);
     }
   }
 
@@ -146,7 +146,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
           ran.add(kind);
           return true;
         };
-        await eventually(isDone, { what: `step ${step + 1} of ${id}` });
+        await eventually(isDone, { label: `step ${step + 1} of ${id}` });
       }
     }
   });

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { programCommand } from '../cli/program.ts';
-import { type EtcdVersion, etcdBinary } from '../lab/binaries.ts';
+import { type EtcdVersion, resolveEtcdBinary } from '../lab/binaries.ts';
 
 /** Puts these shell scripts beside `etcdoc` into a directory, and gives the PATH that has them and etcdctl. */
 export async function programsInPath(
@@ -16,6 +16,6 @@ export async function programsInPath(
     writeFileSync(join(programs, name), `#!/bin/sh\n${script}\n`);
     chmodSync(join(programs, name), 0o755);
   }
-  const { etcdctl } = await etcdBinary(version);
+  const { etcdctl } = await resolveEtcdBinary(version);
   return [programs, dirname(etcdctl), process.env.PATH].join(delimiter);
 }

@@ -3,7 +3,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { kubernetesIn } from '../lab/kubernetes-nodes.ts';
+import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import { programOnCluster } from './program-on-cluster.ts';
 
 const started = programOnCluster();
@@ -19,7 +19,7 @@ async function record(
   variables: Record<string, string> = {},
 ): Promise<string> {
   const { cluster, env, directory } = started();
-  await kubernetesIn(cluster).addNodes(cluster.members.slice(1).map(({ name }) => name));
+  await createFakeKubernetes(cluster).addNodes(cluster.members.slice(1).map(({ name }) => name));
   await runProgram(['record', file, '--duration', '3s', ...flags], { env: { ...env, ...variables }, cwd: directory });
   const text = readFileSync(join(directory, file), 'utf8');
   expect(text).toContain('"status"');

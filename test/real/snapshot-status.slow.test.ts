@@ -4,20 +4,20 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { readDatabase } from '../../src/inspect/database/read-database.ts';
-import { type EtcdVersion, etcdHere, testedHere } from '../lab/binaries.ts';
+import { type EtcdVersion, filterTestable, findEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { terminate } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { eventually } from '../lab/wait.ts';
 
 const run = promisify(execFile);
-const releases = testedHere('3.4', '3.5', '3.6', '3.7');
+const releases = filterTestable('3.4', '3.5', '3.6', '3.7');
 
 /** What `snapshot status` of each release here says of a file. 3.4 has it in etcdctl. */
 async function statusesOf(file: string) {
   const found = await Promise.all(
     releases.map(async (release) => {
-      const { etcdctl = '' } = (await etcdHere(release)) ?? {};
+      const { etcdctl = '' } = (await findEtcdBinary(release)) ?? {};
       const tool = release === '3.4' ? etcdctl : join(dirname(etcdctl), 'etcdutl');
       if (!existsSync(tool)) return [];
       const env = { ...process.env, ETCDCTL_API: '3' };
@@ -32,7 +32,7 @@ async function statusesOf(file: string) {
 async function fill({ members: [member] }: LabCluster): Promise<void> {
   const { api, id } = member ?? expect.fail('the cluster has a member');
   // A member that follows learns of the token a moment later.
-  await eventually(() => api.put('/first', 'v'), { what: 'the first write' });
+  await eventually(() => api.put('/first', 'v'), { label: 'the first write' });
   for (let at = 0; at < 60; at += 1) await api.put(`/registry/pods/shop/web-${at % 40}`, `${at}`);
   await api.deleteRange('/registry/pods/shop/web-1');
   await api.leaseGrant(600);

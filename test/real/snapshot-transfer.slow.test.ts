@@ -4,11 +4,11 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { type SaveOptions, saveSnapshot } from '../../src/actions/snapshot/give-snapshot.ts';
-import type { Connection } from '../../src/collector/wire/connection.ts';
+import { type SaveOptions, saveSnapshot } from '../../src/actions/snapshot-transfer.ts';
+import type { Connection } from '../../src/collector/transport/connection.ts';
 import { clientTo } from '../actions/snapshot/client-to.ts';
 import { addUser, enableAuth } from '../lab/auth.ts';
-import { etcdBinary } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { kill9, pause, restart, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -64,7 +64,7 @@ describe.each([
   };
 
   test('matches an etcdctl snapshot and can be restored', async () => {
-    const { etcdctl } = await etcdBinary(version);
+    const { etcdctl } = await resolveEtcdBinary(version);
     const run = async (program: string, ...args: string[]) => {
       const env: NodeJS.ProcessEnv = { PATH: process.env.PATH, ETCDCTL_API: '3' };
       const { stdout } = await promisify(execFile)(program, args, { env });

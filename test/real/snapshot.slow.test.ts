@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { hostRuntime } from '../../scripts/executable.ts';
+import { resolveHostRuntime } from '../../scripts/executable.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { runtimeWords } from '../lab/runtime.ts';
+import { runtimeCommand } from '../lab/runtime.ts';
 
 const script = new URL('../actions/snapshot/run-save.ts', import.meta.url).pathname;
 
@@ -15,7 +15,7 @@ test('a large snapshot needs little memory', async () => {
   const [member] = cluster.members;
   if (member === undefined) throw new Error('a cluster of one');
   for (let at = 0; at < 400; at += 1) await member.api.put(`/large/${at}`, randomBytes(1_000_000), 30_000);
-  for (const [name, words] of Object.entries({ node: runtimeWords, bun: [await hostRuntime()] })) {
+  for (const [name, words] of Object.entries({ node: runtimeCommand, bun: [await resolveHostRuntime()] })) {
     const [command = '', ...rest] = [...words, script, member.clientUrl, join(cluster.directory, `${name}.db`)];
     const { saved, peakBytes } = JSON.parse((await promisify(execFile)(command, rest)).stdout);
     expect(saved.bytes, name).toBeGreaterThan(400_000_000);

@@ -1,17 +1,17 @@
 import { basename, delimiter, dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { commandsFor } from '../../src/model/commands/commands.ts';
+import { createCommands } from '../../src/model/commands/commands.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import type { EtcdctlCommand } from '../../src/model/commands/etcdctl.ts';
 import type { MemberView } from '../../src/model/view/view.ts';
 import { type Ended, runProgram } from '../cli/program.ts';
 import { enableAuth } from '../lab/auth.ts';
-import { etcdBinary } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
-import { addLearner, endRemoved } from '../lab/membership.ts';
+import { addLearner, killRemovedMember } from '../lab/membership.ts';
 import { fillQuota } from '../lab/quota.ts';
 import { eventually } from '../lab/wait.ts';
 import { openTerminal } from '../terminal/terminal.ts';
@@ -30,7 +30,7 @@ let exported: Readonly<Record<string, string>>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version, tls: 'mtls', quotaBytes });
   const { ca, cert, key } = filesOf(cluster);
-  const { etcdctl } = await etcdBinary(version);
+  const { etcdctl } = await resolveEtcdBinary(version);
   const inPod = `exec env -i PATH=${dirname(etcdctl)}:/usr/bin`;
   const endpoints = cluster.endpoints.join(',');
   const path = await programsInPath(cluster.directory, version, {
@@ -92,14 +92,14 @@ const viewOf = ({ name, clientUrl }: LabMember) => ({ label: name, sample: { end
 
 /** The member itself hears of its promotion after the one that was asked. */
 const untilVoter = ({ api }: LabMember) =>
-  eventually(async () => !(await api.status()).isLearner, { what: 'a learner that is a voter' });
+  eventually(async () => !(await api.status()).isLearner, { label: 'a learner that is a voter' });
 
 type Told = (treatment: EtcdctlCommand, ...words: readonly string[]) => Promise<Ended>;
 
 /** What each treatment promises; the member it is given leads. */
 const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
   'alarm disarm': async (told) => {
-    const { api, id } = await currentLeader(cluster);
+    const { api, id } = await waitForLeader(cluster);
     await api.raiseAlarm(id, 'NOSPACE');
     expect(await told('alarm disarm')).toMatchObject({ code: 0 });
     expect((await api.status()).errors).toEqual([]);
@@ -110,23 +110,23 @@ const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
     expect((await told('downgrade cancel')).stderr).toMatch(/^Error: unknown command "downgrade" for "etcdctl"/),
   'member list': async (told) => expect((await told('member list')).stdout.trim().split('\n')).toHaveLength(3),
   'move-leader': async (told) => {
-    const heir = await someFollower(cluster);
+    const heir = await pickFollower(cluster);
     expect(await told('move-leader', heir.id)).toMatchObject({ code: 0 });
-    expect((await currentLeader(cluster)).id).toBe(heir.id);
+    expect((await waitForLeader(cluster)).id).toBe(heir.id);
   },
   'member add': async (told) => {
-    const { api } = await currentLeader(cluster);
+    const { api } = await waitForLeader(cluster);
     // After an election etcd refuses it until all members have been connected for a while.
     const added = async () => {
       const { stdout } = await told('member add', 'new', '--learner', '--peer-urls=https://127.0.0.1:1');
       return stdout.includes('ETCD_INITIAL_CLUSTER_STATE="existing"');
     };
-    await eventually(added, { what: 'a member added as it is printed' });
+    await eventually(added, { label: 'a member added as it is printed' });
     const { id = '' } = (await api.memberList()).find(({ name }) => name === '') ?? {};
-    await eventually(async () => (await told('member remove', id)).code === 0, { what: 'it removed again' });
+    await eventually(async () => (await told('member remove', id)).code === 0, { label: 'it removed again' });
   },
   'member update': async (told) => {
-    const { id, peerUrl } = await someFollower(cluster);
+    const { id, peerUrl } = await pickFollower(cluster);
     // etcdctl writes spaces for the zeros with which an id begins.
     expect((await told('member update', id, `--peer-urls=${peerUrl}`)).stdout).toContain(
       `Member ${id.padStart(16)} updated`,
@@ -140,21 +140,21 @@ const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
       const [command] = /ETCDCTL_ENDPOINTS=.*/.exec(remedy) ?? [];
       return command !== undefined && (await paste(command)).code === 0;
     };
-    await eventually(promoted, { what: 'the learner promoted as its finding says' });
+    await eventually(promoted, { label: 'the learner promoted as its finding says' });
     await untilVoter(learner);
   },
   'member remove': async (told) => {
     const late = cluster.members.find(({ name }) => name === 'late') ?? (await addLearner(cluster, 'late'));
     const removed = async () => (await told('member remove', late.id)).code === 0;
-    await eventually(removed, { what: 'a member removed' });
-    await endRemoved(cluster, late);
-    expect((await (await currentLeader(cluster)).api.memberList()).map(({ id }) => id)).not.toContain(late.id);
+    await eventually(removed, { label: 'a member removed' });
+    await killRemovedMember(cluster, late);
+    expect((await (await waitForLeader(cluster)).api.memberList()).map(({ id }) => id)).not.toContain(late.id);
   },
 };
 
 test.each(Object.entries(promises))('the printed command %s has its intended effect', async (_, promise) => {
-  const leader = await currentLeader(cluster);
-  const { etcdctl } = commandsFor(undefined, filesOf(cluster));
+  const leader = await waitForLeader(cluster);
+  const { etcdctl } = createCommands(undefined, filesOf(cluster));
   await promise((treatment, ...words) => paste(etcdctl(viewOf(leader), treatment, ...words).command));
 });
 
@@ -166,7 +166,7 @@ async function tryEach(told: Told) {
   for (const treatment of ['alarm disarm', 'defrag', 'downgrade cancel', 'member list', 'move-leader'] as const)
     await promises[treatment](told);
   const learner = await addLearner(cluster, 'late');
-  await eventually(async () => (await told('member promote', learner.id)).code === 0, { what: 'a learner promoted' });
+  await eventually(async () => (await told('member promote', learner.id)).code === 0, { label: 'a learner promoted' });
   await untilVoter(learner);
   await promises['member remove'](told);
 }
@@ -175,7 +175,7 @@ test.each(['kubeadm', 'openshift'] as const)(
   'the commands for %s reach etcdctl in the pod as they were meant',
   async (id) => {
     await tryEach(async (treatment, ...words) =>
-      paste(commandsFor(id).etcdctl(viewOf(await currentLeader(cluster)), treatment, ...words).command),
+      paste(createCommands(id).etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words).command),
     );
     await wayByHand(id);
   },
@@ -183,11 +183,11 @@ test.each(['kubeadm', 'openshift'] as const)(
 
 test('the short commands do the same in a shell that has one endpoint', async () => {
   // One member is enough to find the others, and a follower alone could not hand over the leadership.
-  const { clientUrl } = await someFollower(cluster);
-  const { etcdctl, exports } = commandsFor(undefined);
+  const { clientUrl } = await pickFollower(cluster);
+  const { etcdctl, exports } = createCommands(undefined);
   expect(exports).toBe('eval "$(etcdoc env)"');
   await tryEach(async (treatment, ...words) => {
-    const { short } = etcdctl(viewOf(await currentLeader(cluster)), treatment, ...words);
+    const { short } = etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words);
     return paste(`${exports}; ${short}`, { ETCDCTL_ENDPOINTS: clientUrl });
   });
 });
@@ -195,12 +195,14 @@ test('the short commands do the same in a shell that has one endpoint', async ()
 /** Compacts and defragments all members as it is printed beside `etcdoc defrag`, the leader last. */
 async function wayByHand(id: DistributionId | undefined, more: Readonly<Record<string, string>> = {}) {
   await writeSomething();
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const { revision } = await leader.api.status();
   const members = cluster.members.map(
     (one) => ({ ...viewOf(one), role: one === leader ? 'leader' : 'follower' }) as MemberView,
   );
-  const { byHand = [] } = commandsFor(id, id === undefined ? filesOf(cluster) : {}, { members, revision }).defrag('');
+  const { byHand = [] } = createCommands(id, id === undefined ? filesOf(cluster) : {}, { members, revision }).defrag(
+    '',
+  );
   const ended = [];
   for (const { command } of byHand) ended.push(await paste(command, more));
   expect(ended[0]?.stdout).toBe(`compacted revision ${revision}\n`);
@@ -210,16 +212,19 @@ async function wayByHand(id: DistributionId | undefined, more: Readonly<Record<s
 }
 
 test('the etcdctl of 3.4 takes the same commands', async () => {
-  const { etcdctl } = await etcdBinary('3.4');
+  const { etcdctl } = await resolveEtcdBinary('3.4');
   const older = { PATH: `${dirname(etcdctl)}${delimiter}${exported.PATH}` };
-  const listed = commandsFor(undefined, filesOf(cluster)).etcdctl(viewOf(await currentLeader(cluster)), 'member list');
+  const listed = createCommands(undefined, filesOf(cluster)).etcdctl(
+    viewOf(await waitForLeader(cluster)),
+    'member list',
+  );
   expect(await paste(listed.command, older)).toMatchObject({ code: 0, stdout: expect.stringContaining('m1') });
   await wayByHand(undefined, older);
 });
 
 test('etcdoc itself is called on the same cluster', async () => {
   const members = cluster.members.map(viewOf);
-  const { etcdoc } = commandsFor(undefined, filesOf(cluster), { members });
+  const { etcdoc } = createCommands(undefined, filesOf(cluster), { members });
   for (const diagnostic of ['defrag-plan', 'network']) {
     const { stdout } = await paste(etcdoc(`diagnose ${diagnostic}`).command);
     expect(stdout).toContain(members[0]?.label);
@@ -234,7 +239,7 @@ test('the printed steps free a full database', async () => {
       const found = stepsOf((await check()).stdout, 'quota-exhausted');
       return found.length > 0 && found;
     },
-    { what: 'a report of the full database' },
+    { label: 'a report of the full database' },
   );
   const commands = steps.flatMap((step) => printedCommand(step) ?? []);
   const [rescue = '', ...others] = commands;
@@ -260,7 +265,7 @@ test('where a user is needed the shell asks for the password once, and none is p
   const [member] = cluster.members.map(viewOf);
   if (member === undefined) throw new Error('a cluster without members');
   const listed = (user?: string) =>
-    commandsFor(undefined, { ...filesOf(cluster), user }).etcdctl(member, 'member list');
+    createCommands(undefined, { ...filesOf(cluster), user }).etcdctl(member, 'member list');
   await withPassword(listed('root').command, 'started');
   const withUser = { ETCDCTL_USER: 'root:secret' };
   expect(await paste('etcdctl put written/again y', withUser)).toMatchObject({ code: 0 });

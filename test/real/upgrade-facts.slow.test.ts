@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
-import { conditionsOf } from '../../src/model/checks/conditions.ts';
-import { wantedFamilies } from '../../src/model/metrics/registry.ts';
+import { evaluateConditions } from '../../src/model/checks/config/conditions.ts';
+import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { type EtcdVersion, etcdBinary, testedHere } from '../lab/binaries.ts';
+import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { memberOf, sampleOf } from '../model/samples.ts';
 
@@ -25,8 +25,8 @@ test.for<[EtcdVersion, string, RegExp]>([
   ['3.7', '--experimental-initial-corrupt-check', /flag provided but not defined/],
   ['3.7', '--experimental-compact-hash-check-time=1m', /flag provided but not defined/],
 ])('etcd %s does not start with %s', async ([version, flag, says], { skip }) => {
-  if (testedHere(version).length === 0) skip(`no etcd ${version} is here`);
-  const binary = await etcdBinary(version);
+  if (filterTestable(version).length === 0) skip(`no etcd ${version} is here`);
+  const binary = await resolveEtcdBinary(version);
   const anyPort = 'http://127.0.0.1:0';
   const listens = ['client', 'peer'].map((who) => `--listen-${who}-urls=${anyPort}`);
   const flags = ['--data-dir', join(directory, 'data'), ...listens, `--advertise-client-urls=${anyPort}`, flag];
@@ -36,7 +36,7 @@ test.for<[EtcdVersion, string, RegExp]>([
 });
 
 test.for<EtcdVersion>(['3.4', '3.5', '3.6', '3.7'])('etcd %s shows whether it has users', async (version, { skip }) => {
-  if (testedHere(version).length === 0) skip(`no etcd ${version} is here`);
+  if (filterTestable(version).length === 0) skip(`no etcd ${version} is here`);
   for (const auth of [undefined, { password: 'secret' }]) {
     const cluster = await startCluster({ members: 1, version, ...(auth && { auth }) });
     try {
@@ -47,11 +47,11 @@ test.for<EtcdVersion>(['3.4', '3.5', '3.6', '3.7'])('etcd %s shows whether it ha
         seconds: 0,
         bytes: page.length,
         mono: sample.mono,
-        set: parseMetrics(page, wantedFamilies),
+        set: parseMetrics(page, collectedFamilies),
       };
       const members = [{ ...memberOf('a', {}, sample.mono), metrics }];
       const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
-      expect(conditionsOf(view)).toMatchObject({ users: auth !== undefined, single: true, several: false });
+      expect(evaluateConditions(view)).toMatchObject({ users: auth !== undefined, single: true, several: false });
     } finally {
       await cluster.stop();
     }

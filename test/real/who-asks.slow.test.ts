@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { testedHere } from '../lab/binaries.ts';
-import { clientCertificate, writePem } from '../lab/certificates.ts';
+import { filterTestable } from '../lab/binaries.ts';
+import { issueClientCert, writePem } from '../lab/certificates.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { patiently } from './check/cluster.ts';
@@ -67,7 +67,7 @@ async function expectChecked(reach: readonly string[], why: string | undefined):
 const order: readonly string[] = ['nobody', 'all', 'users', 'root'];
 const daemon = daemonsOfFile();
 
-describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with users', (version) => {
+describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with users', (version) => {
   let cluster: LabCluster;
   let audience: Audience;
   let reach: Readonly<Record<string, readonly string[]>>;
@@ -84,7 +84,7 @@ describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with us
     await api.grantRole('app', 'some');
     audience = audienceOf((await api.status()).version);
     const ofName = async (commonName: string) => {
-      const { cert, key } = writePem(cluster.directory, commonName, await clientCertificate(authority, { commonName }));
+      const { cert, key } = writePem(cluster.directory, commonName, await issueClientCert(authority, { commonName }));
       return ['--cert', cert, '--key', key];
     };
     const unnamed = ['--cert', tls.cert, '--key', tls.key];

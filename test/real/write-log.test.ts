@@ -1,13 +1,13 @@
 import { rmSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
-import { createWriteLog } from '../../src/collector/write-log/write-log.ts';
+import { createWalSampler } from '../../src/collector/wal/wal-sampler.ts';
 import type { WritesSample } from '../../src/model/sample/writes-sample.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { connectionTo } from '../lab/connection-to.ts';
+import { toLabConnection } from '../lab/connection.ts';
 import { kill9, restart } from '../lab/faults.ts';
-import { storedAsJson, storedAsProtobuf, storedEncrypted } from '../lab/kubernetes-object.ts';
+import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { currentLeader } from '../lab/leadership.ts';
+import { waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
 import { eventually } from '../lab/wait.ts';
 import { startPolling } from './collector-polling.ts';
@@ -25,7 +25,7 @@ async function cluster(options: Parameters<typeof startCluster>[0]): Promise<Lab
 
 /** Counts what is written from now on. */
 async function countFrom({ dataDir }: LabMember) {
-  const log = createWriteLog({ dataDir });
+  const log = createWalSampler({ dataDir });
   closers.push(log.close);
   const samples: WritesSample[] = [await log.read(60, undefined)];
   const counts = () => {
@@ -60,28 +60,28 @@ const writes: readonly (readonly [times: number, key: string, value: string | Ui
   [
     40,
     '/registry/pods/web/p',
-    storedAsProtobuf({ kind: 'Pod', name: 'p', managers: by('kubelet') }),
+    encodeProtobufObject({ kind: 'Pod', name: 'p', managers: by('kubelet') }),
     'pods web kubelet',
   ],
   [
     25,
     '/registry/configmaps/ci/c',
-    storedAsProtobuf({ kind: 'ConfigMap', name: 'c', managers: by('label-sync'), data: { a: planted } }),
+    encodeProtobufObject({ kind: 'ConfigMap', name: 'c', managers: by('label-sync'), data: { a: planted } }),
     'configmaps ci label-sync',
   ],
   [
     9,
     '/registry/example.com/widgets/ci/w',
-    storedAsJson({ kind: 'Widget', name: 'w', managers: by('operator') }),
+    encodeJsonObject({ kind: 'Widget', name: 'w', managers: by('operator') }),
     'widgets.example.com ci operator',
   ],
   [
     7,
     '/registry/secrets/ci/s',
-    storedAsProtobuf({ kind: 'Secret', name: 's', managers: by('helm'), data: { password: planted } }),
+    encodeProtobufObject({ kind: 'Secret', name: 's', managers: by('helm'), data: { password: planted } }),
     'secrets ci ?',
   ],
-  [5, '/registry/configmaps/web/e', storedEncrypted(300), 'configmaps web ?'],
+  [5, '/registry/configmaps/web/e', encodeEncryptedObject(300), 'configmaps web ?'],
   [11, '/service/postgres/leader', planted, '/service/postgres/ - ?'],
 ];
 const written = Object.fromEntries(writes.map(([times, , , as]) => [as, times]));
@@ -104,7 +104,7 @@ describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (versio
 
   test('is counted once through a lost leader and a restart', async () => {
     const lab = await cluster({ members: 3, version });
-    const leader = await currentLeader(lab);
+    const leader = await waitForLeader(lab);
     const [read, other] = lab.members.filter((member) => member !== leader) as [LabMember, LabMember];
     const log = await countFrom(read);
     await writeAll(other);
@@ -124,7 +124,7 @@ describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (versio
 test('a poller adds WAL data to its samples and continues when the WAL is gone', async () => {
   const { members, endpoints } = await cluster({ members: 1 });
   const [only] = members as [LabMember];
-  const polling = startPolling(connectionTo({ endpoints, tls: undefined }, { dataDir: only.dataDir }));
+  const polling = startPolling(toLabConnection({ endpoints, tls: undefined }, { dataDir: only.dataDir }));
   closers.push(polling.stop);
   await polling.until('the log is open', ({ writes: found }) => found !== undefined && found.seconds > 0);
   for (let time = 0; time < 20; time += 1) await only.api.put('/app/a/1', 'x');

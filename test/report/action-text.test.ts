@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
-import { actionJson, noPlanText } from '../../src/report/action-report.ts';
+import { formatActionJson, formatNoPlan } from '../../src/report/action-report.ts';
 
 test('the JSON of a refusal includes the first step', () => {
-  const planned = { kind: 'refused', because: 'm3 is unreachable', first: 'run etcdoc check' } as const;
-  const json = actionJson({ action: 'defrag', at: 0, how: 'refused', exitCode: 1, planned });
+  const planned = { kind: 'refused', reason: 'm3 is unreachable', advice: 'run etcdoc check' } as const;
+  const json = formatActionJson({ action: 'defrag', at: 0, how: 'refused', exitCode: 1, planned });
   expect(JSON.parse(json)).toMatchObject({ summary: 'm3 is unreachable', next: 'run etcdoc check', plan: [] });
 });
 
 test('a suggested command can be pasted', () => {
   const endpoints = 'https://10.0.0.11:2379,https://10.0.0.12:2379,https://10.0.0.13:2379';
-  const first = {
+  const advice = {
     where: 'you can run it without',
     command: `etcdoc rescue nospace --endpoints ${endpoints} --without m3`,
   };
-  expect(noPlanText('rescue', { kind: 'refused', because: 'm3 is unreachable', first })).toBe(
+  expect(formatNoPlan('rescue', { kind: 'refused', reason: 'm3 is unreachable', advice })).toBe(
     `REFUSED rescue: nothing was changed: m3 is unreachable; you can run it without:
   etcdoc rescue nospace --endpoints \\
   ${endpoints} \\

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { briefText } from '../../src/report/brief-text.ts';
-import { width } from '../../src/text/width.ts';
+import { formatBriefReport } from '../../src/report/check-text.ts';
+import { measureWidth } from '../../src/text/width.ts';
 import { clusterView, memberView } from '../model/views.ts';
 import { playTo } from '../ui/replay/replay.ts';
 import { scenarios } from '../ui/scenarios.ts';
 
-const linesOf = (view: ClusterView) => briefText(view, { failOn: 'critical' }).split('\n').slice(0, -1);
+const linesOf = (view: ClusterView) => formatBriefReport(view, { failOn: 'critical' }).split('\n').slice(0, -1);
 
 /** The sentence, `do` and its first command, `don't`, and a line of each member: what has to be there of a real fault. */
 describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
@@ -23,7 +23,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
     expect(lines.filter((line) => /^cp-\d /.test(line))).toHaveLength(3);
     expect(lines.at(-1)).toBe('Run etcdoc check -v for details.');
     expect(lines.length).toBeLessThanOrEqual(23);
-    expect(lines.filter((line) => width(line) > 80)).toEqual([]);
+    expect(lines.filter((line) => measureWidth(line) > 80)).toEqual([]);
   });
 });
 

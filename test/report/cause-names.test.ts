@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { checkText } from '../../src/report/check-text.ts';
-import { json } from '../../src/report/json.ts';
-import { viewFamilies } from '../../src/report/metrics/exposition-view.ts';
+import { formatCheckJson } from '../../src/report/check-json.ts';
+import { formatCheckReport } from '../../src/report/check-text.ts';
+import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
 import { troubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
@@ -12,7 +12,7 @@ const [first = expect.fail('the view has a cause')] = seen.causes;
 const view = { ...seen, causes: [{ ...first, cause: 'restart' as const }, first] };
 
 test('JSON lists the former cause name last, with formerNameOf', () => {
-  const report = JSON.parse(json(view, { failOn: 'critical' }));
+  const report = JSON.parse(formatCheckJson(view, { failOn: 'critical' }));
   expect(checkReportShape(report)).toEqual([]);
   const [now, other, before] = report.causes;
   expect(report.causes).toHaveLength(3);
@@ -21,13 +21,13 @@ test('JSON lists the former cause name last, with formerNameOf', () => {
 });
 
 test('metrics include the former cause name', () => {
-  const family = viewFamilies(view).find(({ name }) => name === 'etcdoc_cause_active');
+  const family = buildViewFamilies(view).find(({ name }) => name === 'etcdoc_cause_active');
   const names = family?.series.map(({ labels }) => labels.cause);
   expect(names).toEqual(['restart', first.cause, 'planned-restart']);
 });
 
 test('text shows a renamed cause once', () => {
-  const text = checkText(view, { failOn: 'critical' });
+  const text = formatCheckReport(view, { failOn: 'critical' });
   expect(text).toContain('[restart, ');
   expect(text).not.toContain('planned-restart');
 });

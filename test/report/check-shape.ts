@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { checkIds } from '../../src/model/basics/check-id.ts';
+import { checkIds } from '../../src/model/core/check-id.ts';
 import { metricIds } from '../../src/model/metrics/registry.ts';
 import { causeNames } from '../../src/model/view/cause.ts';
 import { type CheckV1, checkV1 } from '../../src/report/schema/check-v1.ts';

@@ -2,18 +2,18 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { checkResults } from '../../src/report/check-results.ts';
-import { checkText } from '../../src/report/check-text.ts';
-import type { ReportOptions } from '../../src/report/format.ts';
-import { json } from '../../src/report/json.ts';
-import { coloured } from '../../src/report/report-colours.ts';
-import { withoutSecrets } from '../../src/text/clean.ts';
-import { width } from '../../src/text/width.ts';
+import { formatCheckJson } from '../../src/report/check-json.ts';
+import { listCheckResults } from '../../src/report/check-results.ts';
+import { formatCheckReport } from '../../src/report/check-text.ts';
+import { colorizeReport } from '../../src/report/colorize.ts';
+import type { ReportOptions } from '../../src/report/report-options.ts';
+import { redactUrls } from '../../src/text/clean.ts';
+import { measureWidth } from '../../src/text/width.ts';
 import { beginning, sampleOf, threeAt } from '../model/samples.ts';
 import { healthyView, lastView, troubledView } from '../model/views.ts';
 
 const text = (view: ClusterView, options: Partial<ReportOptions> = {}) =>
-  checkText(view, { failOn: 'critical', ...options });
+  formatCheckReport(view, { failOn: 'critical', ...options });
 const from = { etcdoc: '1.2.3', host: 'cp-1', asked: ['http://a:2379'], recorded: false, samples: 2, rules: 'etcdoc' };
 const sections = (report: string) => report.match(/^[A-Z]+(?: [A-Z]+)*$/gm);
 const answering = (metrics: boolean, status: boolean) =>
@@ -55,7 +55,7 @@ describe('the report', () => {
 describe('-v', () => {
   const report = text(troubledView(), {
     verbose: true,
-    off: new Map([['write-load', 'the rule set mixin has no such rule']]),
+    disabled: new Map([['write-load', 'the rule set mixin has no such rule']]),
   });
 
   test.each([
@@ -88,14 +88,14 @@ describe('-v', () => {
   });
 
   test('has a line for each check, of at most 80 columns', () => {
-    const results = checkResults(troubledView());
+    const results = listCheckResults(troubledView());
     for (const { check } of results) expect(report).toMatch(new RegExp(`^  (\\S+ +)${check.id};`, 'm'));
-    expect(report.split('\n').filter((line) => width(line) > 80)).toEqual([]);
+    expect(report.split('\n').filter((line) => measureWidth(line) > 80)).toEqual([]);
   });
 });
 
 describe('an unmeasured check does not pass', () => {
-  const state = (view: ClusterView, id: string) => checkResults(view).find(({ check }) => check.id === id)?.state;
+  const state = (view: ClusterView, id: string) => listCheckResults(view).find(({ check }) => check.id === id)?.state;
 
   test('without metrics', () => {
     expect(state(answering(false, true), 'wal-fsync-p99')).toBe('unknown');
@@ -109,14 +109,16 @@ describe('an unmeasured check does not pass', () => {
     expect(report).toMatch(/ \(metrics only\):/);
     expect(report).toContain('member list unknown');
     expect(report).toContain('The API');
-    const { cluster } = JSON.parse(json(view, { failOn: 'critical' }));
+    const { cluster } = JSON.parse(formatCheckJson(view, { failOn: 'critical' }));
     expect(cluster).toMatchObject({ members: 1, voters: null, quorum: null, canLose: null });
   });
 
   test('with no responding member', () => {
     const report = text(answering(false, false));
     expect(report).toMatch(/^UNKNOWN: all members are unreachable, so quorum cannot be confirmed\n/);
-    const passed = checkResults(answering(false, false)).filter(({ state }) => state === 'pass' || state === 'part');
+    const passed = listCheckResults(answering(false, false)).filter(
+      ({ state }) => state === 'pass' || state === 'part',
+    );
     expect(passed).toEqual([]);
   });
 
@@ -140,7 +142,7 @@ describe('secrets', () => {
     ['"http://h/metrics?a=b&c=d", "x"', '"http://h/metrics?...", "x"'],
     ['mail a@b, http://h:1, why?', 'mail a@b, http://h:1, why?'],
     ['/etc/etcd/server.key', '/etc/etcd/server.key'],
-  ])('%j is %j', (said, kept) => expect(withoutSecrets(said)).toBe(kept));
+  ])('%j is %j', (said, kept) => expect(redactUrls(said)).toBe(kept));
 
   test('that a member advertises are in no report', () => {
     const view = troubledView();
@@ -148,7 +150,7 @@ describe('secrets', () => {
     const members = view.members.map((member) => ({ ...member, sample: { ...member.sample, endpoint } }));
     const endpoints = [{ endpoint, error: { kind: 'refused' as const, text: `${endpoint} refused` } }];
     const asked = ['http://h/metrics?token=hunter2'];
-    for (const format of [checkText, json]) {
+    for (const format of [formatCheckReport, formatCheckJson]) {
       const options = { failOn: 'critical', from: { ...from, asked }, verbose: true } as const;
       const report = format({ ...view, members, endpoints }, options);
       expect(report).not.toContain('hunter2');
@@ -167,7 +169,7 @@ test('members with the same message share a line', () => {
 
 test('colors only repeat what the text says', () => {
   const plain = text(troubledView(), { verbose: true });
-  const drawn = coloured(plain);
+  const drawn = colorizeReport(plain);
   expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: 1 critical');
   expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: hung');
   expect(drawn).toContain('\x1b[1mNOT MEASURED\x1b[0m\n');

@@ -1,8 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
-import { judge, judgeLevels } from '../../src/model/summary/verdict.ts';
-import { diagnosticJson, diagnosticList, diagnosticText } from '../../src/report/diagnostic-report.ts';
-import { noSampleJson, noSampleText } from '../../src/report/no-sample.ts';
+import { assessCluster, levelsToExitCode } from '../../src/model/summary/verdict.ts';
+import {
+  formatDiagnosticJson,
+  formatDiagnosticList,
+  formatDiagnosticResult,
+} from '../../src/report/diagnostic-report.ts';
+import { formatNoSample, formatNoSampleJson } from '../../src/report/no-sample.ts';
 import { healthyView, lastView, troubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
@@ -23,13 +27,13 @@ const result = {
 
 describe('a result', () => {
   test('as text is verdict, evidence and notes, cleaned', () => {
-    expect(diagnosticText(result)).toBe(
+    expect(formatDiagnosticResult(result)).toBe(
       'CRIT health: m2\\x1b[2J: not healthy\nMEMBER  READ\nm1      4 ms\nm2\\x0d     -\n- a note\n',
     );
   });
 
   test('as JSON holds the numbers', () => {
-    expect(JSON.parse(diagnosticJson([result], 0, 1))).toMatchObject({
+    expect(JSON.parse(formatDiagnosticJson([result], 0, 1))).toMatchObject({
       schema: 'etcdoc.diagnose/v1',
       at: '1970-01-01T00:00:00.000Z',
       exitCode: 1,
@@ -40,7 +44,7 @@ describe('a result', () => {
   test('list names each diagnostic once', () => {
     for (const { id } of diagnosticEntries)
       expect(
-        diagnosticList(diagnosticEntries)
+        formatDiagnosticList(diagnosticEntries)
           .split('\n')
           .filter((line) => line.startsWith(`${id} `)),
       ).toHaveLength(1);
@@ -49,16 +53,16 @@ describe('a result', () => {
 
 describe('the verdict', () => {
   test('of views', () => {
-    expect(judge(healthyView())).toEqual({ verdict: 'healthy', exitCode: 0 });
-    expect(judge(troubledView())).toEqual({ verdict: 'unhealthy', exitCode: 1 });
-    expect(judge(undefined)).toEqual({ verdict: 'unknown', exitCode: 3 });
-    expect(judge(lastView(() => ({ a: { status: false } })))).toEqual({ verdict: 'unknown', exitCode: 3 });
+    expect(assessCluster(healthyView())).toEqual({ verdict: 'healthy', exitCode: 0 });
+    expect(assessCluster(troubledView())).toEqual({ verdict: 'unhealthy', exitCode: 1 });
+    expect(assessCluster(undefined)).toEqual({ verdict: 'unknown', exitCode: 3 });
+    expect(assessCluster(lastView(() => ({ a: { status: false } })))).toEqual({ verdict: 'unknown', exitCode: 3 });
     const findings = healthyView().findings.concat(
       troubledView().findings.filter(({ severity }) => severity === 'warning'),
     );
     expect(findings.length).toBeGreaterThan(0);
-    expect(judge({ ...healthyView(), findings })).toEqual({ verdict: 'degraded', exitCode: 0 });
-    expect(judge({ ...healthyView(), findings }, 'warning')).toEqual({ verdict: 'degraded', exitCode: 1 });
+    expect(assessCluster({ ...healthyView(), findings })).toEqual({ verdict: 'degraded', exitCode: 0 });
+    expect(assessCluster({ ...healthyView(), findings }, 'warning')).toEqual({ verdict: 'degraded', exitCode: 1 });
   });
 
   test.each([
@@ -68,16 +72,18 @@ describe('the verdict', () => {
     [['unknown', 'unknown'] as const, 'critical' as const, 3],
     [['unknown', 'ok'] as const, 'warning' as const, 0],
   ])('of diagnosticEntries %j, failing on %s, is %i', (levels, failOn, code) =>
-    expect(judgeLevels(levels, failOn)).toBe(code),
+    expect(levelsToExitCode(levels, failOn)).toBe(code),
   );
 });
 
 test('a check without a sample still matches the schema', () => {
   const from = { etcdoc: '1.2.3', host: 'h', asked: ['http://a:2379'], recorded: false, samples: 0, rules: 'etcdoc' };
-  expect(checkReportShape(JSON.parse(noSampleJson({ at: 0, windowSeconds: 5, from })))).toEqual([]);
-  expect(noSampleText({ at: 0, windowSeconds: 5, from })).toBe(
+  expect(checkReportShape(JSON.parse(formatNoSampleJson({ at: 0, windowSeconds: 5, from })))).toEqual([]);
+  expect(formatNoSample({ at: 0, windowSeconds: 5, from })).toBe(
     'UNKNOWN: timed out waiting for a sample from http://a:2379\n1970-01-01T00:00:00Z  etcdoc 1.2.3 on h: asked http://a:2379, 0 samples, window 5 s\n',
   );
   const recorded = { ...from, asked: ['x.ndjson'], recorded: true };
-  expect(noSampleText({ at: 0, windowSeconds: 5, from: recorded })).toMatch(/^UNKNOWN: x.ndjson contains no sample\n/);
+  expect(formatNoSample({ at: 0, windowSeconds: 5, from: recorded })).toMatch(
+    /^UNKNOWN: x.ndjson contains no sample\n/,
+  );
 });

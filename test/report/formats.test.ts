@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { csvColumnsFile } from '../../scripts/csv-columns-file.ts';
+import { renderCsvColumnsFile } from '../../scripts/csv-columns-file.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
-import { metricIds, registry } from '../../src/model/metrics/registry.ts';
+import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { checkText } from '../../src/report/check-text.ts';
-import { metricColumns } from '../../src/report/csv.ts';
-import { formats } from '../../src/report/formats.ts';
-import { width } from '../../src/text/width.ts';
+import { formatCheckReport } from '../../src/report/check-text.ts';
+import { csvMetricColumns } from '../../src/report/csv.ts';
+import { batchFormatters } from '../../src/report/formats.ts';
+import { measureWidth } from '../../src/text/width.ts';
 import { healthyView, lastView, troubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 const print = (id: string) => {
-  const format = Object.entries({ ...formats, text: checkText }).find(([one]) => one === id)?.[1];
+  const format = Object.entries({ ...batchFormatters, text: formatCheckReport }).find(([one]) => one === id)?.[1];
   if (!format) throw new Error(`has an unknown extension ${id}`);
   return (view: ClusterView, isFirst?: boolean) => format(view, { failOn: 'critical' }, isFirst);
 };
@@ -36,14 +36,14 @@ describe.each(['table', 'text'])('%s', (id) => {
   test('keeps to 80 columns', () => {
     const view = troubledView('a-very-long-member-name-of-more-than-forty-columns');
     const lines = print(id)(view).split('\n');
-    expect(lines.filter((line) => width(line) > 80)).toEqual([]);
+    expect(lines.filter((line) => measureWidth(line) > 80)).toEqual([]);
     expect(lines.length).toBeGreaterThan(6);
   });
 });
 
 test('maintenance names the commands of the distribution', () => {
   const firstOf = (distribution?: DistributionId) => {
-    const { maintenance } = JSON.parse(formats.json(healthyView(), { failOn: 'critical', distribution }));
+    const { maintenance } = JSON.parse(batchFormatters.json(healthyView(), { failOn: 'critical', distribution }));
     return maintenance.flatMap(({ first }: { first: readonly string[] }) => first).join('\n');
   };
   expect(firstOf()).toMatch(/^ETCDCTL_ENDPOINTS=\S+ etcdoc move-leader b/);
@@ -79,7 +79,7 @@ describe('csv', () => {
 
   test('the order of its columns is written down: npm run generate', () => {
     const written = readFileSync(new URL('../../src/report/csv-columns.ts', import.meta.url), 'utf8');
-    expect(written).toBe(csvColumnsFile(metricColumns));
+    expect(written).toBe(renderCsvColumnsFile(csvMetricColumns));
   });
 
   test.each(['=cmd|A1', '+1', '-1', '@SUM(A1)'])('keeps a spreadsheet from running the name %s', (name) => {
@@ -117,7 +117,7 @@ describe('the check schema', () => {
     });
     const down = troubled.members.find((member: { source: string }) => member.source === 'down');
     expect(down.readings.walFsyncP99).toEqual({ value: null, unit: 'seconds', level: 'unknown', unknown: 'down' });
-    expect(Object.keys(down.readings)).toEqual(Object.keys(registry));
+    expect(Object.keys(down.readings)).toEqual(Object.keys(metricRegistry));
     expect(troubled.findings[0]).toMatchObject({ check: 'member-down', severity: 'critical', subject: 'c' });
   });
 

@@ -2,9 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { mostColumns } from '../../src/model/summary/period/columns.ts';
-import { createPeriod, type Period } from '../../src/model/summary/period/period.ts';
-import { periodReport } from '../../src/report/period/period-report.ts';
+import { createPeriod, maxPeriodColumns, type Period } from '../../src/model/summary/period/period.ts';
+import { renderPeriodReport } from '../../src/report/period/period-report.ts';
 import { beginning, type MemberPlan, pageAfter, sampleOf, threeAt } from '../model/samples.ts';
 
 async function periodOf(
@@ -14,7 +13,7 @@ async function periodOf(
   const [monitor, counter] = [createMonitor({ windowSeconds: 60 }), createPeriod(since)];
   for await (const sample of samples) {
     counter.add(sample);
-    counter.note(monitor.push(sample));
+    counter.addView(monitor.push(sample));
   }
   return counter.result() ?? expect.fail('no sample');
 }
@@ -23,7 +22,7 @@ const recorded = (name: string): Promise<Period> => periodOf(readSamples(`test/f
 
 /** Markdown has each sentence in one line. */
 const said = async (samples: readonly ClusterSample[], since?: number): Promise<string> =>
-  periodReport(await periodOf(samples, since), 'md', 'a test');
+  renderPeriodReport(await periodOf(samples, since), 'md', 'a test');
 
 const alone = (plans: readonly MemberPlan[]): ClusterSample[] =>
   plans.map((a, at) => sampleOf({ seconds: 2 * at, members: { a } }));
@@ -37,13 +36,13 @@ describe('of real clusters', () => {
     ['recordings', 'quorum-lost-and-regained'],
     ['recordings', 'nospace'],
   ])('%s/%s', async (folder, name) => {
-    const text = periodReport(await recorded(`${folder}/${name}`), 'text', name);
+    const text = renderPeriodReport(await recorded(`${folder}/${name}`), 'text', name);
     expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
     await expect(text).toMatchFileSnapshot(`../goldens/period/${name}.txt`);
   });
 
   test('the page has charts with the steps, and loads nothing', async () => {
-    const page = periodReport(await recorded('kubernetes/node-maintenance'), 'html', 'a test');
+    const page = renderPeriodReport(await recorded('kubernetes/node-maintenance'), 'html', 'a test');
     expect(page.match(/<figure>/g)).toHaveLength(5);
     for (const step of ['cordoned', 'down', 'back', 'uncordoned'])
       expect(page.split(`>${step}</text>`)).toHaveLength(3);
@@ -65,7 +64,7 @@ describe('time', () => {
     expect(text).toContain('of which 1m40s were not recorded');
     expect(text).toContain('no write outage was seen');
     expect(text).toContain('| b | at least 6s |');
-    const page = periodReport(await periodOf(samples), 'html', 'a test');
+    const page = renderPeriodReport(await periodOf(samples), 'html', 'a test');
     expect(page).toContain('<rect class="gap" x=');
     expect(
       page
@@ -113,12 +112,12 @@ describe('what was lost', () => {
 test('a long period retains little data but keeps its worst values', async () => {
   const samples = alone(Array.from({ length: 1200 }, (_, at) => ({ status: at > 0 && at < 20 ? false : {} })));
   const marked = samples.map((sample, at) => ({ ...sample, marks: [{ at: sample.at, text: `${at}` }] }));
-  const { columns, members, happenings, leftOut } = await periodOf(marked);
-  expect(columns.length).toBeLessThanOrEqual(mostColumns);
-  expect(members[0]?.away?.seconds).toBe(38);
-  expect(happenings[0]?.severity).toBe('critical');
+  const { columns, members, timeline, leftOut } = await periodOf(marked);
+  expect(columns.length).toBeLessThanOrEqual(maxPeriodColumns);
+  expect(members[0]?.downtime?.seconds).toBe(38);
+  expect(timeline[0]?.severity).toBe('critical');
   expect(leftOut).toBeGreaterThan(0);
-  expect(happenings.filter(({ severity }) => severity === 'info').length + leftOut).toBeGreaterThanOrEqual(1200);
+  expect(timeline.filter(({ severity }) => severity === 'info').length + leftOut).toBeGreaterThanOrEqual(1200);
 });
 
 test('untrusted text cannot inject markup or terminal escapes', async () => {
@@ -131,7 +130,9 @@ test('untrusted text cannot inject markup or terminal escapes', async () => {
   const period = await periodOf(
     samples.map((one) => ({ ...one, members: one.members.map((member) => ({ ...member, node })) })),
   );
-  const [text, markdown, page] = (['text', 'md', 'html'] as const).map((format) => periodReport(period, format, name));
+  const [text, markdown, page] = (['text', 'md', 'html'] as const).map((format) =>
+    renderPeriodReport(period, format, name),
+  );
   for (const one of [text, markdown, page]) {
     expect(one).toContain('example.test');
     expect(one).not.toMatch(/[^\n -~]|\n# |secret/);

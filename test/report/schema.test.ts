@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { json } from '../../src/report/json.ts';
-import { checkV1JsonSchema } from '../../src/report/schema/check-v1.ts';
-import { played } from '../model/happenings/told.ts';
+import { formatCheckJson } from '../../src/report/check-json.ts';
+import { buildCheckJsonSchema } from '../../src/report/schema/check-v1.ts';
+import { played } from '../model/timeline/told.ts';
 import { troubledView } from '../model/views.ts';
 import { checkReportShape, published, publishedProblems } from './check-shape.ts';
 
 const from = { etcdoc: '1.2.3', host: 'cp-1', asked: ['http://a:2379'], recorded: false, samples: 2, rules: 'etcdoc' };
-const report = JSON.parse(json(troubledView(), { failOn: 'critical', from }));
+const report = JSON.parse(formatCheckJson(troubledView(), { failOn: 'critical', from }));
 const [member] = report.members;
 
 describe('the published schema', () => {
-  test('matches the program: npm run generate', () => expect(published).toEqual(checkV1JsonSchema()));
+  test('matches the program: npm run generate', () => expect(published).toEqual(buildCheckJsonSchema()));
 
   test('is in the package', () => {
     const { files } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
@@ -23,7 +23,7 @@ describe('the published schema', () => {
   test('describes every field during node maintenance, with writers', async () => {
     const monitor = await played('kubernetes/node-maintenance');
     const view = monitor.latest ?? expect.fail('no view');
-    const report = JSON.parse(json(view, { failOn: 'critical', from }));
+    const report = JSON.parse(formatCheckJson(view, { failOn: 'critical', from }));
     expect(report).toMatchObject({ diagnosis: { goOn: { word: 'WAIT' } }, writes: { writers: expect.any(Array) } });
     expect(checkReportShape(report)).toEqual([]);
   });

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Reading } from '../../src/model/basics/reading.ts';
-import { briefText } from '../../src/report/brief-text.ts';
-import { checkText } from '../../src/report/check-text.ts';
-import { json } from '../../src/report/json.ts';
+import type { Reading } from '../../src/model/core/reading.ts';
+import { formatCheckJson } from '../../src/report/check-json.ts';
+import { formatBriefReport, formatCheckReport } from '../../src/report/check-text.ts';
 import { healthyView, readingOf } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
@@ -32,9 +31,9 @@ test.each([
   ],
 ])('%s: in the first three lines of both reports, and in JSON', (_, view, text) => {
   const line = `Not confirmed: ${text}. Use --window 65 to check it.`;
-  for (const format of [briefText, checkText])
+  for (const format of [formatBriefReport, formatCheckReport])
     expect(format(view, { failOn: 'critical' }).split('\n').slice(0, 4).join(' ')).toContain(line);
-  const report = JSON.parse(json(view, { failOn: 'critical' }));
+  const report = JSON.parse(formatCheckJson(view, { failOn: 'critical' }));
   expect(checkReportShape(report)).toEqual([]);
   expect(report.diagnosis.unjudged).toEqual([{ check: 'peer-rtt-p99', text, windowSeconds: 65 }]);
 });
@@ -44,6 +43,6 @@ test.each([
   ['the check is disabled', { ...young(seenOnce, 0.409), unmeasured: [] }],
   ['the bound allows it', { ...young(unseen, 0.409), bounds: { peerRttP99: { warning: 0.3 } } }],
 ])('no message when %s', (_, view) => {
-  expect(briefText(view, { failOn: 'critical' })).not.toContain('Not confirmed');
-  expect(JSON.parse(json(view, { failOn: 'critical' })).diagnosis.unjudged).toEqual([]);
+  expect(formatBriefReport(view, { failOn: 'critical' })).not.toContain('Not confirmed');
+  expect(JSON.parse(formatCheckJson(view, { failOn: 'critical' })).diagnosis.unjudged).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
-import { withUpgradeAdvice } from '../../src/model/maintenance/upgrade-advice.ts';
+import { addUpgradeAdvice } from '../../src/model/maintenance/upgrade-advice.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { stepParagraph } from '../../src/report/paragraph.ts';
+import { wrapStep } from '../../src/report/text-layout.ts';
 import { pageAfter, threeAt } from '../model/samples.ts';
 
 /** Releases that are told different things: the first and the last of each minor release, and some between them. */
@@ -45,8 +45,8 @@ test('check output for each release and its upgrade path', async () => {
     versions.map((version) => {
       const plan = { status: { version }, page };
       const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: plan, b: plan, c: plan }));
-      const said = withUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
-      const lines = said.map(({ text, remedy }) => stepParagraph(text, '  ') + stepParagraph(remedy, '    do: '));
+      const said = addUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
+      const lines = said.map(({ text, remedy }) => wrapStep(text, '  ') + wrapStep(remedy, '    do: '));
       return `${version}, a cluster ${name}:\n${lines.join('') || '  nothing\n'}`;
     }),
   );

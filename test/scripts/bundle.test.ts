@@ -1,6 +1,6 @@
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { checkInk, programOptions } from '../../scripts/program-options.ts';
+import { checkInkVersion, programOptions } from '../../scripts/program-options.ts';
 
 const bundle = await build({
   ...programOptions,
@@ -21,6 +21,6 @@ test('nothing in the bundle asks fetch for its own bytes', () => {
 });
 
 test('the build fails on an Ink version that src/ui/ink does not support', () => {
-  expect(() => checkInk('8.0.1')).toThrow('8.0.1 is installed');
-  expect(() => checkInk('8.0.0')).not.toThrow();
+  expect(() => checkInkVersion('8.0.1')).toThrow('8.0.1 is installed');
+  expect(() => checkInkVersion('8.0.0')).not.toThrow();
 });

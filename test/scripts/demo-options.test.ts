@@ -5,19 +5,19 @@ test('passes unknown arguments to the program, in order', () => {
   expect(parseDemoOptions(['--window', '30s', '-d', '1'])).toEqual({
     fault: undefined,
     afterSeconds: 20,
-    passedOn: ['--window', '30s', '-d', '1'],
+    topArgs: ['--window', '30s', '-d', '1'],
   });
 });
 
 test('a release of etcd can be named', () => {
-  expect(parseDemoOptions(['--etcd', '3.7'])).toMatchObject({ etcd: '3.7', passedOn: [] });
+  expect(parseDemoOptions(['--etcd', '3.7'])).toMatchObject({ etcd: '3.7', topArgs: [] });
 });
 
 test('its own flags are taken out, written with or without =', () => {
   const options = {
     fault: expect.objectContaining({ name: 'crash' }),
     afterSeconds: 5,
-    passedOn: ['--color', 'never'],
+    topArgs: ['--color', 'never'],
   };
   expect(parseDemoOptions(['--fault', 'kill', '--color', 'never', '--after=5'])).toEqual(options);
   expect(parseDemoOptions(['--color', 'never', '--after', '5', '--fault=kill'])).toEqual(options);

@@ -7,7 +7,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { programOptions } from '../../scripts/program-options.ts';
 import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
-import { thirdPartyNotices } from '../../scripts/third-party-notices.ts';
+import { renderBundleNotices } from '../../scripts/third-party-notices.ts';
 import { eventually } from '../lab/wait.ts';
 import { copyCheckout } from '../packaging/copied-checkout.ts';
 
@@ -42,7 +42,7 @@ test('it runs without the debugger that SIGUSR1 would open, from the first momen
   const flags = () => readFileSync(`/proc/${child.pid}/cmdline`, 'utf8').split('\0');
   try {
     await eventually(() => flags().includes('top') && flags()[0] === 'node', {
-      what: 'Node in the place of the shell',
+      label: 'Node in the place of the shell',
     });
     expect(flags()).toContain('--disable-sigusr1');
   } finally {
@@ -54,7 +54,7 @@ test('the installed package brings the licence of every package that is bundled'
   const options = { ...programOptions, entryPoints: ['src/cli/main.ts'], outfile: 'unwritten.js' };
   const { metafile } = await build({ ...options, write: false, metafile: true });
   const notices = readFileSync(join(installed, 'etcdoc/dist/THIRD-PARTY-NOTICES'), 'utf8');
-  expect(notices).toBe(thirdPartyNotices(metafile));
+  expect(notices).toBe(renderBundleNotices(metafile));
   const names = Object.keys(metafile.inputs).flatMap(
     (path) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? [],
   );

@@ -1,20 +1,23 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { pagesWithTables, pageTables } from '../../scripts/page-tables.ts';
-import { filesWithVersion } from '../../scripts/version-in-files.ts';
+import { pageTables, regeneratePages } from '../../scripts/page-tables.ts';
+import { regenerateVersionedFiles } from '../../scripts/version-in-files.ts';
 
 const root = new URL('../../', import.meta.url);
 const readme = readFileSync(new URL('README.md', root), 'utf8');
 const scripts = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')).scripts as Record<string, string>;
-const pages = pagesWithTables();
+const pages = regeneratePages();
 
 test.each(pages)('the tables in $path are up to date: npm run generate', ({ text, generated }) => {
   expect(text).toBe(generated);
 });
 
-test.each(filesWithVersion())('$path names the version of package.json: npm run generate', ({ text, generated }) => {
-  expect(text).toBe(generated);
-});
+test.each(regenerateVersionedFiles())(
+  '$path names the version of package.json: npm run generate',
+  ({ text, generated }) => {
+    expect(text).toBe(generated);
+  },
+);
 
 test('every table has its place on a page', () => {
   const text = pages.map((page) => page.text).join('');

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { grounds } from '../../scripts/picture/colours.ts';
-import { rowSvg } from '../../scripts/picture/row-svg.ts';
-import { screenOf, screenSvg } from '../../scripts/picture/screen-svg.ts';
+import { terminalThemes } from '../../scripts/picture/colors.ts';
+import { renderRowSvg } from '../../scripts/picture/row-svg.ts';
+import { captureScreen, renderScreenSvg } from '../../scripts/picture/screen-svg.ts';
 import { openTerminal } from '../terminal/terminal.ts';
 import { cellsOf } from './cells.ts';
 
-const drawn = (text: string, style = {}) => rowSvg(cellsOf(text, style), grounds.dark);
+const drawn = (text: string, style = {}) => renderRowSvg(cellsOf(text, style), terminalThemes.dark);
 
 test('a terminal picture preserves text and colors and is deterministic', async () => {
   const written =
@@ -13,7 +13,7 @@ test('a terminal picture preserves text and colors and is deterministic', async 
   const terminal = openTerminal('/bin/sh', ['-c', written], { columns: 40, rows: 2 });
   try {
     await terminal.until((screen) => screen.includes('badge'), 'the words');
-    const svg = screenSvg(screenOf(terminal, 40, 2), { title: 'a & b', ground: 'dark' });
+    const svg = renderScreenSvg(captureScreen(terminal, 40, 2), { title: 'a & b', theme: 'dark' });
     expect(svg).toContain('<title>a &amp; b</title>');
     expect(svg).toContain('<text x="0" y="15" textLength="30">a&lt;b</text>');
     expect(svg).toContain('<text x="40" y="15" textLength="30" class="bold" fill="#ef6b73">red</text>');
@@ -21,8 +21,10 @@ test('a terminal picture preserves text and colors and is deterministic', async 
     expect(svg).toContain('<text x="80" y="15" textLength="40" fill="#14181f">back</text>');
     expect(svg).toContain('<path fill="#ffaf5f" d="M130 0h50v20h-50z"/>');
     expect(svg).toContain('<text x="130" y="15" textLength="50" fill="#000000">badge</text>');
-    expect(screenSvg(screenOf(terminal, 40, 2), { title: 'a & b', ground: 'dark' })).toBe(svg);
-    expect(screenSvg(screenOf(terminal, 40, 2), { title: '', ground: 'light' })).toContain('fill="#c4313b">red<');
+    expect(renderScreenSvg(captureScreen(terminal, 40, 2), { title: 'a & b', theme: 'dark' })).toBe(svg);
+    expect(renderScreenSvg(captureScreen(terminal, 40, 2), { title: '', theme: 'light' })).toContain(
+      'fill="#c4313b">red<',
+    );
   } finally {
     await terminal.close();
   }

@@ -2,7 +2,7 @@ import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { privateWords } from '../../scripts/recordings/private-words.ts';
+import { listPrivateStrings } from '../../scripts/recordings/private-strings.ts';
 import { scenarios } from '../../scripts/recordings/scenarios.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -17,7 +17,7 @@ test('there is a recording of every scenario, and each is small', () => {
 
 test.each(files)('%s leaks no host details, keys, values or secrets', (file) => {
   const text = textOf(file);
-  expect(privateWords().filter((word) => text.includes(word))).toEqual([]);
+  expect(listPrivateStrings().filter((word) => text.includes(word))).toEqual([]);
   const hosts = [...text.matchAll(/https?:\/\/([^:/"]+)/g)].map(([, host]) => host);
   expect(new Set(hosts)).toEqual(new Set(['127.0.0.1']));
   // A path from the root, alone or within an error's words; /metrics and gRPC methods belong to URLs and labels.

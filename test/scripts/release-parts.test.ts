@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import { configExample } from '../../scripts/package/config-example.ts';
-import { softwareBill } from '../../scripts/package/sbom.ts';
+import { buildSbom } from '../../scripts/package/sbom.ts';
 import { bundleOptions } from '../../scripts/program-options.ts';
-import { runtimeParts, runtimeVersions } from '../../scripts/runtime-parts.ts';
-import { bundledModules, bundledPackages, executableNotices } from '../../scripts/third-party-notices.ts';
+import { readRuntimeVersions, runtimeParts } from '../../scripts/runtime-parts.ts';
+import { listBundledModules, listBundledPackages, renderExecutableNotices } from '../../scripts/third-party-notices.ts';
 import { readConfigFile } from '../../src/cli/options/config-file.ts';
-import { parseConfig } from '../../src/cli/options/config-text.ts';
-import { type SettingRow, settings } from '../../src/cli/options/settings.ts';
-import { usualView } from '../../src/model/view/view-options.ts';
+import { parseConfig } from '../../src/cli/options/parse-config.ts';
+import { type SettingDefinition, settings } from '../../src/cli/options/settings.ts';
+import { defaultViewSettings } from '../../src/model/view/view-options.ts';
 
 const { metafile } = await build({ ...bundleOptions, entryPoints: ['src/cli/main.ts'], write: false, metafile: true });
-const versions = await runtimeVersions();
+const versions = await readRuntimeVersions();
 
 test('as it is installed, the example of the config file sets nothing', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-example-'));
@@ -28,10 +28,12 @@ test('as it is installed, the example of the config file sets nothing', async ()
 
 test('the example config is valid when uncommented and has every key', () => {
   const config = parseConfig(configExample().replace(/^#(?=\w| {2})/gm, ''), 'config.yaml');
-  const missing = Object.values<SettingRow>(settings).filter(({ config: key }) => config.valueAt(key) === undefined);
+  const missing = Object.values<SettingDefinition>(settings).filter(
+    ({ config: key }) => config.getValue(key) === undefined,
+  );
   expect(missing).toEqual([]);
   expect(config.thresholds?.metrics?.walFsyncP99).toEqual({ warning: 0.01, critical: 0.5 });
-  expect(config.view).toEqual(usualView);
+  expect(config.view).toEqual(defaultViewSettings);
 });
 
 test('lists every component that Bun names, except those it only emulates', () => {
@@ -41,9 +43,9 @@ test('lists every component that Bun names, except those it only emulates', () =
 });
 
 test('the notices of the executable have Bun, the texts of its licences and every package', () => {
-  const notices = executableNotices(metafile, versions);
+  const notices = renderExecutableNotices(metafile, versions);
   for (const { name } of runtimeParts) expect(notices).toContain(`\n${name}`);
-  for (const { name, version } of bundledPackages(metafile)) expect(notices).toContain(`\n${name} ${version}, `);
+  for (const { name, version } of listBundledPackages(metafile)) expect(notices).toContain(`\n${name} ${version}, `);
   expect(notices).toMatch(/\nk8s\.io\/api v0\.\d+\.\d+, Apache-2\.0\n.*Copyright The Kubernetes Authors/s);
   expect(notices).toContain('GNU LIBRARY GENERAL PUBLIC LICENSE');
   expect(notices).toContain('GNU LESSER GENERAL PUBLIC LICENSE');
@@ -52,10 +54,12 @@ test('the notices of the executable have Bun, the texts of its licences and ever
 });
 
 test("the executable's SBOM is complete CycloneDX 1.6", async () => {
-  const bill = JSON.parse(await softwareBill(metafile, versions, { version: '1.2.3', date: new Date(0) }));
+  const bill = JSON.parse(await buildSbom(metafile, versions, { version: '1.2.3', date: new Date(0) }));
   expect(bill).toMatchObject({ bomFormat: 'CycloneDX', specVersion: '1.6' });
   expect(bill.metadata).toMatchObject({ timestamp: '1970-01-01T00:00:00.000Z', component: { version: '1.2.3' } });
   const names = bill.components.map(({ name }: { name: string }) => name);
-  expect(names).toHaveLength(runtimeParts.length + bundledPackages(metafile).length + bundledModules(metafile).length);
+  expect(names).toHaveLength(
+    runtimeParts.length + listBundledPackages(metafile).length + listBundledModules(metafile).length,
+  );
   expect(names).toEqual(expect.arrayContaining(['Bun', 'BoringSSL', 'react', 'undici', 'cborg', 'k8s.io/api']));
 });

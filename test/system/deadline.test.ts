@@ -1,26 +1,26 @@
 import { expect, test } from 'vitest';
-import { answerWithin, endsWithin } from '../../src/system/deadline.ts';
+import { awaitWithTimeout, waitAtMost } from '../../src/system/deadline.ts';
 
 const never = new Promise<never>(() => {});
 
 test('a call that answers in time is passed on, its error too', async () => {
-  expect(await answerWithin(Promise.resolve(7), 1000)).toBe(7);
-  await expect(answerWithin(Promise.reject(new Error('refused')), 1000)).rejects.toThrow('refused');
+  expect(await awaitWithTimeout(Promise.resolve(7), 1000)).toBe(7);
+  await expect(awaitWithTimeout(Promise.reject(new Error('refused')), 1000)).rejects.toThrow('refused');
 });
 
 test('a hung call does not block the caller', async () => {
-  await expect(answerWithin(never, 10)).rejects.toThrow('no response within 10 ms');
+  await expect(awaitWithTimeout(never, 10)).rejects.toThrow('no response within 10 ms');
 });
 
 test('a signal ends the wait, also one that fired before', async () => {
   const stopping = new AbortController();
-  const call = answerWithin(never, 60_000, stopping.signal);
+  const call = awaitWithTimeout(never, 60_000, stopping.signal);
   stopping.abort();
   await expect(call).rejects.toThrow('cancelled');
-  await expect(answerWithin(never, 60_000, stopping.signal)).rejects.toThrow('cancelled');
+  await expect(awaitWithTimeout(never, 60_000, stopping.signal)).rejects.toThrow('cancelled');
 });
 
 test('the non-throwing wait returns whether the work finished', async () => {
-  expect(await endsWithin(Promise.resolve(), 1000)).toBe(true);
-  expect(await endsWithin(never, 10)).toBe(false);
+  expect(await waitAtMost(Promise.resolve(), 1000)).toBe(true);
+  expect(await waitAtMost(never, 10)).toBe(false);
 });

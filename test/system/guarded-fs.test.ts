@@ -4,10 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { canBlockOn, runBlockingReads } from '../../src/system/guarded-fs/blocking-reads.ts';
 import { createCallQueue, HungError } from '../../src/system/guarded-fs/call-queue.ts';
 import { findFileSystem } from '../../src/system/guarded-fs/file-systems.ts';
-import { guardedFs } from '../../src/system/guarded-fs/guarded-fs.ts';
+import { canBlockOn, guardedFs, runBlockingReads } from '../../src/system/guarded-fs/guarded-fs.ts';
 import { startHelper } from '../../src/system/guarded-fs/helper-process.ts';
 
 const source = (path: string) => join(import.meta.dirname, '../../src', path);

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { addressesOf, lookUpWithin } from '../../src/system/host-addresses.ts';
+import { createDnsLookup, resolveHostName } from '../../src/system/host-addresses.ts';
 import { type NameAnswer, startNameServer } from '../lab/name-server.ts';
 import { onBun } from '../lab/runtime.ts';
 
@@ -28,19 +28,19 @@ async function openSources(names: Readonly<Record<string, NameAnswer>>, hosts = 
   const [hostsFile, resolvFile] = [join(directory, 'hosts'), join(directory, 'resolv.conf')];
   writeFileSync(hostsFile, hosts);
   writeFileSync(resolvFile, resolv);
-  return { sources: { hostsFile, resolvFile, servers: [server.at] }, server };
+  return { sources: { hostsFile, resolvFile, servers: [server.address] }, server };
 }
 
 const minute = 60_000;
 
 test('names without an answer delay no other name, and the system is not asked for them', async () => {
   const { sources, server } = await openSources({ 'a.lab': 'never', 'b.lab': 'never', 'c.lab': ['10.0.0.3'] });
-  const silent = ['a.lab', 'b.lab'].map((name) => addressesOf(name, 1000, sources));
+  const silent = ['a.lab', 'b.lab'].map((name) => resolveHostName(name, 1000, sources));
   const ended = Promise.allSettled(silent);
-  expect(await addressesOf('localhost', minute, sources)).toContainEqual({ address: '127.0.0.1', family: 4 });
-  expect(await addressesOf('c.lab', minute, sources)).toEqual([{ address: '10.0.0.3', family: 4 }]);
+  expect(await resolveHostName('localhost', minute, sources)).toContainEqual({ address: '127.0.0.1', family: 4 });
+  expect(await resolveHostName('c.lab', minute, sources)).toEqual([{ address: '10.0.0.3', family: 4 }]);
   expect((await ended).map((one) => one.status === 'rejected' && one.reason.code)).toEqual(['ETIMEOUT', 'ETIMEOUT']);
-  expect(server.asked).toContain('a.lab');
+  expect(server.queriedNames).toContain('a.lab');
   expect(system).not.toHaveBeenCalled();
 });
 
@@ -51,10 +51,10 @@ test('the hosts file comes first, whatever the name servers do', async () => {
     { address: '10.0.0.1', family: 4 },
     { address: 'fd00::1', family: 6 },
   ];
-  expect(await addressesOf('cp-1', minute, sources)).toEqual(both);
-  expect(await addressesOf('localhost', minute, sources)).toEqual([{ address: '10.0.0.9', family: 4 }]);
-  expect(await addressesOf('fd00::7', minute, sources)).toEqual([{ address: 'fd00::7', family: 6 }]);
-  expect(server.asked).toEqual([]);
+  expect(await resolveHostName('cp-1', minute, sources)).toEqual(both);
+  expect(await resolveHostName('localhost', minute, sources)).toEqual([{ address: '10.0.0.9', family: 4 }]);
+  expect(await resolveHostName('fd00::7', minute, sources)).toEqual([{ address: 'fd00::7', family: 6 }]);
+  expect(server.queriedNames).toEqual([]);
 });
 
 test.each([
@@ -64,30 +64,30 @@ test.each([
   ['search one.lab two.lab', 'etcd-0.etcd.', ['etcd-0.etcd']],
 ])('with %j the name %s is asked for as %j', async (resolv, name, names) => {
   const { sources, server } = await openSources({ 'etcd-0.etcd.two.lab': ['10.0.0.2'] }, '', resolv);
-  await addressesOf(name, minute, sources).catch(() => undefined);
-  expect([...new Set(server.asked)]).toEqual(names);
+  await resolveHostName(name, minute, sources).catch(() => undefined);
+  expect([...new Set(server.queriedNames)]).toEqual(names);
 });
 
 test.skipIf(onBun)('for a name that no server knows the system is asked, once', async () => {
   const { sources } = await openSources({});
   system.mockResolvedValueOnce([{ address: '10.0.0.7', family: 4 }] as never);
-  const found = await Promise.all([1, 2, 3].map(() => addressesOf('printer', minute, sources)));
+  const found = await Promise.all([1, 2, 3].map(() => resolveHostName('printer', minute, sources)));
   expect(found.flat()).toEqual(Array.from({ length: 3 }, () => ({ address: '10.0.0.7', family: 4 })));
   expect(system).toHaveBeenCalledTimes(1);
-  await expect(addressesOf('nobody', minute, sources)).rejects.toMatchObject({ code: 'ENOTFOUND' });
+  await expect(resolveHostName('nobody', minute, sources)).rejects.toMatchObject({ code: 'ENOTFOUND' });
 });
 
 test('the host’s own name has its addresses also while no name server answers', async () => {
   const own = hostname().toLowerCase();
   const { sources } = await openSources({ [own]: 'never' });
-  expect((await addressesOf(hostname(), 300, sources)).length).toBeGreaterThan(0);
+  expect((await resolveHostName(hostname(), 300, sources)).length).toBeGreaterThan(0);
 });
 
 test('a socket gets one address or all, of the family that it wants', async () => {
   const { sources } = await openSources({}, '10.0.0.1 a\nfd00::1 a\n');
-  const ask = (options: Parameters<ReturnType<typeof lookUpWithin>>[1]) =>
+  const ask = (options: Parameters<ReturnType<typeof createDnsLookup>>[1]) =>
     new Promise((resolve) =>
-      lookUpWithin(minute, sources)('a', options, (error, found, family) => resolve(error?.code ?? [found, family])),
+      createDnsLookup(minute, sources)('a', options, (error, found, family) => resolve(error?.code ?? [found, family])),
     );
   expect(await ask({})).toEqual(['10.0.0.1', 4]);
   expect(await ask({ family: 6 })).toEqual(['fd00::1', 6]);

@@ -3,8 +3,8 @@ import { mkdtempSync, renameSync, rmSync, truncateSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { bytesIn } from '../../src/system/named-file.ts';
-import { readRegular } from '../../src/system/regular-file.ts';
+import { readCredentialFile } from '../../src/system/credential-file.ts';
+import { readRegularFile } from '../../src/system/regular-file.ts';
 import { watchFiles } from '../../src/system/watched-files.ts';
 import { runProgram } from '../cli/program.ts';
 
@@ -20,17 +20,18 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 test('only regular files up to 16 MiB are read', () => {
   const file = join(directory, 'file');
   writeFileSync(file, 'text');
-  expect(readRegular(file).toString()).toBe('text');
-  expect(readRegular('/dev/null')).toHaveLength(0);
+  expect(readRegularFile(file).toString()).toBe('text');
+  expect(readRegularFile('/dev/null')).toHaveLength(0);
   truncateSync(file, 1 << 30);
-  expect(() => readRegular(file)).toThrow(`${file} is larger than 16 MiB`);
-  for (const other of [pipe, '/dev/zero']) expect(() => readRegular(other)).toThrow(`${other} is not a regular file`);
+  expect(() => readRegularFile(file)).toThrow(`${file} is larger than 16 MiB`);
+  for (const other of [pipe, '/dev/zero'])
+    expect(() => readRegularFile(other)).toThrow(`${other} is not a regular file`);
 });
 
 test('when a pipe replaces a watched key, the last good key stays in use', () => {
   const key = join(directory, 'key');
   writeFileSync(key, 'good');
-  const watched = watchFiles([key], () => String(bytesIn({ path: key })));
+  const watched = watchFiles([key], () => String(readCredentialFile({ path: key })));
   renameSync(pipe, key);
   expect([watched.refresh(), watched.current()]).toEqual([false, 'good']);
   expect(watched.problem()).toBe(`cannot read ${key}: it is not a regular file`);

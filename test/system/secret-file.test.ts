@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { readDaemonToken, readSecret } from '../../src/system/secret-file.ts';
-import { savedTexts } from '../lab/saved-as.ts';
+import { readDaemonToken, readSecret } from '../../src/system/credential-file.ts';
+import { textEncoders } from '../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-secret-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -14,7 +14,7 @@ function file(content: Buffer | string) {
   return { path: join(directory, 'token'), from: '--token-file' };
 }
 
-test.each(Object.entries(savedTexts))('a token and a password are read from %s', (_, save) => {
+test.each(Object.entries(textEncoders))('a token and a password are read from %s', (_, save) => {
   expect(readDaemonToken(file(save(' hidden-0123\u00a0\n\n')))).toBe('hidden-0123');
   expect(readSecret(file(save('two words, gr\u00fcn\n')), 'password')).toBe('two words, gr\u00fcn');
 });

@@ -1,7 +1,7 @@
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import { metricPagesOf } from '../../src/model/metrics/families.ts';
+import { buildMetricPages } from '../../src/model/metrics/families.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
-import { errorLine } from '../../src/text/errors.ts';
+import { formatErrorLine } from '../../src/text/errors.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { runScreen } from '../../src/ui/run.tsx';
 
@@ -59,15 +59,15 @@ const host: Host = {
   toggleRecording: () => Promise.reject(new Error('the disk is full')),
   async *runDiagnostic() {},
   watchMetricPages: () => () => undefined,
-  metricPages: () => metricPagesOf([], new Map(), []),
-  whyNoActions: 'no action is allowed here',
+  metricPages: () => buildMetricPages([], new Map(), []),
+  actionsDisabledReason: 'no action is allowed here',
   async *runAction() {},
 };
 
 try {
   await runScreen(host, { look: { glyphs: 'block', colors: '16' }, keys: true, alternateScreen: true });
 } catch (error) {
-  process.stderr.write(errorLine(error));
+  process.stderr.write(formatErrorLine(error));
   process.exitCode = 3;
 }
 process.exit();

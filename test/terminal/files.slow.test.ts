@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { copyProgram } from '../cli/program.ts';
-import { refusedUrl, startSilentTcp } from '../lab/hostile-tcp.ts';
+import { pickRefusedUrl, startSilentTcp } from '../lab/hostile-tcp.ts';
 import { pressAll, without } from './press.ts';
 import { heldOn, showsEnd, showsHelp, stateOn } from './screen-words.ts';
 import { openTerminal } from './terminal.ts';
@@ -95,7 +95,7 @@ test('where no file can be written y copies all the same, and o says why it cann
 
 test('keys of a live session act while the endpoint refuses', async () => {
   const cwd = temporaryDirectory();
-  const terminal = await openTop(['--endpoints', await refusedUrl()], { ...wide, cwd });
+  const terminal = await openTop(['--endpoints', await pickRefusedUrl()], { ...wide, cwd });
   await terminal.until((screen) => /REFUSED|refused/.test(screen), 'that it is refused');
   await pressAll(terminal, [
     ['+', /interval 5 s/],

@@ -2,7 +2,7 @@ import { createServer } from 'node:tls';
 import xterm from '@xterm/headless';
 import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { createAuthority, serverCertificate } from '../lab/certificates.ts';
+import { createAuthority, issueServerCert } from '../lab/certificates.ts';
 import { startFakeGrpc } from '../lab/hostile-grpc.ts';
 import { listen } from '../lab/listen.ts';
 import { hostile, hostileRecording } from './hostile-recording.ts';
@@ -95,7 +95,7 @@ const speakers: Readonly<Record<string, () => Promise<{ readonly url: string; re
     },
     'a TLS certificate': async () => {
       const authority = await createAuthority('told: \x1b[2Jgone \u009b2J \u2066isolated');
-      const { cert, key } = await serverCertificate(authority, {
+      const { cert, key } = await issueServerCert(authority, {
         commonName: 'told: \x1b[31mred \u202eright to left \u200b',
       });
       return listen(createServer({ cert, key }), 'https');

@@ -1,4 +1,4 @@
-import { badgeWords } from '../../src/model/summary/badge-row.ts';
+import { badgeWords } from '../../src/model/summary/state-definition.ts';
 import type { Cell, Terminal } from './terminal.ts';
 
 /*

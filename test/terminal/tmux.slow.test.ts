@@ -24,9 +24,9 @@ async function startTmux() {
   });
   const screen = () => tmux('capture-pane', '-p', '-t', 'top').replace(/\n$/, '');
   const shows = (what: RegExp | ((screen: string) => boolean)) =>
-    eventually(() => (what instanceof RegExp ? what.test(screen()) : what(screen())), { what: `${what}` });
+    eventually(() => (what instanceof RegExp ? what.test(screen()) : what(screen())), { label: `${what}` });
   const flags = () => tmux('display-message', '-p', '-t', 'top', '#{alternate_on} #{cursor_flag} #{wrap_flag}').trim();
-  const isLeft = (wanted: string) => eventually(() => flags() === wanted, { what: `the terminal as ${wanted}` });
+  const isLeft = (wanted: string) => eventually(() => flags() === wanted, { label: `the terminal as ${wanted}` });
 
   tmux(
     'new-session',
@@ -74,7 +74,7 @@ test('in tmux: a light pane gets the light theme, y fills the paste buffer, and 
   startTop();
   await shows((text) => showsEnd(text) && showsFrame(text));
   await eventually(() => tmux('capture-pane', '-e', '-p', '-t', 'top').includes('38;5;130m'), {
-    what: 'the light theme',
+    label: 'the light theme',
   });
   tmux('send-keys', '-t', 'top', 'y');
   await shows(/copied to the tmux buffer/);

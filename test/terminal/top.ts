@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import { clockTime } from '../../src/model/basics/clock.ts';
+import { formatClock } from '../../src/util/time.ts';
 import { programCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
 import { openProgram } from './program.ts';
@@ -49,12 +49,12 @@ export const quickly = (recording: string): string[] => ['--replay', recording, 
 export async function endOf(recording: string): Promise<string> {
   let last = 0;
   for await (const { at } of readSamples(recording)) last = at;
-  return clockTime(last);
+  return formatClock(last);
 }
 
 /** Waits until a child of `pid` runs the program, and returns its process id. */
 export function programUnder(pid: number): Promise<number> {
-  return eventually(() => childOf(pid), { what: 'the program under the shell' });
+  return eventually(() => childOf(pid), { label: 'the program under the shell' });
 }
 
 function ofThisTest(terminal: Terminal): Terminal {

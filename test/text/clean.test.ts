@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clean, cleanAscii } from '../../src/text/clean.ts';
-import { width } from '../../src/text/width.ts';
+import { measureWidth } from '../../src/text/width.ts';
 
 test.each([
   ['cp-1', 'cp-1'],
@@ -41,7 +41,7 @@ test('an ASCII terminal gets printable ASCII, one column per character', () => {
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const shown = cleanAscii(text);
       expect(shown).toMatch(/^[\x20-\x7e]*$/);
-      expect(width(shown)).toBe(shown.length);
+      expect(measureWidth(shown)).toBe(shown.length);
     }),
   );
 });
@@ -50,5 +50,5 @@ test('no other file marks text as printable', () => {
   const claims = globSync('src/**/*.{ts,tsx}').filter((file) =>
     readFileSync(file, 'utf8').includes('as PrintableText'),
   );
-  expect(claims.sort()).toEqual(['src/report/report-colours.ts', 'src/text/clean.ts']);
+  expect(claims.sort()).toEqual(['src/report/colorize.ts', 'src/text/clean.ts']);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { clean, withoutSecrets } from '../../src/text/clean.ts';
-import { longestText, shorten } from '../../src/text/shorten.ts';
+import { clean, redactUrls } from '../../src/text/clean.ts';
+import { maxTextLength, shorten } from '../../src/text/shorten.ts';
 import { measureCpuSeconds } from '../cpu-time.ts';
 
 /** Texts that make a pattern look at the same characters again and again. */
@@ -22,7 +22,7 @@ describe.each(Object.entries(shapes))('a long text of %s', (_, piece) => {
     const run = piece.repeat(length / piece.length);
     // Behind a URL, and alone.
     for (const text of [run, `é http://a?${run}é`, `${run}!`]) {
-      const seconds = measureCpuSeconds(() => withoutSecrets(clean(text)) + withoutSecrets(text));
+      const seconds = measureCpuSeconds(() => redactUrls(clean(text)) + redactUrls(text));
       if (seconds > length / 60_000) throw new Error(`took ${seconds} s of CPU time`);
     }
   });
@@ -30,9 +30,9 @@ describe.each(Object.entries(shapes))('a long text of %s', (_, piece) => {
 
 test('incoming text is truncated to a stated length, with a marker', () => {
   const name = 'm'.repeat(60_000);
-  expect(shorten(name)).toHaveLength(longestText);
+  expect(shorten(name)).toHaveLength(maxTextLength);
   expect(shorten(name)).toMatch(/^m+\.\.\. \(60000 characters\)$/);
   expect(shorten(shorten(name))).toBe(shorten(name));
-  expect(shorten('m'.repeat(longestText))).toBe('m'.repeat(longestText));
+  expect(shorten('m'.repeat(maxTextLength))).toBe('m'.repeat(maxTextLength));
   expect(shorten('\u{1f600}'.repeat(1000)).isWellFormed()).toBe(true);
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clean } from '../../src/text/clean.ts';
-import { fit, width } from '../../src/text/width.ts';
+import { fitText, measureWidth } from '../../src/text/width.ts';
 
 test.each([
   ['cp-1', 4],
@@ -12,15 +12,15 @@ test.each([
   ['😀', 2],
   ['✅', 2],
 ])('%s takes %i columns', (text, columns) => {
-  expect(width(text)).toBe(columns);
+  expect(measureWidth(text)).toBe(columns);
 });
 
 test('a text is cut at a whole character and says that it was cut', () => {
-  expect(fit('control-plane-1', 8)).toBe('control~');
-  expect(fit('日本語', 4)).toBe('日~ ');
-  expect(fit('cp', 4, 'right')).toBe('  cp');
-  expect(fit('cp-1', 0)).toBe('');
-  expect(fit('cp-1', 3, 'left', '')).toBe('cp-');
+  expect(fitText('control-plane-1', 8)).toBe('control~');
+  expect(fitText('日本語', 4)).toBe('日~ ');
+  expect(fitText('cp', 4, 'right')).toBe('  cp');
+  expect(fitText('cp-1', 0)).toBe('');
+  expect(fitText('cp-1', 3, 'left', '')).toBe('cp-');
 });
 
 test('fit fills exactly its columns with any cleaned text', () => {
@@ -30,7 +30,7 @@ test('fit fills exactly its columns with any cleaned text', () => {
       fc.integer({ min: 0, max: 60 }),
       fc.constantFrom('', '~', '…'),
       (text, columns, mark) => {
-        expect(width(fit(clean(text), columns, 'left', mark))).toBe(columns);
+        expect(measureWidth(fitText(clean(text), columns, 'left', mark))).toBe(columns);
       },
     ),
     { numRuns: 2000 },

@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { planDefragmentation } from '../../src/model/actions/defrag.ts';
 import { type ActionEvent, concludeAction, type StepOutcome } from '../../src/model/actions/outcome.ts';
 import { type ActionPlan, isPlan } from '../../src/model/actions/plan.ts';
-import type { Ask } from '../../src/model/basics/consent.ts';
-import { ownActionOf } from '../../src/model/basics/step.ts';
-import { commandsFor } from '../../src/model/commands/commands.ts';
-import { actionLines } from '../../src/ui/overlays/actions.ts';
+import { createCommands } from '../../src/model/commands/commands.ts';
+import type { AskUser } from '../../src/model/core/consent.ts';
+import { findSuggestedAction } from '../../src/model/core/step.ts';
+import { drawActionRun } from '../../src/ui/overlays/actions.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { clusterView, memberView } from '../model/views.ts';
 import { overlayStage } from './overlays/stage.ts';
@@ -22,7 +22,7 @@ const plan = planDefragmentation(clusterView(members), {
 const settled = () => new Promise((resolve) => setTimeout(resolve));
 const outcome: StepOutcome = {
   step: plan.steps[0] ?? { kind: 'compact' },
-  how: 'done',
+  status: 'done',
   text: 'compacted to revision 7',
 };
 
@@ -31,11 +31,11 @@ function acting() {
   const asked: string[] = [];
   let go = () => {};
   const screen = screenOf({
-    whyNoActions: undefined,
-    async *runAction(id, member, signal, ask: Ask): AsyncGenerator<ActionEvent> {
+    actionsDisabledReason: undefined,
+    async *runAction(id, member, signal, ask: AskUser): AsyncGenerator<ActionEvent> {
       asked.push(`${id} ${member ?? ''}`.trim());
       yield { kind: 'planned', planned: plan };
-      const agrees = await ask({ text: 'Defragment.', confirm: { word: '9c1f', what: 'the id' } });
+      const agrees = await ask({ text: 'Defragment.', confirm: { word: '9c1f', description: 'the id' } });
       asked.push(agrees ? 'agreed' : 'declined');
       if (!agrees) return;
       yield { kind: 'progress', text: 'defragmenting cp-2: 3s' };
@@ -43,8 +43,11 @@ function acting() {
         go = resolve;
       });
       yield { kind: 'step', outcome };
-      const left = signal.aborted ? plan.steps.slice(1) : [];
-      yield { kind: 'result', result: concludeAction(plan, { outcomes: [outcome], left, cancelled: signal.aborted }) };
+      const remaining = signal.aborted ? plan.steps.slice(1) : [];
+      yield {
+        kind: 'result',
+        result: concludeAction(plan, { outcomes: [outcome], remaining, cancelled: signal.aborted }),
+      };
     },
   });
   return { ...screen, asked, go: () => go(), footer: () => screen.screen.frame() };
@@ -52,7 +55,7 @@ function acting() {
 
 describe('an action on the cluster', () => {
   test('is not allowed without the flag, and its key says how to allow it', () => {
-    const { press } = screenOf({ whyNoActions: 'start etcdoc top with --allow-actions' });
+    const { press } = screenOf({ actionsDisabledReason: 'start etcdoc top with --allow-actions' });
     expect(press('X')).toMatchObject({
       overlay: { kind: 'none' },
       message: { text: 'X: start etcdoc top with --allow-actions' },
@@ -87,7 +90,7 @@ describe('an action on the cluster', () => {
     expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, actionRun: { running: true } });
     go();
     await settled();
-    expect(press().actionRun).toMatchObject({ running: false, outcomes: [outcome], result: { how: 'done' } });
+    expect(press().actionRun).toMatchObject({ running: false, outcomes: [outcome], result: { status: 'done' } });
   });
 
   test('is canceled by Esc at the prompt', async () => {
@@ -108,17 +111,20 @@ describe('an action on the cluster', () => {
     screen.close();
     go();
     await settled();
-    expect(screen.frame().state.actionRun?.result).toMatchObject({ how: 'cancelled', left: plan.steps.slice(1) });
+    expect(screen.frame().state.actionRun?.result).toMatchObject({
+      status: 'cancelled',
+      remaining: plan.steps.slice(1),
+    });
   });
 });
 
 test('the key runs the action that the first step offers', () => {
-  const { moveLeader, etcdctl, rescue } = commandsFor(undefined);
+  const { moveLeader, etcdctl, rescue } = createCommands(undefined);
   const [, other] = members;
   if (other === undefined) throw new Error('there is another member');
-  expect(ownActionOf(['look at the disk', moveLeader(other)])).toEqual({ id: 'move-leader', member: other.id });
-  expect(ownActionOf([rescue('frees space on'), moveLeader(other)])).toEqual({ id: 'rescue' });
-  expect(ownActionOf(['look at the disk', etcdctl(other, 'member remove', '8e9e')])).toBeUndefined();
+  expect(findSuggestedAction(['look at the disk', moveLeader(other)])).toEqual({ id: 'move-leader', member: other.id });
+  expect(findSuggestedAction([rescue('frees space on'), moveLeader(other)])).toEqual({ id: 'rescue' });
+  expect(findSuggestedAction(['look at the disk', etcdctl(other, 'member remove', '8e9e')])).toBeUndefined();
 });
 
 test('the action page fills its area exactly for any member name', () => {
@@ -130,10 +136,10 @@ test('the action page fills its area exactly for any member name', () => {
       fc.string({ unit: 'binary', maxLength: 60 }),
       fc.boolean(),
       (columns, rows, text, asks) => {
-        const question = asks ? { text, confirm: { word: text, what: text } } : undefined;
+        const question = asks ? { text, confirm: { word: text, description: text } } : undefined;
         const outcomes = [
           { ...outcome, text },
-          { ...outcome, how: 'failed' as const, text },
+          { ...outcome, status: 'failed' as const, text },
         ];
         const planned = { ...plan, title: text, skipped: [text] };
         const actionRun = {
@@ -151,7 +157,7 @@ test('the action page fills its area exactly for any member name', () => {
           rows,
           state: { ...initialState, overlay: { kind: 'actionRun' }, actionRun },
         });
-        const lines = actionLines(props);
+        const lines = drawActionRun(props);
         expect(wrongSizes(lines, props)).toEqual([]);
         expect(textOf(lines).join('')).not.toMatch(/\p{C}/u);
       },

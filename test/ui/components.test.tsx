@@ -7,7 +7,7 @@ import { Plot } from '../../src/ui/charts/line-chart.tsx';
 import { Strips } from '../../src/ui/charts/strip-chart.tsx';
 import { TimeAxis } from '../../src/ui/charts/time-axis.tsx';
 import { Dashboard } from '../../src/ui/dashboard.tsx';
-import { frameOf } from '../../src/ui/frame.ts';
+import { buildFrame } from '../../src/ui/frame.ts';
 import { Header } from '../../src/ui/header/header.tsx';
 import { Members } from '../../src/ui/members/members.tsx';
 import { Alerts } from '../../src/ui/panes/alerts.tsx';
@@ -33,7 +33,7 @@ function mount() {
   for (const sample of samples.slice(0, -4)) monitor.push(sample);
   const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
   const tree = (state: Partial<UiState>) => (
-    <Dashboard frame={frameOf(host, { ...initialState, ...state }, colorLook, 100, 40)} />
+    <Dashboard frame={buildFrame(host, { ...initialState, ...state }, colorLook, 100, 40)} />
   );
   const { rerender, unmount } = render(tree({}));
   onTestFinished(unmount);
@@ -49,7 +49,7 @@ function mount() {
 test('a key renders only the panes that it changes', () => {
   const next = mount();
   expect(next({})).toEqual([]);
-  expect(next({ overlay: { kind: 'prompt', ask: 'mark', text: 'a' } })).toEqual(['Footer']);
+  expect(next({ overlay: { kind: 'prompt', purpose: 'mark', text: 'a' } })).toEqual(['Footer']);
   expect(next({ selected: samples[0]?.members[0]?.id })).toEqual(['Members', 'Footer']);
 });
 

@@ -2,23 +2,23 @@ import { stripVTControlCharacters } from 'node:util';
 import { renderToString } from 'ink';
 import { createElement, type ReactElement } from 'react';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { Dashboard, plainText } from '../../src/ui/dashboard.tsx';
-import { type Frame, frameOf } from '../../src/ui/frame.ts';
+import { Dashboard, renderScreenText } from '../../src/ui/dashboard.tsx';
+import { buildFrame, type Frame } from '../../src/ui/frame.ts';
 import type { Host } from '../../src/ui/host.ts';
-import type { Look, Tone } from '../../src/ui/pane.ts';
+import type { TerminalLook, Tone } from '../../src/ui/pane.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { paintLine } from '../../src/ui/theme.ts';
 import { span } from '../../src/ui/widgets/row.ts';
 import { hostOf } from './host.ts';
 import { monitorOf } from './shown-monitor.ts';
 
-export const plainLook: Look = { glyphs: 'ascii', colors: 'none' };
-export const colorLook: Look = { glyphs: 'block', colors: '256' };
+export const plainLook: TerminalLook = { glyphs: 'ascii', colors: 'none' };
+export const colorLook: TerminalLook = { glyphs: 'block', colors: '256' };
 
 type Given = {
   readonly columns?: number;
   readonly rows?: number;
-  readonly look?: Look;
+  readonly look?: TerminalLook;
   readonly state?: Partial<UiState>;
   readonly host?: Partial<Host>;
   /** What was seen before. */
@@ -29,11 +29,12 @@ type Given = {
 export function frameAt(view: ClusterView | undefined, given: Given = {}): Frame {
   const { columns = 80, rows = 24, look = plainLook, state, host, before = [] } = given;
   const monitor = monitorOf(view === undefined ? [] : [...before, view]);
-  return frameOf(hostOf(monitor, host).host, { ...initialState, ...state }, look, columns, rows);
+  return buildFrame(hostOf(monitor, host).host, { ...initialState, ...state }, look, columns, rows);
 }
 
 /** What a person reads: the lines without the blanks at their ends. */
-export const seen = (view: ClusterView | undefined, given: Given = {}): string => plainText(frameAt(view, given));
+export const seen = (view: ClusterView | undefined, given: Given = {}): string =>
+  renderScreenText(frameAt(view, given));
 
 /** Returns the screen with its escape sequences. */
 export const painted = (frame: Frame): string =>

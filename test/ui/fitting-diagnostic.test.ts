@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
-import { diagnosticForHappening, diagnosticForView } from '../../src/model/summary/fitting-diagnostic.ts';
+import { suggestDiagnostic, suggestEntryDiagnostic } from '../../src/model/summary/problems.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { plainText } from '../../src/ui/dashboard.tsx';
-import { diagnosticLetters } from '../../src/ui/keys/diagnostic-keys.ts';
+import { renderScreenText } from '../../src/ui/dashboard.tsx';
+import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
 import { playTo } from './replay/replay.ts';
 import { screenOf } from './screen-of.ts';
 
@@ -28,7 +28,7 @@ async function live(recording: string, seconds: number, offered = diagnostics) {
   });
   const seenAfter = (...keys: string[]) => {
     press(...keys);
-    return plainText(screen.frame());
+    return renderScreenText(screen.frame());
   };
   return { seenAfter, started };
 }
@@ -41,8 +41,8 @@ test.each([
   ['../incidents/large-reads', 18, 'clients'],
 ])('%s after %i s is explained by %s', async (recording, seconds, id) => {
   const view = await viewOf(recording, seconds);
-  const breaches = (view.happenings ?? []).flatMap((one) => diagnosticForHappening(one, view)?.id ?? []);
-  expect([diagnosticForView(view)?.id, ...breaches]).toEqual([id, id]);
+  const breaches = (view.timeline ?? []).flatMap((one) => suggestEntryDiagnostic(one, view)?.id ?? []);
+  expect([suggestDiagnostic(view)?.id, ...breaches]).toEqual([id, id]);
 });
 
 describe('D', () => {

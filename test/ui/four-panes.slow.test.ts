@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { galleryFaults } from '../../scripts/faults/catalogue.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
-import { diagnosisOf } from '../../src/model/summary/diagnosis.ts';
-import { plainText } from '../../src/ui/dashboard.tsx';
-import { frameOf } from '../../src/ui/frame.ts';
+import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
+import { renderScreenText } from '../../src/ui/dashboard.tsx';
+import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { listMissingPanes } from '../terminal/screen-words.ts';
 import { colorLook } from './drawn.ts';
@@ -36,8 +36,8 @@ const recordings = [
 function checkScreens(monitor: Monitor): void {
   const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0, endpoints: [] });
   for (const [columns, rows] of sizes) {
-    const frame = frameOf(host, initialState, colorLook, columns, rows);
-    const screen = plainText(frame);
+    const frame = buildFrame(host, initialState, colorLook, columns, rows);
+    const screen = renderScreenText(frame);
     const lines = screen.split('\n');
     expect(listMissingPanes(screen), screen).toEqual([]);
     expect(lines, screen).toHaveLength(rows);
@@ -54,7 +54,7 @@ describe.each(recordings)('%s', (recording) => {
     const states = new Set<string>();
     for await (const sample of readSamples(fixture(recording))) {
       const view = monitor.push(sample);
-      const { badge, goOn } = diagnosisOf(view);
+      const { badge, goOn } = getDiagnosis(view);
       const state = [badge.word, goOn?.word, view.causes[0]?.cause, view.members.length].join();
       if (states.has(state)) continue;
       states.add(state);

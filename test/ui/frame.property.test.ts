@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { width } from '../../src/text/width.ts';
+import { measureWidth } from '../../src/text/width.ts';
 import type { Frame } from '../../src/ui/frame.ts';
-import type { Look } from '../../src/ui/pane.ts';
-import { panes } from '../../src/ui/panes/panes.ts';
+import { panes, type TerminalLook } from '../../src/ui/pane.ts';
 import type { UiState } from '../../src/ui/state.ts';
 import { causeOf } from '../model/cause-of.ts';
 import { at, breach, clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
@@ -43,7 +42,7 @@ const views: fc.Arbitrary<ClusterView> = fc
             version: text(index + 2),
             role: index === 0 ? 'leader' : 'follower',
             readings: readingsOf({ walFsyncP99: numbers[index % 5], quotaUsedRatio: numbers[(index + 1) % 5] }),
-            ...(index % 2 ? { trouble: text(index + 3), access: 'api-only' } : {}),
+            ...(index % 2 ? { problem: text(index + 3), access: 'api-only' } : {}),
           }),
     );
     const sick = rows.slice(0, troubles).map((member) => breach(member, 'walFsyncP99', 20));
@@ -74,7 +73,7 @@ const overlays: readonly UiState['overlay'][] = [
   { kind: 'diagnostics', cursor: 0 },
   { kind: 'diagnostic', id: 'x', events: [], running: true, question: 'It writes \u001b[2J 10M. '.repeat(20) },
   { kind: 'diagnostic', id: 'x', events: [{ kind: 'progress', done: 1, total: 0, text: '\u001b[2J' }], running: true },
-  { kind: 'prompt', ask: 'mark', text: 'x' },
+  { kind: 'prompt', purpose: 'mark', text: 'x' },
 ];
 
 const given = fc.record({
@@ -86,7 +85,7 @@ const given = fc.record({
   zoomed: fc.boolean(),
   filter: hostile,
   overlayScroll: fc.integer({ min: -5, max: 500 }),
-  glyphs: fc.constantFrom<Look['glyphs']>('ascii', 'block'),
+  glyphs: fc.constantFrom<TerminalLook['glyphs']>('ascii', 'block'),
   message: fc.option(hostile),
 });
 
@@ -106,7 +105,7 @@ test('a frame fits its terminal, no pane fails, and untrusted text injects no co
       expect(lines).toHaveLength(frame.rows);
       for (const line of lines) {
         expect(line).not.toMatch(/[\p{C}\p{Zl}\p{Zp}]|cannot be shown:/u);
-        expect(width(line)).toBeLessThanOrEqual(frame.columns);
+        expect(measureWidth(line)).toBeLessThanOrEqual(frame.columns);
         if (frame.look.glyphs === 'ascii') expect(line).toMatch(/^[\x20-\x7e]*$/);
       }
       if (frame.layout && parts.message === null && parts.overlay.kind === 'none')

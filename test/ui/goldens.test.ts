@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { plainText } from '../../src/ui/dashboard.tsx';
-import { frameOf } from '../../src/ui/frame.ts';
+import { renderScreenText } from '../../src/ui/dashboard.tsx';
+import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { hostOf } from './host.ts';
 import { scenarios } from './scenarios.ts';
@@ -21,8 +21,8 @@ const cases = Object.entries(scenarios).flatMap(([name, view]) =>
 describe('frames match the golden files (update with npm run goldens)', () => {
   test.each(cases)('$name $columns x $rows', async ({ name, view, columns, rows }) => {
     const { host } = hostOf(monitorOf([view]));
-    const frame = frameOf(host, initialState, { glyphs: 'ascii', colors: 'none' }, columns, rows);
-    const drawn = `${plainText(frame)}\n`;
+    const frame = buildFrame(host, initialState, { glyphs: 'ascii', colors: 'none' }, columns, rows);
+    const drawn = `${renderScreenText(frame)}\n`;
     await expect(drawn).toMatchFileSnapshot(`goldens/${name}-${columns}x${rows}.txt`);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import type { FrameFacts } from '../../src/ui/header/freshness.ts';
-import { headerLines, selectHeader } from '../../src/ui/header/header.tsx';
+import { drawHeader, selectHeader } from '../../src/ui/header/header.tsx';
 import type { Line } from '../../src/ui/pane.ts';
 import { at, clusterView, memberView } from '../model/views.ts';
 import { frameAt, seen } from './drawn.ts';
@@ -17,7 +17,7 @@ const textOf = (line: Line | undefined) => (line ?? []).map(({ text }) => text).
 
 function header(view: ClusterView, columns = 80, facts: Partial<FrameFacts> = {}): readonly Line[] {
   const frame = frameAt(view, { columns });
-  return headerLines(selectHeader({ ...frame.context, rows: 3 }, { ...frame.facts, ...facts }));
+  return drawHeader(selectHeader({ ...frame.context, rows: 3 }, { ...frame.facts, ...facts }));
 }
 
 describe('the right end of line 1', () => {

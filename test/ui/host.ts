@@ -1,4 +1,4 @@
-import { metricPagesOf } from '../../src/model/metrics/families.ts';
+import { buildMetricPages } from '../../src/model/metrics/families.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { at } from '../model/views.ts';
@@ -31,8 +31,8 @@ export function hostOf(monitor: Monitor, given: Partial<Host> = {}): RecordedHos
     diagnostics: [],
     async *runDiagnostic() {},
     watchMetricPages: () => () => undefined,
-    metricPages: () => metricPagesOf([], new Map(), []),
-    whyNoActions: 'no action is allowed here',
+    metricPages: () => buildMetricPages([], new Map(), []),
+    actionsDisabledReason: 'no action is allowed here',
     async *runAction() {},
     ...given,
   };

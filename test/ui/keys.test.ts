@@ -1,7 +1,7 @@
 import type { Key } from 'ink';
 import { describe, expect, test } from 'vitest';
-import { keyNames, typedBy } from '../../src/ui/keys/key-names.ts';
-import { keymap, keyRows, rowOf, shownKey } from '../../src/ui/keys/keymap.ts';
+import { findKeyBinding, formatKeyName, keymap, listKeyHelp } from '../../src/ui/keys/keymap.ts';
+import { parseKeyNames, toTypedCharacter } from '../../src/ui/keys/terminal-input.ts';
 
 const noKey: Key = {
   upArrow: false,
@@ -44,17 +44,17 @@ describe('input becomes key names', () => {
     ['q', { eventType: 'release' }, []],
     ['', {}, ['unknown']],
   ])('%j %j', (input, key, names) => {
-    expect(keyNames(input, { ...noKey, ...key })).toEqual(names);
+    expect(parseKeyNames(input, { ...noKey, ...key })).toEqual(names);
   });
 
   test('only characters type', () => {
-    expect([typedBy('a'), typedBy('space'), typedBy('é'), typedBy('up'), typedBy('ctrl-c')]).toEqual([
-      'a',
-      ' ',
-      'é',
-      undefined,
-      undefined,
-    ]);
+    expect([
+      toTypedCharacter('a'),
+      toTypedCharacter('space'),
+      toTypedCharacter('é'),
+      toTypedCharacter('up'),
+      toTypedCharacter('ctrl-c'),
+    ]).toEqual(['a', ' ', 'é', undefined, undefined]);
   });
 });
 
@@ -67,16 +67,16 @@ describe('the keymap', () => {
   test('has every key of the design', () => {
     const designed =
       '? h q ctrl-c esc space p Z z [ ] T t { } b end L + - d r ctrl-l up down j k pageup pagedown home g G tab shift-tab 1 2 3 4 5 6 7 8 9 e enter s < > I f / n N w c A m a x l y o R H v ctrl-z D';
-    expect(designed.split(' ').filter((key) => rowOf(key) === undefined)).toEqual([]);
+    expect(designed.split(' ').filter((key) => findKeyBinding(key) === undefined)).toEqual([]);
   });
 
   test('describes each key for help and README', () => {
-    for (const { keys, help, group } of keyRows()) {
+    for (const { keys, help, group } of listKeyHelp()) {
       expect(keys).not.toBe('');
       expect(help.length).toBeGreaterThan(3);
       expect(group).not.toBe('');
     }
-    expect(keyRows().find(({ help }) => help === 'sample now')).toEqual({
+    expect(listKeyHelp().find(({ help }) => help === 'sample now')).toEqual({
       keys: 'r',
       help: 'sample now',
       group: 'time',
@@ -84,6 +84,6 @@ describe('the keymap', () => {
   });
 
   test('formats keys for display', () => {
-    expect(['ctrl-l', 'space', 'shift-tab', 'q'].map(shownKey)).toEqual(['Ctrl-L', 'Space', 'Shift-Tab', 'q']);
+    expect(['ctrl-l', 'space', 'shift-tab', 'q'].map(formatKeyName)).toEqual(['Ctrl-L', 'Space', 'Shift-Tab', 'q']);
   });
 });

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { AnyChart } from '../../src/model/view/cause.ts';
-import { type Layout, layoutOf, visiblePanes } from '../../src/ui/layout/layout.ts';
-import { gutter, type Needs } from '../../src/ui/layout/stacks.ts';
-import { panes } from '../../src/ui/panes/panes.ts';
+import { computeLayout, gutter, type Layout, type LayoutNeeds, listVisiblePanes } from '../../src/ui/layout.ts';
+import { panes } from '../../src/ui/pane.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
@@ -10,15 +9,15 @@ const chartPanes = ['chart', 'chart-2', 'chart-3', 'chart-4'] as const;
 const place = (...charts: readonly AnyChart[]) =>
   chartPanes.map((pane, index) => ({ pane, chart: charts[index] ?? 'cpu' }));
 
-const healthy: Needs = {
+const healthy: LayoutNeeds = {
   members: 3,
-  goOn: false,
+  hasProceedLine: false,
   alerts: { min: 1, compact: 1, full: 1 },
   charts: place('load', 'fsync', 'database', 'commit'),
   maintenance: 0,
   writers: 'normal',
 };
-const slowDisk: Needs = {
+const slowDisk: LayoutNeeds = {
   ...healthy,
   alerts: { min: 2, compact: 5, full: 7 },
   charts: place('fsync', 'load', 'database', 'commit'),
@@ -59,8 +58,8 @@ test.each(Object.entries(states))('%s: the panes fit every size', (_, state) => 
   for (const columns of [56, 60, 80, 99, 100, 121, 160, 250])
     for (let rows = 9; rows <= 70; rows++)
       for (const members of [0, 1, 3, 5, 7])
-        for (const base of [healthy, slowDisk, { ...slowDisk, goOn: true, writers: 'urgent' as const }]) {
-          const layout = layoutOf(
+        for (const base of [healthy, slowDisk, { ...slowDisk, hasProceedLine: true, writers: 'urgent' as const }]) {
+          const layout = computeLayout(
             columns,
             rows,
             { ...base, members, maintenance: rows % 4 },
@@ -73,9 +72,9 @@ test.each(Object.entries(states))('%s: the panes fit every size', (_, state) => 
 });
 
 /** Lists the panes below the alerts. `|` separates the stacks. */
-function sketch(columns: number, rows: number, needs: Needs, state: Partial<UiState> = {}): string | undefined {
+function sketch(columns: number, rows: number, needs: LayoutNeeds, state: Partial<UiState> = {}): string | undefined {
   const name = (pane: string) => needs.charts.find((one) => one.pane === pane)?.chart ?? pane;
-  return layoutOf(columns, rows, needs, { ...initialState, ...state })
+  return computeLayout(columns, rows, needs, { ...initialState, ...state })
     ?.stacks.map(({ slots }) => slots.map(({ pane }) => name(pane)).join(' '))
     .join(' | ');
 }
@@ -108,11 +107,11 @@ describe('space', () => {
   });
 
   test('is kept for the first step, even if members must scroll', () => {
-    expect(layoutOf(80, 12, { ...slowDisk, members: 7 }, initialState)).toMatchObject({ table: 6, alerts: 2 });
+    expect(computeLayout(80, 12, { ...slowDisk, members: 7 }, initialState)).toMatchObject({ table: 6, alerts: 2 });
   });
 
   test('is kept for the members while a diagnostic runs', () => {
-    expect(layoutOf(80, 12, healthy, { ...initialState, ...states.diagnostic })).toMatchObject({
+    expect(computeLayout(80, 12, healthy, { ...initialState, ...states.diagnostic })).toMatchObject({
       table: 4,
       overlay: 4,
     });
@@ -120,7 +119,7 @@ describe('space', () => {
 });
 
 test('Tab goes through the panes on the screen, from the top', () => {
-  const order = (columns: number) => visiblePanes(layoutOf(columns, 24, slowDisk, initialState), initialState);
+  const order = (columns: number) => listVisiblePanes(computeLayout(columns, 24, slowDisk, initialState), initialState);
   expect(order(80)).toEqual(['members', 'advice', 'chart', 'events']);
   expect(order(30)).toEqual(['members']);
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { plainText } from '../../src/ui/dashboard.tsx';
-import { type Frame, frameOf } from '../../src/ui/frame.ts';
+import { renderScreenText } from '../../src/ui/dashboard.tsx';
+import { buildFrame, type Frame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { hourUntil, wallAt } from '../model/maintenance/hour.ts';
 import { hasTone, painted } from './drawn.ts';
@@ -12,7 +12,7 @@ function framesOf(samples: readonly ClusterSample[], lateMs = 0): (columns: numb
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of samples) monitor.push(sample);
   const { host } = hostOf(monitor, { now: () => (monitor.latest?.at ?? 0) + lateMs });
-  return (columns, rows) => frameOf(host, initialState, { glyphs: 'block', colors: '256' }, columns, rows);
+  return (columns, rows) => buildFrame(host, initialState, { glyphs: 'block', colors: '256' }, columns, rows);
 }
 
 const rebooting = framesOf(hourUntil(270));
@@ -26,7 +26,7 @@ test.each([
   const [first = '', second = ''] = screen.split('\n');
   expect([hasTone(first, 'badge-planned'), hasTone(second, 'badge-warning')]).toEqual([true, true]);
   expect([hasTone(screen, 'critical'), hasTone(screen, 'warning')]).toEqual([false, false]);
-  await expect(`${plainText(rebooting(columns, rows))}\n`).toMatchFileSnapshot(
+  await expect(`${renderScreenText(rebooting(columns, rows))}\n`).toMatchFileSnapshot(
     `goldens/maintenance-${columns}x${rows}.txt`,
   );
 });
@@ -34,14 +34,14 @@ test.each([
 test('WAIT is there at every size, and both sparklines wherever the table is', () => {
   for (let columns = 36; columns <= 220; columns += 23)
     for (const rows of [1, 5, 9, 12, 24, 50]) {
-      const text = plainText(rebooting(columns, rows));
+      const text = renderScreenText(rebooting(columns, rows));
       expect(text).toContain('WAIT');
       if (columns >= 56 && rows >= 9) expect(text).toMatch(/STEP +FSYNC p99.* COMMIT p99/);
     }
 });
 
 test('line 1 stays a whole sentence where the other reboot has no room', () => {
-  expect(plainText(rebooting(72, 24))).toMatch(/^ MAINTENANCE +c is rebooting as planned, down for 40s( |$)/m);
+  expect(renderScreenText(rebooting(72, 24))).toMatch(/^ MAINTENANCE +c is rebooting as planned, down for 40s( |$)/m);
 });
 
 test('a member whose node was not found says so, without a cut', () => {
@@ -50,12 +50,12 @@ test('a member whose node was not found says so, without a cut', () => {
     ...sample,
     members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodeProblem } : one)),
   }));
-  expect(plainText(framesOf(samples)(80, 24))).toMatch(/^● c +follower +node unknown /m);
+  expect(renderScreenText(framesOf(samples)(80, 24))).toMatch(/^● c +follower +node unknown /m);
 });
 
 test('GO ends when no samples come any more', () => {
-  expect(plainText(framesOf(hourUntil(180))(80, 24))).toMatch(/^ GO +c is next/m);
-  expect(plainText(framesOf(hourUntil(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
+  expect(renderScreenText(framesOf(hourUntil(180))(80, 24))).toMatch(/^ GO +c is next/m);
+  expect(renderScreenText(framesOf(hourUntil(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
 });
 
 test('steps and user notes are marks on the chart', () => {
@@ -63,7 +63,7 @@ test('steps and user notes are marks on the chart', () => {
   const samples = hourUntil(180).map((sample) =>
     sample.at === at ? { ...sample, marks: [{ at, text: '再起動' }] } : sample,
   );
-  const text = plainText(framesOf(samples)(120, 40));
+  const text = renderScreenText(framesOf(samples)(120, 40));
   expect(text).toContain('再起動 ▴');
   expect(text).toMatch(/b (cordoned|down) ▴/);
 });

@@ -1,10 +1,9 @@
 import { createElement } from 'react';
 import { describe, expect, test } from 'vitest';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { optionalColumns, sortableColumns, tableShape } from '../../src/ui/members/columns.ts';
-import { Members } from '../../src/ui/members/members.tsx';
-import { orderedMembers } from '../../src/ui/members/order.ts';
-import { selectMembers } from '../../src/ui/members/rows.ts';
+import { fitTableShape, listSortColumns, optionalColumns } from '../../src/ui/members/columns.ts';
+import { Members, selectMembers } from '../../src/ui/members/members.tsx';
+import { orderMembers } from '../../src/ui/members/order.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
 import { linesOfPane, plainLook as look } from './drawn.ts';
@@ -17,13 +16,13 @@ const table = (view: ClusterView, columns = 80, rows = 3, state: Partial<UiState
   );
 const rowOf = (member: MemberView, columns = 80) => table(clusterView([memberView('other'), member]), columns)[2] ?? '';
 const shown = (columns: number, wanted: UiState['columns'] = {}, view = clusterView([memberView('cp-1')])) =>
-  tableShape(view, columns, wanted, look).columns.map(({ header }) => header);
+  fitTableShape(view, columns, wanted, look).columns.map(({ header }) => header);
 
 describe('the columns', () => {
   test.each([56, 60, 80, 120, 160, 200])('are chosen by weight and shown in table order at %d', (columns) => {
     const headers = shown(columns);
     const order = optionalColumns.map(({ key }) => key);
-    const keys = tableShape(clusterView([memberView('cp-1')]), columns, {}, look).columns.map(({ key }) => key);
+    const keys = fitTableShape(clusterView([memberView('cp-1')]), columns, {}, look).columns.map(({ key }) => key);
     expect(keys).toEqual(keys.toSorted((a, b) => order.indexOf(a) - order.indexOf(b)));
     expect(keys).toContain('walFsyncP99');
     expect(headers.length).toBe(new Set(headers).size);
@@ -44,7 +43,7 @@ describe('the columns', () => {
       const wanted = { quotaUsedRatio: false };
       const [head = '', line = ''] = table(view, columns, 3, { columns: wanted });
       expect(head).toMatch(/ FSYNC p99, \dm +COMMIT p99, \dm/);
-      const count = tableShape(view, columns, wanted, look).columns.length - 2;
+      const count = fitTableShape(view, columns, wanted, look).columns.length - 2;
       if (count > 0) expect([columns, ...ends(head).slice(-count)]).toEqual([columns, ...ends(line).slice(-count)]);
     }
   });
@@ -137,7 +136,7 @@ describe('order', () => {
     }),
   ];
   const names = (sort: UiState['sort']) =>
-    orderedMembers(clusterView(members), { ...initialState, sort })
+    orderMembers(clusterView(members), { ...initialState, sort })
       .map(({ label }) => label)
       .join('');
 
@@ -159,22 +158,22 @@ describe('order', () => {
 
   test('is by any column that is shown, from left to right', () => {
     const view = clusterView(members);
-    const keys = tableShape(view, 200, {}, look).columns.map(({ key }) => key);
+    const keys = fitTableShape(view, 200, {}, look).columns.map(({ key }) => key);
     expect(keys).toEqual(expect.arrayContaining(['version']));
-    expect(sortableColumns(view, 200, {}, look)).toEqual(['given', 'health', 'role', ...keys]);
+    expect(listSortColumns(view, 200, {}, look)).toEqual(['given', 'health', 'role', ...keys]);
   });
 
   test('puts unhealthy members first when not all fit', () => {
     const many = Array.from({ length: 9 }, (_, index) =>
       memberView(`m${index}`, index === 8 ? { level: 'critical' } : {}),
     );
-    expect(orderedMembers(clusterView(many), initialState)[0]?.label).toBe('m8');
+    expect(orderMembers(clusterView(many), initialState)[0]?.label).toBe('m8');
   });
 
   test('the filter finds members only when there are more than seven', () => {
     const many = Array.from({ length: 9 }, (_, index) => memberView(`m${index}`));
     const filtered = { ...initialState, filter: 'M3' };
-    expect(orderedMembers(clusterView(many), filtered)).toHaveLength(1);
-    expect(orderedMembers(clusterView(many.slice(0, 7)), filtered)).toHaveLength(7);
+    expect(orderMembers(clusterView(many), filtered)).toHaveLength(1);
+    expect(orderMembers(clusterView(many.slice(0, 7)), filtered)).toHaveLength(7);
   });
 });

@@ -15,7 +15,7 @@ describe('overlays and prompts', () => {
   test('keys type into a prompt instead of acting', () => {
     const { press, tools, asked } = screenOf();
     press('m', ...'qq', 'backspace', 'space', ...'x?');
-    expect(press().overlay).toEqual({ kind: 'prompt', ask: 'mark', text: 'q x?' });
+    expect(press().overlay).toEqual({ kind: 'prompt', purpose: 'mark', text: 'q x?' });
     press('enter');
     expect(asked).toEqual(['mark q x?']);
     expect(press('m', 'a', 'ctrl-c').overlay.kind).toBe('none');
@@ -59,7 +59,7 @@ describe('overlays and prompts', () => {
   test('the filter applies while typing, and Esc clears it', () => {
     const { press } = screenOf();
     const shown = (...keys: string[]) => press(...keys).overlay;
-    expect(shown('/', ...'cp-3')).toMatchObject({ kind: 'prompt', ask: 'filter' });
+    expect(shown('/', ...'cp-3')).toMatchObject({ kind: 'prompt', purpose: 'filter' });
     expect(press().filter).toBe('cp-3');
     expect(press('backspace').filter).toBe('cp-');
     expect(press('esc')).toMatchObject({ filter: '', overlay: { kind: 'none' } });

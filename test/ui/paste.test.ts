@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { createPasteWatch, pastedLine } from '../../src/ui/keys/paste.ts';
+import { createPasteDetector, sanitizePaste } from '../../src/ui/keys/terminal-input.ts';
 
 function watch() {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const isPaste = createPasteWatch();
+  const isPaste = createPasteDetector();
   return (ms: number, input: string) => {
     vi.advanceTimersByTime(ms);
     return isPaste(input);
@@ -40,4 +40,4 @@ test.each([
   ['a\r\nb\tc\n\n', 'a b c'],
   ['\x1b[31mred\x07 \u202ex', '[31mred x'],
   ['x'.repeat(5000), 'x'.repeat(1000)],
-])('a prompt takes %j as %j', (text, line) => expect(pastedLine(text)).toBe(line));
+])('a prompt takes %j as %j', (text, line) => expect(sanitizePaste(text)).toBe(line));

@@ -1,5 +1,5 @@
 import { runScreen } from '../../src/ui/run.tsx';
-import { terminalUse } from '../../src/ui/terminal.ts';
+import { detectTerminal } from '../../src/ui/terminal.ts';
 import { clusterView } from '../model/views.ts';
 import { hostOf } from './host.ts';
 import { scenarios } from './scenarios.ts';
@@ -29,7 +29,7 @@ const { host } = hostOf(broken, {
     if (fault === 'reject') void Promise.reject(new Error('rejected outside'));
   },
 });
-const use = terminalUse({
+const use = detectTerminal({
   env: process.env,
   stdoutIsTerminal: process.stdout.isTTY,
   stdinIsTerminal: process.stdin.isTTY,

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parseConfig } from '../../src/cli/options/config-text.ts';
-import { colorChoices, glyphChoices } from '../../src/model/basics/screen-options.ts';
-import { chartIds } from '../../src/model/basics/traits.ts';
-import { columnIds, paneIds, usualView } from '../../src/model/view/view-options.ts';
+import { parseConfig } from '../../src/cli/options/parse-config.ts';
+import { colorChoices, glyphChoices } from '../../src/model/core/option-values.ts';
+import { chartIds } from '../../src/model/core/traits.ts';
+import { columnIds, defaultViewSettings, paneIds } from '../../src/model/view/view-options.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { optionalColumns } from '../../src/ui/members/columns.ts';
-import { panes } from '../../src/ui/panes/panes.ts';
-import { stateOfView, usualLines, viewLines, viewOf } from '../../src/ui/saved-view.ts';
+import { panes } from '../../src/ui/pane.ts';
+import { captureView, formatDefaultView, formatViewConfig, restoreView } from '../../src/ui/saved-view.ts';
 import { initialState, type SortColumn, type UiState } from '../../src/ui/state.ts';
 
 type Kept = Pick<
@@ -44,10 +44,10 @@ test('a view saved in the config file is restored at startup', () => {
   fc.assert(
     fc.property(kept, around, (changes, host) => {
       const left: UiState = { ...initialState, ...changes, filter: 'cp', zoomed: true };
-      const text = viewLines(viewOf(left, host)).join('\n');
+      const text = formatViewConfig(captureView(left, host)).join('\n');
       const view = parseConfig(text, 'config.yaml').view ?? {};
-      expect(stateOfView(view)).toEqual({ ...initialState, ...changes, focus: expect.any(String) });
-      expect({ ...usualView, ...view }).toMatchObject({
+      expect(restoreView(view)).toEqual({ ...initialState, ...changes, focus: expect.any(String) });
+      expect({ ...defaultViewSettings, ...view }).toMatchObject({
         interval: host.intervalSeconds,
         color: host.config?.color,
         glyphs: host.config?.glyphs,
@@ -66,7 +66,7 @@ describe('the lines for the config file', () => {
       sort: { column: 'walFsyncP99', inverted: false },
       columns: { version: false, cpuCores: true },
     };
-    expect(viewLines(viewOf(changed, { intervalSeconds: 5 }))).toEqual([
+    expect(formatViewConfig(captureView(changed, { intervalSeconds: 5 }))).toEqual([
       'view:',
       '  interval: 5',
       '  sort: walFsyncP99',
@@ -78,18 +78,18 @@ describe('the lines for the config file', () => {
     ]);
   });
 
-  test('are empty if nothing changed', () => expect(viewLines(viewOf(initialState, host))).toEqual([]));
+  test('are empty if nothing changed', () => expect(formatViewConfig(captureView(initialState, host))).toEqual([]));
 
   test('with defaults are commented out, and yield the defaults when uncommented', () => {
-    const lines = usualLines();
+    const lines = formatDefaultView();
     expect(lines.filter((line) => !line.startsWith('#'))).toEqual([]);
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
-    expect(parseConfig(lines.map((line) => line.slice(1)).join('\n'), 'config.yaml').view).toEqual(usualView);
+    expect(parseConfig(lines.map((line) => line.slice(1)).join('\n'), 'config.yaml').view).toEqual(defaultViewSettings);
   });
 });
 
 describe('the names in the config file', () => {
   test('are those of the panes', () => expect(panes.map(({ id }) => id)).toEqual(paneIds));
   test('are those of the columns', () => expect(optionalColumns.map(({ key }) => key)).toEqual(columnIds));
-  test('leave an unconfigured screen unchanged', () => expect(stateOfView({})).toEqual(initialState));
+  test('leave an unconfigured screen unchanged', () => expect(restoreView({})).toEqual(initialState));
 });

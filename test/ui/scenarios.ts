@@ -125,7 +125,7 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
       health: 'NOMETRICS',
       level: 'warning',
       access: 'api-only',
-      trouble: 'gRPC ok, /metrics: 403 Forbidden; allow the client certificate or give --metrics-urls',
+      problem: 'gRPC ok, /metrics: 403 Forbidden; allow the client certificate or give --metrics-urls',
       readings: readingsOf(
         { dbSizeBytes: 2 ** 31, dbInUseBytes: 2 ** 30, dbInUseRatio: 0.5, raftIndexLag: 0, statusRttSeconds: 0.001 },
         { reason: 'no-metrics' },

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { selectFreshness } from '../../src/ui/header/freshness.ts';
-import { keyNames } from '../../src/ui/keys/key-names.ts';
-import { timeOf } from '../../src/ui/reduce/time.ts';
+import { parseKeyNames } from '../../src/ui/keys/terminal-input.ts';
+import { parseJumpTime } from '../../src/ui/reduce/navigation.ts';
 import { at, clusterView, memberView } from '../model/views.ts';
 import { scenarios } from './scenarios.ts';
 import { healthy, past, screenOf } from './screen-of.ts';
@@ -44,7 +44,7 @@ describe('time', () => {
     ['25:00', undefined],
     ['', undefined],
   ])('%s means a moment', (text, expected) => {
-    expect(timeOf(text, at)).toBe(expected);
+    expect(parseJumpTime(text, at)).toBe(expected);
   });
 
   test('the interval goes through its steps and can be typed', () => {
@@ -67,7 +67,7 @@ describe('time', () => {
       mode: 'replay',
       replay,
       setSpeed: (speed) => asked.push(`speed ${speed}`),
-      hold: (still) => asked.push(still ? 'hold' : 'go on'),
+      setPaused: (still) => asked.push(still ? 'hold' : 'go on'),
     });
     const word = () => selectFreshness(past[0] ?? healthy, screen.frame().facts).state[0]?.text;
     expect(word()).toBe('replay x5');
@@ -87,10 +87,10 @@ describe('time', () => {
 describe('moving', () => {
   test('handles every key in a burst', () => {
     const { press } = screenOf();
-    const quiet = { ctrl: false, meta: false, shift: false } as Parameters<typeof keyNames>[1];
+    const quiet = { ctrl: false, meta: false, shift: false } as Parameters<typeof parseKeyNames>[1];
     const [, second] = healthy.members;
     expect(press('j').selected).toBe(healthy.members[0]?.id);
-    expect(press(...keyNames('jjk', quiet)).selected).toBe(second?.id);
+    expect(press(...parseKeyNames('jjk', quiet)).selected).toBe(second?.id);
     expect(press('G').selected).toBe(healthy.members[2]?.id);
     expect(press('j').selected).toBe(healthy.members[2]?.id);
     expect(press('g').selected).toBe(healthy.members[0]?.id);
@@ -149,10 +149,10 @@ describe('the watchdog', () => {
     let now = at;
     const { screen } = screenOf({ now: () => now });
     const version = screen.version();
-    screen.watch();
+    screen.refreshIfStale();
     expect(screen.version()).toBe(version);
     now = at + 7000;
-    screen.watch();
+    screen.refreshIfStale();
     expect(screen.version()).toBeGreaterThan(version);
     expect(screen.frame().facts.now).toBe(now);
   });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { plainText } from '../../src/ui/dashboard.tsx';
-import { frameOf } from '../../src/ui/frame.ts';
+import { renderScreenText } from '../../src/ui/dashboard.tsx';
+import { buildFrame } from '../../src/ui/frame.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { plainLook } from './drawn.ts';
@@ -11,7 +11,7 @@ const monitor = await playTo('slow-disk', 60);
 
 function status(columns: number, rows: number, state: Partial<UiState> = {}, given: Partial<Host> = {}): string {
   const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0, ...given });
-  return plainText(frameOf(host, { ...initialState, ...state }, plainLook, columns, rows)).trimEnd();
+  return renderScreenText(buildFrame(host, { ...initialState, ...state }, plainLook, columns, rows)).trimEnd();
 }
 
 test.each([

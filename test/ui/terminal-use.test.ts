@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { type TerminalFacts, terminalUse } from '../../src/ui/terminal.ts';
+import { detectTerminal, type TerminalFacts } from '../../src/ui/terminal.ts';
 
 const utf8 = { TERM: 'xterm-256color', LANG: 'en_US.UTF-8' };
 
 function use(env: TerminalFacts['env'], facts: Partial<TerminalFacts> = {}): string {
-  const { mode, look, keys } = terminalUse({ env, stdoutIsTerminal: true, stdinIsTerminal: true, ...facts });
+  const { mode, look, keys } = detectTerminal({ env, stdoutIsTerminal: true, stdinIsTerminal: true, ...facts });
   return `${mode} ${look.glyphs} ${look.colors} ${keys ? 'keys' : 'no keys'}`;
 }
 
@@ -44,6 +44,6 @@ test.each<[TerminalFacts['env'], string, boolean]>([
   [{ TERM: 'linux' }, 'dark', false],
   [{ ...utf8, NO_COLOR: '1' }, 'dark', false],
 ])('with %j the background is taken for %s, and queried: %s', (env, background, queriesBackground) => {
-  const use = terminalUse({ env, stdoutIsTerminal: true, stdinIsTerminal: true });
+  const use = detectTerminal({ env, stdoutIsTerminal: true, stdinIsTerminal: true });
   expect(use).toMatchObject({ look: { background }, queriesBackground });
 });

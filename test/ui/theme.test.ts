@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { colourOf, grounds } from '../../scripts/picture/colours.ts';
+import { resolveColor, terminalThemes } from '../../scripts/picture/colors.ts';
 import type { Background, Tone } from '../../src/ui/pane.ts';
 import { paintLine } from '../../src/ui/theme.ts';
 import { span } from '../../src/ui/widgets/row.ts';
@@ -25,7 +25,7 @@ function listFaintTones(tones: readonly Tone[], background: Background, terminal
     const painted = paintLine([span('x', tone)], { glyphs: 'block', colors: '256', background });
     const colorOf = (pattern: RegExp) => {
       const number = pattern.exec(painted)?.[1];
-      return number === undefined ? undefined : colourOf(grounds.dark, Number(number), false);
+      return number === undefined ? undefined : resolveColor(terminalThemes.dark, Number(number), false);
     };
     const [text, behind] = [colorOf(/38;5;(\d+)/) ?? terminal, colorOf(/48;5;(\d+)/) ?? terminal].map(luminance);
     const [darker = 0, lighter = 0] = [text ?? 0, behind ?? 0].toSorted((a, b) => a - b);
@@ -36,16 +36,16 @@ function listFaintTones(tones: readonly Tone[], background: Background, terminal
 
 describe.each([
   ['dark', '#000000'],
-  ['dark', grounds.dark.background],
+  ['dark', terminalThemes.dark.background],
   ['dark', '#1e1e1e'],
-  ['light', grounds.light.background],
+  ['light', terminalThemes.light.background],
 ] as const)('the %s theme on %s', (background, terminal) => {
   test('has a contrast of 4.5 for text', () =>
     expect(listFaintTones(textTones, background, terminal, 4.5)).toEqual([]));
   test('has a contrast of 3 for charts', () => expect(listFaintTones(chartTones, background, terminal, 3)).toEqual([]));
 });
 
-test.each(['#000000', grounds.dark.background, '#ffffff'])(
+test.each(['#000000', terminalThemes.dark.background, '#ffffff'])(
   'the theme for an unknown background is legible on %s',
   (terminal) => {
     expect(listFaintTones([...textTones, ...chartTones], 'unknown', terminal, 3.7)).toEqual([]);

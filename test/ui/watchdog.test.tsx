@@ -9,7 +9,7 @@ afterEach(() => vi.useRealTimers());
 test('the watchdog sleeps while the frame is fresh, and then redraws each second', () => {
   vi.useFakeTimers({ now: at, toFake: ['setTimeout', 'clearTimeout', 'Date'] });
   const { screen } = screenOf({ now: () => Date.now() });
-  const watch = vi.spyOn(screen, 'watch');
+  const watch = vi.spyOn(screen, 'refreshIfStale');
   const app = render(<App screen={screen} keys={false} onStart={() => {}} onResize={() => {}} />);
   const version = screen.version();
   vi.advanceTimersByTime(6000);

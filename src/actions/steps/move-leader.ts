@@ -2,34 +2,35 @@ import type { MoveLeaderStep } from '../../model/actions/plan.ts';
 import { pickSuccessor } from '../../model/maintenance/successor.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { EndedByPerson, progress, type RunStep } from '../action-context.ts';
+import { type RunStep, StepCanceledError, toProgress } from '../action-context.ts';
 
 const transferTimeoutMs = 15_000;
 /** After a failed call, the transfer can still complete within the time of an election. */
 const failureGraceMs = 5000;
 
 /** Transfers leadership. The members' view of the leader decides success, not the call's result. */
-export const moveLeader: RunStep<MoveLeaderStep> = async function* ({ from, to }, context) {
-  const { writer, view, look, deadlineMs, cancelled } = context;
+export const runMoveLeaderStep: RunStep<MoveLeaderStep> = async function* ({ from, to }, context) {
+  const { writer, view, refresh, deadlineMs, cancelled } = context;
   const target = to ?? pickSuccessor(view);
   if (target === undefined) throw new Error('no other voter is caught up');
-  yield progress(`moving the leader from ${from.label} to ${target.label}`);
+  yield toProgress(`moving the leader from ${from.label} to ${target.label}`);
   const started = performance.now();
   const call = writer(from.id).moveLeader(target.id, deadlineMs);
   const problem = await call.then(() => undefined, errorMessage);
   const giveUpAt = performance.now() + (problem === undefined ? transferTimeoutMs : failureGraceMs);
   const hasMoved = ({ leader: { id } }: ClusterView) =>
     to === undefined ? id !== undefined && id !== from.id : id === to.id;
-  let latest = await look();
+  let latest = await refresh();
   while (!hasMoved(latest)) {
-    if (cancelled.aborted) throw new EndedByPerson(`${target.label} is not the leader yet, but can still take over`);
+    if (cancelled.aborted)
+      throw new StepCanceledError(`${target.label} is not the leader yet, but can still take over`);
     if (performance.now() > giveUpAt)
       throw new Error(
         problem === undefined
           ? `${target.label} did not become the leader`
           : `${from.label} did not transfer leadership to ${target.label}: ${problem}`,
       );
-    latest = await look();
+    latest = await refresh();
   }
   const seconds = (performance.now() - started) / 1000;
   const leader = latest.members.find(({ id }) => id === latest.leader.id) ?? target;

@@ -1,11 +1,11 @@
-import { placeIn } from '../../collector/write-log/connection-here.ts';
+import { toDataLocation } from '../../collector/wal/local-connection.ts';
 import type { SnapshotStep } from '../../model/actions/plan.ts';
-import { formatBytes, formatRatio, formatSeconds } from '../../model/basics/format.ts';
-import { endsWithin } from '../../system/deadline.ts';
-import { progress, type RunStep, type StepContext } from '../action-context.ts';
-import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from '../snapshot/give-snapshot.ts';
+import { waitAtMost } from '../../system/deadline.ts';
+import { formatBytes, formatRatio, formatSeconds } from '../../util/format.ts';
+import { type RunStep, type StepContext, toProgress } from '../action-context.ts';
+import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from '../snapshot-transfer.ts';
 
-export const snapshot: RunStep<SnapshotStep> = async function* (step, context) {
+export const runSnapshotStep: RunStep<SnapshotStep> = async function* (step, context) {
   const { member } = step;
   const destination = step.file ?? 'standard output';
   let state = `requesting it from ${member.label}`;
@@ -16,8 +16,8 @@ export const snapshot: RunStep<SnapshotStep> = async function* (step, context) {
     },
     onNote: (text) => notes.push(text),
   });
-  do yield progress(`writing ${destination}: ${state}`);
-  while (!(await endsWithin(saving, 300)));
+  do yield toProgress(`writing ${destination}: ${state}`);
+  while (!(await waitAtMost(saving, 300)));
   const { bytes, revision, sha256, seconds } = await saving;
   const upTo = revision === undefined ? '' : `, up to revision ${revision}`;
   const subject = step.file === undefined ? 'standard output received' : `${step.file} is`;
@@ -33,9 +33,11 @@ function transferSnapshot(
   const { client, connection, options, cancelled } = context;
   const transfer = { ...callbacks, signal: cancelled };
   if (file !== undefined)
-    return saveSnapshot(client(member.id), file, { ...transfer, replace, etcd: placeIn(connection) }).catch((error) => {
-      throw cancelled.aborted ? new Error(`${file} was not written`) : error;
-    });
+    return saveSnapshot(client(member.id), file, { ...transfer, replace, etcd: toDataLocation(connection) }).catch(
+      (error) => {
+        throw cancelled.aborted ? new Error(`${file} was not written`) : error;
+      },
+    );
   if (options.output === undefined) throw new Error('a snapshot without a file needs an output');
   return sendSnapshot(client(member.id), options.output, transfer).then((sent) => ({ ...sent, revision: undefined }));
 }

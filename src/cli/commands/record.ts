@@ -1,8 +1,8 @@
 import { Command } from 'commander';
-import { addConnectionFlags } from '../options/connection-flags.ts';
 import { addHelp, type HelpSections } from '../options/help.ts';
-import { count, momentOrClock, oneOf, seconds } from '../options/parsers.ts';
-import { runBy } from './run-by.ts';
+import { asCount, asEnum, asSeconds, asTimeOrClock } from '../options/parsers.ts';
+import { addConnectionFlags } from '../options/shared-flags.ts';
+import { setRunner } from './set-runner.ts';
 
 const recordHelp: HelpSections = {
   examples: [
@@ -15,15 +15,15 @@ const recordHelp: HelpSections = {
   ],
 };
 
-export function recordCommand(): Command {
+export function createRecordCommand(): Command {
   const command = new Command('record')
     .description('record samples to a file for later replay')
     .argument('<file>', 'a new NDJSON file, readable only by its owner; a .gz name compresses it')
-    .option('-d, --interval <seconds>', 'time between samples, at least 0.5', seconds(0.5)('--interval'), 2)
-    .option('-n, --count <count>', 'stop after this many samples', count('--count'))
-    .option('--duration <time>', 'stop after this time, such as 90s or 8h', seconds(1)('--duration'));
+    .option('-d, --interval <seconds>', 'time between samples, at least 0.5', asSeconds(0.5)('--interval'), 2)
+    .option('-n, --count <count>', 'stop after this many samples', asCount('--count'))
+    .option('--duration <time>', 'stop after this time, such as 90s or 8h', asSeconds(1)('--duration'));
   addHelp(command, recordHelp);
-  return runBy(addConnectionFlags(command), async () => (await import('../run/record.ts')).record);
+  return setRunner(addConnectionFlags(command), async () => (await import('../run/record.ts')).runRecordCommand);
 }
 
 const reportHelp: HelpSections = {
@@ -42,14 +42,14 @@ const reportHelp: HelpSections = {
   ],
 };
 
-export function reportCommand(): Command {
+export function createReportCommand(): Command {
   const command = new Command('report')
     .description('summarize a recording on one page')
     .argument('<recording>', 'a file from record or top --record')
-    .option('-o, --output <format>', 'text, md or html', oneOf(['text', 'md', 'html'])('--output'), 'text')
-    .option('--from <time>', 'start at this time', momentOrClock('--from'))
-    .option('--to <time>', 'stop at this time', momentOrClock('--to'))
+    .option('-o, --output <format>', 'text, md or html', asEnum(['text', 'md', 'html'])('--output'), 'text')
+    .option('--from <time>', 'start at this time', asTimeOrClock('--from'))
+    .option('--to <time>', 'stop at this time', asTimeOrClock('--to'))
     .option('--config <file>', 'config file with thresholds');
   addHelp(command, reportHelp);
-  return runBy(command, async () => (await import('../run/report.ts')).report);
+  return setRunner(command, async () => (await import('../run/report.ts')).runReportCommand);
 }

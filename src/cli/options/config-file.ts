@@ -1,39 +1,39 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { InputError, whyUnread } from '../../system/input/input-error.ts';
-import { readSmallText } from '../../system/input/small-file.ts';
+import { describeFileError, InputError } from '../../system/input/input-error.ts';
+import { readSmallText } from '../../system/input/text.ts';
 import { isWritable } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
-import { type Environment, homeDirectory } from '../process/environment.ts';
-import type { Config } from './config-text.ts';
-import { readAdvice } from './readable-files.ts';
-import { variableIn } from './typed-text.ts';
+import { type Environment, getHomeDirectory } from '../process/environment.ts';
+import type { Config } from './parse-config.ts';
+import { getReadErrorHint } from './readable-files.ts';
+import { readVariable } from './user-input.ts';
 
 /** Reads the file named by flag or variable, or else the first default file that exists. */
 export async function readConfigFile(flag: string | undefined, env: Environment): Promise<Config | undefined> {
-  for (const { file, namedBy } of configCandidates(flag, env)) {
+  for (const { file, namedBy } of listConfigCandidates(flag, env)) {
     const text = readIfPresent(file, namedBy);
     if (text === undefined) continue;
     // The packaged config file has only comments. Avoid loading the YAML parser and the schema for it.
     if (!/^[^\S\n]*[^\s#]/m.test(text)) return undefined;
-    return (await import('./config-text.ts')).parseConfig(text, file, env);
+    return (await import('./parse-config.ts')).parseConfig(text, file, env);
   }
   return undefined;
 }
 
 /** Picks where to save a setting: the loaded file, else a writable candidate, else the first candidate. */
-export function fileForSettings(flag: string | undefined, env: Environment, config: Config | undefined): string {
+export function pickSettingsFile(flag: string | undefined, env: Environment, config: Config | undefined): string {
   if (config !== undefined) return config.file;
-  const files = configCandidates(flag, env).map(({ file }) => file);
+  const files = listConfigCandidates(flag, env).map(({ file }) => file);
   return files.find(isWritable) ?? files[0] ?? '';
 }
 
 /** Lists the paths in search order. `namedBy` is the flag or variable that named the file. */
-export function configCandidates(flag: string | undefined, env: Environment): { file: string; namedBy?: string }[] {
+export function listConfigCandidates(flag: string | undefined, env: Environment): { file: string; namedBy?: string }[] {
   if (flag !== undefined) return [{ file: flag, namedBy: '--config' }];
-  const named = variableIn(env, 'ETCDOC_CONFIG', 'path');
+  const named = readVariable(env, 'ETCDOC_CONFIG', 'path');
   if (named !== undefined) return [{ file: named, namedBy: 'ETCDOC_CONFIG' }];
-  const home = env.XDG_CONFIG_HOME || join(homeDirectory(env), '.config');
+  const home = env.XDG_CONFIG_HOME || join(getHomeDirectory(env), '.config');
   return [{ file: join(home, 'etcdoc', 'config.yaml') }, { file: '/etc/etcdoc/config.yaml' }];
 }
 
@@ -53,7 +53,7 @@ function readIfPresent(file: string, namedBy: string | undefined): string | unde
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
     if (namedBy === undefined && !canExist(file)) return undefined;
-    const reason = error instanceof InputError || code === 'EFBIG' ? whyUnread(error) : readAdvice(code);
+    const reason = error instanceof InputError || code === 'EFBIG' ? describeFileError(error) : getReadErrorHint(code);
     throw new UsageError(namedBy, `cannot read ${file}`, reason);
   }
 }

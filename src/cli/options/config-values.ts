@@ -1,23 +1,30 @@
 import * as z from 'zod';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
-import { type SettingRow, settings } from './settings.ts';
-import { besideConfig, meantBy, numberOf, switchOf, type TextKind, wordOf } from './typed-text.ts';
-import { inQuotes, type YamlEntry, type YamlNode, type YamlScalar } from './yaml-tree.ts';
+import { type SettingDefinition, settings } from './settings.ts';
+import {
+  matchChoice,
+  normalizeInput,
+  parseBoolean,
+  parseFiniteNumber,
+  resolveConfigPath,
+  type TextKind,
+} from './user-input.ts';
+import { quotingHint, type YamlEntry, type YamlNode, type YamlScalar } from './yaml-tree.ts';
 
 /** The converted content of a config file, and the YAML entry for each dotted path. */
-export type ConfigValues = { readonly content: unknown; readonly written: ReadonlyMap<string, YamlEntry> };
+export type ConfigValues = { readonly content: unknown; readonly entryByPath: ReadonlyMap<string, YamlEntry> };
 
 /** Converts YAML strings to the types that the schema expects. Invalid values are left for the schema to reject. */
-export function configValues(root: YamlNode, rootSchema: z.ZodType, file: string, env: Environment): ConfigValues {
-  const written = new Map<string, YamlEntry>();
+export function convertConfig(root: YamlNode, rootSchema: z.ZodType, file: string, env: Environment): ConfigValues {
+  const entryByPath = new Map<string, YamlEntry>();
   const locate = ({ line }: YamlEntry, path: readonly string[]) => `${file} line ${line} (${path.join('.')})`;
 
   /** Combines all entries for one path. Returns undefined if none has a value. */
   function convertGroup(group: readonly YamlEntry[], path: readonly string[], schema: unknown): unknown {
     const [first] = group;
     if (first === undefined) return undefined;
-    if (path.length > 0) written.set(path.join('.'), first);
+    if (path.length > 0) entryByPath.set(path.join('.'), first);
     if (schema === undefined) return null;
     if (path.join('.') === 'etcd.password')
       for (const entry of group) rejectMangledPassword(entry.node, locate(entry, path));
@@ -30,7 +37,7 @@ export function configValues(root: YamlNode, rootSchema: z.ZodType, file: string
     });
     rejectDuplicates(candidates, path);
     const winner = candidates.find(({ entry }) => !entry.isMerged) ?? candidates[0];
-    if (winner && path.length > 0) written.set(path.join('.'), winner.entry);
+    if (winner && path.length > 0) entryByPath.set(path.join('.'), winner.entry);
     // Keep an empty custom metric, so that the error is about its missing query and not about references to it.
     return winner?.value ?? (path.length === 2 && path[0] === 'metrics' ? {} : undefined);
   }
@@ -43,11 +50,11 @@ export function configValues(root: YamlNode, rootSchema: z.ZodType, file: string
 
   function convertMapping(entries: readonly YamlEntry[], path: readonly string[], schema: unknown): unknown {
     const byKey = Map.groupBy(
-      entries.map((entry) => withOwnKey(entry, path, schema)),
+      entries.map((entry) => normalizeKey(entry, path, schema)),
       ({ key }) => key,
     );
     const pairs = [...byKey].map(
-      ([key, group]) => [key, convertGroup(group, [...path, key], schemaUnder(schema, key))] as const,
+      ([key, group]) => [key, convertGroup(group, [...path, key], findChildSchema(schema, key))] as const,
     );
     const present = pairs.filter(([, value]) => value !== undefined);
     // A mapping that a template left empty counts as unset, unless all its keys are optional.
@@ -60,7 +67,7 @@ export function configValues(root: YamlNode, rootSchema: z.ZodType, file: string
     const { node } = entry;
     if ('items' in node) {
       const values = node.items
-        .map((item) => convertGroup([item], [...path, item.key], schemaUnder(schema, item.key)))
+        .map((item) => convertGroup([item], [...path, item.key], findChildSchema(schema, item.key)))
         .filter((value) => value !== undefined);
       return values.length > 0 || canBeEmpty(path) ? values : undefined;
     }
@@ -72,18 +79,18 @@ export function configValues(root: YamlNode, rootSchema: z.ZodType, file: string
     if (node.isNull) return undefined;
     if (path.at(-2) === 'labels') return node.text.trim() === '' ? undefined : node.text;
     const kind = getTextKind(path, schema);
-    const text = meantBy(node.text, kind, from, env);
+    const text = normalizeInput(node.text, kind, from, env);
     if (text === undefined) return canBeEmpty(path) ? '' : undefined;
-    return kind === 'path' ? besideConfig(text, file) : convertScalar(text, schema);
+    return kind === 'path' ? resolveConfigPath(text, file) : convertScalar(text, schema);
   }
 
-  return { content: convertGroup([{ key: '', line: 1, node: root }], [], rootSchema) ?? {}, written };
+  return { content: convertGroup([{ key: '', line: 1, node: root }], [], rootSchema) ?? {}, entryByPath };
 }
 
 /** Rejects a password that YAML parsed as a list, a mapping or an empty value. */
 function rejectMangledPassword(node: YamlNode, from: string): void {
-  if (!('text' in node) || (node.text === '' && node.isCut))
-    throw new UsageError(from, 'starts with a YAML special character', inQuotes);
+  if (!('text' in node) || (node.text === '' && node.isTruncated))
+    throw new UsageError(from, 'starts with a YAML special character', quotingHint);
 }
 
 const isLabelMatcher = (path: readonly string[]) => path[0] === 'metrics' && path.slice(2, -1).includes('where');
@@ -100,28 +107,28 @@ function getTextKind(path: readonly string[], schema: unknown): TextKind {
 }
 
 const canAccept = (schema: unknown, type: typeof z.ZodArray | typeof z.ZodString): boolean =>
-  formsOf(schema).some((variant) => variant instanceof type);
+  listVariants(schema).some((variant) => variant instanceof type);
 
 /** Converts to the boolean, number or enum value that the schema expects, or returns the text unchanged. */
 function convertScalar(text: string, schema: unknown): unknown {
-  const [type] = formsOf(schema);
-  if (type instanceof z.ZodNumber) return numberOf(text) ?? text;
+  const [type] = listVariants(schema);
+  if (type instanceof z.ZodNumber) return parseFiniteNumber(text) ?? text;
   if (type instanceof z.ZodBoolean || (type instanceof z.ZodLiteral && type.values.has(false)))
-    return switchOf(text) ?? text;
+    return parseBoolean(text) ?? text;
   const choices = type instanceof z.ZodEnum ? type.options : type instanceof z.ZodLiteral ? [...type.values] : [];
-  return wordOf(text, choices.map(String)) ?? text;
+  return matchChoice(text, choices.map(String)) ?? text;
 }
 
 /** Unwraps optionals and pipes, and flattens unions. */
-export function formsOf(schema: unknown): readonly unknown[] {
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable) return formsOf(schema.unwrap());
-  if (schema instanceof z.ZodPipe) return formsOf(schema.in instanceof z.ZodTransform ? schema.out : schema.in);
-  return schema instanceof z.ZodUnion ? schema.options.flatMap(formsOf) : [schema];
+function listVariants(schema: unknown): readonly unknown[] {
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable) return listVariants(schema.unwrap());
+  if (schema instanceof z.ZodPipe) return listVariants(schema.in instanceof z.ZodTransform ? schema.out : schema.in);
+  return schema instanceof z.ZodUnion ? schema.options.flatMap(listVariants) : [schema];
 }
 
 /** Returns the schema for a mapping key or list index, or undefined if there is no such key. */
-export function schemaUnder(schema: unknown, key: string): unknown {
-  for (const variant of formsOf(schema)) {
+function findChildSchema(schema: unknown, key: string): unknown {
+  for (const variant of listVariants(schema)) {
     if (variant instanceof z.ZodObject && Object.hasOwn(variant.shape, key)) return variant.shape[key];
     if (variant instanceof z.ZodRecord) return variant.valueType;
     if (variant instanceof z.ZodArray && /^\d+$/.test(key)) return variant.element;
@@ -130,8 +137,8 @@ export function schemaUnder(schema: unknown, key: string): unknown {
 }
 
 /** Lists the valid keys at a path, for "did you mean" suggestions. */
-export function keysUnder(path: readonly string[], schema: z.ZodType): readonly string[] {
-  const variants = formsOf(path.reduce<unknown>(schemaUnder, schema));
+export function listSchemaKeys(path: readonly string[], schema: z.ZodType): readonly string[] {
+  const variants = listVariants(path.reduce<unknown>(findChildSchema, schema));
   return variants.flatMap((variant) => {
     if (variant instanceof z.ZodArray) return ['0', '1'];
     return variant instanceof z.ZodObject ? Object.keys(variant.shape) : [];
@@ -139,20 +146,20 @@ export function keysUnder(path: readonly string[], schema: z.ZodType): readonly 
 }
 
 /** Rewrites an entry to use the schema's key. Dotted keys are nested, and flag names become config keys. */
-export function withOwnKey(entry: YamlEntry, path: readonly string[], schema: unknown): YamlEntry {
+function normalizeKey(entry: YamlEntry, path: readonly string[], schema: unknown): YamlEntry {
   const parts = entry.key.split('.');
-  if (formsOf(schema).some((variant) => variant instanceof z.ZodRecord)) {
+  if (listVariants(schema).some((variant) => variant instanceof z.ZodRecord)) {
     // These keys are user-defined, so a dot is part of the name unless a schema key follows it.
     const split = parts.findIndex(
-      (part, index) => index > 0 && schemaUnder(schemaUnder(schema, ''), part) !== undefined,
+      (part, index) => index > 0 && findChildSchema(findChildSchema(schema, ''), part) !== undefined,
     );
     return split < 0 ? entry : nestEntry(entry, parts.slice(0, split).join('.'), parts.slice(split));
   }
   const [first = '', ...rest] = parts;
-  const key = [first, first.replaceAll('-', '_')].find((spelling) => schemaUnder(schema, spelling) !== undefined);
+  const key = [first, first.replaceAll('-', '_')].find((spelling) => findChildSchema(schema, spelling) !== undefined);
   if (key !== undefined) return nestEntry(entry, key, rest);
   const name = `--${entry.key.replace(/^--/, '').replaceAll('_', '-')}`;
-  const setting = Object.values<SettingRow>(settings).find(({ flag }) => flag?.split(' ')[0] === name);
+  const setting = Object.values<SettingDefinition>(settings).find(({ flag }) => flag?.split(' ')[0] === name);
   if (setting === undefined || path.length > 1) return entry;
   const [group = '', configKey = ''] = setting.config.split('.');
   const adjusted =
@@ -168,6 +175,6 @@ const nestEntry = (entry: YamlEntry, key: string, rest: readonly string[]): Yaml
   rest.length === 0 ? { ...entry, key } : { ...entry, key, node: { entries: [{ ...entry, key: rest.join('.') }] } };
 
 function negateNode(node: YamlNode): YamlNode {
-  const isOn = 'text' in node ? switchOf(node.text.trim()) : undefined;
+  const isOn = 'text' in node ? parseBoolean(node.text.trim()) : undefined;
   return isOn === undefined ? node : { text: String(!isOn) };
 }

@@ -1,27 +1,26 @@
 import { relative, resolve } from 'node:path';
-import type { Connection, TlsFiles } from '../../collector/wire/connection.ts';
-import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
-import { shellWord } from '../../model/commands/command-line.ts';
+import type { Connection, TlsFiles } from '../../collector/transport/connection.ts';
+import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
-import { notForEtcdctl } from '../../system/pem/for-etcdctl.ts';
+import { listEtcdctlPemWarnings } from '../../system/pem/etcdctl-compatibility.ts';
 import { UsageError } from '../../text/errors.ts';
-import type { Discovered } from './discovery.ts';
-import { normaliseEndpoint } from './endpoint.ts';
-import { commaList } from './parsers.ts';
-import { flagName, type Given, type GivenConnection, settingValue } from './read-settings.ts';
-import { checkedDirectory, checkReadable, checkTls } from './readable-files.ts';
-import { settings as definitions, type SettingRow } from './settings.ts';
-import { kindOfFlag, listOf } from './typed-text.ts';
-import { type User, userOf } from './user.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import type { DiscoveryResult } from './discovery.ts';
+import { asList, normalizeEndpoint } from './parsers.ts';
+import { getFlagName, parseSetting, type RawConnection, type RawSetting } from './read-settings.ts';
+import { checkReadable, checkTlsFiles, requireDirectory } from './readable-files.ts';
+import { settings as definitions, type SettingDefinition } from './settings.ts';
+import { parseUser, type UserSetting } from './user.ts';
+import { getFlagKind, splitCommaList } from './user-input.ts';
 
 /** A connection before the SRV lookup and the password prompt. */
-export type ConnectionPlan = Omit<ConnectionHere, 'user'> & {
-  readonly user: User | undefined;
+export type ConnectionPlan = Omit<LocalConnection, 'user'> & {
+  readonly user: UserSetting | undefined;
   /** The same connection for the etcdctl commands in remedies. */
   readonly reach: ConnectionSettings;
-  readonly daemonPortGiven: boolean;
+  readonly hasExplicitDaemonPort: boolean;
   /** If set, the endpoints come from these SRV records. */
-  readonly srv?: { readonly domain: Given; readonly name?: string | undefined } | undefined;
+  readonly srv?: { readonly domain: RawSetting; readonly name?: string | undefined } | undefined;
 };
 
 const defaultEndpoint = 'http://127.0.0.1:2379';
@@ -30,18 +29,18 @@ const defaultMetricsUrl = 'http://127.0.0.1:2381/metrics';
 
 /** Settings override discovery. Checks files but uses no network. `configFile` is the value of `--config`. */
 export function planConnection(
-  settings: GivenConnection,
-  discovered?: Discovered,
+  settings: RawConnection,
+  discovered?: DiscoveryResult,
   configFile?: string,
 ): ConnectionPlan {
-  checkTls(settings);
+  checkTlsFiles(settings);
   const tls = resolveTls(settings, discovered);
   const endpoints = resolveEndpoints(settings, discovered);
   const srv = resolveSrv(settings);
   const owner = discovered?.found?.owner;
   return {
     endpoints,
-    endpointsGiven: discovered === undefined && srv === undefined,
+    hasExplicitEndpoints: discovered === undefined && srv === undefined,
     peers: settings.endpoints === undefined && srv === undefined ? discovered?.found?.peers : undefined,
     origin: discovered?.origin,
     untrustedUser: owner?.trusted === false ? owner.name : undefined,
@@ -49,42 +48,42 @@ export function planConnection(
     ...resolveDirectories(settings, discovered),
     distribution: discovered?.distribution,
     reach: {
-      ...commandReach(settings, discovered, { endpoints, tls, configFile }),
-      ...(notForEtcdctl(tls).length > 0 && { isNotForEtcdctl: true }),
+      ...buildCommandSettings(settings, discovered, { endpoints, tls, configFile }),
+      ...(listEtcdctlPemWarnings(tls).length > 0 && { isNotForEtcdctl: true }),
     },
     srv,
     tls,
     certificateFiles: listCertificateFiles(tls, discovered),
-    user: userOf(settings.user, settings.password),
-    dialTimeoutMs: settingValue(settings, 'dialTimeout'),
-    commandTimeoutMs: settingValue(settings, 'commandTimeout'),
+    user: parseUser(settings.user, settings.password),
+    dialTimeoutMs: parseSetting(settings, 'dialTimeout'),
+    commandTimeoutMs: parseSetting(settings, 'commandTimeout'),
     metricsUrls: resolveMetricsUrls(settings, discovered),
-    metricsUrlsGiven: settings.metricsUrls !== undefined,
+    hasExplicitMetricsUrls: settings.metricsUrls !== undefined,
     daemons: resolveDaemons(settings),
-    daemonPortGiven: settings.daemonPort !== undefined,
-    expand: !settingValue(settings, 'noExpand'),
-    withoutNodes: settingValue(settings, 'noNodes'),
+    hasExplicitDaemonPort: settings.daemonPort !== undefined,
+    expand: !parseSetting(settings, 'noExpand'),
+    withoutNodes: parseSetting(settings, 'noNodes'),
   };
 }
 
 /** Prefers configured endpoints, then discovered ones, then the default. An empty setting means metrics only. */
-function resolveEndpoints(settings: GivenConnection, discovered: Discovered | undefined): readonly string[] {
+function resolveEndpoints(settings: RawConnection, discovered: DiscoveryResult | undefined): readonly string[] {
   if (settings.endpoints?.value === '') {
     if (settings.metricsUrls) return [];
     throw new UsageError(settings.endpoints.from, 'there is nothing to query', 'set an endpoint or metrics_urls');
   }
   const { cacert, cert, key } = settings;
-  const secure = (cacert ?? cert ?? key) !== undefined || settingValue(settings, 'insecureSkipTlsVerify');
+  const secure = (cacert ?? cert ?? key) !== undefined || parseSetting(settings, 'insecureSkipTlsVerify');
   if (settings.endpoints) {
     const { value, from } = settings.endpoints;
-    return commaList((source) => (text) => normaliseEndpoint(text, secure, source))(from)(value);
+    return asList((source) => (text) => normalizeEndpoint(text, secure, source))(from)(value);
   }
   if (discovered?.found !== undefined) return discovered.found.endpoints;
   return [secure ? defaultEndpoint.replace('http:', 'https:') : defaultEndpoint];
 }
 
 /** The certificate and key are either both configured or both discovered. */
-function resolveTls(settings: GivenConnection, discovered: Discovered | undefined): TlsFiles {
+function resolveTls(settings: RawConnection, discovered: DiscoveryResult | undefined): TlsFiles {
   const found = discovered?.found?.tls;
   const pair = (settings.cert ?? settings.key) ? undefined : found;
   return {
@@ -94,26 +93,26 @@ function resolveTls(settings: GivenConnection, discovered: Discovered | undefine
     caFrom: settings.cacert?.from,
     certFrom: settings.cert?.from,
     keyFrom: settings.key?.from,
-    insecureSkipVerify: settingValue(settings, 'insecureSkipTlsVerify'),
+    insecureSkipVerify: parseSetting(settings, 'insecureSkipTlsVerify'),
   };
 }
 
-function resolveMetricsUrls(settings: GivenConnection, discovered: Discovered | undefined): readonly string[] {
-  const configured = settingValue(settings, 'metricsUrls');
+function resolveMetricsUrls(settings: RawConnection, discovered: DiscoveryResult | undefined): readonly string[] {
+  const configured = parseSetting(settings, 'metricsUrls');
   if (configured !== undefined || discovered === undefined) return configured ?? [];
   return discovered.found?.metricsUrls ?? [defaultMetricsUrl];
 }
 
-function resolveDaemons(settings: GivenConnection): Connection['daemons'] {
+function resolveDaemons(settings: RawConnection): Connection['daemons'] {
   const { daemonCacert, daemonTokenFile } = settings;
   for (const file of [daemonCacert, daemonTokenFile]) if (file !== undefined) checkReadable(file);
-  const port = settingValue(settings, 'daemonPort');
+  const port = parseSetting(settings, 'daemonPort');
   const from = { caFrom: daemonCacert?.from, tokenFrom: daemonTokenFile?.from };
   return port === 0 ? undefined : { port, ca: daemonCacert?.value, tokenFile: daemonTokenFile?.value, ...from };
 }
 
 /** Lists the certificates in use, then the other discovered ones. */
-function listCertificateFiles({ ca, cert }: TlsFiles, discovered?: Discovered): Connection['certificateFiles'] {
+function listCertificateFiles({ ca, cert }: TlsFiles, discovered?: DiscoveryResult): Connection['certificateFiles'] {
   const used = [
     { what: 'CA', path: ca },
     { what: 'client certificate', path: cert },
@@ -128,17 +127,17 @@ function listCertificateFiles({ ca, cert }: TlsFiles, discovered?: Discovered): 
  * directories are ignored, because they could belong to another etcd.
  */
 function resolveDirectories(
-  { dataDir, walDir, endpoints }: GivenConnection,
-  discovered?: Discovered,
-): Pick<ConnectionHere, 'dataDir' | 'walDir'> {
+  { dataDir, walDir, endpoints }: RawConnection,
+  discovered?: DiscoveryResult,
+): Pick<LocalConnection, 'dataDir' | 'walDir'> {
   const found = dataDir === undefined && endpoints === undefined ? discovered?.found : undefined;
   return {
-    dataDir: dataDir === undefined ? found?.dataDir : checkedDirectory(dataDir, "etcd's data directory"),
-    walDir: walDir === undefined ? found?.walDir : checkedDirectory(walDir, "etcd's WAL directory"),
+    dataDir: dataDir === undefined ? found?.dataDir : requireDirectory(dataDir, "etcd's data directory"),
+    walDir: walDir === undefined ? found?.walDir : requireDirectory(walDir, "etcd's WAL directory"),
   };
 }
 
-function resolveSrv(settings: GivenConnection): ConnectionPlan['srv'] {
+function resolveSrv(settings: RawConnection): ConnectionPlan['srv'] {
   const { discoverySrv: domain, endpoints, discoverySrvName } = settings;
   if (domain === undefined || (endpoints !== undefined && endpoints.rank > domain.rank)) return undefined;
   return { domain, name: discoverySrvName?.value };
@@ -151,9 +150,9 @@ type CommandTarget = {
 };
 
 /** Returns the settings that printed etcdctl commands need to reach this cluster from any directory. */
-export function commandReach(
-  settings: GivenConnection,
-  discovered: Discovered | undefined,
+function buildCommandSettings(
+  settings: RawConnection,
+  discovered: DiscoveryResult | undefined,
   plan: CommandTarget,
 ): ConnectionSettings {
   const { tls } = plan;
@@ -182,33 +181,33 @@ export function commandReach(
 }
 
 /** Reproduces the flags that select the cluster, with absolute paths and without the password. */
-function formatEnvFlags(settings: GivenConnection, { endpoints, configFile }: CommandTarget): string {
+function formatEnvFlags(settings: RawConnection, { endpoints, configFile }: CommandTarget): string {
   const keys = [...clusterKeys, ...credentialKeys];
   const args = keys.flatMap((key) => {
     const { from, value = '' } = settings[key] ?? {};
-    const { flag = '' }: SettingRow = definitions[key];
-    if (from !== flagName(key)) return [];
+    const { flag = '' }: SettingDefinition = definitions[key];
+    if (from !== getFlagName(key)) return [];
     if (!flag.includes(' ')) return [from];
-    const isPath = kindOfFlag(flag) === 'path';
-    if (key === 'endpoints') return [from, shellWord(endpoints.join())];
-    if (key === 'user') return [from, shellWord(value.split(':', 1).join())];
-    return [from, shellWord(isPath ? resolve(value) : value)];
+    const isPath = getFlagKind(flag) === 'path';
+    if (key === 'endpoints') return [from, quoteShellArg(endpoints.join())];
+    if (key === 'user') return [from, quoteShellArg(value.split(':', 1).join())];
+    return [from, quoteShellArg(isPath ? resolve(value) : value)];
   });
-  return [...args, ...(configFile === undefined ? [] : ['--config', shellWord(resolve(configFile))])].join(' ');
+  return [...args, ...(configFile === undefined ? [] : ['--config', quoteShellArg(resolve(configFile))])].join(' ');
 }
 
 const clusterKeys = ['endpoints', 'discoverySrv', 'discoverySrvName', 'noExpand', 'noNodes', 'hostRoot'] as const;
 const credentialKeys = ['cacert', 'cert', 'key', 'insecureSkipTlsVerify', 'user'] as const;
 
-function countExportedEndpoints({ endpoints, commandTimeout, ...others }: GivenConnection): number {
+function countExportedEndpoints({ endpoints, commandTimeout, ...others }: RawConnection): number {
   // etcdctl rejects a flag whose variable is also set, and long-running commands need `--command-timeout`.
   if (endpoints?.from !== 'ETCDCTL_ENDPOINTS' || commandTimeout?.from === 'ETCDCTL_COMMAND_TIMEOUT') return 0;
   const areAllExported = credentialKeys.every((key) => others[key]?.from.startsWith('ETCDCTL_') ?? true);
-  return areAllExported ? listOf(endpoints.value).length : 0;
+  return areAllExported ? splitCommaList(endpoints.value).length : 0;
 }
 
 /** Returns undefined if the shell exports both user and password, because `--user NAME` would override them. */
-function pickUserName({ user, password }: GivenConnection): string | undefined {
+function pickUserName({ user, password }: RawConnection): string | undefined {
   const name = user?.value.split(':')[0];
   const exported = user?.from === 'ETCDCTL_USER' && (user.value !== name || password?.from === 'ETCDCTL_PASSWORD');
   return exported ? undefined : name;

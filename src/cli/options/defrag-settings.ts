@@ -1,28 +1,29 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
-import { milliseconds, onOrOff, type Parser } from './parsers.ts';
-import type { GivenRow, ValueOf } from './settings.ts';
-import { variableIn } from './typed-text.ts';
+import { asBoolean, asMilliseconds, type SettingParser } from './parsers.ts';
+import type { SettingSpec, SettingValue } from './settings.ts';
+import { readVariable } from './user-input.ts';
 
 /** etcd-defrag's variables are supported so that existing jobs keep working. */
-export const defragVariables = 'ETCD_DEFRAG_';
+export const defragEnvPrefix = 'ETCD_DEFRAG_';
 
-const bytesParser: Parser<number> = (from) => (text) => {
+const bytesParser: SettingParser<number> = (from) => (text) => {
   if (/^[1-9]\d{0,15}$/.test(text)) return Number(text);
   throw new UsageError(from, `invalid size "${text}"`, 'use bytes, such as 8589934592');
 };
 
-const ratioParser: Parser<number> = (from) => (text) => {
+const ratioParser: SettingParser<number> = (from) => (text) => {
   const value = Number(text);
   if (text.trim() !== '' && value > 0 && value < 1) return value;
   throw new UsageError(from, `invalid ratio "${text}"`, 'use a number between 0 and 1, such as 0.9');
 };
 
-const pauseParser: Parser<number> = (from) => (text) => (/^0[a-z]*$/.test(text) ? 0 : milliseconds(from)(text));
+const pauseParser: SettingParser<number> = (from) => (text) =>
+  /^0[a-z]*$/.test(text) ? 0 : asMilliseconds(from)(text);
 
-const off = { read: onOrOff, default: 'false' } as const;
-const on = { read: onOrOff, default: 'true' } as const;
+const off = { read: asBoolean, default: 'false' } as const;
+const on = { read: asBoolean, default: 'true' } as const;
 
 /** The flag names match etcdctl and etcd-defrag. Boolean flags also accept `=false`. */
 const definitions = {
@@ -78,13 +79,13 @@ const definitions = {
   keepaliveTime: {
     flag: '--keepalive-time <duration>',
     help: 'ping interval during defragmentation, at least 10s',
-    read: milliseconds,
+    read: asMilliseconds,
     default: '10s',
   },
   keepaliveTimeout: {
     flag: '--keepalive-timeout <duration>',
     help: 'timeout for each ping (6s)',
-    read: milliseconds,
+    read: asMilliseconds,
     default: '6s',
   },
   insecureTransport: {
@@ -95,11 +96,11 @@ const definitions = {
   insecureDiscovery: { flag: '--insecure-discovery [bool]', help: 'false ignores SRV records without TLS', ...on },
 } as const satisfies Record<string, DefragDefinition>;
 
-type DefragDefinition = GivenRow & { readonly flag: string };
+type DefragDefinition = SettingSpec & { readonly flag: string };
 type DefragKey = keyof typeof definitions;
 
 export type DefragFlags = { readonly [Key in DefragKey]?: string | boolean | undefined };
-export type DefragSettings = { readonly [Key in DefragKey]: ValueOf<(typeof definitions)[Key]> };
+export type DefragSettings = { readonly [Key in DefragKey]: SettingValue<(typeof definitions)[Key]> };
 
 export function addDefragFlags(command: Command): Command {
   for (const { flag, help } of Object.values(definitions)) command.option(flag, help);
@@ -110,9 +111,9 @@ export function addDefragFlags(command: Command): Command {
 export function readDefragSettings(flags: DefragFlags, env: Environment): DefragSettings {
   const entries = Object.entries(definitions).map(([key, setting]: [string, DefragDefinition]) => {
     const flag = setting.flag.split(' ')[0] ?? '';
-    const variable = defragVariables + flag.slice(2).replaceAll('-', '_').toUpperCase();
+    const variable = defragEnvPrefix + flag.slice(2).replaceAll('-', '_').toUpperCase();
     const flagValue = flags[key as DefragKey];
-    const text = flagValue === undefined ? (variableIn(env, variable) ?? setting.default) : String(flagValue);
+    const text = flagValue === undefined ? (readVariable(env, variable) ?? setting.default) : String(flagValue);
     const from = flagValue === undefined ? variable : flag;
     return [key, text === undefined || setting.read === undefined ? text : setting.read(from)(text)];
   });

@@ -1,26 +1,33 @@
 import type { ListenAddress } from '../../daemon/state/settings.ts';
-import type { Since } from '../../diagnostics/diagnostic.ts';
-import { timeOfDay } from '../../model/basics/clock.ts';
-import { suggestion } from '../../model/basics/did-you-mean.ts';
-import { parseDuration } from '../../text/duration.ts';
+import type { LogStart } from '../../diagnostics/diagnostic.ts';
 import { UsageError } from '../../text/errors.ts';
-import { valueInstead } from './etcdctl-usage.ts';
-import { listOf, numberCure, numberOf, removeQuotes, switchOf, wordOf } from './typed-text.ts';
+import { parseDuration } from '../../util/duration.ts';
+import { suggestValue } from '../../util/strings.ts';
+import { parseTimeOfDay } from '../../util/time.ts';
+import { getValueHint } from './etcdctl-hints.ts';
+import {
+  getNumberHint,
+  matchChoice,
+  parseBoolean,
+  parseFiniteNumber,
+  removeQuotesHint,
+  splitCommaList,
+} from './user-input.ts';
 
 /** Parses the text of a setting. `from` names its source for errors: a flag, a variable or a config file line. */
-export type Parser<T> = (from: string) => (text: string) => T;
+export type SettingParser<T> = (from: string) => (text: string) => T;
 
 /** Twice this duration still fits in a timer, which fires immediately beyond 24 days. */
 const maxDurationMs = 12 * 24 * 3_600_000;
 
 /** Parses `60`, `60s` or `1m` to seconds. */
-export const seconds =
-  (min: number): Parser<number> =>
+export const asSeconds =
+  (min: number): SettingParser<number> =>
   (from) =>
   (text) => {
     const value = parseSeconds(text);
     if (value === undefined) {
-      const hint = valueInstead(from, text) ?? numberCure(text, 'use 5, 0.5 or 1m');
+      const hint = getValueHint(from, text) ?? getNumberHint(text, 'use 5, 0.5 or 1m');
       throw new UsageError(from, `invalid duration "${text}"`, hint);
     }
     if (value < min) throw new UsageError(from, `${text} is too short`, `use ${min} or more`);
@@ -29,7 +36,7 @@ export const seconds =
   };
 
 /** Parses a duration to ms. As in etcdctl, the unit is required. */
-export const milliseconds: Parser<number> = (from) => (text) => {
+export const asMilliseconds: SettingParser<number> = (from) => (text) => {
   const ms = parseDuration(text);
   if (ms === undefined) throw new UsageError(from, `invalid duration "${text}"`, 'add a unit, such as 5s or 500ms');
   if (ms < 1) throw new UsageError(from, `${text} is too short`, 'use 1ms or more');
@@ -37,38 +44,38 @@ export const milliseconds: Parser<number> = (from) => (text) => {
   return ms;
 };
 
-export const count: Parser<number> = (from) => (text) => {
+export const asCount: SettingParser<number> = (from) => (text) => {
   if (!/^[1-9]\d{0,8}$/.test(text)) throw new UsageError(from, `invalid count "${text}"`, 'use a positive integer');
   return Number(text);
 };
 
-export const oneOf =
-  <const T extends string>(choices: readonly T[]): Parser<T> =>
+export const asEnum =
+  <const T extends string>(choices: readonly T[]): SettingParser<T> =>
   (from) =>
   (text) => {
-    const found = wordOf(text, choices);
-    if (found === undefined) throw new UsageError(from, `unknown value ${text}`, suggestion(text, choices));
+    const found = matchChoice(text, choices);
+    if (found === undefined) throw new UsageError(from, `unknown value ${text}`, suggestValue(text, choices));
     return found;
   };
 
 /** Parses a comma-separated list and removes duplicates. */
-export const commaList =
-  <T>(parser: Parser<T>): Parser<readonly T[]> =>
+export const asList =
+  <T>(parser: SettingParser<T>): SettingParser<readonly T[]> =>
   (from) =>
   (text) => {
-    const parts = listOf(text);
+    const parts = splitCommaList(text);
     if (parts.length === 0) throw new UsageError(from, 'the list is empty', 'add a value, or remove the flag');
     return [...new Set(parts.map(parser(from)))];
   };
 
-export const onOrOff: Parser<boolean> = (from) => (text) => {
-  const isOn = switchOf(text.trim());
+export const asBoolean: SettingParser<boolean> = (from) => (text) => {
+  const isOn = parseBoolean(text.trim());
   if (isOn !== undefined) return isOn;
   throw new UsageError(from, `invalid boolean "${text}"`, 'use true or false');
 };
 
 /** 0 pauses the replay, and 1 is real time. */
-export const speed: Parser<number> = (from) => (text) => {
+export const asSpeed: SettingParser<number> = (from) => (text) => {
   const value = Number(text.replace(/x$/, ''));
   if (text === '' || !(value >= 0) || !Number.isFinite(value))
     throw new UsageError(from, `invalid speed "${text}"`, 'use a factor such as 1, 10 or 0.5');
@@ -76,7 +83,7 @@ export const speed: Parser<number> = (from) => (text) => {
 };
 
 /** Parses RFC 3339 or Unix seconds to ms since the epoch. */
-export const moment: Parser<number> = (from) => (text) => {
+export const asTime: SettingParser<number> = (from) => (text) => {
   const at = /^\d{9,11}(\.\d+)?$/.test(text) ? Number(text) * 1000 : Date.parse(text);
   if (Number.isNaN(at)) throw new UsageError(from, `invalid time "${text}"`, 'use the format 2026-11-21T14:02:11Z');
   return at;
@@ -86,34 +93,34 @@ export const moment: Parser<number> = (from) => (text) => {
 const timestampPattern = /^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/;
 
 /** Milliseconds since the epoch, or a UTC time of day whose date is not known yet. */
-export type MomentOrClock = number | { readonly msOfDay: number };
+export type TimeOrClock = number | { readonly msOfDay: number };
 
 /** Also accepts a time of day as etcdoc prints it, such as 14:02 or 14:02:11. */
-export const momentOrClock: Parser<MomentOrClock> = (from) => (text) => {
-  const msOfDay = timeOfDay(text.replace(/Z$/, ''));
+export const asTimeOrClock: SettingParser<TimeOrClock> = (from) => (text) => {
+  const msOfDay = parseTimeOfDay(text.replace(/Z$/, ''));
   if (msOfDay !== undefined) return { msOfDay };
-  if (timestampPattern.test(text)) return moment(from)(text);
+  if (timestampPattern.test(text)) return asTime(from)(text);
   throw new UsageError(from, `invalid time "${text}"`, 'use 14:02 (UTC) or 2026-11-21T14:02:11Z');
 };
 
 /** Also accepts an age with a unit, such as 10m. */
-export const momentOrAge: Parser<number> = (from) => (text) => {
+export const asTimeOrAge: SettingParser<number> = (from) => (text) => {
   const age = parseDuration(text);
-  const at = age === undefined && timestampPattern.test(text) ? moment(from)(text) : undefined;
+  const at = age === undefined && timestampPattern.test(text) ? asTime(from)(text) : undefined;
   if (at === undefined && age === undefined)
     throw new UsageError(from, `invalid time "${text}"`, 'use 10m or 2026-11-21T14:02:11Z');
   return at ?? Date.now() - (age ?? 0);
 };
 
-export const daemonPort: Parser<number> = (from) => (text) => {
-  const port = numberOf(text) ?? -1;
+export const asDaemonPort: SettingParser<number> = (from) => (text) => {
+  const port = parseFiniteNumber(text) ?? -1;
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new UsageError(from, `invalid port "${text}"`, 'use a port such as 8080, or 0 to query no daemon');
   return port;
 };
 
 /** Parses `ADDR:PORT`, `[::]:PORT`, `:PORT` or `PORT`. Port 0 picks a free port. */
-export const listenAddress: Parser<ListenAddress> = (from) => (text) => {
+export const asListenAddress: SettingParser<ListenAddress> = (from) => (text) => {
   const [, bracketed, plain, port] =
     /^(?:(?:\[([0-9a-fA-F:.%\w]+)\]|([^\s:[\]/]*)):)?(\d{1,5})$/.exec(text.trim()) ?? [];
   if (port === undefined || Number(port) > 65_535)
@@ -121,14 +128,14 @@ export const listenAddress: Parser<ListenAddress> = (from) => (text) => {
   return { host: bracketed ?? (plain || '::'), port: Number(port) };
 };
 
-export const hostName: Parser<string> = (from) => (text) => {
+export const asHostName: SettingParser<string> = (from) => (text) => {
   if (/^[\w.:-]+$/.test(text)) return text;
   throw new UsageError(from, `invalid host name "${text}"`, 'use only the name, such as etcdoc.kube-system.svc');
 };
 
 /** Parses `60`, `0.5` or a duration with units. Returns undefined for anything else. */
 export function parseSeconds(text: string): number | undefined {
-  const plain = numberOf(text);
+  const plain = parseFiniteNumber(text);
   if (plain !== undefined && plain >= 0) return plain;
   const ms = parseDuration(text);
   return ms === undefined ? undefined : ms / 1000;
@@ -140,7 +147,7 @@ const unixTimePattern = /^@?(\d{9,10}(?:\.\d+)?)$/;
 const maxAgeSeconds = 100 * 365 * 86_400;
 
 /** Parses `90`, `2h`, `7d`, a date or a timestamp. The default zone is UTC, to match the printed times. */
-export const since: Parser<Since> = (from) => (text) => {
+export const asSince: SettingParser<LogStart> = (from) => (text) => {
   const at = parseUtcTime(text);
   if (at !== undefined) return { at };
   // journalctl writes ages with a leading minus.
@@ -163,10 +170,10 @@ function parseUtcTime(text: string): number | undefined {
 const defaultPort = '2379';
 
 /** Returns a URL with scheme, host and port. `secure` selects the default scheme. */
-export function normaliseEndpoint(text: string, secure: boolean, from: string): string {
+export function normalizeEndpoint(text: string, secure: boolean, from: string): string {
   const input = text.trim();
   if (/^[^?]*["'\u201c\u201d\u2018\u2019]/.test(input))
-    throw new UsageError(from, 'an endpoint contains quotes', removeQuotes);
+    throw new UsageError(from, 'an endpoint contains quotes', removeQuotesHint);
   const invalid = (problem: string, hint: string) => new UsageError(from, `${redact(input)} ${problem}`, hint);
   const [member] = /^[\w.-]+=(?=[^@]*$)/.exec(input) ?? [];
   if (member !== undefined)
@@ -193,9 +200,9 @@ export function normaliseEndpoint(text: string, secure: boolean, from: string): 
 }
 
 /** Requires http or https without credentials. The path defaults to `/metrics`. */
-export function normaliseMetricsUrl(text: string, from: string): string {
+export function normalizeMetricsUrl(text: string, from: string): string {
   if (text.includes('@')) throw new UsageError(from, 'a metrics URL contains a user name or password', 'remove it');
-  if (/^["'\u201c\u2018]/.test(text)) throw new UsageError(from, 'a metrics URL contains quotes', removeQuotes);
+  if (/^["'\u201c\u2018]/.test(text)) throw new UsageError(from, 'a metrics URL contains quotes', removeQuotesHint);
   const url = URL.parse(text.trim());
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new UsageError(

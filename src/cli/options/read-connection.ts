@@ -1,23 +1,22 @@
 import { resolveSrv } from 'node:dns/promises';
-import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
+import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { OpenEnricher } from '../../loop/feed.ts';
-import { proxyIn } from '../../model/commands/proxy.ts';
-import { ownFamilies } from '../../model/metrics/own-metrics.ts';
+import { readShellProxy } from '../../model/commands/proxy.ts';
+import { listCustomFamilies } from '../../model/metrics/custom-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
-import { answerWithin } from '../../system/deadline.ts';
+import { awaitWithTimeout } from '../../system/deadline.ts';
 import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import { printError } from '../process/standard-output.ts';
 import { readConfigFile } from './config-file.ts';
-import type { Config } from './config-text.ts';
-import type { ConnectionFlags } from './connection-flags.ts';
 import { type ConnectionPlan, planConnection } from './connection-plan.ts';
-import { discoverUnlessGiven } from './discovery.ts';
-import { etcdctl2Variables } from './former-names.ts';
-import { type Given, type GivenConnection, readSettings, variableNames } from './read-settings.ts';
-import { connectionKeys } from './settings.ts';
+import { discoverIfNeeded } from './discovery.ts';
+import type { Config } from './parse-config.ts';
+import { listVariableNames, type RawConnection, type RawSetting, readSettings } from './read-settings.ts';
+import { connectionKeys, etcdctl2Variables } from './settings.ts';
+import type { ConnectionFlags } from './shared-flags.ts';
 import { readThresholds } from './thresholds.ts';
-import { askPassword } from './user.ts';
+import { promptForPassword } from './user.ts';
 
 type ConnectionSetup = {
   readonly plan: ConnectionPlan;
@@ -28,7 +27,7 @@ type ConnectionSetup = {
 /** Reads flags, variables and the config file, and prompts for a missing password. */
 export async function readConnection(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
   const setup = await readPlan(flags, envPrefix);
-  return { ...setup, plan: await withPassword(setup.plan) };
+  return { ...setup, plan: await ensurePassword(setup.plan) };
 }
 
 /** Like `readConnection`, but never prompts. A replay ignores the connection settings. */
@@ -45,41 +44,45 @@ export async function readPlan(flags: ConnectionFlags, envPrefix?: string): Prom
   };
   const settings = readSettings(connectionKeys, values, process.env, config, envPrefix);
   warnAboutIgnoredVariables(settings);
-  const discovered = await discoverUnlessGiven(settings);
+  const discovered = await discoverIfNeeded(settings);
   const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config));
   // `password: null` means no password, but the user could have meant the string "null".
-  const pitfall = planned.user && planned.user.password === undefined && config?.doubtAt('etcd.password');
-  if (pitfall) throw new UsageError(config?.where('etcd.password'), pitfall);
-  const plan = { ...planned, reach: { ...planned.reach, proxy: proxyIn(process.env) } };
-  return { plan: thresholds?.ownMetrics ? { ...plan, families: ownFamilies(thresholds) } : plan, thresholds, config };
+  const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');
+  if (pitfall) throw new UsageError(config?.locate('etcd.password'), pitfall);
+  const plan = { ...planned, reach: { ...planned.reach, proxy: readShellProxy(process.env) } };
+  return {
+    plan: thresholds?.customMetrics ? { ...plan, families: listCustomFamilies(thresholds) } : plan,
+    thresholds,
+    config,
+  };
 }
 
 let hasWarned = false;
 
 /** Warns only once, because the daemon reads its settings on every reload. */
-function warnAboutIgnoredVariables(settings: GivenConnection): void {
+function warnAboutIgnoredVariables(settings: RawConnection): void {
   const ignored = etcdctl2Variables.filter(
     ({ setting, variable }) => !settings[setting] && process.env[variable]?.trim(),
   );
   if (ignored.length === 0 || hasWarned) return;
   hasWarned = true;
   const oldNames = ignored.map(({ variable }) => variable).join(', ');
-  const newNames = ignored.map(({ setting }) => variableNames(setting).at(-1)).join(', ');
+  const newNames = ignored.map(({ setting }) => listVariableNames(setting).at(-1)).join(', ');
   printError(`${oldNames} is ignored, because only etcdctl 2 used it: set ${newNames}`);
 }
 
 /** Prompts for a missing password. Must be called before the screen takes over the terminal. */
-export async function withPassword(plan: ConnectionPlan): Promise<ConnectionPlan> {
+export async function ensurePassword(plan: ConnectionPlan): Promise<ConnectionPlan> {
   const { user } = plan;
   if (user === undefined || user.password !== undefined) return plan;
-  return { ...plan, user: { ...user, password: await askPassword(user.name, user.from) } };
+  return { ...plan, user: { ...user, password: await promptForPassword(user.name, user.from) } };
 }
 
 /** The returned function can look up SRV records, so the screen calls it after the first frame. */
-export const connectionOf =
+export const createConnector =
   ({ srv, user, ...plan }: ConnectionPlan) =>
-  async (): Promise<ConnectionHere> => {
-    const endpoints = srv ? await endpointsFromSrv(srv.domain, srv.name, plan.dialTimeoutMs) : plan.endpoints;
+  async (): Promise<LocalConnection> => {
+    const endpoints = srv ? await lookUpSrvEndpoints(srv.domain, srv.name, plan.dialTimeoutMs) : plan.endpoints;
     const connection = {
       ...plan,
       endpoints,
@@ -87,26 +90,26 @@ export const connectionOf =
     };
     // If discovery already found no local etcd, there is no need to search again.
     const isFallback =
-      srv === undefined && !plan.endpointsGiven && plan.distribution === undefined && plan.dataDir === undefined;
-    return isFallback ? connection : { ...connection, searchHere: () => findLocalMember(connection) };
+      srv === undefined && !plan.hasExplicitEndpoints && plan.distribution === undefined && plan.dataDir === undefined;
+    return isFallback ? connection : { ...connection, searchLocal: () => findLocalMember(connection) };
   };
 
-async function findLocalMember({ endpoints, hostRoot, dataDir, walDir, dialTimeoutMs: timeoutMs }: ConnectionHere) {
-  const { searchEtcdHere } = await import('../../collector/discovery/etcd-here.ts');
-  return searchEtcdHere({ endpoints, hostRoot, dataDir, walDir, timeoutMs });
+async function findLocalMember({ endpoints, hostRoot, dataDir, walDir, dialTimeoutMs: timeoutMs }: LocalConnection) {
+  const { findLocalEtcd } = await import('../../collector/discovery/local-etcd.ts');
+  return findLocalEtcd({ endpoints, hostRoot, dataDir, walDir, timeoutMs });
 }
 
 type SrvRecord = { readonly name: string; readonly port: number };
 
 /** Like etcd's clients, maps `_etcd-client-ssl._tcp` to https and `_etcd-client._tcp` to http. */
-export async function endpointsFromSrv(
-  domain: Given,
+export async function lookUpSrvEndpoints(
+  domain: RawSetting,
   name: string | undefined,
   timeoutMs: number,
   lookUp: (service: string) => Promise<readonly SrvRecord[]> = resolveSrv,
 ): Promise<readonly string[]> {
   const suffix = name ? `-${name}` : '';
-  const query = (service: string) => answerWithin(lookUp(`_${service}${suffix}._tcp.${domain.value}`), timeoutMs);
+  const query = (service: string) => awaitWithTimeout(lookUp(`_${service}${suffix}._tcp.${domain.value}`), timeoutMs);
   const [secure, plain] = await Promise.allSettled([query('etcd-client-ssl'), query('etcd-client')]);
   const urls = [...toUrls('https', secure), ...toUrls('http', plain)];
   if (urls.length > 0) return urls;

@@ -1,21 +1,26 @@
 import { accessSync, constants, statSync } from 'node:fs';
-import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
+import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
-import type { Given, GivenConnection } from './read-settings.ts';
+import type { RawConnection, RawSetting } from './read-settings.ts';
 
-export function checkTls({ cacert, cert, key }: GivenConnection): void {
+export function checkTlsFiles({ cacert, cert, key }: RawConnection): void {
   for (const file of [cacert, cert, key]) if (file !== undefined) checkReadable(file);
-  checkPair(cert, key, '--cert', '--key');
+  checkKeyPair(cert, key, '--cert', '--key');
 }
 
-export function checkPair(cert: Given | undefined, key: Given | undefined, certFlag: string, keyFlag: string): void {
+export function checkKeyPair(
+  cert: RawSetting | undefined,
+  key: RawSetting | undefined,
+  certFlag: string,
+  keyFlag: string,
+): void {
   if (cert && !key) throw new UsageError(cert.from, 'the certificate has no key', `pass its key with ${keyFlag}`);
   if (key && !cert)
     throw new UsageError(key.from, 'the key has no certificate', `pass its certificate with ${certFlag}`);
 }
 
 /** Throws a UsageError unless the path is a readable file. Allow pipes only if the file is read once, in order. */
-export function checkReadable({ value, from }: Pick<Given, 'value' | 'from'>, allowPipes = false): void {
+export function checkReadable({ value, from }: Pick<RawSetting, 'value' | 'from'>, allowPipes = false): void {
   if (value === '') throw new UsageError(from, 'the path is empty', 'pass a file');
   try {
     accessSync(value, constants.R_OK);
@@ -23,23 +28,23 @@ export function checkReadable({ value, from }: Pick<Given, 'value' | 'from'>, al
     if (!stat.isFile() && !(allowPipes && stat.isFIFO()))
       throw Object.assign(new Error(), { code: stat.isDirectory() ? 'EISDIR' : 'EFTYPE' });
   } catch (error) {
-    throw new UsageError(from, `cannot read ${value}`, readAdvice((error as NodeJS.ErrnoException).code));
+    throw new UsageError(from, `cannot read ${value}`, getReadErrorHint((error as NodeJS.ErrnoException).code));
   }
 }
 
 /** Returns the path, or throws a UsageError that asks for `expected` if it is not a directory. */
-export function checkedDirectory({ value, from }: Pick<Given, 'value' | 'from'>, expected: string): string {
+export function requireDirectory({ value, from }: Pick<RawSetting, 'value' | 'from'>, expected: string): string {
   // A hung file system is not a usage error. The samples report it.
   if (!canBlockOn(value)) return value;
   try {
     if (statSync(value).isDirectory()) return value;
   } catch (error) {
-    throw new UsageError(from, `cannot read ${value}`, readAdvice((error as NodeJS.ErrnoException).code));
+    throw new UsageError(from, `cannot read ${value}`, getReadErrorHint((error as NodeJS.ErrnoException).code));
   }
   throw new UsageError(from, `${value} is not a directory`, `pass ${expected}`);
 }
 
-export function readAdvice(code: string | undefined): string {
+export function getReadErrorHint(code: string | undefined): string {
   if (code === 'ENOENT' || code === 'ENOTDIR') return 'no such file, check the path';
   if (code === 'EACCES' || code === 'EPERM')
     return 'permission denied, run as a user with read access (root on most hosts)';

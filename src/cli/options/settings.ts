@@ -1,38 +1,38 @@
 import { defaultDaemonPort, logFormats, logLevels } from '../../daemon/state/settings.ts';
-import type { CheckId } from '../../model/basics/check-id.ts';
-import { rulesOptions } from '../../model/basics/screen-options.ts';
+import type { CheckId } from '../../model/core/check-id.ts';
+import { rulesOptions } from '../../model/core/option-values.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
 import {
-  commaList,
-  daemonPort,
-  hostName,
-  listenAddress,
-  milliseconds,
-  normaliseMetricsUrl,
-  oneOf,
-  onOrOff,
-  type Parser,
-  seconds,
+  asBoolean,
+  asDaemonPort,
+  asEnum,
+  asHostName,
+  asList,
+  asListenAddress,
+  asMilliseconds,
+  asSeconds,
+  normalizeMetricsUrl,
+  type SettingParser,
 } from './parsers.ts';
 
-export type SettingRow = {
+export type SettingDefinition = {
   /** In commander's syntax. Undefined for a config-only setting. */
   readonly flag?: string;
   /** Group and key in the config file. */
   readonly config: string;
   /** The type of the config key. By default, a scalar or a list of strings. */
-  readonly holds?: ConfigValue;
+  readonly holds?: ConfigType;
   /** One line for `--help`. DEFAULT is replaced with the default value. */
   readonly help: string;
   /** Without a parser, the value is the text itself. */
-  readonly read?: Parser<unknown>;
+  readonly read?: SettingParser<unknown>;
   readonly default?: string;
 };
 
-export type ConfigValue = 'switch' | 'port' | readonly string[];
+export type ConfigType = 'switch' | 'port' | readonly string[];
 
 /** The config key defaults to the setting's name in snake case. */
-export type GivenRow = Omit<SettingRow, 'config'> & Partial<Pick<SettingRow, 'config'>>;
+export type SettingSpec = Omit<SettingDefinition, 'config'> & Partial<Pick<SettingDefinition, 'config'>>;
 
 /** Each of these has an ETCDCTL_* variable as well as an ETCDOC_* one. */
 const connectionSettings = {
@@ -47,30 +47,30 @@ const connectionSettings = {
   insecureSkipTlsVerify: {
     flag: '--insecure-skip-tls-verify',
     help: 'skip verification of server certificates',
-    read: onOrOff,
+    read: asBoolean,
     default: 'false',
   },
   dialTimeout: {
     flag: '--dial-timeout <duration>',
     help: 'connection timeout (DEFAULT)',
-    read: milliseconds,
+    read: asMilliseconds,
     default: '2s',
   },
   commandTimeout: {
     flag: '--command-timeout <duration>',
     help: 'request timeout (DEFAULT)',
-    read: milliseconds,
+    read: asMilliseconds,
     default: '5s',
   },
   metricsUrls: {
     flag: '--metrics-urls <urls>',
     help: 'metrics URLs, if they cannot be derived',
-    read: commaList((from) => (text) => normaliseMetricsUrl(text, from)),
+    read: asList((from) => (text) => normalizeMetricsUrl(text, from)),
   },
   daemonPort: {
     flag: '--daemon-port <port>',
     help: "port of etcdoc serve on the members' hosts, which relays unreachable metrics (DEFAULT; 0 disables)",
-    read: daemonPort,
+    read: asDaemonPort,
     default: `${defaultDaemonPort}`,
   },
   daemonCacert: {
@@ -91,87 +91,87 @@ const connectionSettings = {
     flag: '--wal-dir <dir>',
     help: 'WAL directory, if etcd uses --wal-dir; discovered by default',
   },
-  noExpand: { flag: '--no-expand', help: 'query only the given endpoints', read: onOrOff, default: 'false' },
-  noNodes: { flag: '--no-nodes', help: 'do not read Kubernetes nodes', read: onOrOff, default: 'false' },
-} as const satisfies Record<string, GivenRow>;
+  noExpand: { flag: '--no-expand', help: 'query only the given endpoints', read: asBoolean, default: 'false' },
+  noNodes: { flag: '--no-nodes', help: 'do not read Kubernetes nodes', read: asBoolean, default: 'false' },
+} as const satisfies Record<string, SettingSpec>;
 
 const daemonSettings = {
   scope: {
     flag: '--scope <scope>',
     help: 'local for one daemon per member, cluster for a single daemon (DEFAULT)',
-    read: oneOf(['local', 'cluster']),
+    read: asEnum(['local', 'cluster']),
     default: 'local',
   },
   listen: {
     flag: '--listen <addr:port>',
     help: 'address for /health, /metrics and the other pages (DEFAULT)',
-    read: listenAddress,
+    read: asListenAddress,
     default: `0.0.0.0:${defaultDaemonPort}`,
   },
   interval: {
     flag: '--interval <seconds>',
     help: 'time between samples, at least 0.5 (DEFAULT)',
-    read: seconds(0.5),
+    read: asSeconds(0.5),
     default: '15',
   },
   window: {
     flag: '--window <seconds>',
     help: 'window for rates and percentiles (DEFAULT)',
-    read: seconds(1),
+    read: asSeconds(1),
     default: '60',
   },
   logLevel: {
     config: 'logging.level',
     holds: logLevels,
     help: 'lowest level to print',
-    read: oneOf(logLevels),
+    read: asEnum(logLevels),
     default: 'debug',
   },
   logFormat: {
     flag: '--log-format <format>',
     help: 'json, logfmt or text (DEFAULT)',
-    read: oneOf(logFormats),
+    read: asEnum(logFormats),
     default: 'json',
   },
-  repeat: { flag: '--repeat <time>', help: 'repeat interval for alerts (DEFAULT)', read: seconds(1), default: '5m' },
+  repeat: { flag: '--repeat <time>', help: 'repeat interval for alerts (DEFAULT)', read: asSeconds(1), default: '5m' },
   heartbeat: {
     flag: '--heartbeat <time>',
     help: 'interval of heartbeat lines (DEFAULT)',
-    read: seconds(1),
+    read: asSeconds(1),
     default: '1h',
   },
   bootWait: {
     flag: '--boot-wait <time>',
     help: 'how long to wait for the local etcd after a boot before alerting (DEFAULT)',
-    read: seconds(0),
+    read: asSeconds(0),
     default: '3m',
   },
   rules: {
     flag: '--rules <set>',
     help: 'alert rule set, as for check (DEFAULT)',
-    read: oneOf(rulesOptions),
+    read: asEnum(rulesOptions),
     default: 'etcdoc',
   },
   reportEvery: {
     flag: '--report-every <time>',
     help: 'print the check report at this interval (never)',
-    read: seconds(1),
+    read: asSeconds(1),
   },
-  metrics: { flag: '--no-metrics', help: 'do not serve /metrics', read: onOrOff, default: 'true' },
+  metrics: { flag: '--no-metrics', help: 'do not serve /metrics', read: asBoolean, default: 'true' },
   tlsCertFile: { flag: '--tls-cert-file <file>', help: 'certificate for serving HTTPS' },
   tlsKeyFile: { flag: '--tls-key-file <file>', help: 'key for serving HTTPS' },
   tokenFile: { flag: '--token-file <file>', help: 'bearer token required for all pages except /livez and /readyz' },
   peers: {
     flag: '--peers <name>',
     help: 'DNS name of all daemon hosts, so that only one reports cluster alerts even without a member list',
-    read: hostName,
+    read: asHostName,
   },
-} as const satisfies Record<string, GivenRow>;
+} as const satisfies Record<string, SettingSpec>;
 
 /** Flags, variables, config keys and help are all generated from these definitions. */
 export const settings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSettings) };
 
-export type ValueOf<Spec> =
+export type SettingValue<Spec> =
   | (Spec extends { readonly read: (from: string) => (text: string) => infer T } ? T : string)
   | (Spec extends { readonly default: string } ? never : undefined);
 
@@ -182,28 +182,33 @@ export type SettingKey = keyof typeof settings;
 export const connectionKeys = Object.keys(connectionSettings) as readonly ConnectionKey[];
 export const daemonKeys = Object.keys(daemonSettings) as readonly DaemonKey[];
 
-export function snakeCase(key: string): string {
+export function toSnakeCase(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
-function addConfigKeys<Specs extends Record<string, GivenRow>>(group: string, specs: Specs) {
-  const entries = Object.entries(specs).map(([key, spec]) => [key, { config: `${group}.${snakeCase(key)}`, ...spec }]);
-  return Object.fromEntries(entries) as { readonly [Key in keyof Specs]: Specs[Key] & Pick<SettingRow, 'config'> };
+function addConfigKeys<Specs extends Record<string, SettingSpec>>(group: string, specs: Specs) {
+  const entries = Object.entries(specs).map(([key, spec]) => [
+    key,
+    { config: `${group}.${toSnakeCase(key)}`, ...spec },
+  ]);
+  return Object.fromEntries(entries) as {
+    readonly [Key in keyof Specs]: Specs[Key] & Pick<SettingDefinition, 'config'>;
+  };
 }
 
-type LegacySetting = Pick<SettingRow, 'config' | 'holds'> & {
+type LegacySetting = Pick<SettingDefinition, 'config' | 'holds'> & {
   readonly setting: SettingKey;
   /** The full variable name. It overrides the config file. */
   readonly variable?: string;
   /** Converts the value to the format of the current setting. */
-  readonly text?: (value: string) => string;
+  readonly convert?: (value: string) => string;
 };
 
 /** Setting names of the Go etcdoc, used as fallbacks. */
-export const formerSettings: readonly LegacySetting[] = [
+export const legacySettings: readonly LegacySetting[] = [
   { setting: 'metricsUrls', config: 'etcd.metrics_url' },
   { setting: 'metrics', config: 'observability.enabled', holds: 'switch' },
-  { setting: 'listen', config: 'observability.metrics_port', holds: 'port', text: (port) => `0.0.0.0:${port}` },
+  { setting: 'listen', config: 'observability.metrics_port', holds: 'port', convert: (port) => `0.0.0.0:${port}` },
   { setting: 'logFormat', config: 'logging.format', holds: ['json', 'text'] },
   { setting: 'reportEvery', config: 'logging.diagnostic_interval', variable: 'DIAGNOSTIC_INTERVAL' },
 ];
@@ -217,7 +222,7 @@ export const etcdctl2Variables = [
 ] as const satisfies readonly { setting: SettingKey; variable: string }[];
 
 /** Thresholds of the Go etcdoc. Each one now sets the critical threshold of a metric or check. */
-export const formerThresholds = [
+export const legacyThresholds = [
   { key: 'fsync_latency_seconds', variable: 'FSYNC_LATENCY_SECONDS', metric: 'walFsyncP99' },
   { key: 'backend_commit_latency_seconds', variable: 'BACKEND_COMMIT_LATENCY_SECONDS', metric: 'backendCommitP99' },
   { key: 'max_leader_changes_5m', variable: 'MAX_LEADER_CHANGES_5M', check: 'leader-changes', withinSeconds: 300 },

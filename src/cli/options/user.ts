@@ -1,9 +1,9 @@
 import { clean } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
-import type { Given } from './read-settings.ts';
-import { doubtOf } from './typed-text.ts';
+import type { RawSetting } from './read-settings.ts';
+import { findCredentialPitfall } from './user-input.ts';
 
-export type User = {
+export type UserSetting = {
   readonly name: string;
   readonly password?: string | undefined;
   readonly from: string;
@@ -12,7 +12,7 @@ export type User = {
 };
 
 /** Like etcdctl, accepts `name:password` or a separate password. */
-export function userOf(user: Given | undefined, password: Given | undefined): User | undefined {
+export function parseUser(user: RawSetting | undefined, password: RawSetting | undefined): UserSetting | undefined {
   if (user === undefined) {
     // Like etcdctl, ignore a password variable without a user. As a flag, it is a mistake.
     if (password?.from === '--password') throw new UsageError(password.from, 'no user was given', 'add --user NAME');
@@ -25,13 +25,13 @@ export function userOf(user: Given | undefined, password: Given | undefined): Us
   return { name, password: password?.value ?? inline, from, doubt: describePitfall(password) ?? describePitfall(user) };
 }
 
-function describePitfall(setting: Given | undefined): string | undefined {
-  const pitfall = setting && (doubtOf(setting.value) ?? setting.doubt);
+function describePitfall(setting: RawSetting | undefined): string | undefined {
+  const pitfall = setting && (findCredentialPitfall(setting.value) ?? setting.doubt);
   return pitfall && `${setting?.from} ${pitfall}`;
 }
 
 /** Prompts without echo, on stderr so that stdout stays clean. */
-export function askPassword(name: string, from: string): Promise<string> {
+export function promptForPassword(name: string, from: string): Promise<string> {
   const { stdin, stderr } = process;
   if (!stdin.isTTY) {
     throw new UsageError(

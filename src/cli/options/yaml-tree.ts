@@ -20,7 +20,7 @@ export type YamlScalar = {
   /** True for an unquoted empty value, `null` or `~`. */
   readonly isNull?: boolean;
   /** Whether YAML consumed adjacent text as syntax: a comment, an anchor or a block indicator. */
-  readonly isCut?: boolean;
+  readonly isTruncated?: boolean;
 };
 
 /** A mapping entry or list item. `line` starts at 1. `isMerged` marks entries from `<<`, which can be overridden. */
@@ -31,10 +31,10 @@ export type YamlEntry = {
   readonly isMerged?: boolean;
 };
 
-export const inQuotes = 'put it in single quotes, and double any quote inside';
+export const quotingHint = 'put it in single quotes, and double any quote inside';
 
 /** Parses a file with at most one document. Errors never include a value, which could be a password. */
-export function yamlTree(text: string, file: string): YamlNode | undefined {
+export function parseYamlTree(text: string, file: string): YamlNode | undefined {
   const fail = (line: number, problem: string, hint: string): never => {
     throw new UsageError(`${file} line ${line}`, problem, hint);
   };
@@ -55,10 +55,10 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
     if (!('anchorStart' in event)) return { text: '', isNull: true };
     const anchor = sliceSource(event.anchorStart, event.anchorEnd);
     if (event.type === EVENT_ID.ALIAS)
-      return anchors.get(anchor ?? '') ?? fail(line, 'a value starts with *, but no anchor has that name', inQuotes);
+      return anchors.get(anchor ?? '') ?? fail(line, 'a value starts with *, but no anchor has that name', quotingHint);
     const tag = sliceSource(event.tagStart, event.tagEnd) ?? '';
     if (!/^(!|!!(str|int|float|bool|null|map|seq))?$/.test(tag))
-      fail(line, 'a value starts with !, which YAML reads as a tag', inQuotes);
+      fail(line, 'a value starts with !, which YAML reads as a tag', quotingHint);
     const node = event.type === EVENT_ID.SCALAR ? readScalar(text, event, tag, keyEnd) : readCollection(event);
     if (anchor !== undefined) anchors.set(anchor, node);
     return node;
@@ -82,7 +82,7 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
       const node = readNode(childEvents.next().value, 'valueEnd' in event ? event.valueEnd : undefined);
       const previous = pairs.at(-1);
       if (previous?.key === 'password' && previous.line === lineNo && 'valueEnd' in event && !hasColon(event.valueEnd))
-        fail(lineNo, 'a comma cuts the password short', inQuotes);
+        fail(lineNo, 'a comma cuts the password short', quotingHint);
       if (name.text === '<<') pairs.push(...expandMerge(node, lineNo));
       else pairs.push({ key: name.text, line: lineNo, node });
     }
@@ -122,8 +122,8 @@ function getStartOffset(event: Event): number {
 function readScalar(source: string, event: ScalarEvent, tag: string, keyEnd: number): YamlScalar {
   const text = getScalarValue(source, event);
   if (event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED)
-    return { text, isCut: event.anchorStart >= 0 };
-  if (event.style !== SCALAR_STYLE.PLAIN) return { text, isCut: true };
+    return { text, isTruncated: event.anchorStart >= 0 };
+  if (event.style !== SCALAR_STYLE.PLAIN) return { text, isTruncated: true };
   // An empty value has no position. After its key, `# text` is a comment, but `#text` could be the intended value.
   const hasComment =
     event.valueEnd < 0
@@ -132,7 +132,7 @@ function readScalar(source: string, event: ScalarEvent, tag: string, keyEnd: num
   return {
     text,
     isNull: tag !== '!!str' && /^(|~|null|Null|NULL)$/.test(text),
-    isCut:
+    isTruncated:
       hasComment || event.anchorStart >= 0 || tag === '!' || source.slice(event.valueStart, event.valueEnd) !== text,
   };
 }
@@ -145,7 +145,7 @@ const syntaxMistakes: readonly (readonly [RegExp, string, string])[] = [
   [/^ *\t/, 'this line is indented with a tab', 'indent with spaces'],
   [/^ *\u00a0|:\u00a0/, 'this line contains a non-breaking space', 'replace it with a plain space'],
   [/\{\{/, 'a template was not filled in', 'fill it in, or quote the value'],
-  [/^[^:]*: +("[^"]*|'[^']*)$/, 'a quote is not closed', `close it, or ${inQuotes}`],
+  [/^[^:]*: +("[^"]*|'[^']*)$/, 'a quote is not closed', `close it, or ${quotingHint}`],
   [missingSpace, 'there is no space after the colon', 'use KEY: VALUE'],
 ];
 
@@ -170,7 +170,8 @@ function readEvents(text: string, fail: (line: number, problem: string, hint: st
     const earlier = lines.findIndex((line) => line.startsWith('```') || missingSpace.test(line) || hasBadValue(line));
     const index = earlier < 0 ? lines.length - 1 : earlier;
     const [, problem, hint] = syntaxMistakes.find(([pattern]) => pattern.test(lines[index] ?? '')) ?? [];
-    if (problem === undefined && earlier >= 0) fail(index + 1, 'the value contains a YAML special character', inQuotes);
+    if (problem === undefined && earlier >= 0)
+      fail(index + 1, 'the value contains a YAML special character', quotingHint);
     // Cut the reason where it starts to quote the input.
     const [reason = ''] = error.reason.split(/: | ["!]/, 1);
     return fail(index + 1, problem ?? reason, hint ?? 'correct the YAML');

@@ -11,7 +11,7 @@ export async function copyToClipboard(
   write: (sequence: string) => void,
 ): Promise<string> {
   if (env.TMUX && (await loadTmuxBuffer(cleanLines(text), env))) return 'copied to the tmux buffer';
-  const sequence = clipboardSequence(text, env);
+  const sequence = buildClipboardSequence(text, env);
   if (sequence === undefined) return 'too long for the clipboard';
   write(sequence);
   return 'copied if the terminal allows it';
@@ -27,7 +27,7 @@ async function loadTmuxBuffer(text: string, env: Environment): Promise<boolean> 
 }
 
 /** Builds the OSC 52 sequence, wrapped for tmux or screen. Returns undefined if the text is too long. */
-export function clipboardSequence(text: string, env: Environment): string | undefined {
+export function buildClipboardSequence(text: string, env: Environment): string | undefined {
   const base64 = Buffer.from(cleanLines(text), 'utf8').toString('base64');
   if (base64.length > maxBase64Length) return undefined;
   const sequence = `\x1b]52;c;${base64}\x07`;

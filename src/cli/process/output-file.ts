@@ -1,16 +1,16 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { isWritable } from '../../system/regular-file.ts';
-import { type Environment, homeDirectory } from './environment.ts';
+import { type Environment, getHomeDirectory } from './environment.ts';
 
 /** Returns `etcdoc-20261121T140211Z<suffix>` in the working directory, or else in $XDG_STATE_HOME/etcdoc. */
-export function outputPath(at: number, suffix: string, env: Environment = process.env): string {
+export function buildOutputPath(at: number, suffix: string, env: Environment = process.env): string {
   const timestamp = new Date(at).toISOString().replace(/[-:]|\.\d+/g, '');
   return resolve(pickOutputDirectory(env), `etcdoc-${timestamp}${suffix}`);
 }
 
 /** Creates a file that only its owner can read, and returns its path. Appends a number if the name is taken. */
-export function writeNew(path: string, text: string): string {
+export function writeNewFile(path: string, text: string): string {
   for (let attempt = 1; ; attempt += 1) {
     const candidate = attempt === 1 ? path : path.replace(/(\.[^.]*)?$/, `-${attempt}$1`);
     try {
@@ -22,14 +22,14 @@ export function writeNew(path: string, text: string): string {
   }
 }
 
-export function shortPath(path: string): string {
+export function shortenPath(path: string): string {
   const relativePath = relative(process.cwd(), path);
   return relativePath.startsWith('.') || isAbsolute(relativePath) ? path : relativePath;
 }
 
 function pickOutputDirectory(env: Environment): string {
   if (isWritable('.')) return '.';
-  const directory = join(env.XDG_STATE_HOME || join(homeDirectory(env), '.local', 'state'), 'etcdoc');
+  const directory = join(env.XDG_STATE_HOME || join(getHomeDirectory(env), '.local', 'state'), 'etcdoc');
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
   } catch {

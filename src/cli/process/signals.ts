@@ -3,7 +3,7 @@ import { isatty } from 'node:tty';
 const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
 /** PID 1 receives only the signals that it handles, so `docker run etcdoc --once` could not be stopped. */
-export function endOnSignalAsFirstProcess(): void {
+export function exitOnSignalIfPid1(): void {
   if (process.pid !== 1) return;
   for (const [signal, code] of Object.entries(exitCodes)) process.on(signal, () => process.exit(code));
 }
@@ -19,7 +19,7 @@ export function ignoreHangUpWithoutTerminal(): void {
  * Runs `work` and aborts it on a signal, so that it can clean up. A second signal exits immediately. After a signal,
  * returns that signal's exit code unless `keepsCode` is set.
  */
-export async function untilSignal(
+export async function runUntilSignal(
   work: (cancelled: AbortSignal, getSignalCode: () => number | undefined) => Promise<number>,
   { keepsCode = false }: { readonly keepsCode?: boolean } = {},
 ): Promise<number> {

@@ -1,7 +1,7 @@
 import { fstatSync, writeSync } from 'node:fs';
-import { endsWithin } from '../../system/deadline.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 import type { PrintableText } from '../../text/clean.ts';
-import { errorLine, writeErrorText } from '../../text/errors.ts';
+import { describeWriteError, formatErrorLine } from '../../text/errors.ts';
 
 /** `closed` means that the reader closed the pipe. */
 export type WriteFailure = { readonly closed: boolean; readonly why: string };
@@ -37,7 +37,7 @@ export function createPrinter(write: WriteBytes) {
     finish: async (limitMs: number) => {
       for (let before = -1; before < chunks; ) {
         before = chunks;
-        if (await endsWithin(last, limitMs)) return failure?.closed === false ? failure.why : undefined;
+        if (await waitAtMost(last, limitMs)) return failure?.closed === false ? failure.why : undefined;
       }
       return `the reader has been blocked for ${limitMs / 1000} s`;
     },
@@ -60,7 +60,7 @@ export async function writeData(data: Uint8Array): Promise<string | undefined> {
 }
 
 /** Prints a short text synchronously. If it returns false, fall back to `print`, which reports the error. */
-export function printNow(text: string): boolean {
+export function printSync(text: string): boolean {
   try {
     return writeSync(1, text) > 0;
   } catch {
@@ -69,7 +69,7 @@ export function printNow(text: string): boolean {
 }
 
 export function printError(problem: unknown): void {
-  process.stderr.write(errorLine(problem));
+  process.stderr.write(formatErrorLine(problem));
 }
 
 /** Whether standard output is a file or a device, and neither a terminal nor a pipe. */
@@ -84,14 +84,16 @@ async function writeToFile(bytes: Buffer): Promise<WriteFailure | undefined> {
     for (let written = 0; written < bytes.length; ) written += writeSync(process.stdout.fd, bytes, written);
     return undefined;
   } catch (error) {
-    return { closed: false, why: writeErrorText(error) };
+    return { closed: false, why: describeWriteError(error) };
   }
 }
 
 /** Writing to a pipe, a socket or a terminal fails only when its reader has closed it. */
 function writeToStream(bytes: Buffer): Promise<WriteFailure | undefined> {
   return new Promise((resolve) => {
-    process.stdout.write(bytes, (error) => resolve(error ? { closed: true, why: writeErrorText(error) } : undefined));
+    process.stdout.write(bytes, (error) =>
+      resolve(error ? { closed: true, why: describeWriteError(error) } : undefined),
+    );
   });
 }
 
@@ -105,9 +107,9 @@ const stdoutTimeoutMs = 600_000;
 const stderrTimeoutMs = 2000;
 
 /** Waits for pending output. If it could not be written, reports that on stderr and returns false. */
-export async function endOutputs(): Promise<boolean> {
+export async function flushOutput(): Promise<boolean> {
   const problem = await stdoutPrinter?.finish(stdoutTimeoutMs);
   if (problem !== undefined) printError(`cannot write to standard output: ${problem}`);
-  await endsWithin(new Promise<void>((resolve) => process.stderr.write('', () => resolve())), stderrTimeoutMs);
+  await waitAtMost(new Promise<void>((resolve) => process.stderr.write('', () => resolve())), stderrTimeoutMs);
   return problem === undefined;
 }

@@ -1,23 +1,21 @@
 import { applyProbe, probeWrites, type WriteProbe } from '../../actions/write-probe.ts';
-import { createMemberClients } from '../../collector/wire/member-clients.ts';
-import type { More } from '../../loop/measure.ts';
-import { clockTime } from '../../model/basics/clock.ts';
-import { timings } from '../../model/basics/timings.ts';
-import { canDrain, drainExitCode, drainsNamed } from '../../model/maintenance/can-drain.ts';
-import { isRecentlyStarted, tellsUptime } from '../../model/maintenance/recent-starts.ts';
+import { createMemberClients } from '../../collector/transport/member-clients.ts';
+import type { SamplingExtension } from '../../loop/measure.ts';
+import { timings } from '../../model/core/timings.ts';
+import { assessDrains, getDrainExitCode, selectDrainsByName } from '../../model/maintenance/can-drain.ts';
+import { isRecentlyStarted, reportsUptime } from '../../model/maintenance/voter-problems.ts';
 import type { ExitCode } from '../../model/summary/verdict.ts';
 import { isUnavailable } from '../../model/view/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { canDrainText, noMemberText, notYetText } from '../../report/can-drain-text.ts';
-import { checkReport, drainOf } from '../../report/check-report.ts';
-import { exitCodeFor } from '../../report/exit-code.ts';
-import type { ReportOptions } from '../../report/format.ts';
-import { json } from '../../report/json.ts';
-import { jsonText, withoutSecrets } from '../../text/clean.ts';
+import { formatDrainAnswers, formatDrainProgress, formatNoMember } from '../../report/can-drain-text.ts';
+import { buildCheckReport, formatCheckJson, toDrainJson } from '../../report/check-json.ts';
+import { adjustExitCode, type ReportOptions } from '../../report/report-options.ts';
+import { formatJson, redactUrls } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
+import { formatClock } from '../../util/time.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
-import { connectionOf } from '../options/read-connection.ts';
+import { createConnector } from '../options/read-connection.ts';
 import { print } from '../process/standard-output.ts';
 
 export type DrainFlags = {
@@ -30,9 +28,9 @@ export type DrainFlags = {
 type RunningProbe = { result?: WriteProbe };
 
 /** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
-export function createDrainQuestion(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
+export function createDrainCheck(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
   const isAll = name === 'all';
-  const assess = (view: ClusterView) => drainsNamed(canDrain(view, plan.distribution, plan.reach), name);
+  const assess = (view: ClusterView) => selectDrainsByName(assessDrains(view, plan.distribution, plan.reach), name);
   const waitEndsAt = performance.now() + (wait ?? 0) * 1000;
   let firstAt: number | undefined;
   let lastReason: string | undefined;
@@ -42,7 +40,7 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
   let probes = 0;
 
   /** With `--write-test`, only the first sample after a probe can give a yes. */
-  const refine: More['refine'] = (view, sampleNow) => {
+  const refine: SamplingExtension['refine'] = (view, sampleNow) => {
     const result = view.at >= probeEndedAt ? probe?.result : undefined;
     if (result !== undefined) {
       [probe, lastResult] = [undefined, result];
@@ -72,7 +70,7 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
     firstAt ??= view.at;
     const drains = assess(view);
     const lacksUptime = view.members.some(
-      (member) => isVoter(member) && !isUnavailable(member) && !tellsUptime(member) && isRecentlyStarted(member),
+      (member) => isVoter(member) && !isUnavailable(member) && !reportsUptime(member) && isRecentlyStarted(member),
     );
     if (lacksUptime && drains.some(({ answer }) => answer === 'wait')) return true;
     const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probes === 1);
@@ -83,26 +81,26 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
   function shouldKeepWaiting(view: ClusterView): boolean {
     const drains = assess(view);
     // Waiting does not help if no member has that name.
-    if (view.members.length > 0 && drainExitCode(drains, isAll) === 0) return false;
+    if (view.members.length > 0 && getDrainExitCode(drains, isAll) === 0) return false;
     if (probe !== undefined) return probes === 1 || performance.now() < waitEndsAt;
     if (performance.now() >= waitEndsAt) return false;
-    const refused = drains.filter((drain) => drainExitCode([drain], isAll) !== 0);
+    const refused = drains.filter((drain) => getDrainExitCode([drain], isAll) !== 0);
     const drain = refused.find(({ answer }) => answer !== 'unknown') ?? refused[0];
     const reason = drain === undefined ? '' : `${drain.answer} ${drain.blockers[0]?.id}`;
-    const text = drain === undefined ? noMemberText(view) : notYetText(drain);
-    if (reason !== lastReason) process.stderr.write(`${clockTime(view.at)} ${withoutSecrets(text)}`);
+    const text = drain === undefined ? formatNoMember(view) : formatDrainProgress(drain);
+    if (reason !== lastReason) process.stderr.write(`${formatClock(view.at)} ${redactUrls(text)}`);
     lastReason = reason;
     return true;
   }
 
   return {
     more: {
-      needed: wait === undefined ? canLearnMore : shouldKeepWaiting,
+      isNeeded: wait === undefined ? canLearnMore : shouldKeepWaiting,
       refine: writeTest ? refine : undefined,
-      ms: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
-      everySeconds: 2,
+      maxMs: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
+      intervalSeconds: 2,
       watched: wait === undefined ? 'the members until there is enough data' : name,
-    } satisfies More & { watched: string },
+    } satisfies SamplingExtension & { watched: string },
 
     /** Whether the name matches no member or node, so that measuring any longer is pointless. */
     isUnknownMember: (view: ClusterView): boolean =>
@@ -111,7 +109,7 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
       assess(view).length === 0,
     async printAnswer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
       if (view.members.length === 0) {
-        await print(output === 'json' ? json(view, options) : noMemberText(view));
+        await print(output === 'json' ? formatCheckJson(view, options) : formatNoMember(view));
         return 3;
       }
       const probeError = lastResult?.error;
@@ -125,9 +123,9 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
           '--can-drain',
           `unknown member ${name}; the members are ${view.members.map(({ label }) => label).join(', ')}`,
         );
-      const exitCode = exitCodeFor(drainExitCode(drains, isAll), options);
-      const report = { ...checkReport(view, options), exitCode, maintenance: drains.map(drainOf) };
-      await print(withoutSecrets(output === 'json' ? jsonText(report, 2) : canDrainText(drains)));
+      const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
+      const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toDrainJson) };
+      await print(redactUrls(output === 'json' ? formatJson(report, 2) : formatDrainAnswers(drains)));
       return exitCode;
     },
   };
@@ -135,7 +133,7 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
 
 async function runProbe(view: ClusterView, plan: ConnectionPlan): Promise<WriteProbe> {
   try {
-    const clients = createMemberClients(view, await connectionOf(plan)());
+    const clients = createMemberClients(view, await createConnector(plan)());
     return await probeWrites(view, { ...clients, deadlineMs: plan.commandTimeoutMs }).finally(clients.close);
   } catch (error) {
     return { storedBy: new Set(), error: `the write test failed: ${errorMessage(error)}` };

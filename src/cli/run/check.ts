@@ -1,35 +1,30 @@
 import { hostname } from 'node:os';
-import { type OpenEnricher, windowFeed } from '../../loop/feed.ts';
-import { type More, measure } from '../../loop/measure.ts';
-import type { RulesOption } from '../../model/basics/rules-option.ts';
-import type { ColorChoice } from '../../model/basics/screen-options.ts';
-import { withUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
-import { judgedWithinSeconds } from '../../model/metrics/evaluate-round-trip.ts';
+import { createWindowFeed, type OpenEnricher } from '../../loop/feed.ts';
+import { type SamplingExtension, sampleFeed } from '../../loop/measure.ts';
+import type { ColorChoice, RulesOption } from '../../model/core/option-values.ts';
+import { addUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
+import { rttAssessmentSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
-import { checksOff } from '../../model/rules/rule-sets.ts';
+import { listDisabledChecks } from '../../model/rules/rule-sets.ts';
 import { hasConnectedPeer } from '../../model/sample/access.ts';
-import { type ExitCode, type FailOn, isTooSoon, judge } from '../../model/summary/verdict.ts';
+import { assessCluster, type ExitCode, type FailOn, needsMoreSamples } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { briefText } from '../../report/brief-text.ts';
-import { checkText, quickText } from '../../report/check-text.ts';
-import { exitCodeFor } from '../../report/exit-code.ts';
-import type { ReportOptions } from '../../report/format.ts';
-import { json } from '../../report/json.ts';
-import { noSampleJson, noSampleText } from '../../report/no-sample.ts';
-import { coloured } from '../../report/report-colours.ts';
-import type { ReportOrigin } from '../../report/report-origin.ts';
+import { formatCheckJson } from '../../report/check-json.ts';
+import { formatBriefReport, formatCheckReport, formatQuickReport } from '../../report/check-text.ts';
+import { colorizeReport } from '../../report/colorize.ts';
+import { formatNoSample, formatNoSampleJson } from '../../report/no-sample.ts';
+import { adjustExitCode, type ReportOptions, type ReportOrigin } from '../../report/report-options.ts';
 import type { PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
-import { autoDiagnose } from '../options/auto-diagnose.ts';
-import type { ConnectionFlags } from '../options/connection-flags.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
-import { connectionOf, readConnection } from '../options/read-connection.ts';
+import { autoDiagnose, createConnector, readConnection } from '../options/read-connection.ts';
+import type { ConnectionFlags } from '../options/shared-flags.ts';
 import { print, printError } from '../process/standard-output.ts';
 import { version } from '../process/version.ts';
 import type { DrainFlags } from './can-drain.ts';
-import { inColour } from './colour.ts';
+import { shouldUseColor } from './color.ts';
 import { openCheckProgress, openProgress } from './progress.ts';
-import { quickLook } from './quick-look.ts';
+import { createQuickFeed } from './quick-feed.ts';
 
 export type CheckFlags = ConnectionFlags &
   DrainFlags & {
@@ -50,14 +45,14 @@ type Reporter = (view: ClusterView, options: ReportOptions) => Promise<ExitCode>
 
 type SamplingPolicy = {
   /** `watched` names the reason for the extension in the progress line. */
-  readonly more: More & { readonly watched: string };
+  readonly more: SamplingExtension & { readonly watched: string };
   readonly enrich?: OpenEnricher;
   readonly isUnknownMember?: (view: ClusterView) => boolean;
 };
 
-export async function check(flags: CheckFlags): Promise<number> {
+export async function runCheckCommand(flags: CheckFlags): Promise<number> {
   try {
-    return exitCodeFor(await dispatch(await createContext(flags)), flags);
+    return adjustExitCode(await dispatch(await createContext(flags)), flags);
   } catch (error) {
     if (flags.once !== true || error instanceof UsageError) throw error;
     printError(error);
@@ -75,18 +70,22 @@ async function runFullCheck(context: CheckContext): Promise<ExitCode> {
   const { flags, plan } = context;
   const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
   const measurement = await measureWindow(context, { more: confirmProblems, enrich });
-  return printResult(context, measurement, createReporter(flags, isBrief(flags) ? briefText : checkText));
+  return printResult(
+    context,
+    measurement,
+    createReporter(flags, isBrief(flags) ? formatBriefReport : formatCheckReport),
+  );
 }
 
 async function runQuickCheck(context: CheckContext): Promise<ExitCode> {
   const { flags, plan, settings } = context;
-  const view = await measure(quickLook(plan), { ...settings, samples: 1, limitMs: undefined });
+  const view = await sampleFeed(createQuickFeed(plan), { ...settings, samples: 1, limitMs: undefined });
   const measurement = { view, samples: view === undefined ? 0 : 1 };
-  return printResult(context, measurement, createReporter(flags, flags.brief ? briefText : quickText));
+  return printResult(context, measurement, createReporter(flags, flags.brief ? formatBriefReport : formatQuickReport));
 }
 
 async function runCanDrain(context: CheckContext, member: string): Promise<ExitCode> {
-  const drainCheck = (await import('./can-drain.ts')).createDrainQuestion(member, context.flags, context.plan);
+  const drainCheck = (await import('./can-drain.ts')).createDrainCheck(member, context.flags, context.plan);
   return printResult(context, await measureWindow(context, drainCheck), drainCheck.printAnswer);
 }
 
@@ -111,19 +110,24 @@ async function createContext(flags: CheckFlags): Promise<CheckContext> {
 /** Samples the cluster for `--window`, or reads the recording given with `--replay`. */
 async function measureWindow({ flags, plan, settings }: CheckContext, policy: SamplingPolicy): Promise<Measurement> {
   if (flags.replay !== undefined) return measureReplay(flags.replay, flags.at, settings);
-  const planned = flags.window < judgedWithinSeconds ? 2 : 3;
-  const feed = windowFeed(connectionOf(plan), flags.window / (planned - 1), plan.commandTimeoutMs, policy.enrich);
+  const planned = flags.window < rttAssessmentSeconds ? 2 : 3;
+  const feed = createWindowFeed(
+    createConnector(plan),
+    flags.window / (planned - 1),
+    plan.commandTimeoutMs,
+    policy.enrich,
+  );
   const progress = flags.wait === undefined ? openCheckProgress(flags.window, policy.more.watched, planned) : undefined;
   let samples = 0;
-  const view = await measure(feed, {
+  const view = await sampleFeed(feed, {
     ...settings,
     samples: planned,
     more: policy.more,
     limitMs: flags.window * 1000 + plan.commandTimeoutMs,
     isFutile: (latest) => isRefusedEverywhere(latest) || policy.isUnknownMember?.(latest) === true,
-    taken: (count, isExtended) => {
+    onSample: (count, isExtended) => {
       samples = count;
-      progress?.taken(count, isExtended);
+      progress?.onSample(count, isExtended);
     },
   }).finally(progress?.end);
   return { view, samples };
@@ -141,21 +145,21 @@ async function printResult({ flags, plan, settings }: CheckContext, { view, samp
   const from = describeOrigin(plan, flags, samples);
   if (view === undefined) {
     const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once };
-    await print(output === 'json' ? noSampleJson(attempt) : noSampleText(attempt));
-    return judge(undefined, failOn).exitCode;
+    await print(output === 'json' ? formatNoSampleJson(attempt) : formatNoSample(attempt));
+    return assessCluster(undefined, failOn).exitCode;
   }
   const { distribution, reach } = plan;
-  const off = checksOff(settings.thresholds, flags.rules);
+  const disabled = listDisabledChecks(settings.thresholds, flags.rules);
   const brief = output === 'text' && verbose !== true;
-  const advised = off.has('version-advisory') ? view : withUpgradeAdvice(view, { distribution, brief });
-  return report(advised, { failOn, once, from, distribution, reach, off, verbose });
+  const advised = disabled.has('version-advisory') ? view : addUpgradeAdvice(view, { distribution, brief });
+  return report(advised, { failOn, once, from, distribution, connection: reach, disabled, verbose });
 }
 
 function createReporter(flags: CheckFlags, formatText: (...args: Parameters<Reporter>) => PrintableText): Reporter {
   return async (view, options) => {
-    const report = (flags.output === 'json' ? json : formatText)(view, options);
-    await print(flags.output === 'text' && inColour(flags.color) ? coloured(report) : report);
-    return judge(view, flags.failOn).exitCode;
+    const report = (flags.output === 'json' ? formatCheckJson : formatText)(view, options);
+    await print(flags.output === 'text' && shouldUseColor(flags.color) ? colorizeReport(report) : report);
+    return assessCluster(view, flags.failOn).exitCode;
   };
 }
 
@@ -190,12 +194,12 @@ const isRefusedEverywhere = ({ members, endpoints }: ClusterView): boolean =>
  * whether the downtime is planned.
  */
 const confirmProblems: SamplingPolicy['more'] = {
-  needed: (view) =>
-    isTooSoon(view) ||
+  isNeeded: (view) =>
+    needsMoreSamples(view) ||
     isPeerProbePending(view) ||
     view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
-  ms: 6000,
-  everySeconds: 1,
+  maxMs: 6000,
+  intervalSeconds: 1,
   watched: 'an unconfirmed problem for a few seconds',
 };
 

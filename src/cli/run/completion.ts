@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander';
-import { diagnosticArguments, diagnosticIds } from '../../model/basics/diagnostic.ts';
+import { diagnosticArguments, diagnosticIds } from '../../model/core/diagnostic.ts';
 
 export const completionScripts: Readonly<Record<string, (program: Command) => string>> = { bash, zsh, fish };
 

@@ -1,59 +1,59 @@
-import { membersAt } from '../../actions/members-at.ts';
-import { type Connection, extraDialMs } from '../../collector/wire/connection.ts';
-import { whyNotContinued } from '../../model/actions/continue-on-error.ts';
+import { identifyMembers } from '../../actions/member-queries.ts';
+import { type Connection, getExtraDialMs } from '../../collector/transport/connection.ts';
 import { planDefragmentation } from '../../model/actions/defrag.ts';
 import { type DefragRule, parseDefragRule } from '../../model/actions/defrag-rule.ts';
+import { explainEarlyStop } from '../../model/actions/outcome.ts';
 import { UsageError } from '../../text/errors.ts';
-import type { ActionFlags } from '../options/connection-flags.ts';
 import {
   type DefragFlags,
   type DefragSettings,
-  defragVariables,
+  defragEnvPrefix,
   readDefragSettings,
 } from '../options/defrag-settings.ts';
-import { connectionOf, readConnection } from '../options/read-connection.ts';
-import { act } from './act.ts';
+import { createConnector, readConnection } from '../options/read-connection.ts';
+import type { ActionFlags } from '../options/shared-flags.ts';
+import { runActionCommand } from './action-command.ts';
 
 /** The timeout for calls that normally return immediately. */
 const maxCallTimeoutMs = 5000;
 
 export type DefragCommandFlags = ActionFlags & DefragFlags;
 
-export async function defrag(rawFlags: DefragCommandFlags): Promise<number> {
+export async function runDefragCommand(rawFlags: DefragCommandFlags): Promise<number> {
   const flags = { ...rawFlags, dryRun: rawFlags.dryRun ?? (process.env.ETCD_DEFRAG_DRY_RUN || undefined) };
   const settings = readDefragSettings(flags, process.env);
   validateFlags(flags, settings);
   const rule = parseRule(settings.defragRule);
-  const { plan } = await readConnection(addDefaultScheme(flags, settings), defragVariables);
-  const resolved = await connectionOf(plan)();
+  const { plan } = await readConnection(addDefaultScheme(flags, settings), defragEnvPrefix);
+  const resolved = await createConnector(plan)();
   const isSecureOnly = plan.srv !== undefined && !settings.insecureDiscovery;
-  const connection = adjustConnection(isSecureOnly ? withTlsOnly(resolved) : resolved, settings);
-  const due = rule && { rule, quotaBytes: settings.etcdStorageQuotaBytes };
+  const connection = adjustConnection(isSecureOnly ? keepTlsEndpoints(resolved) : resolved, settings);
+  const condition = rule && { rule, quotaBytes: settings.etcdStorageQuotaBytes };
   const disarm = settings.autoDisalarm
     ? { below: settings.disalarmThreshold, quotaBytes: settings.etcdStorageQuotaBytes }
     : undefined;
-  const members = settings.cluster ? undefined : await membersAt(connection);
-  const request = { ...settings, due, disarm, members, wholeCluster: connection.expand };
-  return act(flags, {
+  const members = settings.cluster ? undefined : await identifyMembers(connection);
+  const request = { ...settings, condition, disarm, members, wholeCluster: connection.expand };
+  return runActionCommand(flags, {
     action: 'defrag',
     connection,
     makePlan: (view, disk) => planDefragmentation(view, request, disk),
     options: {
       continueOnError: settings.continueOnError,
       pauseMs: settings.waitBetweenDefrags,
-      longestMs: flags.commandTimeout === undefined ? undefined : resolved.commandTimeoutMs,
+      timeoutMs: flags.commandTimeout === undefined ? undefined : resolved.commandTimeoutMs,
       keepAlive: { everyMs: settings.keepaliveTime, timeoutMs: settings.keepaliveTimeout },
     },
     withoutTerminal: 'runs',
     reportsMembers: true,
-    getNote: (result) => whyNotContinued(result, settings.continueOnError),
+    getNote: (result) => explainEarlyStop(result, settings.continueOnError),
   });
 }
 
 function parseRule(text: string): DefragRule | undefined {
   if (text.trim() === '') return undefined;
   const parsed = parseDefragRule(text);
-  if ('holds' in parsed) return parsed;
+  if ('matches' in parsed) return parsed;
   // An error is a single line, so the position is marked inline.
   throw new UsageError(
     '--defrag-rule',
@@ -84,7 +84,7 @@ function addDefaultScheme(flags: DefragCommandFlags, { insecureTransport }: Defr
   return { ...flags, endpoints: secure.join() };
 }
 
-export function withTlsOnly<Resolved extends Pick<Connection, 'endpoints'>>(resolved: Resolved): Resolved {
+export function keepTlsEndpoints<Resolved extends Pick<Connection, 'endpoints'>>(resolved: Resolved): Resolved {
   const endpoints = resolved.endpoints.filter((url) => url.startsWith('https:'));
   if (endpoints.length > 0) return { ...resolved, endpoints };
   throw new UsageError(
@@ -98,7 +98,7 @@ function adjustConnection(connection: Connection, settings: DefragSettings): Con
   return {
     ...connection,
     // Only the defragmentation needs the long timeout. A member that is slow to return Status counts as down.
-    commandTimeoutMs: Math.min(connection.commandTimeoutMs, maxCallTimeoutMs) + extraDialMs(connection),
+    commandTimeoutMs: Math.min(connection.commandTimeoutMs, maxCallTimeoutMs) + getExtraDialMs(connection),
     expand: connection.expand && !settings.skipHealthcheckClusterEndpoints,
   };
 }

@@ -1,23 +1,23 @@
-import type { Outcome } from '../../collector/discovery/candidate.ts';
-import { type Discovery, discover, whatToDo } from '../../collector/discovery/discover.ts';
-import { certificateEnds, unreadCertificates } from '../../collector/poll/certificate-ends.ts';
-import { paragraph } from '../../report/paragraph.ts';
-import { clean, cleanLines, jsonText, type PrintableText } from '../../text/clean.ts';
-import { checkedHostRoot } from '../options/discovery.ts';
+import type { DiscoveryOutcome } from '../../collector/discovery/candidate.ts';
+import { type Discovery, discover, explainFailedDiscovery } from '../../collector/discovery/discover.ts';
+import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
+import { wrapParagraph } from '../../report/text-layout.ts';
+import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
+import { resolveHostRoot } from '../options/discovery.ts';
 import { readSettings } from '../options/read-settings.ts';
 import { print } from '../process/standard-output.ts';
 
 export type DiscoverFlags = { readonly output: 'text' | 'json'; readonly hostRoot?: string | undefined };
 
 /** Prints every location that was searched. Returns 0 if etcd was found. */
-export async function discoverHere({ output, hostRoot }: DiscoverFlags): Promise<number> {
-  const root = checkedHostRoot(readSettings(['hostRoot'], { hostRoot }, process.env, undefined));
+export async function runDiscoverCommand({ output, hostRoot }: DiscoverFlags): Promise<number> {
+  const root = resolveHostRoot(readSettings(['hostRoot'], { hostRoot }, process.env, undefined));
   const discovery = discover({ hostRoot: root, all: true });
-  await print(output === 'json' ? formatJson(discovery, root) : formatText(discovery));
+  await print(output === 'json' ? formatJsonReport(discovery, root) : formatText(discovery));
   return discovery.chosen === undefined ? 1 : 0;
 }
 
-const stateLabels: Readonly<Record<Outcome['state'], string>> = {
+const stateLabels: Readonly<Record<DiscoveryOutcome['state'], string>> = {
   parsed: 'found',
   absent: 'absent',
   denied: 'denied',
@@ -38,7 +38,9 @@ function formatText({ candidates, chosen }: Discovery): PrintableText {
   const found =
     chosen === undefined ? [] : [`found: ${chosen.distribution}, from ${chosen.path}`, ...formatDetails(chosen)];
   const lines = [...locations, '', ...found].map((line) => `${clean(line)}\n`).join('');
-  return cleanLines(chosen === undefined ? lines + paragraph(whatToDo(candidates), 'no etcd found: ') : lines);
+  return cleanLines(
+    chosen === undefined ? lines + wrapParagraph(explainFailedDiscovery(candidates), 'no etcd found: ') : lines,
+  );
 }
 
 function formatDetails({ found }: NonNullable<Discovery['chosen']>): string[] {
@@ -53,32 +55,32 @@ function formatDetails({ found }: NonNullable<Discovery['chosen']>): string[] {
     ['data', dataDir],
     ['log', walDir],
     ['run by', owner?.name],
-    ...certificateEnds(certificateFiles).map(
+    ...readCertificateExpiries(certificateFiles).map(
       ({ what, notAfter }) => ['', `${what} expires ${toDate(notAfter)}`] as const,
     ),
-    ...unreadCertificates([...certificateFiles, ...unreadFiles]).map(({ text }) => ['unread', text] as const),
+    ...listUnreadableCertificates([...certificateFiles, ...unreadFiles]).map(({ text }) => ['unread', text] as const),
   ];
   return rows.flatMap(([name, value]) => (value === undefined ? [] : [`  ${name.padEnd(10)}${value}`]));
 }
 
 /** Explains why a candidate is not used. Returns undefined if it is usable or absent. */
-function explainOutcome(outcome: Outcome): string | undefined {
+function explainOutcome(outcome: DiscoveryOutcome): string | undefined {
   if (outcome.state === 'absent') return undefined;
   if (outcome.state !== 'parsed') return outcome.reason;
   const { owner } = outcome.found;
   return owner?.trusted === false ? `run by ${owner.name}: not preferred, and no password is sent to it` : undefined;
 }
 
-function formatJson({ candidates, chosen }: Discovery, hostRoot: string): PrintableText {
+function formatJsonReport({ candidates, chosen }: Discovery, hostRoot: string): PrintableText {
   const report = {
     schema: 'etcdoc.discover/v1',
     hostRoot,
     chosen: chosen === undefined ? null : { distribution: chosen.distribution, path: chosen.path, ...chosen.found },
-    certificates: certificateEnds(chosen?.found.certificateFiles ?? []).map(({ what, notAfter }) => ({
+    certificates: readCertificateExpiries(chosen?.found.certificateFiles ?? []).map(({ what, notAfter }) => ({
       what,
       notAfter: new Date(notAfter).toISOString(),
     })),
-    advice: chosen === undefined ? whatToDo(candidates) : null,
+    advice: chosen === undefined ? explainFailedDiscovery(candidates) : null,
     candidates: candidates.map(({ distribution, path, outcome }) => ({
       distribution,
       path,
@@ -87,7 +89,7 @@ function formatJson({ candidates, chosen }: Discovery, hostRoot: string): Printa
       found: outcome.state === 'parsed' ? { distribution, ...outcome.found } : null,
     })),
   };
-  return jsonText(report, 2);
+  return formatJson(report, 2);
 }
 
 const toDate = (at: number): string => new Date(at).toISOString().slice(0, 10);

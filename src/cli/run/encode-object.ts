@@ -1,19 +1,19 @@
 import { encodeDocument } from '../../diagnostics/object/encode-document.ts';
-import { readInput } from '../../diagnostics/object/source.ts';
-import type { ObjectEncoding } from '../../model/basics/diagnostic.ts';
+import { readObjectInput } from '../../diagnostics/object/source.ts';
+import type { ObjectEncoding } from '../../model/core/diagnostic.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
 import { checkReadable } from '../options/readable-files.ts';
-import { untilSignal } from '../process/signals.ts';
+import { runUntilSignal } from '../process/signals.ts';
 import { printError, writeData } from '../process/standard-output.ts';
 
 /** Writes the storage encoding of the object in `file` (`-` for stdin) to stdout, without contacting etcd. */
-export async function encodeObject(file: string, encoding: ObjectEncoding | undefined): Promise<number> {
+export async function runEncodeCommand(file: string, encoding: ObjectEncoding | undefined): Promise<number> {
   if (process.stdout.isTTY)
     throw new UsageError('--encode', 'standard output is a terminal', 'redirect it to a file: add > value.bin');
   const path = file === '-' ? undefined : file;
   if (path !== undefined) checkReadable({ value: path, from: '--encode' }, true);
-  return untilSignal(async (cancelled) => {
-    const input = await readInput(path, cancelled).catch((error: unknown) => {
+  return runUntilSignal(async (cancelled) => {
+    const input = await readObjectInput(path, cancelled).catch((error: unknown) => {
       cancelled.throwIfAborted();
       throw new UsageError('--encode', errorMessage(error));
     });

@@ -1,29 +1,29 @@
 import { readFile } from 'node:fs/promises';
-import type { Connection } from '../../collector/wire/connection.ts';
-import { passwordRuleFor } from '../../collector/wire/grpc/tokens.ts';
-import { longestAnswerMs, quickFeed } from '../../loop/feed.ts';
-import { measure } from '../../loop/measure.ts';
-import { shellWord } from '../../model/commands/command-line.ts';
-import { endpointOf } from '../../model/commands/endpoint.ts';
-import { connectionValues, variableOf } from '../../model/commands/etcdctl.ts';
-import { proxiedHosts, proxyIn } from '../../model/commands/proxy.ts';
-import { leaderLast } from '../../model/view/member-order.ts';
+import type { Connection } from '../../collector/transport/connection.ts';
+import { createPasswordRule } from '../../collector/transport/grpc/credentials.ts';
+import { createStatusFeed, maxResponseMs } from '../../loop/feed.ts';
+import { sampleFeed } from '../../loop/measure.ts';
+import { getApiEndpoint } from '../../model/commands/endpoint.ts';
+import { toEtcdctlValues, toEtcdctlVariable } from '../../model/commands/etcdctl.ts';
+import { listProxiedHosts, readShellProxy } from '../../model/commands/proxy.ts';
+import { listVotersLeaderLast } from '../../model/view/members.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { notForEtcdctl } from '../../system/pem/for-etcdctl.ts';
+import { listEtcdctlPemWarnings } from '../../system/pem/etcdctl-compatibility.ts';
 import { clean, cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
-import type { ConnectionFlags } from '../options/connection-flags.ts';
+import { quoteShellArg } from '../../util/strings.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
-import { connectionOf, readPlan, withPassword } from '../options/read-connection.ts';
+import { createConnector, ensurePassword, readPlan } from '../options/read-connection.ts';
+import type { ConnectionFlags } from '../options/shared-flags.ts';
 import type { Environment } from '../process/environment.ts';
 import { print, printError } from '../process/standard-output.ts';
 
 export type EnvFlags = ConnectionFlags & { readonly shell?: keyof typeof shells | undefined };
 
-export async function printExports(flags: EnvFlags): Promise<number> {
+export async function runEnvCommand(flags: EnvFlags): Promise<number> {
   const { plan } = await readPlan(flags);
   // With `--no-expand`, no member is contacted, so the password is not needed.
-  const connection = await connectionOf(plan.expand ? await withPassword(plan) : plan)();
+  const connection = await createConnector(plan.expand ? await ensurePassword(plan) : plan)();
   if (connection.endpoints.length === 0)
     throw new UsageError(
       'env',
@@ -38,14 +38,16 @@ export async function printExports(flags: EnvFlags): Promise<number> {
   }
   if (problem !== undefined)
     printError(`all voters are unreachable, so the given or discovered endpoints are exported: ${problem}`);
-  const tlsProblems = endpoints.some((endpoint) => !endpoint.startsWith('http:')) ? notForEtcdctl(plan.tls) : [];
+  const tlsProblems = endpoints.some((endpoint) => !endpoint.startsWith('http:'))
+    ? listEtcdctlPemWarnings(plan.tls)
+    : [];
   for (const reason of tlsProblems) printError(reason);
   // With `--no-expand`, nothing is verified, and the files could be meant only for etcdoc.
   if (tlsProblems.length > 0 && plan.expand) return 2;
-  const shell = shells[flags.shell ?? callingShell(await readParentName(), process.env)];
+  const shell = shells[flags.shell ?? detectShell(await readParentName(), process.env)];
   const lines = [
-    ...exportLines(plan, endpoints, process.env, shell),
-    ...noProxyLines([...endpoints, ...others], process.env, shell),
+    ...formatExports(plan, endpoints, process.env, shell),
+    ...formatNoProxy([...endpoints, ...others], process.env, shell),
   ];
   const isPiped = process.stdout.isTTY !== true;
   const hint = `# to use them: ${shell.read(plan.reach.envFlags ? ` ${plan.reach.envFlags}` : '')}`;
@@ -64,14 +66,14 @@ type ExportedEndpoints = {
 async function pickEndpoints(connection: Connection): Promise<ExportedEndpoints> {
   const { endpoints, expand, user } = connection;
   // etcdctl sends the password to every endpoint that it has.
-  const findRefusal = user === undefined ? () => undefined : passwordRuleFor(connection);
+  const findRefusal = user === undefined ? () => undefined : createPasswordRule(connection);
   const refusal = endpoints
     .map((endpoint) => findRefusal(new URL(endpoint)))
     .find((reason) => typeof reason === 'string');
   if (refusal !== undefined) throw new UsageError(refusal);
   if (!expand) return { endpoints };
   const view: Partial<ClusterView> = (await sampleOnce(connection)) ?? {};
-  const voters = leaderLast(view.members ?? []).flatMap((member) => endpointOf(member) ?? []);
+  const voters = listVotersLeaderLast(view.members ?? []).flatMap((member) => getApiEndpoint(member) ?? []);
   const allowed = voters.filter((endpoint) => findRefusal(new URL(endpoint)) === undefined);
   const others = [
     ...endpoints,
@@ -84,9 +86,9 @@ async function pickEndpoints(connection: Connection): Promise<ExportedEndpoints>
 }
 
 function sampleOnce(connection: Connection): Promise<ClusterView | undefined> {
-  const commandTimeoutMs = Math.min(connection.commandTimeoutMs, longestAnswerMs);
-  const open = quickFeed(async () => ({ ...connection, commandTimeoutMs }));
-  return measure(open, { windowSeconds: 0, samples: 1, limitMs: 2 * longestAnswerMs });
+  const commandTimeoutMs = Math.min(connection.commandTimeoutMs, maxResponseMs);
+  const open = createStatusFeed(async () => ({ ...connection, commandTimeoutMs }));
+  return sampleFeed(open, { windowSeconds: 0, samples: 1, limitMs: 2 * maxResponseMs });
 }
 
 function listFailures({ endpoints = [], members = [] }: Partial<ClusterView>): string[] {
@@ -109,7 +111,7 @@ export const shells = {
   sh: {
     programs: ['sh', 'bash', 'dash', 'ash', 'busybox', 'zsh', 'ksh', 'mksh', 'yash'],
     // The semicolon keeps an unquoted `eval $(etcdoc env)` working, which joins the lines.
-    set: (name, value) => `export ${name}=${shellWord(value)};`,
+    set: (name, value) => `export ${name}=${quoteShellArg(value)};`,
     unset: (name) => `unset ${name};`,
     read: (flags) => `eval "$(etcdoc env${flags})"`,
   },
@@ -122,7 +124,7 @@ export const shells = {
 } as const satisfies Readonly<Record<string, Shell>>;
 
 /** Prefers the name of the parent process, because `SHELL` is not always the calling shell. */
-export function callingShell(parent: string, { SHELL = '' }: Environment): keyof typeof shells {
+export function detectShell(parent: string, { SHELL = '' }: Environment): keyof typeof shells {
   const findShell = (program: string) =>
     (['sh', 'fish'] as const).find((id) => (shells[id].programs as readonly string[]).includes(program));
   return findShell(parent.trim()) ?? findShell(SHELL.replace(/.*\//, '')) ?? 'sh';
@@ -145,13 +147,13 @@ const connectionVariables = [
 ];
 
 /** Returns the lines that point etcdctl at this connection, in a shell whose variables are `env`. */
-export function exportLines(
+export function formatExports(
   { reach, user }: Pick<ConnectionPlan, 'reach' | 'user'>,
   endpoints: readonly string[],
   env: Environment,
   shell: Shell,
 ): readonly string[] {
-  const values = connectionValues(reach, endpoints).map(([flag, value]) => [variableOf(flag), value] as const);
+  const values = toEtcdctlValues(reach, endpoints).map(([flag, value]) => [toEtcdctlVariable(flag), value] as const);
   const set = new Map([['ETCDCTL_ENDPOINTS', endpoints.join()], ...values]);
   const kept = new Set<string>();
   // No user name here means that the shell exported it, possibly with a password in the same variable.
@@ -162,9 +164,9 @@ export function exportLines(
 }
 
 /** Exempts the endpoints from the proxy. Sets both variables, because programs differ in which they read. */
-export function noProxyLines(endpoints: readonly string[], env: Environment, shell: Shell): readonly string[] {
-  const proxy = proxyIn(env);
-  const hosts = proxiedHosts(proxy, endpoints);
+export function formatNoProxy(endpoints: readonly string[], env: Environment, shell: Shell): readonly string[] {
+  const proxy = readShellProxy(env);
+  const hosts = listProxiedHosts(proxy, endpoints);
   if (proxy === undefined || hosts.length === 0) return [];
   return ['NO_PROXY', 'no_proxy'].map((name) => {
     const kept = (env[name] || proxy.exceptions).split(',').map((entry) => entry.trim());

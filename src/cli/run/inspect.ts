@@ -1,18 +1,23 @@
 import { statSync } from 'node:fs';
-import { inspect } from '../../inspect/inspect.ts';
-import { whatLiesIn } from '../../inspect/nearby.ts';
-import { formatBytes } from '../../model/basics/format.ts';
-import type { ColorChoice } from '../../model/basics/screen-options.ts';
+import { inspectPath } from '../../inspect/inspect.ts';
+import { suggestNearbyPaths } from '../../inspect/suggest-paths.ts';
+import type { ColorChoice } from '../../model/core/option-values.ts';
+import { assessInspection } from '../../model/files/assess.ts';
 import { compareFiles } from '../../model/files/compare.ts';
-import { judgeInspected } from '../../model/files/judge.ts';
-import { judgeLevels } from '../../model/summary/verdict.ts';
-import { comparisonText, type InspectedFile, inspectJson, inspectText } from '../../report/files/inspect-report.ts';
-import { coloured } from '../../report/report-colours.ts';
+import { levelsToExitCode } from '../../model/summary/verdict.ts';
+import { colorizeReport } from '../../report/colorize.ts';
+import {
+  formatFileComparison,
+  formatInspectJson,
+  formatInspectReport,
+  type InspectedFile,
+} from '../../report/files/inspect-report.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
+import { formatBytes } from '../../util/format.ts';
 import { print } from '../process/standard-output.ts';
-import { inColour } from './colour.ts';
+import { shouldUseColor } from './color.ts';
 import { openProgress } from './progress.ts';
 
 export type InspectFlags = {
@@ -22,7 +27,7 @@ export type InspectFlags = {
   readonly color: ColorChoice;
 };
 
-export async function inspectFiles(paths: readonly string[], flags: InspectFlags): Promise<number> {
+export async function runInspectCommand(paths: readonly string[], flags: InspectFlags): Promise<number> {
   if (flags.walDir !== undefined && paths.length > 1)
     throw new UsageError('--wal-dir', 'it applies to a single data directory', 'pass one path');
   for (const path of [...paths, flags.walDir]) if (path !== undefined) checkExists(path);
@@ -30,18 +35,18 @@ export async function inspectFiles(paths: readonly string[], flags: InspectFlags
   const comparison = files.length > 1 ? compareFiles(files) : undefined;
   const levels = files.map(({ judgement }) => judgement.level);
   // Exit code 0 requires that every file could be assessed.
-  const exitCode = judgeLevels(levels) || ([...levels, comparison?.level].includes('unknown') ? 3 : 0);
+  const exitCode = levelsToExitCode(levels) || ([...levels, comparison?.level].includes('unknown') ? 3 : 0);
   if (flags.output === 'json') {
-    await print(inspectJson(files, comparison, Date.now(), exitCode));
+    await print(formatInspectJson(files, comparison, Date.now(), exitCode));
     return exitCode;
   }
   const verbose = flags.verbose === true;
-  const show = (text: PrintableText) => print(inColour(flags.color) ? coloured(text) : text);
-  if (comparison) await show(comparisonText(comparison));
+  const show = (text: PrintableText) => print(shouldUseColor(flags.color) ? colorizeReport(text) : text);
+  if (comparison) await show(formatFileComparison(comparison));
   if (comparison === undefined || verbose)
     for (const { inspected, judgement } of files) {
       if (comparison) await print(cleanLines('\n'));
-      await show(inspectText(inspected, judgement, { all: verbose }));
+      await show(formatInspectReport(inspected, judgement, { all: verbose }));
     }
   return exitCode;
 }
@@ -66,16 +71,16 @@ async function readAll(paths: readonly string[], walDir: string | undefined): Pr
   try {
     for (const path of paths) {
       const progress = (bytes: number) => show(`reading ${path}: ${formatBytes(bytes)} ...`);
-      const inspected = await inspect(path, { walDir, progress });
+      const inspected = await inspectPath(path, { walDir, progress });
       if (inspected === undefined)
         throw new UsageError(
           path,
-          whatLiesIn(path, 'etcdoc inspect', { several: true }) ??
+          suggestNearbyPaths(path, 'etcdoc inspect', { several: true }) ??
             'it contains no etcd files: pass a data directory, a WAL directory, a database or a snapshot',
         );
       if (walDir !== undefined && inspected.kind !== 'member')
         throw new UsageError('--wal-dir', 'it applies to a data directory', `${path} is not one`);
-      files.push({ inspected, judgement: judgeInspected(inspected) });
+      files.push({ inspected, judgement: assessInspection(inspected) });
     }
   } finally {
     clear();

@@ -1,17 +1,22 @@
-import { keyBytes, keyText, prefixesOf } from '../../collector/etcd-files/key-place.ts';
-import type { WantedKeys } from '../../inspect/keys/key-table.ts';
-import { bucketsIn, entriesIn, keysInFile } from '../../inspect/keys/keys-in-file.ts';
+import { escapeKey, expandKeyPrefixes, unescapeKey } from '../../collector/etcd-files/keys.ts';
+import type { KeyListQuery } from '../../inspect/keys/key-table.ts';
+import { listBucketEntries, listBuckets, listKeysInFile } from '../../inspect/keys/list-keys.ts';
 import { openDatabase } from '../../inspect/keys/open-database.ts';
-import { formatBytes, formatInteger, joinNames } from '../../model/basics/format.ts';
-import type { KeyOrder } from '../../model/basics/screen-options.ts';
-import { shellWord } from '../../model/commands/command-line.ts';
-import type { BucketEntry, BucketSum, KeyList, ListedKey } from '../../model/files/key-list.ts';
-import { type ListFormat, listAsJson, listAsText, listColumns } from '../../report/files/list-text.ts';
-import { paragraph } from '../../report/paragraph.ts';
+import type { KeyOrder } from '../../model/core/option-values.ts';
+import type { BucketEntry, BucketSummary, KeyList, ListedKey } from '../../model/files/key-list.ts';
+import {
+  createJsonListFormat,
+  createTextListFormat,
+  keyListColumns,
+  type ListFormat,
+} from '../../report/files/list-text.ts';
+import { wrapParagraph } from '../../report/text-layout.ts';
 import { clean, type PrintableText } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
-import type { ConnectionFlags } from '../options/connection-flags.ts';
-import { databaseOf } from '../options/database-flag.ts';
+import { formatBytes, formatInteger, joinNames } from '../../util/format.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { resolveDatabaseFlag } from '../options/database-flag.ts';
+import type { ConnectionFlags } from '../options/shared-flags.ts';
 import { print, printError } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
 
@@ -30,34 +35,34 @@ export type KeysFlags = ConnectionFlags & {
 const versionsNote =
   "A running etcd does not report the number or size of a key's versions. Use a snapshot: etcdoc keys --long --file FILE.";
 
-export async function listKeys(prefix: string | undefined, flags: KeysFlags): Promise<number> {
+export async function runKeysCommand(prefix: string | undefined, flags: KeysFlags): Promise<number> {
   const { sort: order, after } = flags;
-  const file = flags.file === undefined ? undefined : databaseOf(flags.file);
-  if (file !== undefined && (flags.buckets || flags.bucket !== undefined)) return listBuckets(file, flags);
+  const file = flags.file === undefined ? undefined : resolveDatabaseFlag(flags.file);
+  if (file !== undefined && (flags.buckets || flags.bucket !== undefined)) return printBuckets(file, flags);
   const isLong = flags.long === true || order !== 'key';
-  const query: WantedKeys = {
-    prefixes: prefixesOf(prefix ?? '').map(keyBytes),
-    after: order === 'key' && after !== undefined ? keyBytes(after) : undefined,
+  const query: KeyListQuery = {
+    prefixes: expandKeyPrefixes(prefix ?? '').map(unescapeKey),
+    after: order === 'key' && after !== undefined ? unescapeKey(after) : undefined,
     order,
   };
   const { show, clear } = openProgress();
   if (file !== undefined) {
     const progress = (bytes: number) => show(`reading ${file}: ${formatBytes(bytes)} ...`);
-    const list = await keysInFile(file, { ...query, withDeleted: flags.deleted === true }, progress).finally(clear);
+    const list = await listKeysInFile(file, { ...query, withDeleted: flags.deleted === true }, progress).finally(clear);
     return printKeys(list, query, isLong ? 'file' : 'names', flags);
   }
-  const { withKeysOfCluster } = await import('./keys-of-cluster.ts');
+  const { withClusterKeys } = await import('./cluster-keys.ts');
   const onProgress = (keys: number | undefined) =>
     keys === undefined ? clear() : show(`reading: ${formatInteger(keys)} keys ...`);
-  return withKeysOfCluster(flags, { ...query, withSizes: isLong }, onProgress, (list) => {
+  return withClusterKeys(flags, { ...query, withSizes: isLong }, onProgress, (list) => {
     const notes = isLong ? [...list.notes, versionsNote] : list.notes;
     return printKeys({ ...list, notes }, query, isLong ? 'cluster' : 'names', flags);
   });
 }
 
-function printKeys(list: KeyList, query: WantedKeys, columns: 'names' | 'cluster' | 'file', flags: KeysFlags) {
+function printKeys(list: KeyList, query: KeyListQuery, columns: 'names' | 'cluster' | 'file', flags: KeysFlags) {
   const { source, revision, pages } = list;
-  const header = { schema: 'etcdoc.keys/v1', source, revision, prefixes: query.prefixes.map(keyText) };
+  const header = { schema: 'etcdoc.keys/v1', source, revision, prefixes: query.prefixes.map(escapeKey) };
   const prefixText = header.prefixes.join('') === '' ? '' : ` with the prefix ${joinNames(header.prefixes, 'or')}`;
   const emptyNote = `No keys found${prefixText}${flags.after === undefined ? '' : ` after ${flags.after}`}.`;
   return printList<ListedKey>(
@@ -67,28 +72,36 @@ function printKeys(list: KeyList, query: WantedKeys, columns: 'names' | 'cluster
       notes: (count) => (count === 0 ? [emptyNote, ...list.notes] : list.notes),
       problem: () => list.problem,
     },
-    flags.output === 'json' ? listAsJson(header, 'keys') : listAsText(listColumns[columns]),
+    flags.output === 'json' ? createJsonListFormat(header, 'keys') : createTextListFormat(keyListColumns[columns]),
     // In key order, the source applies `--after` itself, even if that key no longer exists.
     { limit: flags.limit, after: query.after === undefined ? flags.after : undefined },
   );
 }
 
-async function listBuckets(source: string, flags: KeysFlags): Promise<number> {
+async function printBuckets(source: string, flags: KeysFlags): Promise<number> {
   const { show, clear } = openProgress();
   const progress = (bytes: number) => show(`reading ${source}: ${formatBytes(bytes)} ...`);
-  using database = await openDatabase(source, { progress, ofAnyProgram: true }).finally(clear);
+  using database = await openDatabase(source, { progress, allowForeign: true }).finally(clear);
   const { bucket } = flags;
   const isJson = flags.output === 'json';
   const list = { getName: ({ name }: { readonly name: string }) => name, problem: database.problem };
   if (bucket === undefined)
-    return await printList<BucketSum>(
-      { ...list, pages: [await bucketsIn(database.bolt)], notes: () => [] },
-      isJson ? listAsJson({ schema: 'etcdoc.buckets/v1', source }, 'buckets') : listAsText(listColumns.buckets),
+    return await printList<BucketSummary>(
+      { ...list, pages: [await listBuckets(database.bolt)], notes: () => [] },
+      isJson
+        ? createJsonListFormat({ schema: 'etcdoc.buckets/v1', source }, 'buckets')
+        : createTextListFormat(keyListColumns.buckets),
       flags,
     );
   return await printList<BucketEntry>(
-    { ...list, pages: entriesIn(database.bolt, bucket), notes: (count) => (count > 0 ? [] : ['The bucket is empty.']) },
-    isJson ? listAsJson({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries') : listAsText(listColumns.bucket),
+    {
+      ...list,
+      pages: listBucketEntries(database.bolt, bucket),
+      notes: (count) => (count > 0 ? [] : ['The bucket is empty.']),
+    },
+    isJson
+      ? createJsonListFormat({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries')
+      : createTextListFormat(keyListColumns.bucket),
     flags,
   );
 }
@@ -105,7 +118,7 @@ type PagedList<Row> = {
 type ListRange = { readonly after?: string | undefined; readonly limit?: number | undefined };
 
 /** Streams a list until stdout closes, and returns the exit code. Notes go to stderr. */
-export async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, range: ListRange): Promise<number> {
+async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, range: ListRange): Promise<number> {
   const { limit = Number.POSITIVE_INFINITY } = range;
   let head = format.head;
   /** Delays the header, so that nothing is printed if reading the list reveals a usage error. */
@@ -143,9 +156,9 @@ export async function printList<Row>(list: PagedList<Row>, format: ListFormat<Ro
 }
 
 function printListNotes(notes: readonly string[], problem: string | undefined, after: string | undefined): void {
-  for (const note of notes) process.stderr.write(paragraph(note));
+  for (const note of notes) process.stderr.write(wrapParagraph(note));
   if (problem !== undefined) printError(`the list is incomplete: ${problem}`);
-  if (after !== undefined) process.stderr.write(`To continue: --after ${clean(shellWord(after))}\n`);
+  if (after !== undefined) process.stderr.write(`To continue: --after ${clean(quoteShellArg(after))}\n`);
 }
 
 async function* skipThrough<Row>(

@@ -1,5 +1,5 @@
 import { clean } from '../../text/clean.ts';
-import { fit } from '../../text/width.ts';
+import { fitText } from '../../text/width.ts';
 
 /** A self-overwriting progress line on stderr. Does nothing unless stderr is a terminal. */
 export function openProgress() {
@@ -11,7 +11,7 @@ export function openProgress() {
     show: (text: string) => {
       if (!isEnabled) return;
       shown = true;
-      stderr.write(`\r${fit(clean(text), columns())}`);
+      stderr.write(`\r${fitText(clean(text), columns())}`);
     },
     clear: () => {
       if (shown) stderr.write(`\r${' '.repeat(columns())}\r`);
@@ -35,7 +35,7 @@ export function openCheckProgress(windowSeconds: number, watched: string, total 
   update();
   const timer = setInterval(update, 500);
   return {
-    taken: (count: number, extended: boolean) => {
+    onSample: (count: number, extended: boolean) => {
       samples = count;
       isExtended = extended;
       update();

@@ -1,15 +1,14 @@
-import { liveFeed } from '../../loop/feed.ts';
+import { createLiveFeed } from '../../loop/feed.ts';
 import { createSession } from '../../loop/session.ts';
 import { createMonitor } from '../../model/monitor.ts';
-import { judge } from '../../model/summary/verdict.ts';
+import { assessCluster } from '../../model/summary/verdict.ts';
 import { cleanLines } from '../../text/clean.ts';
-import { autoDiagnose } from '../options/auto-diagnose.ts';
-import type { ConnectionFlags } from '../options/connection-flags.ts';
-import { connectionOf, readConnection } from '../options/read-connection.ts';
+import { autoDiagnose, createConnector, readConnection } from '../options/read-connection.ts';
+import type { ConnectionFlags } from '../options/shared-flags.ts';
 import { hasTerminal } from '../process/signals.ts';
 import { printError } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
-import { createRecordingSwitch, sizeText } from './recording-switch.ts';
+import { createRecordingSwitch, formatRecordingSize } from './recording-switch.ts';
 
 export type RecordFlags = ConnectionFlags & {
   readonly interval: number;
@@ -19,7 +18,7 @@ export type RecordFlags = ConnectionFlags & {
 
 const windowSeconds = 60;
 
-export async function record(file: string, flags: RecordFlags): Promise<number> {
+export async function runRecordCommand(file: string, flags: RecordFlags): Promise<number> {
   const { plan, thresholds } = await readConnection(flags);
   const progress = openProgress();
   const recording = createRecordingSwitch(file, 'record', (message) => {
@@ -30,7 +29,7 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
   const monitor = createMonitor({ windowSeconds, thresholds, memberSamples: 1000 });
   const session = createSession({
     monitor,
-    open: liveFeed(connectionOf(plan), flags.interval, { followsPods: true, enrich: autoDiagnose() }),
+    open: createLiveFeed(createConnector(plan), flags.interval, { followsPods: true, enrich: autoDiagnose() }),
     writer: () => recording,
   });
   let problem: string | undefined;
@@ -54,7 +53,9 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
   const { bytes, files } = recording.current() ?? written ?? { bytes: 0, files: 1 };
   const isComplete = recording.current() !== undefined;
   recording.close();
-  process.stderr.write(cleanLines(`${file}: ${monitor.newest + 1} samples, ${sizeText(bytes, files)}\n`));
+  process.stderr.write(cleanLines(`${file}: ${monitor.newest + 1} samples, ${formatRecordingSize(bytes, files)}\n`));
   if (problem !== undefined) printError(problem);
-  return judge(monitor.latest && { ...monitor.latest, unasked: undefined }).exitCode === 3 || !isComplete ? 3 : 0;
+  return assessCluster(monitor.latest && { ...monitor.latest, unasked: undefined }).exitCode === 3 || !isComplete
+    ? 3
+    : 0;
 }

@@ -1,7 +1,7 @@
 import { openRecorder, type Recorder, type RecorderOptions } from '../../collector/recording/recorder.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
-import { outputPath, shortPath } from '../process/output-file.ts';
+import { buildOutputPath, shortenPath } from '../process/output-file.ts';
 
 export type RecordingSwitch = ReturnType<typeof createRecordingSwitch>;
 
@@ -9,7 +9,7 @@ export type RecordingSwitch = ReturnType<typeof createRecordingSwitch>;
 export function createRecordingSwitch(
   path: string | undefined,
   flag = '--record',
-  onMessage?: RecorderOptions['tell'],
+  onMessage?: RecorderOptions['notify'],
 ) {
   let recorder: Recorder | undefined = path === undefined ? undefined : openOrThrow(path, flag, onMessage);
   const stop = (): Recorder | undefined => {
@@ -30,21 +30,21 @@ export function createRecordingSwitch(
     toggle: () => {
       const stopped = stop();
       if (stopped)
-        return `recording stopped: ${shortPath(stopped.path)}, ${sizeText(stopped.bytes(), stopped.files())}`;
-      recorder = openRecorder(outputPath(Date.now(), '.ndjson'), { tell: onMessage });
-      return `recording to ${shortPath(recorder.path)}`;
+        return `recording stopped: ${shortenPath(stopped.path)}, ${formatRecordingSize(stopped.bytes(), stopped.files())}`;
+      recorder = openRecorder(buildOutputPath(Date.now(), '.ndjson'), { notify: onMessage });
+      return `recording to ${shortenPath(recorder.path)}`;
     },
     current: () => recorder && { path: recorder.path, bytes: recorder.bytes(), files: recorder.files() },
     close: () => void stop(),
   };
 }
 
-export const sizeText = (bytes: number, files: number): string =>
+export const formatRecordingSize = (bytes: number, files: number): string =>
   files === 1 ? `${bytes} bytes` : `${bytes} bytes, ${files} files`;
 
-function openOrThrow(path: string, flag: string, onMessage: RecorderOptions['tell']): Recorder {
+function openOrThrow(path: string, flag: string, onMessage: RecorderOptions['notify']): Recorder {
   try {
-    return openRecorder(path, { tell: onMessage });
+    return openRecorder(path, { notify: onMessage });
   } catch (error) {
     throw new UsageError(flag, errorMessage(error), 'choose a new file');
   }

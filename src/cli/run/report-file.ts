@@ -1,18 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { maintenanceOf } from '../../model/maintenance/progress.ts';
+import { findRecentMaintenance } from '../../model/maintenance/progress.ts';
 import type { Monitor } from '../../model/monitor.ts';
 import { createPeriod } from '../../model/summary/period/period.ts';
-import { type PeriodFormat, periodReport } from '../../report/period/period-report.ts';
-import { UsageError, writeErrorText } from '../../text/errors.ts';
+import { type PeriodFormat, renderPeriodReport } from '../../report/period/period-report.ts';
+import { describeWriteError, UsageError } from '../../text/errors.ts';
 import { hasTerminal } from '../process/signals.ts';
 import { printError } from '../process/standard-output.ts';
 
 /** The file of `top --report`. It covers the whole run, so a later maintenance never displaces an earlier one. */
 export type ReportFile = {
   /** Wraps the monitor so that the file is written whenever a maintenance ends. */
-  following(monitor: Monitor, onMessage: MessageHandler): Pick<Monitor, 'push'>;
+  wrapMonitor(monitor: Monitor, onMessage: MessageHandler): Pick<Monitor, 'push'>;
   /** Writes the final report, and returns whether that succeeded. */
   close(): boolean;
 };
@@ -33,11 +33,11 @@ export function openReportFile(path: string, from: number | undefined): ReportFi
     const period = builder.result();
     if (period === undefined) return false;
     try {
-      replaceAtomically(path, periodReport(period, format, 'etcdoc top'));
+      replaceAtomically(path, renderPeriodReport(period, format, 'etcdoc top'));
       onMessage(`wrote the report ${path}`);
       return true;
     } catch (error) {
-      onMessage(`cannot write the report ${path}: ${writeErrorText(error)}`);
+      onMessage(`cannot write the report ${path}: ${describeWriteError(error)}`);
       return false;
     }
   }
@@ -57,12 +57,12 @@ export function openReportFile(path: string, from: number | undefined): ReportFi
   const signals: NodeJS.Signals[] = hasTerminal() ? ['SIGINT', 'SIGTERM', 'SIGHUP'] : ['SIGINT', 'SIGTERM'];
   for (const signal of signals) process.prependListener(signal, onSignal);
   return {
-    following: (monitor, onMessage) => ({
+    wrapMonitor: (monitor, onMessage) => ({
       push(sample) {
         const view = monitor.push(sample);
         builder.add(sample);
-        builder.note(view);
-        const endedAt = maintenanceOf(view)?.endedAt;
+        builder.addView(view);
+        const endedAt = findRecentMaintenance(view)?.endedAt;
         if (endedAt !== undefined && endedAt !== lastEndedAt) write(onMessage);
         lastEndedAt = endedAt;
         return view;
@@ -80,7 +80,7 @@ function createFile(path: string): PeriodFormat {
     writeFileSync(path, '', newFile);
     return format;
   } catch (error) {
-    throw new UsageError('--report', `cannot write ${path}`, writeErrorText(error), 'choose a new file');
+    throw new UsageError('--report', `cannot write ${path}`, describeWriteError(error), 'choose a new file');
   }
 }
 

@@ -1,30 +1,30 @@
 import { basename } from 'node:path';
 import { readSamples } from '../../collector/recording/read-samples.ts';
-import { dayMs, dayTime, lastShown } from '../../model/basics/clock.ts';
-import { usualWindow } from '../../model/basics/screen-options.ts';
+import { defaultWindowSeconds } from '../../model/core/option-values.ts';
 import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { createPeriod } from '../../model/summary/period/period.ts';
-import { type PeriodFormat, periodReport } from '../../report/period/period-report.ts';
+import { type PeriodFormat, renderPeriodReport } from '../../report/period/period-report.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
+import { dayMs, formatDayTime, resolveTimeOfDay } from '../../util/time.ts';
 import { readConfigFile } from '../options/config-file.ts';
-import type { MomentOrClock } from '../options/parsers.ts';
+import type { TimeOrClock } from '../options/parsers.ts';
 import { readThresholds } from '../options/thresholds.ts';
 import { print } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
 
 type ReportFlags = {
   readonly output: PeriodFormat;
-  readonly from?: MomentOrClock | undefined;
-  readonly to?: MomentOrClock | undefined;
+  readonly from?: TimeOrClock | undefined;
+  readonly to?: TimeOrClock | undefined;
   readonly config?: string | undefined;
 };
 
-export async function report(path: string, flags: ReportFlags): Promise<number> {
+export async function runReportCommand(path: string, flags: ReportFlags): Promise<number> {
   const { from, to } = await resolveRange(path, flags);
   if (from > to) throw new UsageError('--from', 'it is later than --to', 'choose an earlier time');
   const thresholds = readThresholds(process.env, await readConfigFile(flags.config, process.env));
-  const monitor = createMonitor({ windowSeconds: usualWindow, thresholds });
+  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, thresholds });
   const builder = createPeriod(from);
   let nextAt: number | undefined;
   for await (const sample of readWithProgress(path)) {
@@ -33,11 +33,11 @@ export async function report(path: string, flags: ReportFlags): Promise<number> 
       break;
     }
     builder.add(sample);
-    builder.note(monitor.push(sample));
+    builder.addView(monitor.push(sample));
   }
   const period = builder.result();
   if (period === undefined) throw noSampleError(path, monitor.latest?.at, nextAt);
-  await print(periodReport(period, flags.output, basename(path)));
+  await print(renderPeriodReport(period, flags.output, basename(path)));
   return 0;
 }
 
@@ -51,8 +51,8 @@ async function resolveRange(
 ): Promise<{ readonly from: number; readonly to: number }> {
   if (typeof from === 'number' && typeof to === 'number') return { from, to };
   const earliest = typeof from === 'number' && Number.isFinite(from) ? from : (await readStartTime(path)) - slackMs;
-  const toEpochMs = (time: MomentOrClock) =>
-    typeof time === 'number' ? time : lastShown(time.msOfDay, earliest + dayMs - 1);
+  const toEpochMs = (time: TimeOrClock) =>
+    typeof time === 'number' ? time : resolveTimeOfDay(time.msOfDay, earliest + dayMs - 1);
   return { from: toEpochMs(from), to: toEpochMs(to) };
 }
 
@@ -66,7 +66,7 @@ async function* readWithProgress(path: string): AsyncGenerator<ClusterSample> {
   let count = 0;
   try {
     for await (const sample of readSamples(path)) {
-      if (count % 100 === 0) progress.show(`reading the recording: ${dayTime(sample.at)} ...`);
+      if (count % 100 === 0) progress.show(`reading the recording: ${formatDayTime(sample.at)} ...`);
       count += 1;
       yield sample;
     }

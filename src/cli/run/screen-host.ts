@@ -1,23 +1,23 @@
-import type { Connection } from '../../collector/wire/connection.ts';
+import type { Connection } from '../../collector/transport/connection.ts';
 import { diagnostics } from '../../diagnostics/diagnostics.ts';
 import type { Session } from '../../loop/session.ts';
 import type { ActionEvent } from '../../model/actions/outcome.ts';
-import type { Ask } from '../../model/basics/consent.ts';
-import type { DiagnosticEvent, DiagnosticResult } from '../../model/basics/diagnostic.ts';
-import { familySeconds, type MetricPages, metricPagesOf } from '../../model/metrics/families.ts';
+import type { AskUser } from '../../model/core/consent.ts';
+import type { DiagnosticEvent, DiagnosticResult } from '../../model/core/diagnostic.ts';
+import { buildMetricPages, familyWindowSeconds, type MetricPages } from '../../model/metrics/families.ts';
 import type { Monitor } from '../../model/monitor.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
 import { copyToClipboard } from '../process/clipboard.ts';
-import { outputPath, shortPath, writeNew } from '../process/output-file.ts';
+import { buildOutputPath, shortenPath, writeNewFile } from '../process/output-file.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 import { createSeek, type Seek } from './seek.ts';
 
 type ScreenHostOptions = Pick<
   Host,
-  'monitor' | 'mode' | 'endpoints' | 'intervalSeconds' | 'config' | 'whyNoActions'
+  'monitor' | 'mode' | 'endpoints' | 'intervalSeconds' | 'config' | 'actionsDisabledReason'
 > & {
   readonly session: Session;
   /** The speed of a replay. */
@@ -30,10 +30,17 @@ type ScreenHostOptions = Pick<
 };
 
 /** `waitForCleanup` resolves once no diagnostic or action is writing to the cluster, with messages for the user. */
-type ScreenHost = Host & { readonly tidiedUp: () => Promise<readonly string[]> };
+type ScreenHost = Host & { readonly waitForCleanup: () => Promise<readonly string[]> };
 
 export function createScreenHost(options: ScreenHostOptions): ScreenHost {
-  const { session, mode, recording, connect, whyNoActions, seek = createSeek(options.monitor, undefined) } = options;
+  const {
+    session,
+    mode,
+    recording,
+    connect,
+    actionsDisabledReason,
+    seek = createSeek(options.monitor, undefined),
+  } = options;
   const { monitor } = seek;
   let { intervalSeconds, speed } = options;
   let isPaused = false;
@@ -83,7 +90,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       speed = newSpeed;
       applySpeed();
     },
-    hold: (paused) => {
+    setPaused: (paused) => {
       isPaused = paused;
       applySpeed();
     },
@@ -93,7 +100,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     },
     mark: (text) => session.mark({ at: Date.now(), text }),
     writeSample: async (number, screen) => writeSample(monitor, number, screen),
-    writeReport: async () => (await import('./report-held.ts')).writeHeldReport(monitor),
+    writeReport: async () => (await import('./history-report.ts')).writeHistoryReport(monitor),
     copy,
     toggleRecording: async () => (await recording.get()).toggle(),
     diagnostics: connect === undefined ? [] : diagnostics,
@@ -102,19 +109,19 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       return trackRun(runById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
     ...createMetricPages(monitor, session, connect),
-    whyNoActions: mode === 'replay' ? 'not available in replay' : whyNoActions,
+    actionsDisabledReason: mode === 'replay' ? 'not available in replay' : actionsDisabledReason,
     async *runAction(id, memberId, signal, ask) {
       if (connect === undefined) return;
       const { runScreenAction } = await import('./screen-action.ts');
       // Sample immediately, so that the screen shows the effect.
-      const noteDone = (text: string) => {
+      const onStepDone = (text: string) => {
         session.mark({ at: Date.now(), text });
         session.control((feed) => feed.sampleNow());
       };
-      const run = runScreenAction({ id, memberId, signal, ask, connection: await connect(), noteDone });
+      const run = runScreenAction({ id, memberId, signal, ask, connection: await connect(), onStepDone });
       yield* trackRun(run, true, signal);
     },
-    async tidiedUp() {
+    async waitForCleanup() {
       await Promise.all(pendingWrites);
       return exitMessages;
     },
@@ -127,20 +134,20 @@ async function writeSample(monitor: Monitor, number: number, screen: string): Pr
   const sample = monitor.sampleAt(number);
   if (sample === undefined) return 'there is no sample to write yet';
   const { openRecorder } = await import('../../collector/recording/recorder.ts');
-  const text = writeNew(outputPath(sample.at, '.txt'), `${screen}\n`);
+  const text = writeNewFile(buildOutputPath(sample.at, '.txt'), `${screen}\n`);
   const recorder = openRecorder(text.replace(/\.txt$/, '.ndjson'));
   recorder.write(sample);
   recorder.close();
   const problem = recorder.problem();
   if (problem !== undefined) throw new Error(problem);
-  return `wrote ${shortPath(text)} and a matching .ndjson`;
+  return `wrote ${shortenPath(text)} and a matching .ndjson`;
 }
 
 /** A terminal does not report whether it has copied the text, so the text is also written to a file. */
 async function copy(text: string): Promise<string> {
   const copied = await copyToClipboard(text, process.env, (sequence) => process.stdout.write(sequence));
   try {
-    return `${copied}, saved to ${shortPath(writeNew(outputPath(Date.now(), '-copy.txt'), cleanLines(`${text}\n`)))}`;
+    return `${copied}, saved to ${shortenPath(writeNewFile(buildOutputPath(Date.now(), '-copy.txt'), cleanLines(`${text}\n`)))}`;
   } catch (error) {
     return `${copied}, not saved: ${errorMessage(error)}`;
   }
@@ -148,7 +155,7 @@ async function copy(text: string): Promise<string> {
 
 type RunOptions = Pick<ScreenHostOptions, 'monitor' | 'connect'> & {
   readonly signal: AbortSignal;
-  readonly ask: Ask;
+  readonly ask: AskUser;
   readonly firstResults: Map<string, DiagnosticResult>;
 };
 
@@ -158,12 +165,12 @@ async function* runById(
 ): AsyncGenerator<DiagnosticEvent> {
   const diagnostic = diagnostics.find((entry) => entry.id === id);
   if (diagnostic === undefined || connect === undefined) throw new Error(`there is no diagnostic ${id} here`);
-  const [{ prepareDiagnostic }, { earlierIn }, connection] = await Promise.all([
+  const [{ prepareDiagnostic }, { parseKeyspaceBaseline }, connection] = await Promise.all([
     import('../../diagnostics/run.ts'),
-    import('../../diagnostics/keyspace/earlier.ts'),
+    import('../../diagnostics/keyspace/baseline.ts'),
     connect(),
   ]);
-  const earlier = id === 'keyspace' ? earlierIn(firstResults.get(id)?.data) : undefined;
+  const earlier = id === 'keyspace' ? parseKeyspaceBaseline(firstResults.get(id)?.data) : undefined;
   const run = await prepareDiagnostic(diagnostic, { view: monitor.latest, connection, earlier }, ask);
   if (run === undefined || signal.aborted) return;
   for await (const event of run(signal)) {
@@ -179,7 +186,7 @@ function suspend(repaint: () => void): void {
 }
 
 /** Provides all metric families while the screen watches a live cluster, and otherwise those in the history. */
-export function createMetricPages(
+function createMetricPages(
   monitor: Monitor,
   session: Pick<Session, 'subscribe'>,
   connect: (() => Promise<Connection>) | undefined,
@@ -189,27 +196,27 @@ export function createMetricPages(
 
   function readHistory(number: number): MetricPages {
     const last = monitor.sampleAt(number);
-    const first = Math.max(monitor.oldest, monitor.numberAt((last?.at ?? 0) - familySeconds * 1000));
+    const first = Math.max(monitor.oldest, monitor.numberAt((last?.at ?? 0) - familyWindowSeconds * 1000));
     const samples = Array.from(
       { length: number - first + 1 },
       (_, index) => monitor.sampleAt(first + index) ?? [],
     ).flat();
     const partly = last?.members.flatMap(({ id, metrics }) => (metrics ? [id] : [])) ?? [];
-    return metricPagesOf(samples, new Map(), partly);
+    return buildMetricPages(samples, new Map(), partly);
   }
 
   async function follow(connection: Connection, signal: AbortSignal, onChange: () => void): Promise<void> {
-    const read = (await import('../../collector/poll/whole-pages.ts')).openWholePages(connection, signal);
+    const read = (await import('../../collector/poll/full-pages.ts')).openFullPageReader(connection, signal);
     let samples: readonly ClusterSample[] = [];
     while (!signal.aborted) {
       const newest = monitor.sampleAt(monitor.newest);
       if (newest && newest.mono !== samples.at(-1)?.mono) {
-        const { sample, declared, partly } = await read(newest);
+        const { sample, declared, partialIds } = await read(newest);
         if (signal.aborted) return;
-        const recent = samples.filter(({ mono }) => sample.mono - mono <= familySeconds * 1000);
+        const recent = samples.filter(({ mono }) => sample.mono - mono <= familyWindowSeconds * 1000);
         // A rate needs two samples, however long the interval is.
         samples = [...(recent.length > 0 ? recent : samples.slice(-1)), sample];
-        live = metricPagesOf(samples, declared, partly);
+        live = buildMetricPages(samples, declared, partialIds);
         onChange();
       } else await waitForSample(session, signal);
     }

@@ -1,30 +1,30 @@
-import { liveFeed, type OpenFeed, replayFeed } from '../../loop/feed.ts';
+import { createLiveFeed, createReplayFeed, type OpenFeed } from '../../loop/feed.ts';
 import { createSession, type Session } from '../../loop/session.ts';
 import {
   type ColorChoice,
+  defaultIntervalSeconds,
+  defaultWindowSeconds,
   type GlyphChoice,
   type RulesOption,
-  usualInterval,
-  usualWindow,
-} from '../../model/basics/screen-options.ts';
+} from '../../model/core/option-values.ts';
 import { createMonitor, type Monitor } from '../../model/monitor.ts';
-import { judge } from '../../model/summary/verdict.ts';
+import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import type { SavedView } from '../../model/view/view-options.ts';
-import type { Format } from '../../report/format.ts';
+import type { SavedViewSettings } from '../../model/view/view-options.ts';
 import type { FormatId } from '../../report/format-id.ts';
-import { formats } from '../../report/formats.ts';
-import { endsWithin } from '../../system/deadline.ts';
+import { batchFormatters } from '../../report/formats.ts';
+import type { ViewFormatter } from '../../report/report-options.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
-import { stateOfView } from '../../ui/saved-view.ts';
-import { type TerminalUse, terminalUse } from '../../ui/terminal.ts';
-import { fileForSettings } from '../options/config-file.ts';
-import type { ConnectionFlags } from '../options/connection-flags.ts';
+import { restoreView } from '../../ui/saved-view.ts';
+import { detectTerminal, type TerminalSetup } from '../../ui/terminal.ts';
+import { pickSettingsFile } from '../options/config-file.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
-import { autoDiagnose, connectionOf, readConnection } from '../options/read-connection.ts';
+import { autoDiagnose, createConnector, readConnection } from '../options/read-connection.ts';
+import type { ConnectionFlags } from '../options/shared-flags.ts';
 import { print, printError } from '../process/standard-output.ts';
-import { quickLook } from './quick-look.ts';
+import { createQuickFeed } from './quick-feed.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 import type { ReportFile } from './report-file.ts';
 import { createScreenHost } from './screen-host.ts';
@@ -47,7 +47,7 @@ export type TopFlags = ConnectionFlags & {
   readonly allowActions?: boolean | undefined;
 };
 
-export async function top(flags: TopFlags): Promise<number> {
+export async function runTopCommand(flags: TopFlags): Promise<number> {
   if (flags.report === undefined) return runMonitor(flags);
   const report = (await import('./report-file.ts')).openReportFile(flags.report, flags.at);
   const exitCode = await runMonitor(flags, report).catch((error: unknown) => {
@@ -61,7 +61,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   const { replay } = flags;
   const { plan, thresholds, config } = await readConnection(flags);
   const view = applyFlags(config?.view ?? {}, flags);
-  const terminal = terminalUse({
+  const terminal = detectTerminal({
     env: process.env,
     stdoutIsTerminal: process.stdout.isTTY === true,
     stdinIsTerminal: process.stdin.isTTY === true,
@@ -72,7 +72,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   if (quick) validateQuickFlags(flags);
   const onScreen = terminal.mode === 'screen' && flags.batch !== true && flags.output === undefined && !quick;
   // The saved screen preferences do not affect batch output.
-  const { interval = usualInterval, window: windowSeconds = usualWindow } = onScreen ? view : flags;
+  const { interval = defaultIntervalSeconds, window: windowSeconds = defaultWindowSeconds } = onScreen ? view : flags;
   const { distribution, reach } = plan;
   const monitorOptions = { windowSeconds, thresholds, rules: flags.rules, distribution, reach };
   const monitor = createMonitor(monitorOptions);
@@ -93,10 +93,10 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   const seek = createSeek(monitor, replay === undefined ? undefined : flags.at);
   const openReplay = (file: string) => async () => {
     if (onScreen) await seek.loadPreview(file, createMonitor(monitorOptions));
-    return replayFeed(file, { at: flags.at, speed, onReached: seek.finish })();
+    return createReplayFeed(file, { at: flags.at, speed, onReached: seek.finish })();
   };
   const session = createSession({
-    monitor: report?.following(monitor, onMessage) ?? monitor,
+    monitor: report?.wrapMonitor(monitor, onMessage) ?? monitor,
     open: replay === undefined ? pickLiveFeed(flags, plan, interval) : openReplay(replay),
     writer: () => recording,
   });
@@ -110,8 +110,8 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
       count,
       from: flags.at,
       // A status bar that reads a stream of lines should not start empty.
-      fromFirstSample: quick || (replay === undefined && format === formats.line && count === undefined),
-      isWhole: isSingleLine ? createDisksJudged() : undefined,
+      fromFirstSample: quick || (replay === undefined && format === batchFormatters.line && count === undefined),
+      isReady: isSingleLine ? createDiskDataTest() : undefined,
     });
     // An incomplete recording is an error if `--record` requested it.
     return flags.record !== undefined && recording?.current() === undefined ? 3 : exitCode;
@@ -132,11 +132,11 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
           return recording?.current();
         },
       },
-      connect: replay === undefined ? connectionOf(plan) : undefined,
-      whyNoActions:
+      connect: replay === undefined ? createConnector(plan) : undefined,
+      actionsDisabledReason:
         flags.allowActions === true ? undefined : 'start etcdoc top with --allow-actions to act on the cluster',
       config: {
-        file: fileForSettings(flags.config, process.env, config),
+        file: pickSettingsFile(flags.config, process.env, config),
         hasView: Boolean(config?.view),
         color: view.color ?? 'auto',
         glyphs: view.glyphs ?? 'auto',
@@ -145,11 +145,11 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     try {
       await showScreen(host, session, terminal, flags, view);
     } finally {
-      const cleanup = host.tidiedUp();
-      if (!(await endsWithin(cleanup, 1000))) printError('cleaning up on the cluster ...');
+      const cleanup = host.waitForCleanup();
+      if (!(await waitAtMost(cleanup, 1000))) printError('cleaning up on the cluster ...');
       messages.push(...(await cleanup));
     }
-    return flags.count === undefined ? 0 : judge(monitor.latest).exitCode;
+    return flags.count === undefined ? 0 : assessCluster(monitor.latest).exitCode;
   }
 
   try {
@@ -162,19 +162,22 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
 }
 
 function planBatch({ quick, replay, ...flags }: TopFlags) {
-  const format = formats[flags.output ?? (quick ? 'line' : 'table')];
+  const format = batchFormatters[flags.output ?? (quick ? 'line' : 'table')];
   const count = flags.count ?? (quick || !(process.stdout.isTTY || flags.batch) ? 1 : undefined);
   const isSingleLine =
-    format === formats.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
+    format === batchFormatters.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
   return { format, count, isSingleLine };
 }
 
 function pickLiveFeed(flags: TopFlags, plan: ConnectionPlan, interval: number): OpenFeed {
-  if (flags.quick) return quickLook(plan);
+  if (flags.quick) return createQuickFeed(plan);
   const { count, isSingleLine } = planBatch(flags);
   // A status bar requests the single line every few seconds, and has no space for diagnostic results.
   const enrich = isSingleLine ? undefined : autoDiagnose();
-  return liveFeed(connectionOf(plan), isSingleLine ? soon : interval, { followsPods: count !== 1, enrich });
+  return createLiveFeed(createConnector(plan), isSingleLine ? fastIntervalSeconds : interval, {
+    followsPods: count !== 1,
+    enrich,
+  });
 }
 
 function validateQuickFlags({ output = 'line', count = 1 }: TopFlags): void {
@@ -183,7 +186,7 @@ function validateQuickFlags({ output = 'line', count = 1 }: TopFlags): void {
   if (count !== 1) throw new UsageError(`--count ${count}`, '--quick prints one line', 'remove one of the two flags');
 }
 
-function applyFlags(view: SavedView, { interval, window, color, glyphs }: TopFlags): SavedView {
+function applyFlags(view: SavedViewSettings, { interval, window, color, glyphs }: TopFlags): SavedViewSettings {
   return {
     ...view,
     interval: interval ?? view.interval,
@@ -197,9 +200,9 @@ function applyFlags(view: SavedView, { interval, window, color, glyphs }: TopFla
 async function showScreen(
   host: Host,
   session: Session,
-  terminal: TerminalUse,
+  terminal: TerminalSetup,
   flags: TopFlags,
-  view: SavedView,
+  view: SavedViewSettings,
 ): Promise<void> {
   const { count = Number.POSITIVE_INFINITY } = flags;
   const closing = new AbortController();
@@ -223,7 +226,7 @@ async function showScreen(
     queriesBackground: terminal.queriesBackground,
     alternateScreen: flags.altScreen,
     signal: closing.signal,
-    state: stateOfView(view),
+    state: restoreView(view),
   });
   throwFatal();
 }
@@ -231,7 +234,7 @@ async function showScreen(
 type BatchOptions = {
   readonly session: Session;
   readonly monitor: Monitor;
-  readonly format: Format;
+  readonly format: ViewFormatter;
   /** Blocks to print; undefined prints until the source ends. */
   readonly count: number | undefined;
   /** Samples before this time (ms since the epoch) are processed but not printed. */
@@ -239,12 +242,12 @@ type BatchOptions = {
   /** Whether to print the first sample, which has no rates. */
   readonly fromFirstSample: boolean;
   /** Whether a view has enough data to print. By default, every view does. */
-  readonly isWhole?: ((view: ClusterView) => boolean) | undefined;
+  readonly isReady?: ((view: ClusterView) => boolean) | undefined;
 };
 
 /** Prints a block per sample; returns the exit code. */
-export async function runBatch(options: BatchOptions): Promise<number> {
-  const { session, monitor, format, count, from = 0, isWhole = () => true } = options;
+async function runBatch(options: BatchOptions): Promise<number> {
+  const { session, monitor, format, count, from = 0, isReady = () => true } = options;
   const first = options.fromFirstSample ? 0 : 1;
   let blocks = 0;
   let lastProblem: string | undefined;
@@ -264,27 +267,27 @@ export async function runBatch(options: BatchOptions): Promise<number> {
     if (monitor.newest === newest) return;
     newest = monitor.newest;
     const view = monitor.latest;
-    if (view !== undefined && newest >= first && view.at >= from && isWhole(view)) await printBlock();
+    if (view !== undefined && newest >= first && view.at >= from && isReady(view)) await printBlock();
   });
   await session.run();
   if (blocks === 0) await printBlock();
   // A closed pipe is not an error.
-  return hasReader ? judge(monitor.latest).exitCode : 0;
+  return hasReader ? assessCluster(monitor.latest).exitCode : 0;
 }
 
 /** The interval for a single status line. It is short because the user is waiting. */
-export const soon = 0.5;
+const fastIntervalSeconds = 0.5;
 
 /**
  * Returns a test for whether a view has enough disk data for the status line. A slow disk shows only after two slow
  * writes, which can take over half a second each, so the line waits up to the default interval.
  */
-export function createDisksJudged(): (view: ClusterView) => boolean {
+export function createDiskDataTest(): (view: ClusterView) => boolean {
   let firstAt: number | undefined;
   return ({ at, members }) => {
     // The first view tested is the second sample. The half interval below allows for jitter.
-    firstAt ??= at - soon * 1000;
-    return at - firstAt >= (usualInterval - soon / 2) * 1000 || !members.some(needsMoreWrites);
+    firstAt ??= at - fastIntervalSeconds * 1000;
+    return at - firstAt >= (defaultIntervalSeconds - fastIntervalSeconds / 2) * 1000 || !members.some(needsMoreWrites);
   };
 }
 

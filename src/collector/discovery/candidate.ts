@@ -1,9 +1,9 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import type { EtcdServer } from './etcd-server.ts';
-import type { HostFiles, Unread } from './host-files.ts';
+import type { HostFiles, HostReadFailure } from './host-files.ts';
 
 /** Connection details of a local etcd, from its config or process. Paths already include the host root. */
-export type Found = {
+export type DiscoveredEtcd = {
   /** URLs with scheme, host and port. */
   readonly endpoints: readonly string[];
   readonly peers?: ConfiguredPeers | undefined;
@@ -21,7 +21,7 @@ export type Found = {
   /** Certificate files that cannot be read, so their expiry is unknown. */
   readonly unreadFiles?: readonly CertificateFile[] | undefined;
   /** Set only if the details come from a process rather than a file. */
-  readonly owner?: Owner | undefined;
+  readonly owner?: ProcessOwner | undefined;
 };
 
 /** The other members in the `--initial-cluster` setting of the local member. The setting may be out of date. */
@@ -33,14 +33,14 @@ export type ConfiguredPeers = {
 };
 
 /** The user who runs a process. Root, our own user and the user to whom root gave the data directory are trusted. */
-export type Owner = { readonly name: string; readonly uid: number; readonly trusted: boolean };
+export type ProcessOwner = { readonly name: string; readonly uid: number; readonly trusted: boolean };
 
 /** A certificate file, never a key. `what` is its label, such as `client certificate` or `peer CA`. */
 export type CertificateFile = { readonly what: string; readonly path: string };
 
 /** The result of probing one location. `not-etcd` means that the distribution is installed without a local etcd. */
-export type Outcome = (
-  | { readonly state: 'parsed'; readonly found: Found }
+export type DiscoveryOutcome = (
+  | { readonly state: 'parsed'; readonly found: DiscoveredEtcd }
   | { readonly state: 'absent'; readonly reason: string }
   | { readonly state: 'denied' | 'not-etcd' | 'unusable'; readonly reason: string }
 ) & {
@@ -49,39 +49,39 @@ export type Outcome = (
 };
 
 /** A file or process that was probed for etcd's settings. */
-export type Place = {
+export type ProbedLocation = {
   readonly path: string;
-  readonly outcome: Outcome;
+  readonly outcome: DiscoveryOutcome;
   /** A more specific display name than the distribution's own. */
   readonly distribution?: string | undefined;
   /** Whether etcd runs on separate hosts, where the distribution's commands do not apply. */
-  readonly isApart?: boolean | undefined;
+  readonly isExternal?: boolean | undefined;
 };
-export type Candidate = Place & { readonly distribution: string };
+export type Candidate = ProbedLocation & { readonly distribution: string };
 
 /** Probes the locations where one distribution keeps its etcd settings. */
-export type Distribution = {
+export type DistributionProbe = {
   readonly id: DistributionId;
-  readonly look: (host: HostFiles) => readonly Place[];
+  readonly probe: (host: HostFiles) => readonly ProbedLocation[];
 };
 
-export function placeAt(host: HostFiles, path: string, evaluate: (text: string) => Outcome): Place {
+export function probeFile(host: HostFiles, path: string, evaluate: (text: string) => DiscoveryOutcome): ProbedLocation {
   const read = host.read(path);
-  return { path, outcome: read.state === 'text' ? evaluate(read.text) : unread(path, read) };
+  return { path, outcome: read.state === 'text' ? evaluate(read.text) : toFailedOutcome(path, read) };
 }
 
 /** Drops absent locations, but keeps the first one if all are absent. */
-export function presentOf(locations: readonly Place[]): readonly Place[] {
+export function dropAbsent(locations: readonly ProbedLocation[]): readonly ProbedLocation[] {
   const present = locations.filter(({ outcome }) => outcome.state !== 'absent');
   return present.length > 0 ? present : locations.slice(0, 1);
 }
 
-export const absent: Outcome = { state: 'absent', reason: 'no such file' };
+export const absentOutcome: DiscoveryOutcome = { state: 'absent', reason: 'no such file' };
 
-export const notEtcd = (reason: string): Outcome => ({ state: 'not-etcd', reason });
+export const notEtcd = (reason: string): DiscoveryOutcome => ({ state: 'not-etcd', reason });
 
-export function unread(path: string, read: Unread): Outcome {
-  if (read.state === 'absent') return absent;
+export function toFailedOutcome(path: string, read: HostReadFailure): DiscoveryOutcome {
+  if (read.state === 'absent') return absentOutcome;
   if (read.state === 'denied') return { state: 'denied', reason: `permission denied: ${path}` };
   return { state: 'unusable', reason: `${path} ${read.reason}` };
 }

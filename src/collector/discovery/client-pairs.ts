@@ -22,26 +22,26 @@ const clientCertNames = [
   'server-client',
 ] as const;
 
-export const pairAt = (basePath: string): ClientPair => ({ cert: `${basePath}.crt`, key: `${basePath}.key` });
+export const toClientPair = (basePath: string): ClientPair => ({ cert: `${basePath}.crt`, key: `${basePath}.key` });
 
 /** Returns an empty list unless both files are configured. */
-export function namedPair(cert: string | undefined, key: string | undefined): ClientPair[] {
+export function listConfiguredPair(cert: string | undefined, key: string | undefined): ClientPair[] {
   return cert !== undefined && key !== undefined ? [{ cert, key }] : [];
 }
 
 /** Lists possible pairs next to the server certificate, then that certificate, which usually works for clients too. */
-export function pairsBeside(cert: string | undefined, key: string | undefined): ClientPair[] {
+export function listSiblingPairs(cert: string | undefined, key: string | undefined): ClientPair[] {
   if (cert === undefined || cert === '') return [];
   const toBasePath = (name: string) => join(dirname(cert), name);
   const siblings = clientCertNames.flatMap((name) => [
-    pairAt(toBasePath(name)),
+    toClientPair(toBasePath(name)),
     { cert: `${toBasePath(name)}.pem`, key: `${toBasePath(name)}-key.pem` },
   ]);
   return key === undefined ? siblings : [...siblings, { cert, key }];
 }
 
 /** Picks the first readable pair that is valid for client authentication. Keys are checked for access, never read. */
-export function choosePair(host: HostFiles, pairs: readonly ClientPair[]): PairChoice {
+export function pickClientPair(host: HostFiles, pairs: readonly ClientPair[]): PairChoice {
   let denied: string | undefined;
   let parseError: string | undefined;
   for (const pair of pairs) {
@@ -64,6 +64,6 @@ export function choosePair(host: HostFiles, pairs: readonly ClientPair[]): PairC
 const clientAuthOid = '1.3.6.1.5.5.7.3.2';
 
 function canAuthenticateClient(path: string): boolean {
-  const [leaf] = readCertificates({ path }, 'cert').all;
+  const [leaf] = readCertificates({ path }, 'cert').certificates;
   return leaf?.keyUsage?.includes(clientAuthOid) ?? true;
 }

@@ -12,7 +12,7 @@ export function readFlags(args: readonly string[]): Record<string, string> {
 }
 
 /** Splits a command line into arguments and removes their quotes. Nothing is expanded. */
-export function splitWords(line: string): string[] {
+export function splitCommandLine(line: string): string[] {
   const args = line.match(/(?:[^\s"']|"(?:[^"\\]|\\.)*"|'[^']*')+/g) ?? [];
   return args.map((arg) => arg.replace(/"((?:[^"\\]|\\.)*)"|'([^']*)'/g, (_, double, single) => double ?? single));
 }
@@ -21,7 +21,7 @@ export function splitWords(line: string): string[] {
  * Parses a systemd or shell environment file without running a shell. Ignores `export`, removes quotes, expands `$NAME`
  * from earlier variables, and skips values that need command substitution.
  */
-export function readEnvironment(text: string): Record<string, string> {
+export function parseShellVariables(text: string): Record<string, string> {
   const values: Record<string, string> = {};
   for (const line of text.replace(/\\\r?\n/g, '').split(/\r?\n|\r/)) {
     const match = /^\s*(?:export\s+)?([A-Za-z_]\w*)=(.*)$/.exec(line);

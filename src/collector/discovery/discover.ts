@@ -1,14 +1,23 @@
 import { statSync } from 'node:fs';
-import { type DistributionId, distributions as definitions } from '../../model/commands/distributions.ts';
-import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
-import type { Candidate, Distribution, Found } from './candidate.ts';
+import { type DistributionId, distributionProfiles } from '../../model/commands/distributions.ts';
+import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
+import type { Candidate, DiscoveredEtcd, DistributionProbe } from './candidate.ts';
 import { k0s, microshift, talos } from './distributions/embedded.ts';
-import { debian, etcdadm, kubespray, kubesprayEvents, openshift, redHat } from './distributions/environment.ts';
+import {
+  canonicalK8s,
+  configFile,
+  debian,
+  etcdadm,
+  kubespray,
+  kubesprayEvents,
+  microk8s,
+  openshift,
+  redHat,
+  systemd,
+} from './distributions/host-services.ts';
 import { runningProcess } from './distributions/process.ts';
 import { k3s, rke2 } from './distributions/rancher.ts';
-import { canonicalK8s, microk8s } from './distributions/snap.ts';
 import { apiserver, eksAnywhere, kind, kops, kubeadm, minikube } from './distributions/static-pods.ts';
-import { configFile, systemd } from './distributions/systemd.ts';
 import { openHost } from './host-files.ts';
 import { isUntrusted } from './process-owner.ts';
 
@@ -23,14 +32,14 @@ type ChosenCandidate = {
   readonly id: DistributionId | undefined;
   readonly distribution: string;
   readonly path: string;
-  readonly found: Found;
+  readonly found: DiscoveredEtcd;
 };
 
 type DiscoverOptions = {
   readonly hostRoot?: string;
   readonly all?: boolean;
   readonly dataDir?: string;
-  readonly isMeant?: (found: Found) => boolean;
+  readonly filter?: (found: DiscoveredEtcd) => boolean;
 };
 
 /**
@@ -38,18 +47,18 @@ type DiscoverOptions = {
  * set. `dataDir` and `filter` restrict the matches. An untrusted user's process is chosen only as a last resort.
  */
 export function discover(options: DiscoverOptions = {}): Discovery {
-  const { hostRoot = '/', all = false, dataDir, isMeant = () => true } = options;
-  const isMatch = (found: Found) =>
-    (dataDir === undefined || isSamePlace(found.dataDir ?? '', dataDir)) && isMeant(found);
+  const { hostRoot = '/', all = false, dataDir, filter = () => true } = options;
+  const isMatch = (found: DiscoveredEtcd) =>
+    (dataDir === undefined || isSameDataDir(found.dataDir ?? '', dataDir)) && filter(found);
   const host = openHost(hostRoot);
   const candidates: Candidate[] = [];
   let chosen: Discovery['chosen'];
   let untrusted: Discovery['chosen'];
-  for (const { id, look } of distributions) {
-    for (const { path, outcome, distribution = definitions[id].name, isApart } of look(host)) {
+  for (const { id, probe } of distributionProbes) {
+    for (const { path, outcome, distribution = distributionProfiles[id].name, isExternal } of probe(host)) {
       candidates.push({ distribution, path, outcome });
       if (outcome.state !== 'parsed' || !isMatch(outcome.found)) continue;
-      const choice = { id: isApart ? undefined : id, distribution, path, found: outcome.found };
+      const choice = { id: isExternal ? undefined : id, distribution, path, found: outcome.found };
       if (isUntrusted(outcome)) untrusted ??= choice;
       else chosen ??= choice;
     }
@@ -59,7 +68,7 @@ export function discover(options: DiscoverOptions = {}): Discovery {
 }
 
 /** Returns advice for the user when no candidate matches. */
-export function whatToDo(candidates: readonly Candidate[]): string {
+export function explainFailedDiscovery(candidates: readonly Candidate[]): string {
   const findFirst = (state: Candidate['outcome']['state']) => candidates.find(({ outcome }) => outcome.state === state);
   const denied = findFirst('denied');
   if (denied?.outcome.state === 'denied')
@@ -73,7 +82,7 @@ export function whatToDo(candidates: readonly Candidate[]): string {
 }
 
 /** In probe order: distributions with distinctive files first, generic setups last. */
-export const distributions: readonly Distribution[] = [
+export const distributionProbes: readonly DistributionProbe[] = [
   rke2,
   k3s,
   minikube,
@@ -99,7 +108,7 @@ export const distributions: readonly Distribution[] = [
 ];
 
 /** Compares by path, then by inode. A path can also name the `member` subdirectory. */
-export function isSamePlace(left: string, right: string): boolean {
+export function isSameDataDir(left: string, right: string): boolean {
   const [a, b] = [left, right].map((path) => path.replace(/\/+(member\/*)?$/, ''));
   if (a === b) return true;
   if (!canBlockOn(a ?? '') || !canBlockOn(b ?? '')) return false;

@@ -1,13 +1,12 @@
-import { isLoopback } from '../../model/basics/loopback.ts';
-import { portOf, withoutBrackets } from '../../text/host.ts';
+import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
 import type { HostFiles } from './host-files.ts';
 import { splitUrls } from './urls.ts';
 
 /** An etcd server as configured, running or not. Paths already include the host root. */
 export type EtcdServer = {
   /** The listen and advertise client URLs, as configured. */
-  readonly listens: readonly URL[];
-  readonly advertises: readonly URL[];
+  readonly listenUrls: readonly URL[];
+  readonly advertiseUrls: readonly URL[];
   /** Whether the server shares our network namespace. */
   readonly sameNetwork: boolean;
   readonly dataDir?: string | undefined;
@@ -19,12 +18,12 @@ export type EtcdServer = {
 };
 
 /** An address and port of this machine, as a client dials it. */
-export type OwnAddress = { readonly address: string; readonly port: number };
+export type DialedAddress = { readonly address: string; readonly port: number };
 
 type ServerOptions = { readonly endpoints?: readonly string[] | undefined; readonly sameNetwork?: boolean | undefined };
 
 /** Returns undefined for empty settings, which mean that only a client's configuration was found. */
-export function serverOf(
+export function toEtcdServer(
   host: HostFiles,
   settings: Readonly<Record<string, string>>,
   { endpoints, sameNetwork = true }: ServerOptions,
@@ -33,8 +32,8 @@ export function serverOf(
   const { 'data-dir': dataDir, 'wal-dir': walDir } = settings;
   const outputs = (settings['log-outputs'] ?? settings['log-output'] ?? '').split(',');
   return {
-    listens: splitUrls(settings['listen-client-urls'] ?? endpoints?.join(',') ?? 'http://localhost:2379'),
-    advertises: splitUrls(settings['advertise-client-urls']),
+    listenUrls: splitUrls(settings['listen-client-urls'] ?? endpoints?.join(',') ?? 'http://localhost:2379'),
+    advertiseUrls: splitUrls(settings['advertise-client-urls']),
     sameNetwork,
     ...(dataDir?.startsWith('/') && { dataDir: host.path(dataDir) }),
     ...(walDir?.startsWith('/') && { walDir: host.path(walDir) }),
@@ -43,17 +42,20 @@ export function serverOf(
 }
 
 /** Returns how the server's listen URLs match an address, or undefined if they do not. */
-export function servesAt(server: EtcdServer, { address, port }: OwnAddress): 'exact' | 'wildcard' | undefined {
+export function matchListenAddress(
+  server: EtcdServer,
+  { address, port }: DialedAddress,
+): 'exact' | 'wildcard' | undefined {
   if (!server.sameNetwork) return undefined;
-  const hosts = server.listens.filter((url) => portOf(url) === port).map((url) => withoutBrackets(url.hostname));
+  const hosts = server.listenUrls.filter((url) => getUrlPort(url) === port).map((url) => stripBrackets(url.hostname));
   if (hosts.some((host) => host === address || (host === 'localhost' && isLoopback(address)))) return 'exact';
   return hosts.some((host) => host === '0.0.0.0' || host === '::') ? 'wildcard' : undefined;
 }
 
-export const isAdvertised = ({ advertises }: EtcdServer, endpoint: URL): boolean =>
-  advertises.some(
+export const isAdvertised = ({ advertiseUrls }: EtcdServer, endpoint: URL): boolean =>
+  advertiseUrls.some(
     (url) =>
       !isLoopback(url.hostname) &&
       url.hostname.toLowerCase() === endpoint.hostname.toLowerCase() &&
-      portOf(url) === portOf(endpoint),
+      getUrlPort(url) === getUrlPort(endpoint),
   );

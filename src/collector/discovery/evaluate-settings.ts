@@ -1,10 +1,10 @@
-import { portOf } from '../../text/host.ts';
-import { type CertificateFile, type Found, type Outcome, unread } from './candidate.ts';
-import { type ClientPair, choosePair, pairsBeside } from './client-pairs.ts';
-import { type EtcdServer, serverOf } from './etcd-server.ts';
-import { type HostFiles, isThere } from './host-files.ts';
-import { connectableUrl, reachableUrls, splitUrls } from './urls.ts';
-import { readYaml, textsOf, valueAt } from './yaml-values.ts';
+import { getUrlPort } from '../../util/address.ts';
+import { type CertificateFile, type DiscoveredEtcd, type DiscoveryOutcome, toFailedOutcome } from './candidate.ts';
+import { type ClientPair, listSiblingPairs, pickClientPair } from './client-pairs.ts';
+import { type EtcdServer, toEtcdServer } from './etcd-server.ts';
+import { existsOnHost, type HostFiles } from './host-files.ts';
+import { pickReachableUrls, splitUrls, toConnectableUrl } from './urls.ts';
+import { getNested, readHostYaml, toFlagValues } from './yaml-values.ts';
 
 type EvaluateOptions = {
   /** The distribution's client certificates, which are tried before those next to the server certificate. */
@@ -17,8 +17,12 @@ type EvaluateOptions = {
 };
 
 /** Derives connection details from etcd's settings, and checks that the TLS files exist and are readable. */
-export function evaluateSettings(host: HostFiles, settings: EtcdSettings, options: EvaluateOptions = {}): Outcome {
-  const server = serverOf(host, settings, options);
+export function evaluateSettings(
+  host: HostFiles,
+  settings: EtcdSettings,
+  options: EvaluateOptions = {},
+): DiscoveryOutcome {
+  const server = toEtcdServer(host, settings, options);
   return { ...resolveConnection(host, settings, options, server), ...(server && { server }) };
 }
 
@@ -27,7 +31,7 @@ function resolveConnection(
   settings: EtcdSettings,
   options: EvaluateOptions,
   server: EtcdServer | undefined,
-): Outcome {
+): DiscoveryOutcome {
   const endpoints = options.endpoints ?? pickClientUrls(settings, options.sameNetwork ?? true);
   if (endpoints.length === 0) return { state: 'unusable', reason: 'it has no usable client URL' };
   const secure = endpoints.some((url) => url.startsWith('https:'));
@@ -36,9 +40,9 @@ function resolveConnection(
   if (caFailure !== undefined) return caFailure;
   const pairs = [
     ...(options.pairs ?? []),
-    ...pairsBeside(nonEmpty(settings['cert-file']), nonEmpty(settings['key-file'])),
+    ...listSiblingPairs(nonEmpty(settings['cert-file']), nonEmpty(settings['key-file'])),
   ];
-  const choice = secure ? choosePair(host, pairs) : undefined;
+  const choice = secure ? pickClientPair(host, pairs) : undefined;
   if (choice?.state === 'denied') return { state: 'denied', reason: `permission denied: ${choice.path}` };
   // etcd requires client certificates whenever it has a trusted CA.
   const needsClientCert = secure && (settings['client-cert-auth'] === 'true' || ca !== undefined);
@@ -59,28 +63,28 @@ function resolveConnection(
     found: {
       endpoints,
       ...parsePeers(settings),
-      metricsUrls: metrics.flatMap((urls) => reachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
+      metricsUrls: metrics.flatMap((urls) => pickReachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
       tls: secure ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
       ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
       ...(server?.walDir !== undefined && { walDir: server.walDir }),
-      certificateFiles: certificateFiles(host, labeled),
+      certificateFiles: listReadableCerts(host, labeled),
       ...listUnreadableCerts(host, [...labeled, ['client pair', choice?.state === 'pair' ? choice.denied : undefined]]),
     },
   };
 }
 
 /** Like `evaluateSettings`, but passes on a failure to read the settings. */
-export function evaluateRead(host: HostFiles, read: SettingsRead, options?: EvaluateOptions): Outcome {
+export function evaluateRead(host: HostFiles, read: SettingsRead, options?: EvaluateOptions): DiscoveryOutcome {
   return read.state === 'none' ? read.outcome : evaluateSettings(host, read.settings, options);
 }
 
 type LabeledPath = readonly [label: string, path: string | undefined];
 
-export function certificateFiles(host: HostFiles, files: readonly LabeledPath[]): CertificateFile[] {
+export function listReadableCerts(host: HostFiles, files: readonly LabeledPath[]): CertificateFile[] {
   return filterFiles(host, files, (path) => host.check(path) === 'readable');
 }
 
-function listUnreadableCerts(host: HostFiles, files: readonly LabeledPath[]): Pick<Found, 'unreadFiles'> {
+function listUnreadableCerts(host: HostFiles, files: readonly LabeledPath[]): Pick<DiscoveredEtcd, 'unreadFiles'> {
   const unreadable = filterFiles(host, files, (path) => host.check(path) !== 'readable');
   return unreadable.length === 0 ? {} : { unreadFiles: unreadable };
 }
@@ -100,24 +104,24 @@ function filterFiles(
 }
 
 /** Returns undefined if the file is usable. */
-function checkFile(host: HostFiles, path: string): Outcome | undefined {
+function checkFile(host: HostFiles, path: string): DiscoveryOutcome | undefined {
   const read = host.read(path);
   if (read.state === 'text') return undefined;
-  return read.state === 'absent' ? notThere(path) : unread(path, read);
+  return read.state === 'absent' ? toMissingOutcome(path) : toFailedOutcome(path, read);
 }
 
-export const notThere = (label: string): Outcome => ({
+export const toMissingOutcome = (label: string): DiscoveryOutcome => ({
   state: 'unusable',
   reason: `${label} is configured but does not exist`,
 });
 
 function pickClientUrls(settings: EtcdSettings, sameNetwork: boolean): string[] {
-  const listen = reachableUrls(settings['listen-client-urls'] ?? 'http://localhost:2379', sameNetwork);
+  const listen = pickReachableUrls(settings['listen-client-urls'] ?? 'http://localhost:2379', sameNetwork);
   if (listen.length > 0) return listen;
-  return [...new Set(splitUrls(settings['advertise-client-urls']).map(connectableUrl))];
+  return [...new Set(splitUrls(settings['advertise-client-urls']).map(toConnectableUrl))];
 }
 
-function parsePeers(settings: EtcdSettings): Pick<Found, 'peers'> {
+function parsePeers(settings: EtcdSettings): Pick<DiscoveredEtcd, 'peers'> {
   const [clientUrl] = splitUrls(settings['advertise-client-urls']);
   const entries = (settings['initial-cluster'] ?? '').split(',').flatMap((entry) => {
     const [name = '', url] = entry.split('=');
@@ -126,7 +130,7 @@ function parsePeers(settings: EtcdSettings): Pick<Found, 'peers'> {
   const local = entries.find(({ isLocal }) => isLocal);
   const hosts = new Set(entries.filter(({ isLocal }) => !isLocal).map(({ peerUrl }) => peerUrl.hostname));
   if (clientUrl === undefined || local === undefined || hosts.size === 0) return {};
-  const endpoints = [...hosts].map((host) => `${clientUrl.protocol}//${host}:${portOf(clientUrl)}`);
+  const endpoints = [...hosts].map((host) => `${clientUrl.protocol}//${host}:${getUrlPort(clientUrl)}`);
   return { peers: { endpoints, localPeerUrl: local.peerUrl.origin } };
 }
 
@@ -139,18 +143,18 @@ export type EtcdSettings = Readonly<Record<string, string>>;
 
 export type SettingsRead =
   | { readonly state: 'settings'; readonly settings: EtcdSettings }
-  | { readonly state: 'none'; readonly outcome: Outcome };
+  | { readonly state: 'none'; readonly outcome: DiscoveryOutcome };
 
 /** Merges flags and environment. If either names a config file, etcd uses only that file. */
-export function effectiveSettings(
+export function resolveEtcdSettings(
   host: HostFiles,
   flags: EtcdSettings,
   environment: Readonly<Record<string, string>> = {},
   hostPath: (path: string) => string = (path) => path,
 ): SettingsRead {
   const file = nonEmpty(flags['config-file'] ?? environment.ETCD_CONFIG_FILE);
-  if (file !== undefined && !isThere(host, hostPath(file)))
-    return { state: 'none', outcome: notThere(`the config file ${hostPath(file)}`) };
+  if (file !== undefined && !existsOnHost(host, hostPath(file)))
+    return { state: 'none', outcome: toMissingOutcome(`the config file ${hostPath(file)}`) };
   const read: SettingsRead =
     file === undefined
       ? { state: 'settings', settings: { ...fromEnvironment(environment), ...flags } }
@@ -162,12 +166,12 @@ export function effectiveSettings(
 
 /** Reads an etcd config file, which is YAML keyed by flag name. */
 export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead {
-  const read = readYaml(host, path);
-  if (read.state !== 'value') return { state: 'none', outcome: unread(path, read) };
-  const client = textsOf(valueAt(read.value, 'client-transport-security'));
-  const peer = textsOf(valueAt(read.value, 'peer-transport-security'));
+  const read = readHostYaml(host, path);
+  if (read.state !== 'value') return { state: 'none', outcome: toFailedOutcome(path, read) };
+  const client = toFlagValues(getNested(read.value, 'client-transport-security'));
+  const peer = toFlagValues(getNested(read.value, 'peer-transport-security'));
   const peerFlags = Object.fromEntries(Object.entries(peer).map(([key, value]) => [`peer-${key}`, value]));
-  const settings = { ...textsOf(read.value), ...client, ...peerFlags };
+  const settings = { ...toFlagValues(read.value), ...client, ...peerFlags };
   return { state: 'settings', settings };
 }
 

@@ -11,15 +11,15 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
 import { HungError } from '../../system/guarded-fs/call-queue.ts';
+import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
 import { decodeText } from '../../system/input/text.ts';
 
-export type Unread =
+export type HostReadFailure =
   | { readonly state: 'absent' }
   | { readonly state: 'denied' }
   | { readonly state: 'unusable'; readonly reason: string };
-export type FileRead = { readonly state: 'text'; readonly text: string } | Unread;
+export type FileRead = { readonly state: 'text'; readonly text: string } | HostReadFailure;
 
 /** Reads the host's file system. Takes paths as the host sees them, wherever its root is mounted. */
 export type HostFiles = ReturnType<typeof openHost>;
@@ -67,13 +67,13 @@ export function openHost(root = '/') {
 }
 
 /** Whether a file or directory exists, readable or not. */
-export function isThere(host: HostFiles, path: string): boolean {
+export function existsOnHost(host: HostFiles, path: string): boolean {
   return host.check(path) !== 'absent';
 }
 
 const isKernelFile = (path: string): boolean => /^\/(?:proc|sys)\/(?!\d+\/root\/)/.test(path);
 
-const hungFailure: Unread = { state: 'unusable', reason: 'is on a file system that is not responding' };
+const hungFailure: HostReadFailure = { state: 'unusable', reason: 'is on a file system that is not responding' };
 
 function throwIfHung(file: string): string {
   if (!canBlockOn(file)) throw new HungError(file);
@@ -103,7 +103,7 @@ function readBounded(file: string, decode: (bytes: Buffer) => string): FileRead 
   }
 }
 
-function toReadFailure(error: unknown): Unread {
+function toReadFailure(error: unknown): HostReadFailure {
   const { code = 'unknown error' } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') return { state: 'denied' };
   // ESRCH means that the process exited during the read.
@@ -150,7 +150,7 @@ function splitPath(path: string): string[] {
 }
 
 /** Expands `*`, `?` and `[...]` to sorted paths. A path without wildcards is returned even if it does not exist. */
-export function matchingFiles(host: HostFiles, pattern: string): string[] {
+export function globHostFiles(host: HostFiles, pattern: string): string[] {
   let paths = [''];
   for (const part of pattern.split('/').slice(1)) {
     const matcher = /[*?[]/.test(part) ? globToRegExp(part) : undefined;

@@ -1,38 +1,38 @@
 import { basename } from 'node:path';
-import type { Outcome, Owner } from './candidate.ts';
+import type { DiscoveryOutcome, ProcessOwner } from './candidate.ts';
 import { readFlags } from './command-line.ts';
 import type { HostFiles } from './host-files.ts';
-import { inSameNamespace, type Process, processesOf } from './processes.ts';
+import { findProcesses, isInSameNamespace, type Process } from './processes.ts';
 
 /** Also decides whether to trust the process, because any user can start a program named etcd with any address. */
-export function ownerOf(host: HostFiles, process: Process, dataDir?: string): Owner {
-  const { pid, words } = process;
+export function readProcessOwner(host: HostFiles, process: Process, dataDir?: string): ProcessOwner {
+  const { pid, args } = process;
   // Do not use the owner of the files in /proc, which a process can change to root.
   const uid = Number(/^Uid:\s+(\d+)/m.exec(host.text(`/proc/${pid}/status`) ?? '')?.[1] ?? Number.NaN);
-  const name = userNameOf(host, uid);
+  const name = formatHostUser(host, uid);
   // Any user can start a setuid program under another name, and it then runs as root.
   const program = host.link(`/proc/${pid}/exe`);
-  if (program !== undefined && !basename(program).startsWith(basename(words[0] ?? '')))
+  if (program !== undefined && !basename(program).startsWith(basename(args[0] ?? '')))
     return { name, uid, trusted: false };
   const ownsDataDir =
-    dataDir !== undefined && inSameNamespace(host, pid, 'mnt') && isAssignedForEtcd(host, uid, dataDir);
+    dataDir !== undefined && isInSameNamespace(host, pid, 'mnt') && isAssignedForEtcd(host, uid, dataDir);
   return { name, uid, trusted: uid === 0 || uid === globalThis.process.geteuid?.() || ownsDataDir };
 }
 
 /** Finds a trusted user's etcd process that has `directory` in its arguments. */
-export function trustedEtcd(host: HostFiles, directory: string): Process | undefined {
-  return processesOf(host, 'etcd').find(
+export function findTrustedEtcd(host: HostFiles, directory: string): Process | undefined {
+  return findProcesses(host, 'etcd').find(
     (etcd) =>
-      etcd.words.some((arg) => arg.includes(directory)) &&
-      ownerOf(host, etcd, readFlags(etcd.words)['data-dir']).trusted,
+      etcd.args.some((arg) => arg.includes(directory)) &&
+      readProcessOwner(host, etcd, readFlags(etcd.args)['data-dir']).trusted,
   );
 }
 
-export function isUntrusted(outcome: Outcome): boolean {
+export function isUntrusted(outcome: DiscoveryOutcome): boolean {
   return outcome.state === 'parsed' && outcome.found.owner?.trusted === false;
 }
 
-export function withOwner(owner: Owner, outcome: Outcome): Outcome {
+export function withOwner(owner: ProcessOwner, outcome: DiscoveryOutcome): DiscoveryOutcome {
   return outcome.state === 'parsed' ? { ...outcome, found: { ...outcome.found, owner } } : outcome;
 }
 
@@ -51,7 +51,7 @@ function isAssignedForEtcd(host: HostFiles, uid: number, directory: string): boo
   return false;
 }
 
-export function userNameOf(host: HostFiles, uid: number): string {
+export function formatHostUser(host: HostFiles, uid: number): string {
   if (Number.isNaN(uid)) return 'an unknown user';
   const lines = host.text('/etc/passwd')?.split('\n') ?? [];
   const [name] = lines.map((line) => line.split(':')).find(([, , id]) => id === String(uid)) ?? [];

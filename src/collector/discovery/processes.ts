@@ -1,30 +1,30 @@
 import { basename, join } from 'node:path';
 import { type HostFiles, openHost } from './host-files.ts';
 
-export type Process = { readonly pid: number; readonly words: readonly string[] };
+export type Process = { readonly pid: number; readonly args: readonly string[] };
 
 const defaultMaxProcesses = 32;
 
 /** Finds the processes that run `program`, in PID order. */
-export function processesOf(host: HostFiles, program: string, limit = defaultMaxProcesses): Process[] {
+export function findProcesses(host: HostFiles, program: string, limit = defaultMaxProcesses): Process[] {
   const found: Process[] = [];
-  for (const pid of processIds(host)) {
+  for (const pid of listPids(host)) {
     // The kernel truncates names to 15 characters.
     if (host.text(`/proc/${pid}/comm`)?.trim() !== program.slice(0, 15)) continue;
     const args = readNullSeparated(host, `/proc/${pid}/cmdline`);
-    if (args !== undefined && basename(args[0] ?? '') === program) found.push({ pid, words: args });
+    if (args !== undefined && basename(args[0] ?? '') === program) found.push({ pid, args });
     if (found.length === limit) break;
   }
   return found;
 }
 
-export function processIds(host: HostFiles): number[] {
+export function listPids(host: HostFiles): number[] {
   const names = host.list('/proc').filter((name) => /^\d+$/.test(name));
   return names.map(Number).toSorted((a, b) => a - b);
 }
 
 /** Returns the `ETCD_` variables of a process, or undefined if they are unreadable. */
-export function environmentOf(host: HostFiles, { pid }: Process): Record<string, string> | undefined {
+export function readEtcdEnvironment(host: HostFiles, { pid }: Process): Record<string, string> | undefined {
   const entries = readNullSeparated(host, `/proc/${pid}/environ`);
   if (entries === undefined) return undefined;
   return Object.fromEntries(
@@ -35,12 +35,12 @@ export function environmentOf(host: HostFiles, { pid }: Process): Record<string,
 }
 
 /** Opens the file system that the process sees, which differs from the host's in a container. */
-export function fileSystemOf(host: HostFiles, { pid }: Process): HostFiles {
-  return inSameNamespace(host, pid, 'mnt') ? host : openHost(join(host.root, 'proc', String(pid), 'root'));
+export function openProcessRoot(host: HostFiles, { pid }: Process): HostFiles {
+  return isInSameNamespace(host, pid, 'mnt') ? host : openHost(join(host.root, 'proc', String(pid), 'root'));
 }
 
 /** Whether a process shares our mount or network namespace. Assumes so if that cannot be determined. */
-export function inSameNamespace(host: HostFiles, pid: number, kind: 'mnt' | 'net'): boolean {
+export function isInSameNamespace(host: HostFiles, pid: number, kind: 'mnt' | 'net'): boolean {
   const theirs = host.link(`/proc/${pid}/ns/${kind}`);
   // In a container, /proc/self belongs to the container, so compare with the host's PID 1.
   const ours = openHost().link(

@@ -1,11 +1,11 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { endianness } from 'node:os';
 
-export type LocalAddress = { readonly address: string; readonly port: number };
+export type TcpAddress = { readonly address: string; readonly port: number };
 
 export type TcpSocket = {
-  readonly local: LocalAddress;
-  readonly remote: LocalAddress;
+  readonly local: TcpAddress;
+  readonly remote: TcpAddress;
   /** The kernel's hex code. `tcpStates` names the relevant ones. */
   readonly state: string;
   readonly uid: number;
@@ -15,7 +15,7 @@ export type TcpSocket = {
 export const tcpStates = { established: '01', listening: '0A' } as const;
 
 /** Reads `/proc/PID/net/tcp` or `tcp6`. Yields nothing if the table is unreadable. */
-export function* tcpSockets(path: string): Generator<TcpSocket> {
+export function* readTcpSockets(path: string): Generator<TcpSocket> {
   for (const line of readTableLines(path)) {
     const [, local = '', remote = '', state = '', , , , uid, , inode = ''] = line.trim().split(/\s+/);
     yield { local: readAddress(local), remote: readAddress(remote), state, uid: Number(uid), inode };
@@ -23,14 +23,14 @@ export function* tcpSockets(path: string): Generator<TcpSocket> {
 }
 
 /** Stops early, because the kernel lists listening sockets before the connections, which can number thousands. */
-export function* listeningSockets(path: string): Generator<TcpSocket> {
-  for (const socket of tcpSockets(path)) {
+export function* readListeningSockets(path: string): Generator<TcpSocket> {
+  for (const socket of readTcpSockets(path)) {
     if (socket.state !== tcpStates.listening) return;
     yield socket;
   }
 }
 
-function readAddress(text: string): LocalAddress {
+function readAddress(text: string): TcpAddress {
   const [address = '', port = ''] = text.split(':');
   return { address: decodeIp(address), port: Number.parseInt(port, 16) };
 }

@@ -1,11 +1,10 @@
-import { isLoopback } from '../../model/basics/loopback.ts';
-import { portOf } from '../../text/host.ts';
+import { getUrlPort, isLoopback } from '../../util/address.ts';
 
 /** Picks the listen URLs to connect to from the same host: only the loopback ones, if there are any. */
-export function reachableUrls(list: string | undefined, sameNetwork = true): string[] {
+export function pickReachableUrls(list: string | undefined, sameNetwork = true): string[] {
   const urls = splitUrls(list);
   const hosts = sameNetwork ? urls : urls.filter((url) => !isLoopback(url.hostname));
-  const toOrigins = (subset: readonly URL[]) => [...new Set(subset.map(connectableUrl))];
+  const toOrigins = (subset: readonly URL[]) => [...new Set(subset.map(toConnectableUrl))];
   const loopback = toOrigins(hosts.filter(({ hostname }) => isLoopback(hostname)));
   return loopback.length > 0 ? loopback : toOrigins(hosts);
 }
@@ -19,22 +18,22 @@ export function splitUrls(list: string | undefined): URL[] {
 }
 
 /** Returns `https://host:port`, always with a port. A wildcard address becomes loopback. */
-export function connectableUrl(url: URL): string {
+export function toConnectableUrl(url: URL): string {
   const replacements: Readonly<Record<string, string>> = {
     '0.0.0.0': '127.0.0.1',
     '[::]': '[::1]',
     localhost: '127.0.0.1',
   };
-  return `${url.protocol}//${replacements[url.hostname] ?? url.hostname}:${portOf(url)}`;
+  return `${url.protocol}//${replacements[url.hostname] ?? url.hostname}:${getUrlPort(url)}`;
 }
 
 /** Parses a client's comma-separated endpoints, where the scheme and the port (2379) are optional. */
-export function endpointsFromList(list: string | undefined, secure: boolean): string[] {
+export function parseClientEndpoints(list: string | undefined, secure: boolean): string[] {
   const texts = (list ?? '').split(',').flatMap((text) => {
     const trimmed = text.trim();
     if (trimmed === '') return [];
     const url = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `${secure ? 'https' : 'http'}://${trimmed}`;
     return [/:\d+\/?$/.test(url) ? url : `${url.replace(/\/+$/, '')}:2379`];
   });
-  return [...new Set(splitUrls(texts.join(',')).map(connectableUrl))];
+  return [...new Set(splitUrls(texts.join(',')).map(toConnectableUrl))];
 }

@@ -3,7 +3,7 @@ import type { FileRead, HostFiles } from './host-files.ts';
 
 type YamlRead = { readonly state: 'value'; readonly value: unknown } | Exclude<FileRead, { state: 'text' }>;
 
-export function readYaml(host: HostFiles, path: string): YamlRead {
+export function readHostYaml(host: HostFiles, path: string): YamlRead {
   const read = host.read(path);
   if (read.state !== 'text') return read;
   try {
@@ -14,7 +14,7 @@ export function readYaml(host: HostFiles, path: string): YamlRead {
   }
 }
 
-export function valueAt(value: unknown, ...keys: readonly string[]): unknown {
+export function getNested(value: unknown, ...keys: readonly string[]): unknown {
   let current = value;
   for (const key of keys) {
     if (typeof current !== 'object' || current === null || !Object.hasOwn(current, key)) return undefined;
@@ -24,21 +24,21 @@ export function valueAt(value: unknown, ...keys: readonly string[]): unknown {
 }
 
 /** Converts a scalar to a string, and a list to a comma-separated string. */
-export function textOf(value: unknown): string | undefined {
+export function toFlagValue(value: unknown): string | undefined {
   if (typeof value === 'string') return value;
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  return Array.isArray(value) ? value.flatMap((item) => textOf(item) ?? []).join(',') : undefined;
+  return Array.isArray(value) ? value.flatMap((item) => toFlagValue(item) ?? []).join(',') : undefined;
 }
 
-export function listOf(value: unknown): readonly unknown[] {
+export function toYamlList(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
 /** Converts each value of a mapping with `toFlagValue`, and skips nested mappings. */
-export function textsOf(value: unknown): Record<string, string> {
+export function toFlagValues(value: unknown): Record<string, string> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return {};
   const texts = Object.entries(value).flatMap(([key, item]): [string, string][] => {
-    const text = textOf(item);
+    const text = toFlagValue(item);
     return text === undefined ? [] : [[key, text]];
   });
   return Object.fromEntries(texts);

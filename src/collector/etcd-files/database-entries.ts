@@ -1,15 +1,15 @@
 import { knownAlarms } from '../../model/sample/alarms.ts';
-import { firstField, numberOf, textOf } from './fields.ts';
-import { keyText } from './key-text.ts';
+import { escapeKey } from './keys.ts';
+import { decodeUtf8, readFirstField, readNumberField } from './protobuf-fields.ts';
 
 /** Parses a key of the `key` bucket into its main revision and tombstone flag. Returns undefined if it is malformed. */
-export function readRevision(key: Buffer): { readonly revision: number; readonly deletes: boolean } | undefined {
+export function readRevision(key: Buffer): { readonly revision: number; readonly isTombstone: boolean } | undefined {
   if (key.length < 17 || key.length > 18 || key[8] !== 0x5f) return undefined;
-  return { revision: readBigEndian(key, 0), deletes: key[17] === 0x74 };
+  return { revision: readBigEndian(key, 0), isTombstone: key[17] === 0x74 };
 }
 
 /** Returns the key (field 1) of a stored KeyValue without reading its value. */
-export const keyOfRevision = (value: Uint8Array): Uint8Array | undefined => firstField(value);
+export const readStoredKey = (value: Uint8Array): Uint8Array | undefined => readFirstField(value);
 
 /** The contents of the `meta` bucket. */
 export type DatabaseMeta = {
@@ -36,10 +36,10 @@ export function readMetaEntry(key: Buffer, value: Buffer): DatabaseMeta {
   return metaParsers[name]?.(value) ?? {};
 }
 
-export type StoredMember = { readonly id: string; readonly name: string; readonly learner: boolean };
+export type MemberEntry = { readonly id: string; readonly name: string; readonly learner: boolean };
 
 /** In the `members` bucket, the key is the hex ID and the value is JSON. */
-export function readMember(key: Buffer, value: Buffer): StoredMember {
+export function readMember(key: Buffer, value: Buffer): MemberEntry {
   const id = key.toString('latin1');
   try {
     const { name, isLearner } = JSON.parse(value.toString('utf8')) as { name?: unknown; isLearner?: unknown };
@@ -53,7 +53,7 @@ export function readMember(key: Buffer, value: Buffer): StoredMember {
 export function readAlarm(key: Uint8Array): string {
   let alarm = 0;
   try {
-    alarm = numberOf(key, 2) ?? 0;
+    alarm = readNumberField(key, 2) ?? 0;
   } catch {
     // An entry in an unknown format still counts as an alarm.
   }
@@ -62,20 +62,20 @@ export function readAlarm(key: Uint8Array): string {
 
 /** Reads the version that all members have reached from an entry of the `cluster` bucket. */
 export const readClusterVersion = (key: Buffer, value: Buffer): string | undefined =>
-  key.toString('latin1') === 'clusterVersion' ? textOf(value) : undefined;
+  key.toString('latin1') === 'clusterVersion' ? decodeUtf8(value) : undefined;
 
 /** Formatters for the buckets that have binary keys. */
 const keyFormatters: Readonly<Record<string, (key: Buffer) => string | undefined>> = {
   key: (key) => {
     const parsed = readRevision(key);
-    return parsed && `${parsed.revision}_${readBigEndian(key, 9)}${parsed.deletes ? 't' : ''}`;
+    return parsed && `${parsed.revision}_${readBigEndian(key, 9)}${parsed.isTombstone ? 't' : ''}`;
   },
   lease: (key) => (key.length === 8 ? key.toString('hex') : undefined),
 };
 
 /** Formats a revision as `812_0`, a lease ID as etcdctl does, and any other key as text. */
-export const entryName = (bucket: string, key: Buffer): string =>
-  (Object.hasOwn(keyFormatters, bucket) ? keyFormatters[bucket]?.(key) : undefined) ?? keyText(key);
+export const formatBucketKey = (bucket: string, key: Buffer): string =>
+  (Object.hasOwn(keyFormatters, bucket) ? keyFormatters[bucket]?.(key) : undefined) ?? escapeKey(key);
 
 const readBigEndian = (bytes: Buffer, offset: number): number =>
   bytes.readUInt32BE(offset) * 2 ** 32 + bytes.readUInt32BE(offset + 4);

@@ -1,10 +1,11 @@
-import { bytesOf, textIn, textOf } from './fields.ts';
+import { isRecord } from '../../util/json.ts';
+import { decodeUtf8, readBytesField, readStringField } from './protobuf-fields.ts';
 
 /** An object as kube-apiserver stores it; the first field of `raw` is its metadata. */
 export type ProtobufObject = { readonly apiVersion: string; readonly kind: string; readonly raw: Uint8Array };
 
 /** The storage format that kube-apiserver wraps around an object. */
-export type Envelope =
+export type ObjectEnvelope =
   | ({ readonly encoding: 'protobuf' } & ProtobufObject)
   | { readonly encoding: 'json'; readonly object: Readonly<Record<string, unknown>> }
   | { readonly encoding: 'encrypted'; readonly provider: string; readonly keyName: string }
@@ -18,7 +19,7 @@ const openBrace = 0x7b;
 const maxPrefixBytes = 512;
 
 /** Returns `other` for an unreadable value. */
-export function envelopeOf(value: Uint8Array): Envelope {
+export function readObjectEnvelope(value: Uint8Array): ObjectEnvelope {
   if (startsWith(value, encryptedPrefix)) {
     const start = Buffer.from(value.subarray(0, maxPrefixBytes)).toString('latin1');
     // For example, `k8s:enc:aescbc:v1:key1:` precedes the ciphertext.
@@ -26,10 +27,10 @@ export function envelopeOf(value: Uint8Array): Envelope {
     return { encoding: 'encrypted', provider, keyName };
   }
   try {
-    const stored = protobufObjectIn(value);
+    const stored = readProtobufObject(value);
     if (stored !== undefined) return { encoding: 'protobuf', ...stored };
     if (value[0] === openBrace) {
-      const object: unknown = JSON.parse(textOf(value));
+      const object: unknown = JSON.parse(decodeUtf8(value));
       if (isRecord(object) && typeof object.kind === 'string') return { encoding: 'json', object };
     }
   } catch {
@@ -37,9 +38,6 @@ export function envelopeOf(value: Uint8Array): Envelope {
   }
   return { encoding: 'other' };
 }
-
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const isProtobufObject = (value: Uint8Array): boolean => startsWith(value, magic);
 
@@ -51,12 +49,12 @@ function startsWith(value: Uint8Array, start: Uint8Array): boolean {
  * Reads a runtime.Unknown, which has typeMeta=1 (apiVersion=1, kind=2) and raw=2. Returns undefined for any other
  * value, and throws if it is corrupt.
  */
-export function protobufObjectIn(value: Uint8Array): ProtobufObject | undefined {
+export function readProtobufObject(value: Uint8Array): ProtobufObject | undefined {
   if (!isProtobufObject(value)) return undefined;
   const envelope = value.subarray(magic.length);
-  const type = bytesOf(envelope, 1);
-  const raw = bytesOf(envelope, 2);
-  const kind = type === undefined ? '' : textIn(type, 2);
+  const type = readBytesField(envelope, 1);
+  const raw = readBytesField(envelope, 2);
+  const kind = type === undefined ? '' : readStringField(type, 2);
   if (type === undefined || raw === undefined || kind === '') return undefined;
-  return { apiVersion: textIn(type, 1), kind, raw };
+  return { apiVersion: readStringField(type, 1), kind, raw };
 }

@@ -1,4 +1,4 @@
-import { eachField, type FieldValue, numberOf, textIn, textOf } from './fields.ts';
+import { decodeUtf8, type FieldValue, forEachField, readNumberField, readStringField } from './protobuf-fields.ts';
 
 /** An ObjectMeta with its JSON field names. Unset fields are omitted. */
 export type ObjectMetadata = Readonly<Record<string, unknown>>;
@@ -8,7 +8,7 @@ type MessageSchema = Readonly<
   Record<number, { readonly name: string; readonly read: FieldReader; readonly as?: 'list' | 'map' }>
 >;
 
-const text: FieldReader = (value) => (typeof value === 'number' ? undefined : textOf(value) || undefined);
+const text: FieldReader = (value) => (typeof value === 'number' ? undefined : decodeUtf8(value) || undefined);
 const integer: FieldReader = (value) => (typeof value === 'number' ? value : undefined);
 const flag: FieldReader = (value) => (typeof value === 'number' ? value !== 0 : undefined);
 const message =
@@ -17,11 +17,12 @@ const message =
     typeof value === 'number' ? undefined : readFields(value, fields);
 /** metav1.Time: seconds=1 */
 const time: FieldReader = (value) => {
-  const date = new Date((typeof value === 'number' ? Number.NaN : (numberOf(value, 1) ?? Number.NaN)) * 1000);
+  const date = new Date((typeof value === 'number' ? Number.NaN : (readNumberField(value, 1) ?? Number.NaN)) * 1000);
   return Number.isNaN(date.getTime()) ? undefined : date.toISOString().replace('.000Z', 'Z');
 };
 /** An entry of a map: key=1, value=2. */
-const pair: FieldReader = (value) => (typeof value === 'number' ? undefined : [textIn(value, 1), textIn(value, 2)]);
+const pair: FieldReader = (value) =>
+  typeof value === 'number' ? undefined : [readStringField(value, 1), readStringField(value, 2)];
 
 // Field numbers come from k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto.
 const ownerSchema: MessageSchema = {
@@ -58,10 +59,10 @@ const metadataSchema: MessageSchema = {
   17: { name: 'managedFields', read: message(managedFieldsSchema), as: 'list' },
 };
 
-export const metadataOf = (bytes: Uint8Array): ObjectMetadata => readFields(bytes, metadataSchema);
+export const readProtobufMetadata = (bytes: Uint8Array): ObjectMetadata => readFields(bytes, metadataSchema);
 
 /** Keeps the same fields as `readProtobufMetadata`. */
-export function metadataOfJson(json: Readonly<Record<string, unknown>>): ObjectMetadata {
+export function readJsonMetadata(json: Readonly<Record<string, unknown>>): ObjectMetadata {
   const knownFields = Object.values(metadataSchema).flatMap(({ name }) =>
     json[name] === undefined ? [] : [[name, json[name]]],
   );
@@ -76,7 +77,7 @@ export function metadataOfJson(json: Readonly<Record<string, unknown>>): ObjectM
 
 function readFields(bytes: Uint8Array, fields: MessageSchema): Record<string, unknown> {
   const found = new Map<string, unknown[]>();
-  eachField(bytes, (number, value) => {
+  forEachField(bytes, (number, value) => {
     const field = fields[number];
     const decoded = field?.read(value);
     if (field === undefined || decoded === undefined) return;

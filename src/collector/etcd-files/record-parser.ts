@@ -1,15 +1,15 @@
 import { crc32c } from './crc32c.ts';
-import { eachField } from './fields.ts';
+import { forEachField } from './protobuf-fields.ts';
 
 const recordTypes = { 1: 'metadata', 2: 'entry', 3: 'state', 4: 'crc', 5: 'snapshot' } as const;
 
 type RecordType = (typeof recordTypes)[keyof typeof recordTypes];
 
 /** `data` is only valid until the next record is read. */
-export type LogRecord = { readonly type: RecordType | 'unknown'; readonly data: Uint8Array; readonly at: number };
+export type WalRecord = { readonly type: RecordType | 'unknown'; readonly data: Uint8Array; readonly offset: number };
 
 const headerBytes = 8;
-export const chunkBytes = 256 * 1024;
+export const walChunkBytes = 256 * 1024;
 /** etcd limits requests to 1.5 MiB by default, so a record longer than this is corrupt. */
 const maxRecordBytes = 256 * 1024 * 1024;
 
@@ -18,7 +18,7 @@ const maxRecordBytes = 256 * 1024 * 1024;
  * then calls `setFilled()`.
  */
 export function createRecordParser() {
-  let buffer = Buffer.alloc(chunkBytes);
+  let buffer = Buffer.alloc(walChunkBytes);
   /** The file offset of the buffer, the number of valid bytes in it, and the offset of the next record. */
   let [bufferStart, buffered, offset] = [0, 0, 0];
   /** How much of the buffer has been written since it was last erased. */
@@ -39,7 +39,7 @@ export function createRecordParser() {
 
   return {
     /** Returns undefined if the buffer holds no complete, valid record. Skips the checksum unless `verify` is set. */
-    next: (verify: boolean): LogRecord | undefined => {
+    next: (verify: boolean): WalRecord | undefined => {
       partial = false;
       if (!hasBytes(headerBytes)) return undefined;
       const start = offset - bufferStart;
@@ -73,20 +73,20 @@ export function createRecordParser() {
       [bufferStart, buffered, used] = [offset, 0, Math.max(used, length)];
       return buffer.subarray(0, length);
     },
-    filled: (count: number): void => {
+    setFilled: (count: number): void => {
       buffered = count;
     },
     /** Zeroes the buffer, because it holds cluster data. */
-    forget: erase,
+    erase,
   };
 }
 
 /** A record: type=1, crc=2, data=3. Returns undefined if the bytes are not a valid record. */
-function readRecord(bytes: Uint8Array, offset: number): (LogRecord & { readonly crc: number }) | undefined {
+function readRecord(bytes: Uint8Array, offset: number): (WalRecord & { readonly crc: number }) | undefined {
   let [type, crc] = [0, 0];
   let data: Uint8Array = bytes.subarray(0, 0);
   try {
-    eachField(bytes, (number, value) => {
+    forEachField(bytes, (number, value) => {
       if (typeof value !== 'number') data = value;
       else if (number === 1) type = value;
       else if (number === 2) crc = value;
@@ -94,5 +94,5 @@ function readRecord(bytes: Uint8Array, offset: number): (LogRecord & { readonly 
   } catch {
     return undefined;
   }
-  return { type: recordTypes[type as keyof typeof recordTypes] ?? 'unknown', data, crc, at: offset };
+  return { type: recordTypes[type as keyof typeof recordTypes] ?? 'unknown', data, crc, offset };
 }

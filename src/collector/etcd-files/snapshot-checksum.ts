@@ -8,7 +8,7 @@ export const hasChecksum = (fileBytes: number): boolean => fileBytes % 512 === c
 
 type ChecksumResult = {
   /** Whether the trailing checksum matches the content. */
-  readonly isRight: boolean;
+  readonly isValid: boolean;
   /** The SHA-256 of all bytes, in hex. */
   readonly sha256: string;
 };
@@ -27,13 +27,13 @@ export function createTrailingChecksum() {
       content.update(bytes.subarray(0, tailStart));
       tail = pending.subarray(contentBytes);
     },
-    sums: (): ChecksumResult => ({
-      isRight: content.copy().digest().equals(tail),
+    verify: (): ChecksumResult => ({
+      isValid: content.copy().digest().equals(tail),
       sha256: content.copy().update(tail).digest('hex'),
     }),
   };
 }
 
 /** Returns the file size without the checksum, if there is one. */
-export const databaseBytes = (fileBytes: number): number =>
+export const getDatabaseBytes = (fileBytes: number): number =>
   hasChecksum(fileBytes) ? fileBytes - checksumBytes : fileBytes;

@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { type Mount, mountAt, parseMounts } from '../../system/mount-table.ts';
+import { findMountForPath, type MountInfo, parseMounts } from '../../system/mount-table.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 
 /** A block device and the devices under it, such as a partition's disk or a volume's partitions. */
@@ -8,17 +8,22 @@ export type BlockDevice = {
   readonly name: string;
   /** Display name, which includes the volume name if there is one. */
   readonly label: string;
-  readonly on: readonly BlockDevice[];
+  readonly lowerDevices: readonly BlockDevice[];
 };
 
 const maxDepth = 8;
 
 /** Returns undefined for file systems without a device (tmpfs, NFS, ZFS). `mounts` are the host's mounts. */
-export function deviceOf(host: HostFiles, mounts: readonly Mount[], mount: Mount, depth = 0): BlockDevice | undefined {
+export function findBlockDevice(
+  host: HostFiles,
+  mounts: readonly MountInfo[],
+  mount: MountInfo,
+  depth = 0,
+): BlockDevice | undefined {
   if (depth > maxDepth) return undefined;
   if (mount.type === 'overlay') {
-    const upperMount = mount.upper === undefined ? undefined : mountAt(mounts, mount.upper);
-    return upperMount && deviceOf(host, mounts, upperMount, depth + 1);
+    const upperMount = mount.upper === undefined ? undefined : findMountForPath(mounts, mount.upper);
+    return upperMount && findBlockDevice(host, mounts, upperMount, depth + 1);
   }
   const link = host.link(`/sys/dev/block/${mount.device}`);
   const name = link === undefined ? findSourceDevice(host, mount.source) : basename(link);
@@ -33,34 +38,34 @@ function findSourceDevice(host: HostFiles, source: string): string | undefined {
   return names.includes(name) ? name : names.find((device) => readAttribute(host, `${device}/dm/name`) === name);
 }
 
-function readDevice(host: HostFiles, mounts: readonly Mount[], name: string, depth: number): BlockDevice {
+function readDevice(host: HostFiles, mounts: readonly MountInfo[], name: string, depth: number): BlockDevice {
   const volume = readAttribute(host, `${name}/dm/name`);
   const lowerDevices = depth > maxDepth ? [] : readLowerDevices(host, mounts, name, depth + 1);
-  return { name, label: volume === undefined ? name : `${volume} (${name})`, on: lowerDevices };
+  return { name, label: volume === undefined ? name : `${volume} (${name})`, lowerDevices };
 }
 
-function readLowerDevices(host: HostFiles, mounts: readonly Mount[], name: string, depth: number): BlockDevice[] {
+function readLowerDevices(host: HostFiles, mounts: readonly MountInfo[], name: string, depth: number): BlockDevice[] {
   const readLower = (lowerName: string) => readDevice(host, mounts, lowerName, depth);
   if (readAttribute(host, `${name}/partition`) !== undefined)
     return [readLower(basename(dirname(host.link(`/sys/class/block/${name}`) ?? name)))];
   const file = readAttribute(host, `${name}/loop/backing_file`);
-  const mount = file === undefined ? undefined : mountAt(mounts, file);
-  const device = mount && deviceOf(host, mounts, mount, depth);
+  const mount = file === undefined ? undefined : findMountForPath(mounts, file);
+  const device = mount && findBlockDevice(host, mounts, mount, depth);
   return device ? [device] : host.list(`/sys/class/block/${name}/slaves`).map(readLower);
 }
 
 const readAttribute = (host: HostFiles, path: string) => host.text(`/sys/class/block/${path}`)?.trim();
 
 /** Lists the device, then every device under it, without duplicates. */
-export function layersOf(device: BlockDevice): readonly BlockDevice[] {
-  const layers = [device, ...device.on.flatMap(layersOf)];
+export function listDeviceLayers(device: BlockDevice): readonly BlockDevice[] {
+  const layers = [device, ...device.lowerDevices.flatMap(listDeviceLayers)];
   return layers.filter(({ name }, index) => layers.findIndex((layer) => layer.name === name) === index);
 }
 
 /** Names the disks at the bottom of the device stack. */
-export const disksOf = (device: BlockDevice): readonly string[] =>
-  layersOf(device).flatMap(({ name, on: lowerDevices }) => (lowerDevices.length === 0 ? [name] : []));
+export const listPhysicalDisks = (device: BlockDevice): readonly string[] =>
+  listDeviceLayers(device).flatMap(({ name, lowerDevices }) => (lowerDevices.length === 0 ? [name] : []));
 
 /** Returns no mounts if permission is denied. */
-export const mountsOf = (host: HostFiles, pid: number | 'self'): readonly Mount[] =>
+export const readProcessMounts = (host: HostFiles, pid: number | 'self'): readonly MountInfo[] =>
   parseMounts(host.text(`/proc/${pid}/mountinfo`) ?? '');

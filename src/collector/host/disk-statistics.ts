@@ -31,7 +31,7 @@ export type DiskActivity = {
 const sectorBytes = 512;
 
 /** Reads the counters by device name. `only` selects one device, because a node can have hundreds. */
-export function readDisks(host: HostFiles, only?: string): ReadonlyMap<string, DiskCounters> {
+export function readDiskCounters(host: HostFiles, only?: string): ReadonlyMap<string, DiskCounters> {
   const allLines = host.text('/proc/diskstats')?.trim().split('\n') ?? [];
   const lines = only === undefined ? allLines : allLines.filter((line) => line.includes(` ${only} `));
   return new Map(
@@ -56,7 +56,7 @@ export function readDisks(host: HostFiles, only?: string): ReadonlyMap<string, D
   );
 }
 
-export function activityOf(before: DiskCounters, after: DiskCounters, seconds: number): DiskActivity {
+export function computeDiskActivity(before: DiskCounters, after: DiskCounters, seconds: number): DiskActivity {
   const delta = (name: keyof DiskCounters) => Math.max(0, after[name] - before[name]);
   const mean = (sum: number, count: number) => (count === 0 ? undefined : sum / count);
   return {
@@ -70,10 +70,10 @@ export function activityOf(before: DiskCounters, after: DiskCounters, seconds: n
 }
 
 /** I/O pressure (PSI): the time in which some tasks, or all non-idle tasks, were stalled on I/O. */
-export type Waited = { readonly some: number; readonly full: number };
+export type IoPressure = { readonly some: number; readonly full: number };
 
 /** Returns seconds since boot, or undefined if the kernel has no PSI. */
-export function readPressure(host: HostFiles): Waited | undefined {
+export function readIoPressure(host: HostFiles): IoPressure | undefined {
   const text = host.text('/proc/pressure/io');
   if (text === undefined) return undefined;
   const total = (kind: string) => Number(new RegExp(`^${kind} .*total=(\\d+)`, 'm').exec(text)?.[1] ?? 0) / 1e6;
@@ -81,7 +81,7 @@ export function readPressure(host: HostFiles): Waited | undefined {
 }
 
 /** Returns the stalled fraction of the `seconds` between two readings. */
-export const waitedBetween = (before: Waited, after: Waited, seconds: number): Waited => ({
+export const computeIoPressure = (before: IoPressure, after: IoPressure, seconds: number): IoPressure => ({
   some: Math.min(1, (after.some - before.some) / seconds),
   full: Math.min(1, (after.full - before.full) / seconds),
 });

@@ -1,16 +1,16 @@
 import { closeSync, constants, openSync, readSync } from 'node:fs';
-import { rememberRecent } from '../../model/basics/get-or-create.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 
 /** Opens the host root, or `/` if the host root was mounted without `/proc`. */
-export function hostWithProcesses(root: string): HostFiles {
+export function openHostWithProc(root: string): HostFiles {
   const host = openHost(root);
   return host.list('/proc').includes('self') ? host : openHost();
 }
 
 /** Opens `/proc` and `/sys`. Use `polled` for files that every poll reads, because it keeps them open. */
 export function openKernelFiles(root = '/'): HostFiles & { readonly polled: HostFiles } {
-  const host = hostWithProcesses(root);
+  const host = openHostWithProc(root);
   const prefix = host.root === '/' ? '' : host.root;
   const polled = { ...host, text: (path: string) => readPolledFile(prefix + path) };
   return { ...host, text: (path) => readKernelFile(prefix + path), polled };
@@ -19,21 +19,21 @@ export function openKernelFiles(root = '/'): HostFiles & { readonly polled: Host
 /** USER_HZ, the unit of times in `/proc`. It does not depend on the kernel's tick rate. */
 export const ticksPerSecond = 100;
 
-export function countOf(field: string | undefined): number | undefined {
+export function parseProcCount(field: string | undefined): number | undefined {
   return field !== undefined && /^\d{1,20}(\.\d{1,9})?$/.test(field) ? Number(field) : undefined;
 }
 
 /** Parses the value of a line such as `pswpin 12`. A value in `kB` is converted to bytes. */
-export function namedCount(text: string | undefined, name: string): number | undefined {
+export function findProcCount(text: string | undefined, name: string): number | undefined {
   const [, field, unit] = getLinePattern(name).exec(text ?? '') ?? [];
-  const count = countOf(field);
+  const count = parseProcCount(field);
   return count !== undefined && unit !== undefined ? count * 1024 : count;
 }
 
-const getLinePattern = rememberRecent((name: string) => new RegExp(`^${name}:?[ \\t]+(\\S+)( kB)?`, 'm'), 32);
+const getLinePattern = memoizeRecent((name: string) => new RegExp(`^${name}:?[ \\t]+(\\S+)( kB)?`, 'm'), 32);
 
 /** Returns undefined if the list is empty or any count is unknown. */
-export function sumOf(counts: readonly (number | undefined)[]): number | undefined {
+export function sumProcCounts(counts: readonly (number | undefined)[]): number | undefined {
   const defined = counts.filter((count) => count !== undefined);
   return defined.length === 0 || defined.length < counts.length
     ? undefined
@@ -68,7 +68,7 @@ export function readPolledFile(path: string): string | undefined {
 }
 
 /** Returns undefined if the file cannot be read. `keep` returns true to take ownership of the descriptor. */
-export function readKernelFile(path: string, keep?: (handle: number) => boolean): string | undefined {
+function readKernelFile(path: string, keep?: (handle: number) => boolean): string | undefined {
   let handle: number;
   try {
     handle = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);

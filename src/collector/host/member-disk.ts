@@ -1,36 +1,36 @@
 import { dirname, join } from 'node:path';
-import type { HostNumbers } from '../../model/sample/host-sample.ts';
+import type { HostStats } from '../../model/sample/host-sample.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { mountAt } from '../../system/mount-table.ts';
+import { findMountForPath } from '../../system/mount-table.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
-import { type DataPlace, logDirectoryOf, logOwnerIn } from '../write-log/log-owner.ts';
-import { deviceOf, mountsOf } from './block-device.ts';
-import { readDisks } from './disk-statistics.ts';
-import { openFilesOf } from './member-process.ts';
+import { type DataLocation, findWalOwner, resolveWalDirectory } from '../wal/wal-files.ts';
+import { findBlockDevice, readProcessMounts } from './block-device.ts';
+import { readDiskCounters } from './disk-statistics.ts';
+import { listOpenFiles } from './member-process.ts';
 
 /** The location of a member's files, as paths that etcdoc can open. */
 export type MemberDisk = {
-  readonly logDirectory: string;
+  readonly walDirectory: string;
   /** Holds the database and the snapshots. Undefined if only the WAL is available. */
   readonly databaseDirectory: string | undefined;
   /** The WAL's block device, as named in `/proc/diskstats`. */
   readonly device: string | undefined;
   /** Where to look after the process exits. This is a guess, because a container's paths can differ from the host's. */
-  readonly place?: DataPlace | undefined;
+  readonly location?: DataLocation | undefined;
 };
 
 /** Locates a member's data through the open files of its process. */
-export function diskOfProcess(host: HostFiles, pid: number): MemberDisk | undefined {
-  const files = openFilesOf(host, pid);
+export function findDiskByProcess(host: HostFiles, pid: number): MemberDisk | undefined {
+  const files = listOpenFiles(host, pid);
   const walFile = files.find((path) => /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(path));
   if (walFile === undefined) return undefined;
   const database = files.find((path) => path.endsWith('/member/snap/db'));
   const toLocalDirectory = (file: string) => join(host.root, 'proc', String(pid), 'root', dirname(file));
   return {
-    logDirectory: toLocalDirectory(walFile),
+    walDirectory: toLocalDirectory(walFile),
     databaseDirectory: database && toLocalDirectory(database),
     device: findDeviceName(host, pid, walFile),
-    place:
+    location:
       database === undefined
         ? undefined
         : { dataDir: join(host.root, database, '../../..'), walDir: join(host.root, dirname(walFile)) },
@@ -38,26 +38,29 @@ export function diskOfProcess(host: HostFiles, pid: number): MemberDisk | undefi
 }
 
 /** Returns undefined unless the WAL at `location` belongs to this member. */
-export async function diskOfPlace(location: DataPlace | undefined, memberId: string): Promise<MemberDisk | undefined> {
-  if (location === undefined || (await logOwnerIn(location))?.memberId !== memberId) return undefined;
-  const walDirectory = await logDirectoryOf(location);
+export async function findDiskByPath(
+  location: DataLocation | undefined,
+  memberId: string,
+): Promise<MemberDisk | undefined> {
+  if (location === undefined || (await findWalOwner(location))?.memberId !== memberId) return undefined;
+  const walDirectory = await resolveWalDirectory(location);
   let databaseDirectory: string | undefined;
   for (const path of [join(location.dataDir, 'member', 'snap'), join(location.dataDir, 'snap')])
     databaseDirectory ??= (await guardedFs.exists(path)) ? path : undefined;
   const realPath = await guardedFs.realpath(walDirectory).catch(() => undefined);
   return realPath === undefined
     ? undefined
-    : { logDirectory: walDirectory, databaseDirectory, device: findDeviceName(openHost(), 'self', realPath) };
+    : { walDirectory, databaseDirectory, device: findDeviceName(openHost(), 'self', realPath) };
 }
 
 function findDeviceName(host: HostFiles, pid: number | 'self', path: string): string | undefined {
-  const mounts = mountsOf(host, pid);
-  const mount = mountAt(mounts, path);
-  return mount && deviceOf(host, mounts, mount)?.name;
+  const mounts = readProcessMounts(host, pid);
+  const mount = findMountForPath(mounts, path);
+  return mount && findBlockDevice(host, mounts, mount)?.name;
 }
 
-export function deviceNumbers(host: HostFiles, { device }: MemberDisk): HostNumbers {
-  const disk = device === undefined ? undefined : readDisks(host, device).get(device);
+export function readDeviceStats(host: HostFiles, { device }: MemberDisk): HostStats {
+  const disk = device === undefined ? undefined : readDiskCounters(host, device).get(device);
   if (disk === undefined) return {};
   return {
     diskRequests: disk.reads + disk.writes,
@@ -82,7 +85,7 @@ export function createSpaceReader() {
     return bytes;
   };
 
-  return async ({ logDirectory: walDirectory, databaseDirectory }: MemberDisk): Promise<HostNumbers> => {
+  return async ({ walDirectory, databaseDirectory }: MemberDisk): Promise<HostStats> => {
     if (databaseDirectory === undefined) return {};
     const directories = [databaseDirectory, walDirectory];
     // The files can belong to another user, or be gone with the process.

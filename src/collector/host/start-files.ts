@@ -1,25 +1,24 @@
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/start-files.ts';
-import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
-import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { mountAt } from '../../system/mount-table.ts';
-import { readTrusted } from '../../system/pem/pem-files.ts';
+import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/host-sample.ts';
+import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { findMountForPath } from '../../system/mount-table.ts';
+import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readFlags } from '../discovery/command-line.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
-import { environmentOf, fileSystemOf } from '../discovery/processes.ts';
-import { mountsOf } from './block-device.ts';
+import { openProcessRoot, readEtcdEnvironment } from '../discovery/processes.ts';
+import { readProcessMounts } from './block-device.ts';
 import { ticksPerSecond } from './kernel-files.ts';
-import { openFilesOf } from './member-process.ts';
-import type { ProcessStat } from './process-numbers.ts';
+import { listOpenFiles } from './member-process.ts';
+import type { ProcessStat } from './process-stats.ts';
 
 /** Returns a function that inspects the files that etcd needs at its next start, skipping unreadable ones. */
 export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Promise<StartFiles | undefined> {
   let caReaders: readonly CaReader[] | undefined;
   return async () => {
     caReaders ??= await openCaFiles(host, process).catch(() => []);
-    const openFiles = openFilesOf(host, process.pid);
+    const openFiles = listOpenFiles(host, process.pid);
     const walFiles = openFiles.filter((path) => /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal( \(deleted\))?$/.test(path));
     const databases = openFiles.filter((path) => /\/member\/snap\/db( \(deleted\))?$/.test(path));
     // Older WAL files are purged in normal operation.
@@ -43,12 +42,12 @@ async function classifyStorage(
   const path = file.replace(/ \(deleted\)$/, '');
   // A snapshot from the leader replaces the open database, so the kernel's mark alone is no proof.
   if (path !== file && (await guardedFs.exists(join(host.root, `proc/${pid}/root`, path))) === false) return 'deleted';
-  const mount = mountAt(mountsOf(host, pid), path);
+  const mount = findMountForPath(readProcessMounts(host, pid), path);
   if (mount === undefined) return undefined;
   // A mount shared with etcdoc or init means a sandbox such as a CI job, or an appliance with a persistent overlay.
   const isShared = (point: string) =>
-    [mountsOf(host, 'self'), mountsOf(host, 1)].some((mounts) => {
-      const other = mountAt(mounts, point);
+    [readProcessMounts(host, 'self'), readProcessMounts(host, 1)].some((mounts) => {
+      const other = findMountForPath(mounts, point);
       return other?.device === mount.device && other.root === mount.root;
     });
   if (mount.root.includes('/kubernetes.io~empty-dir/')) return isShared(path) ? undefined : 'empty-dir';
@@ -66,10 +65,10 @@ const startupMs = 2000;
 async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessStat): Promise<readonly CaReader[]> {
   // A program that embeds etcd has other flags, and creates its CAs after it has started.
   if (!name.startsWith('etcd')) return [];
-  const process = { pid, words: (host.text(`/proc/${pid}/cmdline`) ?? '').split('\0') };
-  const [flags, environment] = [readFlags(process.words), environmentOf(host, process)];
+  const process = { pid, args: (host.text(`/proc/${pid}/cmdline`) ?? '').split('\0') };
+  const [flags, environment] = [readFlags(process.args), readEtcdEnvironment(host, process)];
   if (environment === undefined) return [];
-  const files = fileSystemOf(openHost(host.root), process);
+  const files = openProcessRoot(openHost(host.root), process);
   const toAbsolute = (path: string) => resolve(host.link(`/proc/${pid}/cwd`) ?? '/', path);
   let readSetting = (flag: string) => flags[flag] ?? environment[`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`];
   const configFile = readSetting('config-file');
@@ -99,14 +98,14 @@ export function watchCaFile(files: HostFiles, flag: CaFile['flag'], path: string
     if (text === undefined) return undefined;
     if (text === last?.text) return last.file;
     try {
-      const { all } = readTrusted({ path: files.path(path) });
-      firstSeen ??= all.map(({ fingerprint256 }) => fingerprint256);
+      const { certificates } = readTrustedCas({ path: files.path(path) });
+      firstSeen ??= certificates.map(({ fingerprint256 }) => fingerprint256);
       const isRewritten = statSync(files.path(path)).ctimeMs > loadedAt;
-      const added = all.filter(
+      const added = certificates.filter(
         (cert) => !firstSeen?.includes(cert.fingerprint256) || (isRewritten && Date.parse(cert.validFrom) > loadedAt),
       );
-      const change = added.length === all.length ? 'replaced' : 'extended';
-      const notAfter = Math.max(...all.map(({ validTo }) => Date.parse(validTo)));
+      const change = added.length === certificates.length ? 'replaced' : 'extended';
+      const notAfter = Math.max(...certificates.map(({ validTo }) => Date.parse(validTo)));
       if (!Number.isFinite(notAfter)) return undefined;
       last = { text, file: { flag, path: shorten(path), notAfter, ...(added.length > 0 && { change }) } };
       return last.file;

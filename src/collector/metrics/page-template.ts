@@ -1,5 +1,4 @@
-import { hasTextAt, isCut } from './find-series.ts';
-import { parseValue } from './parse-value.ts';
+import { hasTextAt, isPageTruncated, parseSeriesValue } from './page-scanner.ts';
 
 /**
  * A metrics page without its values. A member's next page nearly always has the same template, and comparing bytes is
@@ -24,12 +23,12 @@ const maxValueLength = 1024;
  * `valueStarts` has the offsets of the requested values. Returns undefined if the page is truncated. The other series
  * of `sparseFamily` are fixed with their value, so the template stops matching when one of them leaves 0.
  */
-export function createTemplate(
+export function createPageTemplate(
   page: Buffer,
   valueStarts: readonly number[],
   sparseFamily: string,
 ): PageTemplate | undefined {
-  if (isCut(page)) return undefined;
+  if (isPageTruncated(page)) return undefined;
   const text = Buffer.allocUnsafeSlow(page.length);
   const ends: number[] = [];
   const indexes: number[] = [];
@@ -56,7 +55,10 @@ export function createTemplate(
 }
 
 /** Returns the values of a page in the order of the shape, or undefined if the page does not match the template. */
-export function readValues(page: Buffer, { text, ends, indexes, valueCount }: PageTemplate): Float64Array | undefined {
+export function matchPageTemplate(
+  page: Buffer,
+  { text, ends, indexes, valueCount }: PageTemplate,
+): Float64Array | undefined {
   const values = new Float64Array(valueCount);
   const { length } = page;
   let offset = 0;
@@ -71,7 +73,7 @@ export function readValues(page: Buffer, { text, ends, indexes, valueCount }: Pa
     from = to;
     const index = indexes[part] ?? -1;
     if (index < 0) continue;
-    const value = parseValue(page, start, offset);
+    const value = parseSeriesValue(page, start, offset);
     if (value === undefined) return undefined;
     values[index] = value;
   }

@@ -1,9 +1,8 @@
-import { type MetricSet, type Shape, shapeOf } from '../../model/sample/metric-set.ts';
-import { longestText } from '../../text/shorten.ts';
-import { EtcdError } from '../wire/etcd-error.ts';
-import { findSeries, type SeriesLine, textBetween } from './find-series.ts';
-import { createTemplate, type PageTemplate, readValues } from './page-template.ts';
-import { parseValue } from './parse-value.ts';
+import { createShape, type MetricSet, type PageShape } from '../../model/sample/metric-set.ts';
+import { maxTextLength } from '../../text/shorten.ts';
+import { EtcdError } from '../transport/etcd-error.ts';
+import { decodePageText, findSeries, parseSeriesValue, type SeriesLine } from './page-scanner.ts';
+import { createPageTemplate, matchPageTemplate, type PageTemplate } from './page-template.ts';
 
 /**
  * Parses the requested families of a page in the Prometheus text format. `previous` is the shape of the member's last
@@ -12,35 +11,35 @@ import { parseValue } from './parse-value.ts';
  * except for the first series of each code, and an absent counter counts as 0.
  * Throws an EtcdError if the page is not etcd's metrics page, has no values, or has a duplicate series.
  */
-export function parseMetrics(page: Buffer, families: ReadonlySet<string>, previous?: Shape | undefined): MetricSet {
+export function parseMetrics(page: Buffer, families: ReadonlySet<string>, previous?: PageShape | undefined): MetricSet {
   const set = (previous && readSamePage(page, families, previous)) ?? readNewPage(page, families, previous);
   if (set.values.every(Number.isNaN)) throw new EtcdError('parse', 'the etcd metrics page has no values');
   return set;
 }
 
 /** The template of each member's last page, by its shape. */
-const templates = new WeakMap<Shape, { readonly wanted: ReadonlySet<string>; readonly template: PageTemplate }>();
+const templates = new WeakMap<PageShape, { readonly families: ReadonlySet<string>; readonly template: PageTemplate }>();
 
-function readSamePage(page: Buffer, families: ReadonlySet<string>, shape: Shape): MetricSet | undefined {
+function readSamePage(page: Buffer, families: ReadonlySet<string>, shape: PageShape): MetricSet | undefined {
   const last = templates.get(shape);
-  const values = last && isSameSet(last.wanted, families) ? readValues(page, last.template) : undefined;
+  const values = last && isSameSet(last.families, families) ? matchPageTemplate(page, last.template) : undefined;
   return values && { shape, values };
 }
 
 const isSameSet = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   a === b || (a.size === b.size && [...a].every((family) => b.has(family)));
 
-function readNewPage(page: Buffer, families: ReadonlySet<string>, previous: Shape | undefined): MetricSet {
+function readNewPage(page: Buffer, families: ReadonlySet<string>, previous: PageShape | undefined): MetricSet {
   rejectOtherPages(page);
   const { set, valueStarts } = readSeries(page, families, previous);
   // The history keeps old shapes alive.
   if (previous) templates.delete(previous);
-  const template = createTemplate(page, valueStarts, sparseFamily);
-  if (template) templates.set(set.shape, { wanted: families, template });
+  const template = createPageTemplate(page, valueStarts, sparseFamily);
+  if (template) templates.set(set.shape, { families, template });
   return set;
 }
 
-function readSeries(page: Buffer, families: ReadonlySet<string>, previous: Shape | undefined) {
+function readSeries(page: Buffer, families: ReadonlySet<string>, previous: PageShape | undefined) {
   const keys: string[] = [];
   const values: number[] = [];
   const valueStarts: number[] = [];
@@ -48,13 +47,13 @@ function readSeries(page: Buffer, families: ReadonlySet<string>, previous: Shape
   const codes = new Set<string>();
   let truncatedFamily: string | undefined;
   for (const line of findSeries(page, families)) {
-    if (line.cut) {
+    if (line.isTruncated) {
       truncatedFamily = line.family;
       continue;
     }
-    if (line.keyEnd - line.start > longestText)
-      throw new EtcdError('too-large', `the page has a series whose labels are longer than ${longestText} bytes`);
-    const key = textBetween(page, line.start, line.keyEnd);
+    if (line.keyEnd - line.start > maxTextLength)
+      throw new EtcdError('too-large', `the page has a series whose labels are longer than ${maxTextLength} bytes`);
+    const key = decodePageText(page, line.start, line.keyEnd);
     if (line.family === sparseFamily) {
       const code = parseGrpcCode(key);
       if (codes.has(code) && isZero(page, line)) continue;
@@ -72,16 +71,16 @@ function readSeries(page: Buffer, families: ReadonlySet<string>, previous: Shape
   if (!kept.keys.some((key) => key.startsWith('etcd_'))) {
     throw new EtcdError('parse', 'the page has metrics, but none from etcd');
   }
-  const set: MetricSet = { shape: shapeOfPage(kept.keys, previous), values: Float64Array.from(kept.values) };
+  const set: MetricSet = { shape: internPageShape(kept.keys, previous), values: Float64Array.from(kept.values) };
   return { set, valueStarts };
 }
 
 /** Returns `previous` if it has the same keys, so that samples share it. Throws an EtcdError for malformed labels. */
-export function shapeOfPage(keys: readonly string[], previous?: Shape | undefined): Shape {
+export function internPageShape(keys: readonly string[], previous?: PageShape | undefined): PageShape {
   const isSame = previous?.keys.length === keys.length && previous.keys.every((key, index) => key === keys[index]);
   if (previous !== undefined && isSame) return previous;
   try {
-    return shapeOf(keys);
+    return createShape(keys);
   } catch (error) {
     throw new EtcdError('parse', `not a metrics line: ${(error as Error).message.slice(0, 120)}`, { cause: error });
   }
@@ -91,7 +90,7 @@ const maxSeries = 200_000;
 const sparseFamily = 'grpc_server_handled_total';
 
 function rejectOtherPages(page: Buffer): void {
-  const start = textBetween(page, 0, 200).trimStart();
+  const start = decodePageText(page, 0, 200).trimStart();
   if (start === '') throw new EtcdError('parse', 'the response is empty, not a metrics page');
   if (start.startsWith('<'))
     throw new EtcdError('parse', 'not a metrics page (HTML, possibly from a proxy or login page)');
@@ -107,9 +106,9 @@ function parseGrpcCode(key: string): string {
 }
 
 function requireValue(page: Buffer, { valueStart, end, start }: SeriesLine): number {
-  const value = parseValue(page, valueStart, end);
+  const value = parseSeriesValue(page, valueStart, end);
   if (value === undefined)
-    throw new EtcdError('parse', `not a metrics line: ${shorten(textBetween(page, start, end))}`);
+    throw new EtcdError('parse', `not a metrics line: ${shorten(decodePageText(page, start, end))}`);
   return value;
 }
 

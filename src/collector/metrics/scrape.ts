@@ -1,41 +1,41 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
-import type { Declarations } from '../../model/metrics/families.ts';
-import type { Shape } from '../../model/sample/metric-set.ts';
-import { createPageReader, type PageReaderOptions } from '../wire/page-reader.ts';
-import { releasePage } from '../wire/page-room.ts';
+import type { FamilyDeclarations } from '../../model/metrics/families.ts';
+import type { PageShape } from '../../model/sample/metric-set.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { releasePage } from '../transport/page-buffers.ts';
+import { createHttpPageReader, type HttpPageOptions } from '../transport/page-reader.ts';
 import { parseMetrics } from './parse-metrics.ts';
 
 /** Reads metrics pages over connections that stay open between reads. */
 export type Scraper = Pick<ReturnType<typeof createScraper>, 'scrape' | 'drop'>;
 
-type ScraperOptions = Pick<PageReaderOptions, 'tls' | 'dialTimeoutMs' | 'signal'> & {
-  readonly wanted: ReadonlySet<string>;
+type ScraperOptions = Pick<HttpPageOptions, 'tls' | 'dialTimeoutMs' | 'signal'> & {
+  readonly families: ReadonlySet<string>;
   /** Maps redacted URLs to the real ones. Only the redacted form reaches `scrape`, samples and errors. */
   readonly urls?: ReadonlyMap<string, URL> | undefined;
 };
 
-export function createScraper({ wanted, urls, ...options }: ScraperOptions) {
+export function createScraper({ families, urls, ...options }: ScraperOptions) {
   const headers = { accept: 'text/plain;version=0.0.4' };
-  const pages = createPageReader({ ...options, what: 'metrics page', maxMiB: 16, headers: () => headers });
+  const pages = createHttpPageReader({ ...options, label: 'metrics page', maxMiB: 16, headers: () => headers });
   const read = (from: string, deadlineMs: number) => pages.read(urls?.get(from) ?? new URL(from), deadlineMs);
   return {
     /** The deadline covers the whole response. Rejects with an EtcdError. */
-    scrape: async (from: string, deadlineMs: number, previous?: Shape | undefined) => {
+    scrape: async (from: string, deadlineMs: number, previous?: PageShape | undefined) => {
       const { body, ...page } = await read(from, deadlineMs);
-      const set = parseMetrics(body, wanted, previous);
+      const set = parseMetrics(body, families, previous);
       releasePage(body);
       return { from, bytes: body.length, ...page, set };
     },
     /** Like `scrape`, but parses every family that the page declares. */
-    scrapeAll: async (from: string, deadlineMs: number, previous?: Shape | undefined) => {
+    scrapeAll: async (from: string, deadlineMs: number, previous?: PageShape | undefined) => {
       const { body } = await read(from, deadlineMs);
-      const declared = declarationsOf(body);
+      const declared = parseDeclarations(body);
       const set = parseMetrics(body, new Set(declared.keys()), previous);
       releasePage(body);
       return { declared, set };
     },
     /** Reads any other page of the server over the same connection. */
-    text: async (from: string, deadlineMs: number) => {
+    readText: async (from: string, deadlineMs: number) => {
       const { body } = await read(from, deadlineMs);
       const text = body.toString();
       releasePage(body);
@@ -46,7 +46,7 @@ export function createScraper({ wanted, urls, ...options }: ScraperOptions) {
   };
 }
 
-export function declarationsOf(page: Buffer): Declarations {
+export function parseDeclarations(page: Buffer): FamilyDeclarations {
   const declared = new Map<string, Record<string, string>>();
   for (const [, keyword = '', name = '', text = ''] of page
     .toString()

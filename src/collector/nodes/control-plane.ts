@@ -4,23 +4,23 @@ import type {
   ComponentLease,
   ControlPlaneSample,
   RoleNodes,
-} from '../../model/sample/control-plane-sample.ts';
+} from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { endsWithin } from '../../system/deadline.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
-import { textOf } from '../etcd-files/fields.ts';
-import { type LeaseState, leaseStateOf, nodeRolesOf } from '../etcd-files/node-objects.ts';
-import { below } from '../wire/grpc/key-ranges.ts';
-import { isDenied } from '../wire/grpc/rpc-error-text.ts';
-import { mostNodes, pageSize } from './address-search.ts';
-import { allNodes, nameInKey, nodeKey, type ReadValues } from './node-keys.ts';
-import { type NodeReaders, readingCluster } from './node-reads.ts';
-import { afterRefusalMs } from './read-nodes.ts';
+import { type LeaseState, parseLeaseState, parseNodeRoles } from '../etcd-files/kubernetes-objects.ts';
+import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
+import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
+import { isDenied } from '../transport/grpc/rpc-errors.ts';
+import { maxScannedNodes, nodesPerPage } from './address-search.ts';
+import { getKeyBasename, type ReadValues, toNodeKey, toNodeRange } from './node-keys.ts';
+import { guardReader, type NodeReaders } from './node-reads.ts';
+import { deniedBackoffMs } from './read-nodes.ts';
 
 const intervalMs = 15_000;
 /** How long a sample waits for its read. The first sample can be the only one. */
-const waitMs = { first: 1000, usual: 100 };
+const waitMs = { first: 1000, later: 100 };
 /** A result is dropped when its refresh is this much overdue. */
 const staleAfterMs = 30_000;
 
@@ -40,10 +40,10 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean) {
     isBusy = true;
     dueAt = mono + intervalMs;
     const backOffIfDenied = (error: unknown): undefined => {
-      if (isDenied(error)) dueAt = mono + afterRefusalMs;
+      if (isDenied(error)) dueAt = mono + deniedBackoffMs;
     };
     let problem: string | undefined;
-    stored = await readLeases(read, prefix, at, stored).catch((error) => {
+    stored = await readComponentLeases(read, prefix, at, stored).catch((error) => {
       problem = isDenied(error)
         ? 'this user is not allowed to read leases'
         : `leases cannot be read: ${errorMessage(error)}`;
@@ -62,7 +62,7 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean) {
 
   return async (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
     const read = isBusy || sample.mono < dueAt ? undefined : pickReader(sample, readers);
-    if (read !== undefined) await endsWithin(readAll(read, sample), last === undefined ? waitMs.first : waitMs.usual);
+    if (read !== undefined) await waitAtMost(readAll(read, sample), last === undefined ? waitMs.first : waitMs.later);
     return last === undefined || sample.mono > dueAt + staleAfterMs ? sample : { ...sample, controlPlane: last };
   };
 }
@@ -73,7 +73,7 @@ function pickReader(sample: ClusterSample, readers: NodeReaders): ReadValues | u
     .filter((member) => readers.has(member.id) && seesLeader(member) !== false)
     .toSorted((a, b) => Number((b.status?.revision ?? 0n) - (a.status?.revision ?? 0n)));
   const reader = best && readers.get(best.id);
-  return reader && readingCluster(reader, sample.clusterId, best.status?.revision ?? 0n);
+  return reader && guardReader(reader, sample.clusterId, best.status?.revision ?? 0n);
 }
 
 export type StoredLeases = {
@@ -91,7 +91,7 @@ const apiServerSeconds = 40;
 const defaultLeaderSeconds = 15;
 
 /** Reads the leases of the API servers, scheduler and controller manager. Rejects if a call fails. */
-export async function readLeases(
+async function readComponentLeases(
   read: ReadValues,
   prefix: string,
   readAt: number,
@@ -109,22 +109,22 @@ export async function readLeases(
 
   const readKind = async (kind: ComponentKind, range: Omit<Parameters<ReadValues>[0], 'want'>) => {
     for (const { key, value, modRevision } of (await read(range)).kvs.slice(0, range.limit)) {
-      const state = leaseStateOf(value);
+      const state = parseLeaseState(value);
       hasUnreadable ||= state === undefined;
       const lease = state && toComponentLease(kind, state);
-      if (lease) addLease(textOf(key), modRevision, lease);
+      if (lease) addLease(decodeUtf8(key), modRevision, lease);
     }
   };
 
   const system = `${prefix}/leases/kube-system`;
-  await readKind('apiserver', { ...below(`${system}/apiserver-`), limit: maxApiServers });
+  await readKind('apiserver', { ...toPrefixRange(`${system}/apiserver-`), limit: maxApiServers });
   if (leases.size === 0) {
     // Fallback before Kubernetes 1.27 and for encrypted Leases: each API server keeps a short-lived key with its
     // address.
-    const { kvs } = await read({ ...below(`${prefix}/masterleases/`), limit: maxApiServers, want: 'keys' });
+    const { kvs } = await read({ ...toPrefixRange(`${prefix}/masterleases/`), limit: maxApiServers, want: 'keys' });
     for (const { key, modRevision } of kvs.slice(0, maxApiServers)) {
-      const host = shorten(nameInKey(textOf(key)));
-      addLease(textOf(key), modRevision, { kind: 'apiserver', host, renewedAt: readAt, seconds: apiServerSeconds });
+      const host = shorten(getKeyBasename(decodeUtf8(key)));
+      addLease(decodeUtf8(key), modRevision, { kind: 'apiserver', host, renewedAt: readAt, seconds: apiServerSeconds });
     }
   }
   for (const kind of ['scheduler', 'controller-manager'] as const)
@@ -153,41 +153,41 @@ const memberRoles = [['etcd'], ['control-plane', 'master']] as const;
 /** The first sample can be the only one. Later reads fetch one page each, to avoid a burst. */
 const initialPages = 4;
 /** The pause between scans grows with the number of nodes. */
-const scanPauseMs = { perPage: 300_000, most: 3_600_000 };
+const scanPauseMs = { perPage: 300_000, max: 3_600_000 };
 const maxRereads = 10;
 
 type RolesByNode = Map<string, { readonly roles: readonly string[]; readonly revision: bigint }>;
 
 /** Scans all nodes periodically to find the ones that should run an etcd member. */
-export function createNodeRoles(prefix: string) {
+function createNodeRoles(prefix: string) {
   let nodes: RolesByNode | undefined;
   let scan: { readonly found: RolesByNode; next: Uint8Array; pages: number } | undefined;
   let nextScanAt = 0;
 
   const readPage = async (read: ReadValues, mono: number) => {
-    const range = allNodes(prefix);
+    const range = toNodeRange(prefix);
     scan ??= { found: new Map(), next: range.key, pages: 0 };
-    const { kvs, more, count } = await read({ ...range, key: scan.next, limit: pageSize });
-    let isUsable = count <= mostNodes && scan.pages * pageSize < mostNodes;
-    for (const { key, value, modRevision } of kvs.slice(0, pageSize)) {
-      const roles = nodeRolesOf(value);
+    const { kvs, more, count } = await read({ ...range, key: scan.next, limit: nodesPerPage });
+    let isUsable = count <= maxScannedNodes && scan.pages * nodesPerPage < maxScannedNodes;
+    for (const { key, value, modRevision } of kvs.slice(0, nodesPerPage)) {
+      const roles = parseNodeRoles(value);
       if (roles === undefined) isUsable = false;
-      else scan.found.set(shorten(nameInKey(textOf(key))), { roles, revision: modRevision });
+      else scan.found.set(shorten(getKeyBasename(decodeUtf8(key))), { roles, revision: modRevision });
       scan.next = Uint8Array.from([...key, 0]);
     }
     scan.pages += 1;
     if (more && isUsable) return;
     nodes = isUsable ? scan.found : undefined;
-    nextScanAt = mono + (isUsable ? Math.min(scan.pages * scanPauseMs.perPage, scanPauseMs.most) : scanPauseMs.most);
+    nextScanAt = mono + (isUsable ? Math.min(scan.pages * scanPauseMs.perPage, scanPauseMs.max) : scanPauseMs.max);
     scan = undefined;
   };
 
   const rereadNode = async (read: ReadValues, cached: RolesByNode, name: string) => {
     const minModRevision = (cached.get(name)?.revision ?? 0n) + 1n;
-    const { count, kvs } = await read({ key: nodeKey(prefix, name), limit: 1, minModRevision });
+    const { count, kvs } = await read({ key: toNodeKey(prefix, name), limit: 1, minModRevision });
     if (count === 0) cached.delete(name);
     for (const { value, modRevision } of kvs)
-      cached.set(name, { roles: nodeRolesOf(value) ?? [], revision: modRevision });
+      cached.set(name, { roles: parseNodeRoles(value) ?? [], revision: modRevision });
   };
 
   return {

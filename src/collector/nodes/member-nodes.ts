@@ -1,18 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
-import { standingSeconds } from '../../model/history/found-cordoned.ts';
-import { type MemberNode, nodeNamesOf } from '../../model/sample/member-node.ts';
+import { maxMaintenanceSeconds } from '../../model/history/cordoned-nodes.ts';
+import { guessNodeNames, type MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import type { NodeState } from '../etcd-files/node-objects.ts';
-import type { LogListener } from '../write-log/write-counter.ts';
+import type { NodeState } from '../etcd-files/kubernetes-objects.ts';
+import type { WalListener } from '../wal/write-counter.ts';
 import { createControlPlane } from './control-plane.ts';
-import { createLoggedNodes } from './logged-nodes.ts';
 import { createNodePods } from './node-pods.ts';
-import { createNodeReads, type NodeReaders, readingCluster } from './node-reads.ts';
+import { createNodeReads, guardReader, type NodeReaders } from './node-reads.ts';
 import type { StoredNode } from './read-nodes.ts';
-import { createReadSchedule } from './read-schedule.ts';
+import { createNodeWalTracker, createReadSchedule } from './read-schedule.ts';
 
 /** Adds the WAL writes since the previous sample, if a WAL is being followed. */
-type AddWrites = (sample: ClusterSample, listener: LogListener) => Promise<ClusterSample>;
+type AddWrites = (sample: ClusterSample, listener: WalListener) => Promise<ClusterSample>;
 
 export type NodeOptions = {
   /** Also reads the control plane; see `createControlPlane`. */
@@ -46,7 +45,7 @@ export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {
 function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }: NodeOptions) {
   const reads = createNodeReads();
   const schedule = createReadSchedule();
-  const walTracker = createLoggedNodes();
+  const walTracker = createNodeWalTracker();
   let addControlPlane: ReturnType<typeof createControlPlane> | undefined;
   let previousMembers: readonly MemberSample[] = [];
   let pods: ReturnType<typeof createNodePods> | undefined;
@@ -54,13 +53,13 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
   const listNodeStates = ({ id, name }: MemberSample): [string, NodeState | undefined][] => {
     const stored = reads.last()?.nodes.get(id);
     return stored?.name === undefined
-      ? nodeNamesOf(name).map((nodeName) => [nodeName, undefined])
+      ? guessNodeNames(name).map((nodeName) => [nodeName, undefined])
       : [[stored.name, stored.state]];
   };
 
   const toMemberNode = ({ name, state, lease }: StoredNode): MemberNode | undefined => {
     if (name === undefined || state === undefined) return undefined;
-    const kubeletAt = Math.max(lease?.renewedAt ?? 0, walTracker.renewalOf(name) ?? 0) || undefined;
+    const kubeletAt = Math.max(lease?.renewedAt ?? 0, walTracker.getRenewalTime(name) ?? 0) || undefined;
     return { name, ...state, kubeletAt, ...pods?.describe(name) };
   };
 
@@ -73,12 +72,13 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
     const isPermanent =
       nodes.length > 1 && nodes.every(({ state }) => state?.cordoned && state.cordonedAt === undefined);
     const cordoned = nodes.flatMap(({ name, state }) => {
-      const isInMaintenance = state?.cordoned && !isPermanent && at - (state.cordonedAt ?? at) < standingSeconds * 1000;
+      const isInMaintenance =
+        state?.cordoned && !isPermanent && at - (state.cordonedAt ?? at) < maxMaintenanceSeconds * 1000;
       return name !== undefined && isInMaintenance ? [[name, state] as const] : [];
     });
     const reader = readers.get(last.from.id);
     pods ??= createNodePods(last.prefix);
-    await pods.update(new Map(cordoned), reader && readingCluster(reader, clusterId, 0n), at);
+    await pods.update(new Map(cordoned), reader && guardReader(reader, clusterId, 0n), at);
   };
 
   const addNode = (member: MemberSample): MemberSample => {
@@ -100,8 +100,8 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
   return async (polled: ClusterSample, readers: NodeReaders, isForced: boolean): Promise<ClusterSample> => {
     const listener = walTracker.listen(new Map(polled.members.flatMap(listNodeStates)));
     const sample = await addWrites(polled, listener);
-    const due = schedule.due(sample, listener.news, reads.last(), isForced);
-    if (due !== undefined) await reads.read(sample, readers, due.whole, due.waitMs);
+    const due = schedule.planRead(sample, listener.activity, reads.last(), isForced);
+    if (due !== undefined) await reads.read(sample, readers, due.isFull, due.waitMs);
     await updatePods(sample, readers);
     const members = sample.members.map(addNode);
     previousMembers = members;

@@ -1,7 +1,7 @@
-import type { MemberNode } from '../../model/sample/member-node.ts';
-import { endsWithin } from '../../system/deadline.ts';
-import { type NodeState, type PodState, podStateOf } from '../etcd-files/node-objects.ts';
-import { below } from '../wire/grpc/key-ranges.ts';
+import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
+import { waitAtMost } from '../../system/deadline.ts';
+import { type NodeState, type PodState, parsePodState } from '../etcd-files/kubernetes-objects.ts';
+import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import type { ReadValues } from './node-keys.ts';
 
 /** docs/maintenance.md states these limits. */
@@ -41,7 +41,7 @@ export function createNodePods(prefix: string) {
           : scanPods(drain, read, { prefix, node: name, cordonedAt }, at);
         drain.work = work.catch(() => undefined).finally(() => (drain.work = undefined));
       }
-      if (drains.size > 0) await endsWithin(Promise.all([...drains.values()].map(({ work }) => work)), limits.waitMs);
+      if (drains.size > 0) await waitAtMost(Promise.all([...drains.values()].map(({ work }) => work)), limits.waitMs);
     },
 
     describe(node: string): DrainProgress {
@@ -58,16 +58,16 @@ type Scan = { readonly prefix: string; readonly node: string; readonly cordonedA
 const cordonSlackMs = 5000;
 
 async function scanPods(drain: Drain, read: ReadValues, { prefix, node, cordonedAt }: Scan, at: number): Promise<void> {
-  const { key: first, end } = below(`${prefix}/pods/`);
+  const { key: first, end } = toPrefixRange(`${prefix}/pods/`);
   const pods: TrackedPod[] = [];
   /** Returns false for an encrypted or unreadable pod, which could be on this node. */
   const trackPod = ({ key, value, modRevision }: RangePage['kvs'][number]): boolean => {
-    const pod = podStateOf(value, node);
+    const pod = parsePodState(value, node);
     if (pod === undefined) return false;
     if (pod === 'other') return true;
     if (pod.isUpgradeJob) drain.isUpgrading = true;
     // A pod that was created after the cordon tolerates it, and a drain does not wait for it.
-    else if (pod.leaves || (pod.createdAt ?? 0) <= cordonedAt + cordonSlackMs)
+    else if (pod.isTerminating || (pod.createdAt ?? 0) <= cordonedAt + cordonSlackMs)
       pods.push({ ...pod, key: Uint8Array.from(key), revision: modRevision });
     return true;
   };
@@ -82,7 +82,7 @@ async function scanPods(drain: Drain, read: ReadValues, { prefix, node, cordoned
     const last = more ? kvs.at(-1) : undefined;
     key = last && Buffer.concat([last.key, Uint8Array.of(0)]);
   }
-  if (pods.some(({ leaves }) => leaves)) drain.evictedAt = at;
+  if (pods.some(({ isTerminating }) => isTerminating)) drain.evictedAt = at;
   drain.pods = pods;
 }
 
@@ -94,10 +94,10 @@ async function rereadPods(drain: Drain, read: ReadValues, at: number): Promise<v
   const reread = async (tracked: TrackedPod): Promise<TrackedPod[]> => {
     const { count, kvs } = await read({ key: tracked.key, limit: 1, minModRevision: tracked.revision + 1n });
     const [changed] = kvs;
-    const current = changed && podStateOf(changed.value, tracked.node);
+    const current = changed && parsePodState(changed.value, tracked.node);
     // A StatefulSet recreates a pod under the same key.
     const isGone = count === 0 || current === 'other' || (current !== undefined && current.uid !== tracked.uid);
-    if (isGone || (current?.leaves && !tracked.leaves)) drain.evictedAt = at;
+    if (isGone || (current?.isTerminating && !tracked.isTerminating)) drain.evictedAt = at;
     if (isGone) return [];
     return [changed && current ? { ...tracked, ...current, revision: changed.modRevision } : tracked];
   };

@@ -1,17 +1,17 @@
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import { endsWithin } from '../../system/deadline.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
-import { isDenied } from '../wire/grpc/rpc-error-text.ts';
+import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import type { ReadValues } from './node-keys.ts';
-import { afterRefusalMs, readNodes, type StoredNodes } from './read-nodes.ts';
+import { deniedBackoffMs, readNodes, type StoredNodes } from './read-nodes.ts';
 
 /** The reachable voters, by member ID. */
 export type NodeReaders = ReadonlyMap<string, ReadValues>;
 
 /** The last successful read. */
-export type LastRead = StoredNodes & {
+export type LastNodeRead = StoredNodes & {
   /** The sample that triggered the read. `from` is the queried member in that sample. */
   readonly sample: ClusterSample;
   readonly from: MemberSample;
@@ -23,14 +23,14 @@ const maxBackoffMs = 60_000;
 
 /** Reads nodes from the most up-to-date member, one read per member at a time. Stale responses are dropped. */
 export function createNodeReads() {
-  let last: LastRead | undefined;
+  let last: LastNodeRead | undefined;
   /** Responses below this revision are stale. */
   let minRevision = 0n;
-  let failure: { count: number; memberId: string; againAt: number; text: string; mayPass: boolean } | undefined;
+  let failure: { count: number; memberId: string; retryAt: number; text: string; isTransient: boolean } | undefined;
   const busy = new Set<string>();
 
   const readFrom = async (from: MemberSample, reader: ReadValues, sample: ClusterSample, isFull: boolean) => {
-    const guarded = readingCluster(reader, sample.clusterId, minRevision);
+    const guarded = guardReader(reader, sample.clusterId, minRevision);
     let revision = minRevision;
     const read: ReadValues = async (request) => {
       const response = await guarded(request);
@@ -40,7 +40,7 @@ export function createNodeReads() {
     const isNewest = () => last === undefined || last.sample.mono < sample.mono;
     busy.add(from.id);
     try {
-      const stored = await readNodes({ read, members: sample.members, whole: isFull, now: sample.mono }, last);
+      const stored = await readNodes({ read, members: sample.members, isFull, now: sample.mono }, last);
       if (!isNewest() || revision < minRevision) return;
       last = { ...stored, sample, from };
       minRevision = revision;
@@ -59,10 +59,10 @@ export function createNodeReads() {
       minRevision = 0n;
     }
     const isRefused = isDenied(error) && last?.prefix === undefined;
-    const pauseMs = isRefused ? afterRefusalMs : Math.min((2 ** (count - 1) - 1) * 1000, maxBackoffMs);
+    const pauseMs = isRefused ? deniedBackoffMs : Math.min((2 ** (count - 1) - 1) * 1000, maxBackoffMs);
     const text = isRefused ? 'this user is not allowed to read nodes' : `nodes cannot be read: ${errorMessage(error)}`;
     const isTransient = !isRefused && count < maxFailures / 2;
-    failure = { count, memberId, againAt: mono + pauseMs, text: shorten(text), mayPass: isTransient };
+    failure = { count, memberId, retryAt: mono + pauseMs, text: shorten(text), isTransient };
   };
 
   const detectRestore = (sample: ClusterSample) => {
@@ -86,15 +86,15 @@ export function createNodeReads() {
       let inFlight: Promise<void>[] = [];
       const [first, second] = eligible.sort(compareReaders);
       for (const member of [first, isFull ? second : undefined]) {
-        if (last?.sample === sample || sample.mono < (failure?.againAt ?? 0)) return;
+        if (last?.sample === sample || sample.mono < (failure?.retryAt ?? 0)) return;
         const reader = member && readers.get(member.id);
         if (reader) inFlight.push(readFrom(member, reader, sample, isFull));
-        if (inFlight.length > 0 && (await endsWithin(Promise.race(inFlight), waitMs / 2))) inFlight = [];
+        if (inFlight.length > 0 && (await waitAtMost(Promise.race(inFlight), waitMs / 2))) inFlight = [];
       }
     },
-    last: (): LastRead | undefined => last,
+    last: (): LastNodeRead | undefined => last,
     /** Whether the first response or a search by address is still outstanding. */
-    isPending: (): boolean => (last ? last.search?.next !== undefined : (failure?.mayPass ?? busy.size > 0)),
+    isPending: (): boolean => (last ? last.search?.next !== undefined : (failure?.isTransient ?? busy.size > 0)),
     /** Explains why there is no result. */
     problem: (): string | undefined =>
       last ? undefined : (failure?.text ?? (busy.size > 0 ? 'the nodes have not been read yet' : undefined)),
@@ -102,7 +102,7 @@ export function createNodeReads() {
 }
 
 /** Rejects stale or foreign responses, because a load balancer can route the read and Status differently. */
-export const readingCluster =
+export const guardReader =
   (reader: ReadValues, clusterId: string | undefined, minRevision: bigint): ReadValues =>
   async (request) => {
     const response = await reader(request);

@@ -1,9 +1,15 @@
-import { nodeNamesOf } from '../../model/sample/member-node.ts';
-import { type NodeState, nodeStateOf, renewalOf } from '../etcd-files/node-objects.ts';
-import { envelopeOf } from '../etcd-files/object-envelope.ts';
-import { isDenied, wantsToken } from '../wire/grpc/rpc-error-text.ts';
-import { type AddressSearch, nodeAt, ownHostsOf, type SoughtMember, searchOn } from './address-search.ts';
-import { allNodes, leaseKey, nodeKey, nodePrefixes, type ReadValues } from './node-keys.ts';
+import { guessNodeNames } from '../../model/sample/kubernetes-sample.ts';
+import { type NodeState, parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
+import { readObjectEnvelope } from '../etcd-files/object-envelope.ts';
+import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
+import {
+  type AddressSearch,
+  advanceAddressSearch,
+  findNodeByAddress,
+  listUniqueHosts,
+  type MemberAddresses,
+} from './address-search.ts';
+import { nodePrefixes, type ReadValues, toNodeKey, toNodeLeaseKey, toNodeRange } from './node-keys.ts';
 
 /** The members' nodes as stored in etcd. `prefix` is undefined if etcd holds no nodes. */
 export type StoredNodes = {
@@ -32,15 +38,15 @@ type StoredLease = {
 
 export type NodeRequest = {
   readonly read: ReadValues;
-  readonly members: readonly SoughtMember[];
+  readonly members: readonly MemberAddresses[];
   /** Ignores cached revisions, which are meaningless after a restore. */
-  readonly whole: boolean;
+  readonly isFull: boolean;
   /** Monotonic ms. */
   readonly now: number;
 };
 
 /** Long, because each denied request counts as a failed call in etcd's metrics. */
-export const afterRefusalMs = 300_000;
+export const deniedBackoffMs = 300_000;
 /** Half of the kubelet's lease renewal interval. */
 const leaseEveryMs = 5000;
 
@@ -53,7 +59,7 @@ export async function readNodes(request: NodeRequest, last: StoredNodes | undefi
   if (prefix === undefined) return { nodes };
   const byName = members.map(async ({ id, name }) => {
     const cached = last?.nodes.get(id);
-    for (const nodeName of new Set([cached?.name ?? [], nodeNamesOf(name)].flat())) {
+    for (const nodeName of new Set([cached?.name ?? [], guessNodeNames(name)].flat())) {
       const node = await readNode(request, prefix, nodeName, cached?.name === nodeName ? cached : undefined);
       if (node === undefined) continue;
       nodes.set(id, node);
@@ -65,19 +71,20 @@ export async function readNodes(request: NodeRequest, last: StoredNodes | undefi
   if (unmatched.length === 0) return { prefix, nodes, search: last?.search?.next ? undefined : last?.search };
   const count = found?.count ?? (await countNodes(read, prefix));
   if (count === 0) return { nodes };
-  const hosts = unmatched.flatMap((member) => ownHostsOf(member, members));
-  const search = hosts.length === 0 ? undefined : await searchOn(read, { prefix, count, hosts }, last?.search, now);
+  const hosts = unmatched.flatMap((member) => listUniqueHosts(member, members));
+  const search =
+    hosts.length === 0 ? undefined : await advanceAddressSearch(read, { prefix, count, hosts }, last?.search, now);
   const byAddress = unmatched.map(async (member) => {
-    const { name, why } = nodeAt(ownHostsOf(member, members), search);
+    const { name, reason } = findNodeByAddress(listUniqueHosts(member, members), search);
     const node = name === undefined ? undefined : await readNode(request, prefix, name, undefined);
-    nodes.set(member.id, node ?? { problem: `no node has this member's name, and ${why}` });
+    nodes.set(member.id, node ?? { problem: `no node has this member's name, and ${reason}` });
   });
   await Promise.all(byAddress);
   return { prefix, nodes, search };
 }
 
 const countNodes = async (read: ReadValues, prefix: string): Promise<number> =>
-  (await read({ ...allNodes(prefix), limit: 1, want: 'count' })).count;
+  (await read({ ...toNodeRange(prefix), limit: 1, want: 'count' })).count;
 
 async function findPrefix(read: ReadValues): Promise<{ prefix: string; count: number } | undefined> {
   let denial: unknown;
@@ -87,7 +94,7 @@ async function findPrefix(read: ReadValues): Promise<{ prefix: string; count: nu
       if (count > 0) return { prefix, count };
     } catch (error) {
       // A user can have permission for only one of the prefixes.
-      if (!isDenied(error) || wantsToken(error)) throw error;
+      if (!isDenied(error) || needsNewToken(error)) throw error;
       denial = error;
     }
   }
@@ -101,42 +108,46 @@ async function readNode(
   name: string,
   cached: StoredNode | undefined,
 ): Promise<StoredNode | undefined> {
-  const node = await readKey(request, nodeKey(prefix, name), cached, decodeNode);
+  const node = await readKey(request, toNodeKey(prefix, name), cached, decodeNode);
   return (
-    node && { ...node, name, lease: node.state && (await readLease(request, leaseKey(prefix, name), cached?.lease)) }
+    node && {
+      ...node,
+      name,
+      lease: node.state && (await readLease(request, toNodeLeaseKey(prefix, name), cached?.lease)),
+    }
   );
 }
 
 function decodeNode(value: Uint8Array): StoredNode {
-  const state = nodeStateOf(value);
+  const state = parseNodeState(value);
   if (state !== undefined) return { state };
-  const isEncrypted = envelopeOf(value).encoding === 'encrypted';
+  const isEncrypted = readObjectEnvelope(value).encoding === 'encrypted';
   const problem = isEncrypted ? 'its node is encrypted in etcd' : 'its node is stored in an unknown format';
   return { isEncrypted, problem };
 }
 
 async function readLease(request: NodeRequest, key: Uint8Array, cached: StoredLease | undefined): Promise<StoredLease> {
-  const { now, whole } = request;
-  if (cached !== undefined && now < cached.dueAt && !whole) return cached;
+  const { now, isFull } = request;
+  if (cached !== undefined && now < cached.dueAt && !isFull) return cached;
   try {
     const lease = await readKey<Omit<StoredLease, 'dueAt'>>(request, key, cached, (value) => ({
-      renewedAt: renewalOf(value),
+      renewedAt: parseLeaseRenewal(value),
     }));
     return { ...lease, dueAt: now + leaseEveryMs };
   } catch (error) {
     if (!isDenied(error)) throw error;
-    return { dueAt: now + afterRefusalMs };
+    return { dueAt: now + deniedBackoffMs };
   }
 }
 
 /** Returns `cached` if the key is unchanged, and undefined if it does not exist. */
 async function readKey<T extends Pick<StoredNode, 'revision'>>(
-  { read, whole }: NodeRequest,
+  { read, isFull }: NodeRequest,
   key: Uint8Array,
   cached: T | undefined,
   decode: (value: Uint8Array) => T,
 ): Promise<T | undefined> {
-  const minModRevision = whole || cached?.revision === undefined ? undefined : cached.revision + 1n;
+  const minModRevision = isFull || cached?.revision === undefined ? undefined : cached.revision + 1n;
   const { count, kvs } = await read({ key, limit: 1, minModRevision });
   const [changed] = kvs;
   if (changed !== undefined) return { ...decode(changed.value), revision: changed.modRevision };

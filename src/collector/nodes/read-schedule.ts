@@ -1,24 +1,24 @@
 import { isDeepStrictEqual } from 'node:util';
 import { seesLeader } from '../../model/sample/access.ts';
-import { furthestStatus } from '../../model/sample/furthest-status.ts';
+import { findHighestStatus } from '../../model/sample/raft-status.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { type NodeState, nodeStateOf, renewalOf } from '../etcd-files/node-objects.ts';
-import type { Write } from '../wire/write.ts';
-import type { LogListener } from '../write-log/write-counter.ts';
-import { leaseNamespace, nameInKey } from './node-keys.ts';
-import type { LastRead } from './node-reads.ts';
+import { type NodeState, parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
+import type { KeyWrite } from '../transport/key-write.ts';
+import type { WalListener } from '../wal/write-counter.ts';
+import { getKeyBasename, leaseNamespace } from './node-keys.ts';
+import type { LastNodeRead } from './node-reads.ts';
 
 /** Minimum time between reads. While one node is cordoned, a second cordon must be seen immediately. */
-const intervalMs = { cordoned: 900, usual: 2900, withoutNodes: 7900 };
+const intervalMs = { cordoned: 900, normal: 2900, withoutNodes: 7900 };
 
 /** Every sample reads for this long after a change, because a lost leader's last writes apply after the election. */
 const afterChangeMs = 2500;
 
 /** How long a sample waits for its read. The first sample can be the only one. */
-const waitMs = { first: 1500, urgent: 800, usual: 150 };
+const waitMs = { first: 1500, urgent: 800, normal: 150 };
 
 /** See `NodeRequest` for `isFull`. */
-type DueRead = { readonly whole: boolean; readonly waitMs: number };
+type DueRead = { readonly isFull: boolean; readonly waitMs: number };
 
 /** Decides for which samples the nodes are read. */
 export function createReadSchedule() {
@@ -29,12 +29,17 @@ export function createReadSchedule() {
   let barrier = { mono: 0, index: 0 };
   let awaitsChange = false;
 
-  const isConfirmed = (last: LastRead | undefined): boolean =>
+  const isConfirmed = (last: LastNodeRead | undefined): boolean =>
     last !== undefined &&
     last.sample.mono >= barrier.mono &&
     (last.from.status?.appliedIndex ?? barrier.index) >= barrier.index;
 
-  const trackChanges = (sample: ClusterSample, wal: LogNews, last: LastRead | undefined, hasChanged: boolean) => {
+  const trackChanges = (
+    sample: ClusterSample,
+    wal: NodeWalActivity,
+    last: LastNodeRead | undefined,
+    hasChanged: boolean,
+  ) => {
     const { mono, writes } = sample;
     if (hasChanged) changedAt = mono;
     awaitsChange = wal.changed || (awaitsChange && !isConfirmed(last));
@@ -43,7 +48,7 @@ export function createReadSchedule() {
       barrier = { mono, index: writes?.index ?? 0 };
   };
 
-  const shouldRefresh = (sample: ClusterSample, last: LastRead, isFull: boolean, isForced: boolean): boolean => {
+  const shouldRefresh = (sample: ClusterSample, last: LastNodeRead, isFull: boolean, isForced: boolean): boolean => {
     const hasNodes = last.prefix !== undefined;
     if (isFull && hasNodes) return true;
     const isUnchanged = isConfirmed(last) || (!isFull && isStillEmpty(sample, last));
@@ -54,17 +59,22 @@ export function createReadSchedule() {
 
   return {
     /** Call once per sample. Returns undefined if no read is due. */
-    due: (sample: ClusterSample, wal: LogNews, last: LastRead | undefined, isForced: boolean): DueRead | undefined => {
+    planRead: (
+      sample: ClusterSample,
+      wal: NodeWalActivity,
+      last: LastNodeRead | undefined,
+      isForced: boolean,
+    ): DueRead | undefined => {
       const previous = fingerprint;
       fingerprint = fingerprintMembers(sample);
       const hasChanged = fingerprint !== previous;
       trackChanges(sample, wal, last, hasChanged);
-      if (last === undefined) return { whole: true, waitMs: previous === undefined ? waitMs.first : waitMs.usual };
+      if (last === undefined) return { isFull: true, waitMs: previous === undefined ? waitMs.first : waitMs.normal };
       const isFull = last.sample.mono < changedAt;
       const hasNodes = last.prefix !== undefined;
-      if (hasChanged && hasNodes) return { whole: isFull, waitMs: waitMs.urgent };
+      if (hasChanged && hasNodes) return { isFull, waitMs: waitMs.urgent };
       if (!wal.changed && !shouldRefresh(sample, last, isFull, isForced)) return undefined;
-      return { whole: isFull, waitMs: isForced && hasNodes ? waitMs.urgent : waitMs.usual };
+      return { isFull, waitMs: isForced && hasNodes ? waitMs.urgent : waitMs.normal };
     },
   };
 }
@@ -85,31 +95,31 @@ const fingerprintMembers = ({ members }: ClusterSample): string =>
 function isWalCaughtUp(sample: ClusterSample): boolean {
   const { index, memberId } = sample.writes ?? {};
   const member = sample.members.find(({ id }) => id === memberId);
-  const committed = furthestStatus(sample, 'raftIndex')?.raftIndex;
+  const committed = findHighestStatus(sample, 'raftIndex')?.raftIndex;
   if (index === undefined || committed === undefined) return false;
   return index >= committed && (member === undefined || seesLeader(member) === true);
 }
 
 /** Whether etcd had no nodes, and nothing has been written since. */
-function isStillEmpty(sample: ClusterSample, { from, nodes }: LastRead): boolean {
+function isStillEmpty(sample: ClusterSample, { from, nodes }: LastNodeRead): boolean {
   return (
     nodes.size === 0 &&
     from.status !== undefined &&
-    furthestStatus(sample, 'revision')?.revision === from.status.revision
+    findHighestStatus(sample, 'revision')?.revision === from.status.revision
   );
 }
 
-function pickIntervalMs({ nodes, search }: LastRead): number {
+function pickIntervalMs({ nodes, search }: LastNodeRead): number {
   const states = [...nodes.values()].flatMap(({ state }) => state ?? []);
-  if (search?.next !== undefined) return intervalMs.usual;
+  if (search?.next !== undefined) return intervalMs.normal;
   if (states.length === 0) return intervalMs.withoutNodes;
   // Some clusters keep all of these nodes cordoned permanently.
   const cordoned = states.filter((state) => state.cordoned).length;
-  return cordoned > 0 && cordoned < states.length ? intervalMs.cordoned : intervalMs.usual;
+  return cordoned > 0 && cordoned < states.length ? intervalMs.cordoned : intervalMs.normal;
 }
 
 /** Node writes seen in the WAL since the previous sample. */
-export type LogNews = {
+export type NodeWalActivity = {
   /** A member's node was written with a new state. The write may have failed. */
   changed: boolean;
   /** Any node was written. */
@@ -118,34 +128,34 @@ export type LogNews = {
 };
 
 /** Tracks WAL writes to the members' nodes and their leases. */
-export function createLoggedNodes() {
+export function createNodeWalTracker() {
   const renewals = new Map<string, number | undefined>();
 
   /** Returns a listener for one sample. `states` has every known or possible name of a member's node. */
-  const listen = (states: ReadonlyMap<string, NodeState | undefined>): LogListener & { news: LogNews } => {
+  const listen = (states: ReadonlyMap<string, NodeState | undefined>): WalListener & { activity: NodeWalActivity } => {
     const names = new Set(states.keys());
-    const activity: LogNews = { changed: false, written: false, missed: false };
+    const activity: NodeWalActivity = { changed: false, written: false, missed: false };
     for (const name of renewals.keys()) if (!names.has(name)) renewals.delete(name);
 
-    const onNode = (name: string, write: Write): void => {
+    const onNode = (name: string, write: KeyWrite): void => {
       activity.written = true;
       // An empty name is a range delete of all nodes.
       activity.changed ||= name === '';
       if (!names.has(name)) return;
-      const state = write.kind === 'put' ? nodeStateOf(write.value) : undefined;
+      const state = write.kind === 'put' ? parseNodeState(write.value) : undefined;
       activity.changed ||= !isDeepStrictEqual(state, states.get(name));
     };
 
-    const onLease = (name: string, write: Write): void => {
-      if (names.has(name)) renewals.set(name, write.kind === 'put' ? renewalOf(write.value) : undefined);
+    const onLease = (name: string, write: KeyWrite): void => {
+      if (names.has(name)) renewals.set(name, write.kind === 'put' ? parseLeaseRenewal(write.value) : undefined);
     };
 
     return {
-      news: activity,
+      activity,
       onWrite: (key, { kubernetes, resource, namespace }, write) => {
         if (!kubernetes) return;
-        if (resource === 'nodes') onNode(nameInKey(key), write);
-        else if (resource === 'leases' && namespace === leaseNamespace) onLease(nameInKey(key), write);
+        if (resource === 'nodes') onNode(getKeyBasename(key), write);
+        else if (resource === 'leases' && namespace === leaseNamespace) onLease(getKeyBasename(key), write);
       },
       onMissed: () => {
         activity.missed = true;
@@ -153,5 +163,5 @@ export function createLoggedNodes() {
     };
   };
 
-  return { listen, renewalOf: (name: string): number | undefined => renewals.get(name) };
+  return { listen, getRenewalTime: (name: string): number | undefined => renewals.get(name) };
 }

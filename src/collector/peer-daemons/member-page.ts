@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { isGapBetween } from '../../model/history/history.ts';
-import type { MetricSet, Shape } from '../../model/sample/metric-set.ts';
+import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import { withoutSecrets } from '../../text/clean.ts';
-import { shapeOfPage } from '../metrics/parse-metrics.ts';
-import { fromRecorded, recordedSample, seriesKey, toRecorded } from '../recording/recording-format.ts';
-import { EtcdError } from '../wire/etcd-error.ts';
+import { redactUrls } from '../../text/clean.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { internPageShape } from '../metrics/parse-metrics.ts';
+import { fromRecordedSample, sampleSchema, seriesKeySchema, toRecordedSample } from '../recording/recording-format.ts';
+import { EtcdError } from '../transport/etcd-error.ts';
 
 const format = 'etcdoc/member/v1';
 
@@ -21,7 +21,7 @@ export function openMemberPage(now: () => number = () => performance.now()) {
   let cachedBody: string | undefined;
   return {
     /** `localId` is undefined until the local member has been identified. */
-    take: (sample: ClusterSample, localId: string | undefined) => {
+    update: (sample: ClusterSample, localId: string | undefined) => {
       const local = toLocalSample(sample, localId);
       samples =
         local === undefined ? [] : [...samples.slice(-1).filter((before) => canComputeRates(before, local)), local];
@@ -31,7 +31,7 @@ export function openMemberPage(now: () => number = () => performance.now()) {
     text: () => {
       const last = samples.at(-1);
       if (last === undefined) return undefined;
-      cachedBody ??= withoutSecrets(JSON.stringify(toPageBody(samples)));
+      cachedBody ??= redactUrls(JSON.stringify(toPageBody(samples)));
       const mono = now();
       const head = JSON.stringify({ etcdoc: format, instance, mono, ageSeconds: (mono - last.mono) / 1000 });
       return `${head.slice(0, -1)},${cachedBody.slice(1)}\n`;
@@ -67,9 +67,9 @@ function canComputeRates(before: ClusterSample, after: ClusterSample): boolean {
 }
 
 function toPageBody(samples: readonly ClusterSample[]) {
-  const shapes = new Map<Shape, number>();
+  const shapes = new Map<PageShape, number>();
   const shapeId = ({ shape }: MetricSet): number => getOrCreate(shapes, shape, () => shapes.size);
-  const recorded = samples.map((sample) => toRecorded(sample, shapeId));
+  const recorded = samples.map((sample) => toRecordedSample(sample, shapeId));
   return { shapes: [...shapes.keys()].map(({ keys }) => keys), samples: recorded };
 }
 
@@ -87,16 +87,16 @@ export type ExpectedMember = {
   readonly clusterId: string;
   /** Host and port, for errors. */
   readonly host: string;
-  readonly shape?: Shape | undefined;
+  readonly shape?: PageShape | undefined;
 };
 
 const schema = z.object({
   etcdoc: z.literal(format),
   instance: z.string().min(1).max(100),
-  mono: recordedSample.shape.mono,
-  shapes: z.array(z.array(seriesKey).max(20_000)).max(2),
+  mono: sampleSchema.shape.mono,
+  shapes: z.array(z.array(seriesKeySchema).max(20_000)).max(2),
   samples: z
-    .array(recordedSample.extend({ members: recordedSample.shape.members.length(1) }))
+    .array(sampleSchema.extend({ members: sampleSchema.shape.members.length(1) }))
     .min(1)
     .max(2),
 });
@@ -105,18 +105,18 @@ const schema = z.object({
 export function readMemberPage(text: string, expected: ExpectedMember): MemberPageContent {
   const { host, memberId, clusterId } = expected;
   const page = parsePage(text, host);
-  const shapes = page.shapes.map((keys) => shapeOfPage(keys, expected.shape));
+  const shapes = page.shapes.map((keys) => internPageShape(keys, expected.shape));
   const toMetricSet = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes[id];
     if (shape?.keys.length !== values.length)
       throw new EtcdError('parse', `${formatBadPage(host)} (values without series)`);
     return { shape, values };
   };
-  const samples = page.samples.map((recorded) => fromRecorded(recorded, toMetricSet));
+  const samples = page.samples.map((recorded) => fromRecordedSample(recorded, toMetricSet));
   const entries = samples.flatMap(({ mono, intervalSeconds, clusterId: cluster, members: [member] }) =>
-    member === undefined ? [] : [{ mono, everySeconds: intervalSeconds, of: cluster, member }],
+    member === undefined ? [] : [{ mono, everySeconds: intervalSeconds, cluster, member }],
   );
-  for (const { of: cluster, member } of entries) {
+  for (const { cluster, member } of entries) {
     // A metrics-only daemon does not know the cluster ID. The 64-bit member ID is unique enough.
     if (cluster !== undefined && cluster !== clusterId) {
       throw new EtcdError('cluster-mismatch', `the etcdoc daemon at ${host} monitors another cluster (${cluster})`);

@@ -1,16 +1,15 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
-import { isLoopback } from '../../model/basics/loopback.ts';
 import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import { endsWithin } from '../../system/deadline.ts';
-import { type NamedFile, namedFile } from '../../system/named-file.ts';
-import { readDaemonToken } from '../../system/secret-file.ts';
+import { type CredentialFile, readDaemonToken, toCredentialFile } from '../../system/credential-file.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
-import type { Connection } from '../wire/connection.ts';
-import { EtcdError } from '../wire/etcd-error.ts';
-import type { ListedMember } from '../wire/grpc/etcd-client.ts';
-import { createPageReader } from '../wire/page-reader.ts';
-import { openTlsStore } from '../wire/tls-store.ts';
+import { isLoopback } from '../../util/address.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import type { Connection } from '../transport/connection.ts';
+import { EtcdError } from '../transport/etcd-error.ts';
+import type { ListedMember } from '../transport/grpc/etcd-client.ts';
+import { createHttpPageReader } from '../transport/page-reader.ts';
+import { openTlsStore } from '../transport/tls-store.ts';
 import { createPeerMetrics, type PeerMetrics } from './peer-metrics.ts';
 
 /** Access to the etcdoc daemons on the members' hosts. */
@@ -25,13 +24,13 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
   const tokenFile = connection.untrustedUser === undefined || ca !== undefined ? daemons.tokenFile : undefined;
   // Omits etcd's client certificate, which a daemon must not see.
   const tls = openTlsStore({ ca, caFrom, insecureSkipVerify: false });
-  const headers = () => ({ accept: 'application/json', ...readAuthHeader(namedFile(tokenFile, tokenFrom)) });
-  const pages = createPageReader({ tls, dialTimeoutMs, signal, what: 'member page', maxMiB: 4, headers });
+  const headers = () => ({ accept: 'application/json', ...readAuthHeader(toCredentialFile(tokenFile, tokenFrom)) });
+  const pages = createHttpPageReader({ tls, dialTimeoutMs, signal, label: 'member page', maxMiB: 4, headers });
   const scheme = ca === undefined ? 'http' : 'https';
   return {
     pages,
     /** Lists candidate URLs for the daemon on a member's host. `isReachable` refers to `endpoint`. */
-    urlsBeside: (member: ListedMember, endpoint: string | undefined, isReachable: boolean) => {
+    listUrls: (member: ListedMember, endpoint: string | undefined, isReachable: boolean) => {
       const polled = URL.parse(endpoint ?? '')?.hostname;
       const peers = member.peerUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
       // Loopback is the member's host only if the member has responded there.
@@ -48,7 +47,7 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
 }
 
 /** The token is read for each request, because it can be rotated on disk. */
-function readAuthHeader(file: NamedFile | undefined): Readonly<Record<string, string>> {
+function readAuthHeader(file: CredentialFile | undefined): Readonly<Record<string, string>> {
   if (file === undefined) return {};
   try {
     return { authorization: `Bearer ${readDaemonToken(file)}` };
@@ -67,7 +66,7 @@ type PeerState = {
   readonly daemon: PeerMetrics;
   host?: HostSample | undefined;
   /** Monotonic ms. */
-  againAt: number;
+  retryAt: number;
   /** How many more consecutive failures are treated as a daemon restart. */
   failuresLeft: number;
 };
@@ -78,35 +77,35 @@ const maxFailures = 12;
  * Adds host metrics from peer daemons to remote members that are scraped directly. Errors are ignored, because no
  * verdict depends on this data.
  */
-export function createPeerHosts({ pages, urlsBeside }: Pick<PeerDaemonAccess, 'pages' | 'urlsBeside'>) {
+export function createPeerHosts({ pages, listUrls }: Pick<PeerDaemonAccess, 'pages' | 'listUrls'>) {
   const peers = new Map<string, PeerState>();
-  const createPeer = (): PeerState => ({ daemon: createPeerMetrics(pages), againAt: 0, failuresLeft: 0 });
+  const createPeer = (): PeerState => ({ daemon: createPeerMetrics(pages), retryAt: 0, failuresLeft: 0 });
 
   /** Only returns a host on which the member itself has just responded. */
   const findUrl = (member: MemberSample): string | undefined => {
     const { host, status, metrics, endpoint } = member;
     if (host !== undefined || status === undefined || metrics === undefined || metrics.relay) return undefined;
-    return isLoopback(URL.parse(endpoint)?.hostname ?? 'localhost') ? undefined : urlsBeside(member, endpoint, true)[0];
+    return isLoopback(URL.parse(endpoint)?.hostname ?? 'localhost') ? undefined : listUrls(member, endpoint, true)[0];
   };
 
   const fetchHost = async (member: MemberSample, clusterId: string) => {
     const url = findUrl(member);
     if (url === undefined) return;
     const peer = getOrCreate(peers, member.id, createPeer);
-    if (performance.now() < peer.againAt) return;
-    peer.againAt = Number.POSITIVE_INFINITY;
+    if (performance.now() < peer.retryAt) return;
+    peer.retryAt = Number.POSITIVE_INFINITY;
     peer.host = await peer.daemon
       .read(url, { memberId: member.id, clusterId }, timeoutMs)
-      .then(peer.daemon.hostWith, () => undefined);
+      .then(peer.daemon.getHost, () => undefined);
     peer.failuresLeft = peer.host ? maxFailures : peer.failuresLeft - 1;
-    peer.againAt = peer.host ? 0 : performance.now() + (peer.failuresLeft > 0 ? backoffMs.known : backoffMs.unknown);
+    peer.retryAt = peer.host ? 0 : performance.now() + (peer.failuresLeft > 0 ? backoffMs.known : backoffMs.unknown);
   };
 
   return async (sample: ClusterSample): Promise<ClusterSample> => {
     const { clusterId } = sample;
     for (const id of peers.keys()) if (!sample.members.some((member) => member.id === id)) peers.delete(id);
     if (clusterId === undefined || !sample.members.some(findUrl)) return sample;
-    await endsWithin(Promise.all(sample.members.map((member) => fetchHost(member, clusterId))), waitMs);
+    await waitAtMost(Promise.all(sample.members.map((member) => fetchHost(member, clusterId))), waitMs);
     const members = sample.members.map((member) => {
       const host = findUrl(member) && peers.get(member.id)?.host;
       return host ? { ...member, host } : member;

@@ -1,9 +1,9 @@
-import { formatDuration } from '../../model/basics/format.ts';
 import type { HostSample } from '../../model/sample/host-sample.ts';
-import type { Shape } from '../../model/sample/metric-set.ts';
+import type { PageShape } from '../../model/sample/metric-set.ts';
 import type { MetricsSample } from '../../model/sample/sample.ts';
-import { EtcdError } from '../wire/etcd-error.ts';
-import type { FetchedPage, PageReader } from '../wire/page-reader.ts';
+import { formatDuration } from '../../util/format.ts';
+import { EtcdError } from '../transport/etcd-error.ts';
+import type { FetchedPage, HttpPageReader } from '../transport/page-reader.ts';
 import type { MemberPageContent } from './member-page.ts';
 
 /** Reads a member's metrics from the daemon on its host, as a fallback for the member's own page. */
@@ -28,9 +28,9 @@ type LastResponse = {
   readonly dueAt: number;
 };
 
-export function createPeerMetrics(pages: PageReader) {
+export function createPeerMetrics(pages: HttpPageReader) {
   let last: LastResponse | undefined;
-  let shape: Shape | undefined;
+  let shape: PageShape | undefined;
   let clocks = { wall: Date.now(), mono: performance.now() };
   const hosts = new WeakMap<MetricsSample, HostSample>();
 
@@ -78,7 +78,7 @@ export function createPeerMetrics(pages: PageReader) {
       return now.mono < last.dueAt ? last.returned : fetchSample(url, ids, deadlineMs);
     },
     /** Returns the host metrics that came with a sample from `read`. */
-    hostWith: (sample: MetricsSample): HostSample | undefined => hosts.get(sample),
+    getHost: (sample: MetricsSample): HostSample | undefined => hosts.get(sample),
   };
 }
 

@@ -1,18 +1,23 @@
-import { refusesStatus } from '../../model/sample/access.ts';
-import { type ClusterWeight, isLikelier, neverWritten, takesPlaceOf } from '../../model/sample/meant-cluster.ts';
+import { isStatusDenied } from '../../model/sample/access.ts';
+import {
+  type ClusterWeight,
+  isLikelier,
+  isNeverWritten,
+  shouldSwitchCluster,
+} from '../../model/sample/intended-cluster.ts';
 import {
   type EndpointSample,
   type MemberSample,
-  mostMembers,
+  maxPolledMembers,
   type OtherCluster,
-  type UnaskedMember,
+  type UnpolledMember,
 } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
-import { endpointKey } from '../wire/endpoint.ts';
-import { sampleError } from '../wire/etcd-error.ts';
-import type { ListedMember } from '../wire/grpc/etcd-client.ts';
-import type { Answerer } from '../wire/grpc/sender.ts';
-import { memberAddressesOf } from '../wire/member-addresses.ts';
+import { toEndpointKey } from '../transport/endpoint.ts';
+import { toSampleError } from '../transport/etcd-error.ts';
+import type { ListedMember } from '../transport/grpc/etcd-client.ts';
+import type { Responder } from '../transport/grpc/responses.ts';
+import { listMemberAddresses } from '../transport/member-addresses.ts';
 
 export type KnownCluster = ReturnType<typeof createKnownCluster>;
 
@@ -22,7 +27,7 @@ export type KnownCluster = ReturnType<typeof createKnownCluster>;
  */
 export function createKnownCluster(configured: readonly string[], expand: boolean) {
   /** The last member that responded at each endpoint. */
-  const responders = new Map<string, Answerer>();
+  const responders = new Map<string, Responder>();
   const failures = new Map<string, EndpointSample>();
   /** The member list of each cluster that has responded, by cluster ID. */
   const lists = new Map<string, readonly ListedMember[]>();
@@ -30,13 +35,13 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   let clusterId: string | undefined;
 
   const listed = () => (clusterId === undefined ? undefined : lists.get(clusterId)) ?? [];
-  const members = () => listed().slice(0, mostMembers);
+  const members = () => listed().slice(0, maxPolledMembers);
   const ids = () => new Set(members().map(({ id }) => id));
-  const getClusterId = (endpoint: string) => responders.get(endpointKey(endpoint))?.clusterId;
+  const getClusterId = (endpoint: string) => responders.get(toEndpointKey(endpoint))?.clusterId;
   const isOtherCluster = (endpoint: string) =>
     clusterId !== undefined && ![clusterId, undefined].includes(getClusterId(endpoint));
   const findOwner = (endpoint: string): string | undefined => {
-    const key = endpointKey(endpoint);
+    const key = toEndpointKey(endpoint);
     const responder = responders.get(key);
     if (responder !== undefined && responder.clusterId === clusterId)
       return ids().has(responder.memberId) ? responder.memberId : undefined;
@@ -51,7 +56,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     revision: revisions.get(id),
   });
   const describeOtherCluster = (endpoint: string): OtherCluster | undefined => {
-    const responder = responders.get(endpointKey(endpoint));
+    const responder = responders.get(toEndpointKey(endpoint));
     if (responder === undefined) return undefined;
     const { clusterId: id, memberId } = responder;
     const member = lists.get(id)?.find((entry) => entry.id === memberId);
@@ -62,53 +67,54 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     clusterId: () => clusterId,
     members: () => members().filter(isPolled),
     /** The members that are not polled without `expand`. They still count for quorum. */
-    unasked: (): UnaskedMember[] =>
+    listUnpolled: (): UnpolledMember[] =>
       members().flatMap((member) =>
         isPolled(member) ? [] : { id: member.id, name: member.name, learner: member.learner },
       ),
     addresses: (member: ListedMember) => {
       const inCluster = [...responders].filter(([, responder]) => responder.clusterId === clusterId);
       const owners = new Map(inCluster.map(([key, { memberId }]) => [key, memberId]));
-      return memberAddressesOf(member, { given: configured, owners, ids: ids() });
+      return listMemberAddresses(member, { endpoints: configured, owners, ids: ids() });
     },
-    hasAnswer: () => responders.size > 0,
-    isListed: (id: string) => lists.has(id),
-    learnList: (from: string, list: readonly ListedMember[]) => {
+    hasResponse: () => responders.size > 0,
+    hasMemberList: (id: string) => lists.has(id),
+    recordMemberList: (from: string, list: readonly ListedMember[]) => {
       lists.set(from, list);
     },
-    learnAnswer: (endpoint: string, from: Answerer, revision?: bigint) => {
-      responders.set(endpointKey(endpoint), from);
-      failures.delete(endpointKey(endpoint));
+    recordResponse: (endpoint: string, from: Responder, revision?: bigint) => {
+      responders.set(toEndpointKey(endpoint), from);
+      failures.delete(toEndpointKey(endpoint));
       if (revision !== undefined) revisions.set(from.clusterId, revision);
     },
-    learnFailure: (endpoint: string, error: unknown) => {
-      failures.set(endpointKey(endpoint), { endpoint, error: sampleError(error) });
+    recordFailure: (endpoint: string, error: unknown) => {
+      failures.set(toEndpointKey(endpoint), { endpoint, error: toSampleError(error) });
       // A member of this cluster stays the owner of its endpoint while it is down.
-      if (isOtherCluster(endpoint)) responders.delete(endpointKey(endpoint));
+      if (isOtherCluster(endpoint)) responders.delete(toEndpointKey(endpoint));
     },
     /**
      * Selects the likeliest cluster among the configured endpoints, regardless of their order. After that, only a
      * clearly better candidate replaces it.
      */
-    decide: () => {
-      const isBetter = clusterId === undefined ? isLikelier : takesPlaceOf;
+    selectCluster: () => {
+      const isBetter = clusterId === undefined ? isLikelier : shouldSwitchCluster;
       for (const id of new Set(configured.map(getClusterId)))
         if (id !== undefined && lists.has(id) && (clusterId === undefined || isBetter(weigh(id), weigh(clusterId))))
           clusterId = id;
     },
-    areSeveral: () => new Set(configured.flatMap((endpoint) => getClusterId(endpoint) ?? [])).size > 1,
+    hasMultipleClusters: () => new Set(configured.flatMap((endpoint) => getClusterId(endpoint) ?? [])).size > 1,
     /** Whether a configured endpoint has neither responded nor failed yet, and is in no member list. */
-    isAnyUnknown: () => {
+    hasPendingEndpoint: () => {
       const allMembers = [...lists.values()].flat();
       const isPending = (key: string) => !responders.has(key) && !failures.has(key);
       return configured
-        .map(endpointKey)
+        .map(toEndpointKey)
         .some((key) => isPending(key) && !allMembers.some((member) => advertises(member, key)));
     },
     /** The configured endpoints whose member is unknown or in another cluster. */
-    withoutOwner: () => configured.filter((endpoint) => isOtherCluster(endpoint) || findOwner(endpoint) === undefined),
+    listUnidentified: () =>
+      configured.filter((endpoint) => isOtherCluster(endpoint) || findOwner(endpoint) === undefined),
     /** The configured endpoints that belong to no member of this cluster, each with the reason. */
-    unassigned: () =>
+    listUnassigned: () =>
       configured.flatMap((endpoint): EndpointSample[] => {
         if (isOtherCluster(endpoint)) {
           const text = `${endpoint} belongs to another cluster (${getClusterId(endpoint)}, this one is ${clusterId})`;
@@ -121,26 +127,26 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
           ];
         }
         if (findOwner(endpoint) !== undefined) return [];
-        const failure = failures.get(endpointKey(endpoint));
+        const failure = failures.get(toEndpointKey(endpoint));
         if (failure !== undefined || clusterId === undefined) return [failure ?? []].flat();
-        const id = responders.get(endpointKey(endpoint))?.memberId;
+        const id = responders.get(toEndpointKey(endpoint))?.memberId;
         if (id === undefined) return [{ endpoint, error: { kind: 'timeout', text: 'has not responded yet' } }];
         return [{ endpoint, error: { kind: 'other', text: `responded as ${id}, which is not in the member list` } }];
       }),
     problem: () =>
-      listed().length > mostMembers
-        ? `the member list has ${listed().length} members: only the first ${mostMembers} are monitored`
+      listed().length > maxPolledMembers
+        ? `the member list has ${listed().length} members: only the first ${maxPolledMembers} are monitored`
         : undefined,
     /**
      * Whether all members are unreachable and another cluster responds in their place. An empty cluster must have
      * replaced every member, because one wiped member says nothing about the others.
      */
-    isGone: (polled: readonly MemberSample[]) => {
+    isReplaced: (polled: readonly MemberSample[]) => {
       const replaced = polled.filter(({ statusError }) => statusError?.kind === 'cluster-mismatch');
       const isEmpty = ({ endpoint }: MemberSample) =>
-        neverWritten({ revision: revisions.get(getClusterId(endpoint) ?? '') });
+        isNeverWritten({ revision: revisions.get(getClusterId(endpoint) ?? '') });
       return (
-        polled.every((member) => member.status === undefined && !refusesStatus(member)) &&
+        polled.every((member) => member.status === undefined && !isStatusDenied(member)) &&
         (replaced.length === polled.length ? replaced.length > 0 : replaced.some((member) => !isEmpty(member)))
       );
     },
@@ -154,4 +160,4 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
 }
 
 const advertises = ({ clientUrls }: ListedMember, key: string): boolean =>
-  clientUrls.some((url) => endpointKey(url) === key);
+  clientUrls.some((url) => toEndpointKey(url) === key);

@@ -1,9 +1,9 @@
-import { endsWithin, hasTime, timeLeft } from '../../system/deadline.ts';
+import { getRemainingMs, hasTimeLeft, waitAtMost } from '../../system/deadline.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
-import { againWhenClosed } from '../wire/another-try.ts';
-import { endpointKey } from '../wire/endpoint.ts';
-import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
-import { isLearnerRefusal } from '../wire/grpc/rpc-error-text.ts';
+import { toEndpointKey } from '../transport/endpoint.ts';
+import { retryOnReset } from '../transport/etcd-error.ts';
+import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
+import { isLearnerRefusal } from '../transport/grpc/rpc-errors.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
 /** Responses are recorded in `cluster`. The deadline is in monotonic ms. */
@@ -28,26 +28,26 @@ export async function findCluster(endpoints: readonly string[], query: Query, pe
   const allDone = Promise.all(requests);
   const first = waitForFirstResponse(requests);
   // A frozen member uses up the deadline, so the peers are queried before it has timed out.
-  if (peers !== undefined) await endsWithin(first, graceMs);
-  const fromPeers = peers === undefined || cluster.hasAnswer() ? undefined : queryPeers(peers, query);
+  if (peers !== undefined) await waitAtMost(first, graceMs);
+  const fromPeers = peers === undefined || cluster.hasResponse() ? undefined : queryPeers(peers, query);
   await first;
-  const fallback = cluster.hasAnswer() ? undefined : await fromPeers;
+  const fallback = cluster.hasResponse() ? undefined : await fromPeers;
   if (fallback !== undefined) {
-    cluster.learnList(fallback.local.clusterId, fallback.members);
-    for (const endpoint of endpoints) cluster.learnAnswer(endpoint, fallback.local);
+    cluster.recordMemberList(fallback.local.clusterId, fallback.members);
+    for (const endpoint of endpoints) cluster.recordResponse(endpoint, fallback.local);
   }
-  await endsWithin(allDone, graceMs);
-  if (cluster.isAnyUnknown()) await endsWithin(allDone, longGraceMs);
-  if (cluster.areSeveral())
-    await endsWithin(Promise.all(endpoints.map((endpoint) => fetchRevision(endpoint, query))), graceMs);
-  cluster.decide();
+  await waitAtMost(allDone, graceMs);
+  if (cluster.hasPendingEndpoint()) await waitAtMost(allDone, longGraceMs);
+  if (cluster.hasMultipleClusters())
+    await waitAtMost(Promise.all(endpoints.map((endpoint) => fetchRevision(endpoint, query))), graceMs);
+  cluster.selectCluster();
 }
 
 /** Returns the first member list with the local member. An old address can belong to another cluster by now. */
 function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, deadlineAt }: Query) {
-  const isLocal = (url: string) => endpointKey(url) === endpointKey(localPeerUrl);
+  const isLocal = (url: string) => toEndpointKey(url) === toEndpointKey(localPeerUrl);
   const lists = endpoints.map(async (endpoint) => {
-    const { from, members } = await client(endpoint).memberList(timeLeft(deadlineAt));
+    const { from, members } = await client(endpoint).memberList(getRemainingMs(deadlineAt));
     const local = members.find(({ peerUrls }) => peerUrls.some(isLocal));
     if (local === undefined) throw new Error('the member list does not contain the local member');
     return { members, local: { ...from, memberId: local.id } };
@@ -59,18 +59,19 @@ function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, dead
 export async function identifyEndpoints(endpoints: readonly string[], query: Query): Promise<void> {
   await Promise.all(
     endpoints.map(async (endpoint) => {
-      if ((await identify(endpoint, query)) && query.cluster.areSeveral()) await fetchRevision(endpoint, query);
+      if ((await identify(endpoint, query)) && query.cluster.hasMultipleClusters())
+        await fetchRevision(endpoint, query);
     }),
   );
 }
 
 /** Takes the member list from the first of `sources` that responds for this cluster. */
-export async function refreshList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Query): Promise<void> {
+export async function refreshMemberList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Query): Promise<void> {
   for (const source of sources) {
-    if (!hasTime(deadlineAt)) return;
+    if (!hasTimeLeft(deadlineAt)) return;
     try {
-      const { from, members } = await source.memberList(timeLeft(deadlineAt));
-      cluster.learnList(from.clusterId, members);
+      const { from, members } = await source.memberList(getRemainingMs(deadlineAt));
+      cluster.recordMemberList(from.clusterId, members);
       if (from.clusterId === cluster.clusterId()) return;
     } catch {
       // Try the next source. If none responds, the old list stays.
@@ -82,14 +83,14 @@ export async function refreshList(sources: readonly EtcdClient[], { cluster, dea
 async function identify(endpoint: string, query: Query): Promise<boolean> {
   const { client, cluster, deadlineAt } = query;
   try {
-    const { from, members } = await againWhenClosed(() => client(endpoint).memberList(timeLeft(deadlineAt)));
+    const { from, members } = await retryOnReset(() => client(endpoint).memberList(getRemainingMs(deadlineAt)));
     // The selected cluster's list comes only from polled members, because a removed member can serve an old one.
-    if (from.clusterId !== cluster.clusterId()) cluster.learnList(from.clusterId, members);
-    cluster.learnAnswer(endpoint, from);
+    if (from.clusterId !== cluster.clusterId()) cluster.recordMemberList(from.clusterId, members);
+    cluster.recordResponse(endpoint, from);
     return true;
   } catch (error) {
     if (isLearnerRefusal(error) && (await identifyLearner(endpoint, query))) return true;
-    cluster.learnFailure(endpoint, error);
+    cluster.recordFailure(endpoint, error);
     return false;
   }
 }
@@ -97,10 +98,10 @@ async function identify(endpoint: string, query: Query): Promise<boolean> {
 /** A learner serves only Status, so it is the only known member until a voter returns a list. */
 async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }: Query): Promise<boolean> {
   try {
-    const { from } = await client(endpoint).status(timeLeft(deadlineAt));
+    const { from } = await client(endpoint).status(getRemainingMs(deadlineAt));
     const learner = { id: from.memberId, name: '', peerUrls: [], clientUrls: [endpoint], learner: true };
-    if (!cluster.isListed(from.clusterId)) cluster.learnList(from.clusterId, [learner]);
-    cluster.learnAnswer(endpoint, from);
+    if (!cluster.hasMemberList(from.clusterId)) cluster.recordMemberList(from.clusterId, [learner]);
+    cluster.recordResponse(endpoint, from);
     return true;
   } catch {
     return false;
@@ -110,8 +111,8 @@ async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }
 /** On failure, the revision stays unknown. */
 async function fetchRevision(endpoint: string, { client, cluster, deadlineAt }: Query): Promise<void> {
   try {
-    const { from, status } = await client(endpoint).status(timeLeft(deadlineAt));
-    cluster.learnAnswer(endpoint, from, status.revision);
+    const { from, status } = await client(endpoint).status(getRemainingMs(deadlineAt));
+    cluster.recordResponse(endpoint, from, status.revision);
   } catch {}
 }
 

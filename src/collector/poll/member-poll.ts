@@ -1,16 +1,16 @@
-import { isLoopback } from '../../model/basics/loopback.ts';
 import type { MemberSample, SampleError, StatusSample } from '../../model/sample/sample.ts';
-import { hasTime, timeLeft } from '../../system/deadline.ts';
+import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
+import { isLoopback } from '../../util/address.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerDaemonAccess } from '../peer-daemons/peer-daemons.ts';
 import { createPeerMetrics } from '../peer-daemons/peer-metrics.ts';
-import { EtcdError, sampleError } from '../wire/etcd-error.ts';
-import type { EtcdClient, ListedMember } from '../wire/grpc/etcd-client.ts';
-import { isDenied } from '../wire/grpc/rpc-error-text.ts';
-import type { Answerer } from '../wire/grpc/sender.ts';
-import { hostsOf } from '../wire/member-addresses.ts';
-import { type GivenMetrics, usualPagesAt } from './given-metrics.ts';
+import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
+import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
+import type { Responder } from '../transport/grpc/responses.ts';
+import { isDenied } from '../transport/grpc/rpc-errors.ts';
+import { collectMemberHosts } from '../transport/member-addresses.ts';
 import { createMetricsSource } from './metrics-source.ts';
+import { listDefaultMetricsUrls, type MetricsUrls } from './metrics-urls.ts';
 
 type PollRequest = {
   readonly member: ListedMember;
@@ -28,15 +28,15 @@ type MemberPollContext = {
   readonly scraper: Scraper | undefined;
   /** See `createMetricsSource`. */
   readonly metricsPauseMs?: number | undefined;
-  readonly givenMetrics: GivenMetrics;
+  readonly metricsUrls: MetricsUrls;
   readonly peerDaemons?: PeerDaemonAccess | undefined;
   /** Called with the member that responded at an endpoint, even if another one was expected. */
-  readonly learnAnswer: (endpoint: string, from: Answerer, revision?: bigint) => void;
+  readonly recordResponse: (endpoint: string, from: Responder, revision?: bigint) => void;
 };
 
 /** Polls one member, and remembers which endpoint works. */
 export function createMemberPoll(context: MemberPollContext) {
-  const { client, scraper, givenMetrics, peerDaemons, learnAnswer } = context;
+  const { client, scraper, metricsUrls, peerDaemons, recordResponse } = context;
   const daemon = peerDaemons && createPeerMetrics(peerDaemons.pages);
   const source = scraper && createMetricsSource(scraper, daemon, context.metricsPauseMs);
   /** The endpoint that worked last. It is kept until `maxFailures` polls in a row have failed. */
@@ -48,21 +48,21 @@ export function createMemberPoll(context: MemberPollContext) {
     const { deadlineAt } = request;
     const etcd = client(endpoint);
     try {
-      const { from, status } = await etcd.status(timeLeft(deadlineAt));
+      const { from, status } = await etcd.status(getRemainingMs(deadlineAt));
       expectMember(endpoint, from, request, status.revision);
       return status;
     } catch (error) {
       // A server that denies Status can still identify itself through MemberList.
-      if (isDenied(error) && hasTime(deadlineAt)) {
-        const list = await etcd.memberList(timeLeft(deadlineAt)).catch(() => undefined);
+      if (isDenied(error) && hasTimeLeft(deadlineAt)) {
+        const list = await etcd.memberList(getRemainingMs(deadlineAt)).catch(() => undefined);
         if (list !== undefined) expectMember(endpoint, list.from, request);
       }
       throw error;
     }
   };
 
-  const expectMember = (endpoint: string, from: Answerer, { member, clusterId }: PollRequest, revision?: bigint) => {
-    learnAnswer(endpoint, from, revision);
+  const expectMember = (endpoint: string, from: Responder, { member, clusterId }: PollRequest, revision?: bigint) => {
+    recordResponse(endpoint, from, revision);
     if (from.clusterId !== clusterId) {
       throw new EtcdError('cluster-mismatch', `${endpoint} belongs to another cluster (${from.clusterId})`);
     }
@@ -84,13 +84,13 @@ export function createMemberPoll(context: MemberPollContext) {
         markReachable(endpoint);
         return { status };
       } catch (error) {
-        const thrown = sampleError(error);
+        const thrown = toSampleError(error);
         if (isDenied(error)) {
           markReachable(endpoint);
           return { statusError: thrown };
         }
         failure = pickError(failure, thrown);
-        if (!failoverErrors.has(thrown.kind) || !hasTime(request.deadlineAt)) break;
+        if (!failoverErrors.has(thrown.kind) || !hasTimeLeft(request.deadlineAt)) break;
       }
     }
     activeEndpoint = undefined;
@@ -101,7 +101,7 @@ export function createMemberPoll(context: MemberPollContext) {
 
   return {
     /** Undefined while the member is unreachable. */
-    answeringAt: () => activeEndpoint,
+    activeEndpoint: () => activeEndpoint,
     poll: async (request: PollRequest): Promise<MemberSample> => {
       const { member, clusterId, addresses, deadlineAt } = request;
       const identity = { id: member.id, name: member.name, peerUrls: member.peerUrls, clientUrls: member.clientUrls };
@@ -112,22 +112,23 @@ export function createMemberPoll(context: MemberPollContext) {
       const pendingStatus = pollStatus(request);
       const directUrls = () => {
         const best = preferred ?? addresses[0];
-        const derived = best === undefined ? [] : [...usualPagesAt(best)];
+        const derived = best === undefined ? [] : [...listDefaultMetricsUrls(best)];
         // A local member can serve metrics on loopback even if its API responded at another address.
         const local = addresses.map((url) => new URL(url).hostname).filter(isLoopback);
         derived.push(...local.map((name) => `http://${name}:2381/metrics`));
-        const hosts = hostsOf(member, addresses);
-        return [...new Set([...givenMetrics.urlsOf(member.id, hosts), ...derived, ...givenMetrics.unreadOn(hosts)])];
+        const hosts = collectMemberHosts(member, addresses);
+        return [
+          ...new Set([...metricsUrls.listForMember(member.id, hosts), ...derived, ...metricsUrls.listUnread(hosts)]),
+        ];
       };
-      const daemonUrls = () =>
-        peerDaemons?.urlsBeside(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
+      const daemonUrls = () => peerDaemons?.listUrls(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
       const isUp = pendingStatus.then((result) => 'status' in result || result.statusError.kind === 'auth');
       const metricsRequest = {
         id: member.id,
         clusterId,
-        ownUrls: directUrls,
+        directUrls,
         daemonUrls,
-        memberAnswers: isUp,
+        isUp,
         deadlineAt,
       };
       const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
@@ -138,7 +139,7 @@ export function createMemberPoll(context: MemberPollContext) {
       const isOtherCluster =
         scraped !== undefined && 'statusError' in result && result.statusError.kind === 'cluster-mismatch';
       const metrics = isOtherCluster ? { metricsError: result.statusError } : scraped;
-      const host = !isOtherCluster && scraped?.metrics && daemon?.hostWith(scraped.metrics);
+      const host = !isOtherCluster && scraped?.metrics && daemon?.getHost(scraped.metrics);
       return { ...identity, endpoint, learner, ...result, ...metrics, ...(host && { host }), servingCertNotAfter };
     },
   };

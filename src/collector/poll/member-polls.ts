@@ -1,26 +1,25 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
-import { endsWithin, timeLeft } from '../../system/deadline.ts';
+import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerDaemonAccess } from '../peer-daemons/peer-daemons.ts';
-import { endpointKey } from '../wire/endpoint.ts';
-import type { ClientContext } from '../wire/grpc/caller.ts';
-import { createEtcdClient, type EtcdClient, type ListedMember } from '../wire/grpc/etcd-client.ts';
-import type { GivenMetrics } from './given-metrics.ts';
+import { toEndpointKey } from '../transport/endpoint.ts';
+import type { ClientContext } from '../transport/grpc/caller.ts';
+import { createEtcdClient, type EtcdClient, type ListedMember } from '../transport/grpc/etcd-client.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { createMemberPoll, type MemberPoll } from './member-poll.ts';
-import { createSharedAddresses } from './shared-addresses.ts';
-import { createSharedPages } from './shared-pages.ts';
+import type { MetricsUrls } from './metrics-urls.ts';
+import { createSharedAddresses, createSharedPages } from './shared-addresses.ts';
 
 type MemberPollsContext = {
   readonly cluster: KnownCluster;
-  readonly given: readonly string[];
+  readonly endpoints: readonly string[];
   readonly clientContext: ClientContext;
   /** If undefined, no metrics are read. */
   readonly scraper: Scraper | undefined;
   /** Creates a scraper with its own connections. */
   readonly openScraper: () => Scraper;
-  readonly givenMetrics: GivenMetrics;
+  readonly metricsUrls: MetricsUrls;
   readonly peerDaemons: PeerDaemonAccess | undefined;
 };
 
@@ -29,34 +28,34 @@ const sharedPauseMs = 5_000;
 
 /** Polls all members and owns their connections. */
 export function createMemberPolls(context: MemberPollsContext) {
-  const { cluster, given, clientContext, scraper, givenMetrics, peerDaemons } = context;
+  const { cluster, endpoints, clientContext, scraper, metricsUrls, peerDaemons } = context;
   const clients = new Map<string, EtcdClient>();
   const polls = new Map<string, MemberPoll>();
   /** The keys of the clients used for the current sample. */
   const used = new Set<string>();
-  const shared = createSharedAddresses(given, clientContext);
+  const shared = createSharedAddresses(endpoints, clientContext);
   const pages = createSharedPages(context.openScraper);
 
   const client = (endpoint: string): EtcdClient => {
-    const key = endpointKey(endpoint);
+    const key = toEndpointKey(endpoint);
     used.add(key);
     return getOrCreate(clients, key, () => createEtcdClient(endpoint, clientContext));
   };
 
   const openPoll = (id: string): MemberPoll => {
-    const pinned = shared.clientOf(id);
+    const pinned = shared.getPinned(id);
     return createMemberPoll({
       client: pinned === undefined ? client : () => pinned,
-      scraper: scraper && (pinned === undefined ? scraper : pages.scraperOf(id, pinned.endpoint, scraper)),
+      scraper: scraper && (pinned === undefined ? scraper : pages.createScraper(id, pinned.endpoint, scraper)),
       metricsPauseMs: pinned && sharedPauseMs,
-      givenMetrics,
+      metricsUrls,
       peerDaemons,
-      learnAnswer: cluster.learnAnswer,
+      recordResponse: cluster.recordResponse,
     });
   };
 
   const rounds = createPollRounds((member, deadlineAt) => {
-    const pinned = shared.clientOf(member.id);
+    const pinned = shared.getPinned(member.id);
     const addresses = pinned === undefined ? cluster.addresses(member) : [pinned.endpoint];
     const memberPoll = getOrCreate(polls, member.id, () => openPoll(member.id));
     return memberPoll.poll({ member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt });
@@ -70,7 +69,7 @@ export function createMemberPolls(context: MemberPollsContext) {
 
   const resetMember = (id: string) => {
     polls.delete(id);
-    rounds.beginAnew(id);
+    rounds.resetMember(id);
   };
 
   return {
@@ -78,28 +77,28 @@ export function createMemberPolls(context: MemberPollsContext) {
     poll,
     wasShared: shared.wasShared,
     /** Returns undefined while the member is unreachable. */
-    clientOf: (id: string): EtcdClient | undefined => {
-      const endpoint = polls.get(id)?.answeringAt();
-      return endpoint === undefined ? undefined : (shared.clientOf(id) ?? client(endpoint));
+    findClient: (id: string): EtcdClient | undefined => {
+      const endpoint = polls.get(id)?.activeEndpoint();
+      return endpoint === undefined ? undefined : (shared.getPinned(id) ?? client(endpoint));
     },
     /** Looks for unreachable members behind the configured addresses, and polls any that it finds again. */
     searchSharedAddresses: async (samples: Map<string, MemberSample>, timeoutMs: number): Promise<void> => {
       const polled = [...samples.values()];
-      for (const id of shared.releaseUseless(polled)) resetMember(id);
+      for (const id of shared.releaseUnneeded(polled)) resetMember(id);
       const found = await shared.search(polled, cluster.clusterId());
       for (const id of found) {
         resetMember(id);
         samples.delete(id);
       }
       const deadlineAt = performance.now() + timeoutMs;
-      if (found.length > 0) await poll({ deadlineAt, lateMembersAt: deadlineAt }, samples);
+      if (found.length > 0) await poll({ deadlineAt, shortDeadlineAt: deadlineAt }, samples);
     },
     /** Forgets members that are gone, and closes the clients that were not used for this sample. */
     closeUnused: (): void => {
       const ids = new Set(cluster.members().map(({ id }) => id));
       for (const id of polls.keys()) if (!ids.has(id)) polls.delete(id);
       for (const tracker of [rounds, shared, pages]) tracker.forget((id) => ids.has(id));
-      if (rounds.carriesOver()) return;
+      if (rounds.takeCarryOver()) return;
       for (const [key, etcd] of clients) {
         if (used.has(key)) continue;
         etcd.close();
@@ -117,7 +116,7 @@ export function createMemberPolls(context: MemberPollsContext) {
 }
 
 /** In monotonic ms. `shortDeadlineAt` applies to members that timed out in the last round. */
-export type RoundLimits = { readonly deadlineAt: number; readonly lateMembersAt: number };
+export type RoundLimits = { readonly deadlineAt: number; readonly shortDeadlineAt: number };
 
 /**
  * Polls all members in rounds. A round waits only briefly for a member that timed out last time, so that a dead member
@@ -148,27 +147,27 @@ export function createPollRounds(pollMember: (member: ListedMember, deadlineAt: 
   };
 
   return {
-    poll: async (members: readonly ListedMember[], { deadlineAt, lateMembersAt }: RoundLimits) => {
+    poll: async (members: readonly ListedMember[], { deadlineAt, shortDeadlineAt }: RoundLimits) => {
       const results = new Map<string, MemberSample>();
       const timedOutBefore = new Map(timedOut);
       const pending = members.map(async (member) => {
         results.set(member.id, await startPoll(member, deadlineAt));
       });
       await Promise.all(pending.filter((_, index) => !timedOutBefore.has(members[index]?.id ?? '')));
-      await endsWithin(Promise.all(pending), timeLeft(lateMembersAt));
+      await waitAtMost(Promise.all(pending), getRemainingMs(shortDeadlineAt));
       return members.flatMap((member) => {
         const sample = results.get(member.id) ?? reuseFailure(timedOutBefore.get(member.id), member);
         return sample === undefined ? [] : [sample];
       });
     },
     /** Whether a round has reused a poll of an earlier round since the last call. */
-    carriesOver: () => {
+    takeCarryOver: () => {
       const wasCarried = carried;
       carried = false;
       return wasCarried;
     },
     /** Makes the next round start a new poll of this member and wait for it. */
-    beginAnew: (id: string) => {
+    resetMember: (id: string) => {
       inFlight.delete(id);
       timedOut.delete(id);
     },

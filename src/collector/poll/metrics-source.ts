@@ -1,12 +1,12 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
-import type { Shape } from '../../model/sample/metric-set.ts';
+import type { PageShape } from '../../model/sample/metric-set.ts';
 import type { ErrorKind, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
-import { total } from '../../model/sample/series-index.ts';
-import { hasTime, timeLeft } from '../../system/deadline.ts';
+import { sumSeries } from '../../model/sample/series-index.ts';
+import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerMetrics } from '../peer-daemons/peer-metrics.ts';
-import { EtcdError, sampleError } from '../wire/etcd-error.ts';
-import { type GivenMetrics, serverIdOf } from './given-metrics.ts';
+import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
+import { findPageMemberId, type MetricsUrls } from './metrics-urls.ts';
 
 type MetricsRead =
   | { readonly metrics: MetricsSample; readonly metricsError?: undefined }
@@ -16,11 +16,11 @@ type MetricsRequest = {
   readonly id: string;
   readonly clusterId: string;
   /** Candidate URLs of the member's metrics page, best first. They can change once Status has responded. */
-  readonly ownUrls: () => readonly string[];
+  readonly directUrls: () => readonly string[];
   /** Candidate URLs of a peer daemon, used if no direct URL works. */
   readonly daemonUrls: () => readonly string[];
   /** Whether the member responds to Status in this poll. If not, a failing URL can still be the right one. */
-  readonly memberAnswers: Promise<boolean>;
+  readonly isUp: Promise<boolean>;
   readonly deadlineAt: number;
 };
 
@@ -37,7 +37,7 @@ export function createMetricsSource(
 ): MetricsSource {
   /** The URL that worked last. */
   let current: string | undefined;
-  let shape: Shape | undefined;
+  let shape: PageShape | undefined;
   let failed: FailedUrl[] = [];
   let pausedUntil = 0;
   let timeouts = 0;
@@ -48,10 +48,10 @@ export function createMetricsSource(
 
   const readUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample> => {
     if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, limitMs, shape);
-    const { id: memberId, clusterId, memberAnswers } = request;
+    const { id: memberId, clusterId, isUp } = request;
     const sample = await daemon.read(url, { memberId, clusterId }, limitMs);
     // A sample from before the member became unreachable does not prove that it is running.
-    if (!(await memberAnswers) && sample.mono <= (unreachableSince ?? Number.POSITIVE_INFINITY)) {
+    if (!(await isUp) && sample.mono <= (unreachableSince ?? Number.POSITIVE_INFINITY)) {
       throw new EtcdError('other', 'the daemon has not sampled since the member stopped responding');
     }
     return sample;
@@ -60,13 +60,13 @@ export function createMetricsSource(
   const tryUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample | undefined> => {
     try {
       const sample = await readUrl(url, request, limitMs);
-      const owner = serverIdOf(sample.set);
+      const owner = findPageMemberId(sample.set);
       if (owner !== undefined && owner !== request.id) {
         throw new EtcdError('other', `the page belongs to member ${owner}`, { code: 'other-member' });
       }
       return sample;
     } catch (error) {
-      failed.push({ url, error: sampleError(error) });
+      failed.push({ url, error: toSampleError(error) });
       return undefined;
     }
   };
@@ -91,7 +91,7 @@ export function createMetricsSource(
 
   const isUntried = (url: string) => failed.every((attempt) => attempt.url !== url);
   const nextDaemonUrl = (request: MetricsRequest) => request.daemonUrls().find(isUntried);
-  const nextUrl = (request: MetricsRequest) => request.ownUrls().find(isUntried) ?? nextDaemonUrl(request);
+  const nextUrl = (request: MetricsRequest) => request.directUrls().find(isUntried) ?? nextDaemonUrl(request);
 
   const expireAttempts = (request: MetricsRequest) => {
     const usesDaemon = current !== undefined && request.daemonUrls().includes(current);
@@ -103,8 +103,8 @@ export function createMetricsSource(
   /** A busy member can be slow, so its URL is abandoned only after several timeouts. */
   const handleTimeout = async (request: MetricsRequest, hasFallback: boolean): Promise<MetricsRead | undefined> => {
     timeouts += 1;
-    const daemonUrl = hasFallback && hasTime(request.deadlineAt) ? nextDaemonUrl(request) : undefined;
-    const metrics = daemonUrl && (await tryUrl(daemonUrl, request, timeLeft(request.deadlineAt)));
+    const daemonUrl = hasFallback && hasTimeLeft(request.deadlineAt) ? nextDaemonUrl(request) : undefined;
+    const metrics = daemonUrl && (await tryUrl(daemonUrl, request, getRemainingMs(request.deadlineAt)));
     if (!daemonUrl || !metrics) return timeouts < maxTimeouts ? { metricsError: combineErrors(failed) } : undefined;
     if (timeouts >= maxTimeouts) remember(daemonUrl, metrics);
     return { metrics };
@@ -112,7 +112,7 @@ export function createMetricsSource(
 
   /** Returns undefined if the next URL should be tried. */
   const readCandidate = async (url: string, request: MetricsRequest, isUp: Promise<boolean>) => {
-    const leftMs = timeLeft(request.deadlineAt);
+    const leftMs = getRemainingMs(request.deadlineAt);
     // A new URL gets half of the time, so that the daemon can still be queried after a timeout.
     const hasFallback = url !== current && !request.daemonUrls().includes(url) && nextDaemonUrl(request) !== undefined;
     const metrics = await tryUrl(url, request, hasFallback ? leftMs / 2 : leftMs);
@@ -129,7 +129,7 @@ export function createMetricsSource(
 
   return {
     read: async (request) => {
-      const isUp = request.memberAnswers.then(trackReachability);
+      const isUp = request.isUp.then(trackReachability);
       if (pausedUntil !== 0) {
         if (performance.now() < pausedUntil && (await isUp)) return { metricsError: combineErrors(failed) };
         failed = [];
@@ -140,7 +140,7 @@ export function createMetricsSource(
         const result = await readCandidate(url, request, isUp);
         if (result !== undefined) return result;
         current = undefined;
-        if (!hasTime(request.deadlineAt)) break;
+        if (!hasTimeLeft(request.deadlineAt)) break;
       }
       if (nextUrl(request) === undefined) pausedUntil = performance.now() + pauseMs;
       return { metricsError: combineErrors(failed) };
@@ -164,18 +164,18 @@ function combineErrors(failed: readonly FailedUrl[]): SampleError {
  * Returns a function that samples a member known only by its metrics page, because no endpoint is configured or
  * reachable. `statusError` is the endpoints' error, if there are any.
  */
-export function createMetricsOnly(scraper: Scraper) {
+export function createMetricsOnlyReader(scraper: Scraper) {
   const sources = new Map<string, MetricsSource>();
   return async (
-    { url, id }: ReturnType<GivenMetrics['identified']>[number],
+    { url, id }: ReturnType<MetricsUrls['listIdentified']>[number],
     statusError: SampleError | undefined,
     deadlineAt: number,
   ): Promise<MemberSample> => {
     const source = getOrCreate(sources, id, () => createMetricsSource(scraper));
     const isUp = Promise.resolve(false);
-    const request = { id, clusterId: '', ownUrls: () => [url], daemonUrls: () => [], memberAnswers: isUp, deadlineAt };
+    const request = { id, clusterId: '', directUrls: () => [url], daemonUrls: () => [], isUp, deadlineAt };
     const read = await source.read(request);
-    const learner = read.metrics !== undefined && total(read.metrics.set, 'etcd_server_is_learner') === 1;
+    const learner = read.metrics !== undefined && sumSeries(read.metrics.set, 'etcd_server_is_learner') === 1;
     return { id, name: '', endpoint: url, peerUrls: [], clientUrls: [], learner, statusError, ...read };
   };
 }

@@ -1,15 +1,14 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
-import { isLoopback } from '../../model/basics/loopback.ts';
-import { findLatentFaults } from '../../model/checks/certificate-faults.ts';
+import { findLatentCertificateFaults } from '../../model/checks/security/certificate-faults.ts';
+import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import type { PeerTlsSample } from '../../model/sample/tls-sample.ts';
-import { withoutBrackets } from '../../text/host.ts';
-import type { Connection } from '../wire/connection.ts';
-import { describeCertificate } from '../wire/peer-certificate.ts';
-import { internalErrorAlert, listChainNames, readServerHello } from '../wire/server-hello.ts';
+import { isLoopback, stripBrackets } from '../../util/address.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import type { Connection } from '../transport/connection.ts';
+import { describeCertificate } from '../transport/peer-certificate.ts';
+import { internalErrorAlert, listChainNames, readServerHello } from '../transport/server-hello.ts';
 
 /** etcd logs each probe, so they are frequent only while somebody is likely to be replacing a certificate. */
-const intervalMs = { usual: 900_000, atRisk: 15_000, min: 5000 };
+const intervalMs = { normal: 900_000, atRisk: 15_000, min: 5000 };
 /** A certificate is probed often before it expires, so that a timely renewal never shows as an expiry. */
 const lookAheadMs = 3_600_000;
 
@@ -33,7 +32,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
     probe.isRunning = true;
     const result = await read(url).catch((): PeerTlsSample => ({ at: Date.now(), state: 'unreachable' }));
     // One lost probe must not clear a known fault.
-    const isRecent = probe.result.state !== 'pending' && result.at - probe.result.at < 2 * intervalMs.usual;
+    const isRecent = probe.result.state !== 'pending' && result.at - probe.result.at < 2 * intervalMs.normal;
     if (result.state !== 'unreachable' || !isRecent) probe.result = result;
     probe.isRunning = false;
   };
@@ -48,7 +47,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
       return { ...member, peerTls: getOrCreate(probes, member.id, create).result };
     });
     const isAtRisk = members.some((member) =>
-      [at, at + lookAheadMs].some((time) => findLatentFaults(member, members, time).length > 0),
+      [at, at + lookAheadMs].some((time) => findLatentCertificateFaults(member, members, time).length > 0),
     );
     const cordons = members.filter(({ node }) => node?.cordoned).map(({ id }) => id);
     const idle = members.flatMap((member) => {
@@ -58,7 +57,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
         ? { member, probe, trigger: `${member.status?.connectedMono} ${member.peerUrls[0]} ${cordons}` }
         : [];
     });
-    const regularMs = isAtRisk ? intervalMs.atRisk : intervalMs.usual;
+    const regularMs = isAtRisk ? intervalMs.atRisk : intervalMs.normal;
     const isDue = idle.some(
       ({ probe, trigger }) => mono - probe.startedMono >= (trigger === probe.trigger ? regularMs : intervalMs.min),
     );
@@ -75,7 +74,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
 
 /** The loopback peer URL of a remote member would lead to a different process. */
 function pickPeerUrl({ peerUrls, endpoint }: MemberSample): URL | undefined {
-  const isLocal = (url: URL | null) => url !== null && isLoopback(withoutBrackets(url.hostname));
+  const isLocal = (url: URL | null) => url !== null && isLoopback(stripBrackets(url.hostname));
   const url = URL.parse(peerUrls[0] ?? '');
   return url === null || (isLocal(url) && !isLocal(URL.parse(endpoint))) ? undefined : url;
 }

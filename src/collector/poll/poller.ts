@@ -1,26 +1,23 @@
-import { wantedFamilies } from '../../model/metrics/registry.ts';
+import { collectedFamilies } from '../../model/metrics/registry.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
-import { endsWithin, timeLeft } from '../../system/deadline.ts';
+import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { createLocalHosts } from '../host/local-hosts.ts';
 import { createScraper } from '../metrics/scrape.ts';
 import { createPeerHosts, openPeerDaemons } from '../peer-daemons/peer-daemons.ts';
-import { byUrlWithoutSecrets, parseEndpoint } from '../wire/endpoint.ts';
-import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
-import { passwordRuleFor } from '../wire/grpc/password-rule.ts';
-import { createTokens } from '../wire/grpc/tokens.ts';
-import { openTlsStore } from '../wire/tls-store.ts';
-import type { ConnectionHere } from '../write-log/connection-here.ts';
-import { watchCertificates } from './certificate-ends.ts';
-import { createClusterContent } from './cluster-content.ts';
-import { createGivenMetrics, metricsPageUrl } from './given-metrics.ts';
+import { indexByRedactedUrl, parseEndpoint } from '../transport/endpoint.ts';
+import { createPasswordRule, createTokenCache } from '../transport/grpc/credentials.ts';
+import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../transport/tls-store.ts';
+import type { LocalConnection } from '../wal/local-connection.ts';
+import { watchCertificates } from './certificate-expiry.ts';
 import { createIntervalTimer } from './interval-timer.ts';
+import { createClusterContent, createLinearizableReads, createLockReader, type VoterClient } from './key-reads.ts';
 import { createKnownCluster } from './known-cluster.ts';
-import { createLinearizableReads, type Reader } from './linearizable-reads.ts';
-import { createLockReader } from './lock-reader.ts';
-import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
+import { findCluster, identifyEndpoints, refreshMemberList } from './member-list.ts';
 import { createMemberPolls } from './member-polls.ts';
-import { createMetricsOnly } from './metrics-source.ts';
+import { createMetricsOnlyReader } from './metrics-source.ts';
+import { createMetricsUrls, toMetricsUrl } from './metrics-urls.ts';
 import { createPeerPorts } from './peer-ports.ts';
 import { createPeerTls } from './peer-tls.ts';
 import { createRejectionExplainer } from './rejections.ts';
@@ -30,7 +27,7 @@ import { createUnknownAddresses } from './unknown-addresses.ts';
 export type PollerOptions = {
   readonly intervalSeconds: number;
   /** Minimum deadline of a sample, however short the interval is. */
-  readonly leastDeadlineMs?: number | undefined;
+  readonly minDeadlineMs?: number | undefined;
   /** Defaults to 30. Each read goes to one member, round-robin. */
   readonly linearizableEverySeconds?: number | undefined;
   /**
@@ -53,10 +50,10 @@ export type Poller = Source & {
 };
 
 /** A healthy member can take this long to respond on a busy machine. */
-export const usualLeastDeadlineMs = 1500;
+export const defaultMinDeadlineMs = 1500;
 
 /** Connects on first iteration. Throws an EtcdError if an endpoint or a TLS file is unusable. */
-export function createPoller(connection: ConnectionHere, options: PollerOptions): Poller {
+export function createPoller(connection: LocalConnection, options: PollerOptions): Poller {
   const closing = new AbortController();
   const context = createContext(connection, options, closing.signal, () => {
     if (options.sampleAfterLoss) timer.runSoon();
@@ -94,14 +91,14 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
 
   let sample = assembleSample(context, round, members);
   const polled = sample.members;
-  if (cluster.isGone(polled)) cluster.reset();
-  else cluster.decide();
+  if (cluster.isReplaced(polled)) cluster.reset();
+  else cluster.selectCluster();
   const lock = await context.readLock(sample, voters, round.timeoutMs);
   sample = await addProbes(context, sample);
   // The WAL is read after the timed requests, so that parsing it cannot inflate their latency.
   sample = await context.content.add(sample, voters);
   sample = context.addPeerTls?.(sample) ?? sample;
-  const unusedUrls = context.connection.metricsUrlsGiven ? context.givenMetrics.unused(polled) : [];
+  const unusedUrls = context.connection.hasExplicitMetricsUrls ? context.metricsUrls.describeUnused(polled) : [];
   return { ...sample, ...lock, ...collectNotices(context, unusedUrls) };
 }
 
@@ -112,10 +109,10 @@ type Round = ReturnType<typeof startRound>;
 function startRound({ connection, options, cluster, polls }: PollContext, intervalSeconds: number) {
   const { commandTimeoutMs } = connection;
   const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
-  const minMs = options.leastDeadlineMs ?? usualLeastDeadlineMs;
+  const minMs = options.minDeadlineMs ?? defaultMinDeadlineMs;
   const timeoutMs = Math.min(Math.max(intervalSeconds * 900, minMs), commandTimeoutMs);
   const deadlineAt = time.mono + (options.statusOnly ? commandTimeoutMs : timeoutMs);
-  const limits = { deadlineAt, lateMembersAt: time.mono + Math.max(150, intervalSeconds * 250) };
+  const limits = { deadlineAt, shortDeadlineAt: time.mono + Math.max(150, intervalSeconds * 250) };
   const query = { client: polls.client, cluster, deadlineAt };
   return { time, timeoutMs, limits, query, samples: new Map<string, MemberSample>() };
 }
@@ -123,7 +120,7 @@ function startRound({ connection, options, cluster, polls }: PollContext, interv
 function reloadTlsFiles(context: PollContext): void {
   if (context.tls.refresh()) {
     dropConnections(context);
-    context.certificates.readAgain();
+    context.certificates.invalidate();
   }
   context.peerDaemons?.refresh();
 }
@@ -140,8 +137,8 @@ async function pollKnownCluster(context: PollContext, round: Round): Promise<voi
   const { cluster, polls } = context;
   const identified = identifyMetricsUrls(context, round);
   await Promise.all([
-    identifyEndpoints(cluster.withoutOwner(), round.query),
-    refreshList(rankMemberListSources(context), round.query),
+    identifyEndpoints(cluster.listUnidentified(), round.query),
+    refreshMemberList(rankMemberListSources(context), round.query),
     identified.then(() => polls.poll(round.limits, round.samples)),
   ]);
   // The refreshed list can have new members.
@@ -149,9 +146,9 @@ async function pollKnownCluster(context: PollContext, round: Round): Promise<voi
 }
 
 /** Waits for at most half of the deadline, to leave time for polling the members. */
-function identifyMetricsUrls({ givenMetrics, cluster }: PollContext, { time, limits: { deadlineAt } }: Round) {
-  const identified = givenMetrics.identify(deadlineAt, cluster.clusterId() === undefined);
-  return endsWithin(identified, timeLeft((time.mono + deadlineAt) / 2));
+function identifyMetricsUrls({ metricsUrls, cluster }: PollContext, { time, limits: { deadlineAt } }: Round) {
+  const identified = metricsUrls.identify(deadlineAt, cluster.clusterId() === undefined);
+  return waitAtMost(identified, getRemainingMs((time.mono + deadlineAt) / 2));
 }
 
 /** Searches behind load balancers, then marks members without a working address. Returns all members in list order. */
@@ -162,28 +159,28 @@ async function locateUnreachableMembers(context: PollContext, { samples, timeout
 
 function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {
   const { cluster, linearizable } = context;
-  const unassigned = cluster.unassigned();
-  const unasked = cluster.unasked();
+  const unassigned = cluster.listUnassigned();
+  const unasked = cluster.listUnpolled();
   return {
     ...time,
     clusterId: cluster.clusterId(),
     ...(unasked.length > 0 && { unasked }),
-    members: context.addFlags(members).map((member) => ({ ...member, linearizable: linearizable.lastOf(member.id) })),
+    members: context.addFlags(members).map((member) => ({ ...member, linearizable: linearizable.getLast(member.id) })),
     endpoints: unassigned,
-    given: context.connection.endpointsGiven && unassigned.length > 0 ? context.endpoints : undefined,
+    given: context.connection.hasExplicitEndpoints && unassigned.length > 0 ? context.endpoints : undefined,
     certificates: context.certificates.ends(),
   };
 }
 
 /** Samples only the configured metrics URLs, for when no endpoint returns a member list. */
 async function sampleWithoutCluster(context: PollContext, { time, limits, timeoutMs }: Round): Promise<ClusterSample> {
-  const { connection, cluster, givenMetrics, certificates, readMetricsOnly } = context;
+  const { connection, cluster, metricsUrls, certificates, readMetricsOnly } = context;
   const deadlineAt = Math.max(limits.deadlineAt, performance.now() + timeoutMs / 2);
-  const failures = cluster.unassigned().map((failure) => appendOrigin(failure, connection.origin));
-  const pages = givenMetrics.identified();
+  const failures = cluster.listUnassigned().map((failure) => appendOrigin(failure, connection.origin));
+  const pages = metricsUrls.listIdentified();
   const members = await Promise.all(pages.map((page) => readMetricsOnly(page, failures[0]?.error, deadlineAt)));
   // Without endpoints only the metrics pages can fail.
-  const endpoints = context.endpoints.length > 0 ? failures : givenMetrics.failed();
+  const endpoints = context.endpoints.length > 0 ? failures : metricsUrls.listFailed();
   const sample = { ...time, certificates: certificates.ends(), members, endpoints, ...collectNotices(context) };
   return addProbes(context, sample);
 }
@@ -202,7 +199,7 @@ function collectNotices({ cluster, tls, certificates }: PollContext, extra: read
 
 function rankMemberListSources(context: PollContext): EtcdClient[] {
   const { leaderlessIds, tokens, endpoints, polls } = context;
-  const isAnonymous = ({ endpoint }: EtcdClient) => tokens.whyNotSent(new URL(endpoint)) !== undefined;
+  const isAnonymous = ({ endpoint }: EtcdClient) => tokens.getWithholdReason(new URL(endpoint)) !== undefined;
   const clients = listReachableVoters(context)
     // A member without a leader may have been removed without knowing it.
     .toSorted((a, b) => Number(leaderlessIds.has(a.id)) - Number(leaderlessIds.has(b.id)))
@@ -212,9 +209,9 @@ function rankMemberListSources(context: PollContext): EtcdClient[] {
   return clients.length > 0 ? clients : endpoints.map(polls.client);
 }
 
-const listReachableVoters = ({ cluster, polls }: PollContext): Reader[] =>
+const listReachableVoters = ({ cluster, polls }: PollContext): VoterClient[] =>
   cluster.members().flatMap(({ id, learner }) => {
-    const client = learner ? undefined : polls.clientOf(id);
+    const client = learner ? undefined : polls.findClient(id);
     return client === undefined ? [] : [{ id, client }];
   });
 
@@ -232,26 +229,26 @@ function dropConnections({ scraper, peerDaemons, polls }: PollContext): void {
 /** The connections and state that last from one sample to the next. */
 type PollContext = ReturnType<typeof createContext>;
 
-function createContext(connection: ConnectionHere, options: PollerOptions, signal: AbortSignal, onLost: () => void) {
+function createContext(connection: LocalConnection, options: PollerOptions, signal: AbortSignal, onLost: () => void) {
   const endpoints = connection.endpoints.map((endpoint) => parseEndpoint(endpoint).origin);
   const { dialTimeoutMs, commandTimeoutMs } = connection;
   const { statusOnly = false } = options;
   const tls = openTlsStore(connection.tls);
-  const tokens = createTokens(connection.user, passwordRuleFor(connection));
-  const urls = byUrlWithoutSecrets(connection.metricsUrls.map(metricsPageUrl));
-  const families = new Set([...wantedFamilies, ...(connection.families ?? [])]);
-  const openScraper = () => createScraper({ tls, dialTimeoutMs, wanted: families, urls, signal });
+  const tokens = createTokenCache(connection.user, createPasswordRule(connection));
+  const urls = indexByRedactedUrl(connection.metricsUrls.map(toMetricsUrl));
+  const families = new Set([...collectedFamilies, ...(connection.families ?? [])]);
+  const openScraper = () => createScraper({ tls, dialTimeoutMs, families, urls, signal });
   const scraper = openScraper();
   const peerDaemons = statusOnly ? undefined : openPeerDaemons(connection, signal);
-  const metricsUrls = createGivenMetrics(statusOnly ? [] : [...urls.keys()], scraper);
+  const metricsUrls = createMetricsUrls(statusOnly ? [] : [...urls.keys()], scraper);
   const cluster = createKnownCluster(endpoints, connection.expand);
   const polls = createMemberPolls({
     cluster,
-    given: endpoints,
+    endpoints,
     clientContext: { dialTimeoutMs, tls, tokens, signal, onLost },
     openScraper,
     scraper: statusOnly ? undefined : scraper,
-    givenMetrics: metricsUrls,
+    metricsUrls,
     peerDaemons,
   });
   const readPages = statusOnly ? { scraper, urls: [...urls.keys()] } : undefined;
@@ -263,19 +260,19 @@ function createContext(connection: ConnectionHere, options: PollerOptions, signa
     tokens,
     scraper,
     peerDaemons,
-    givenMetrics: metricsUrls,
+    metricsUrls,
     cluster,
     polls,
     /** The members that had no leader in the last sample. */
     leaderlessIds: new Set<string>(),
-    readMetricsOnly: createMetricsOnly(scraper),
+    readMetricsOnly: createMetricsOnlyReader(scraper),
     certificates: watchCertificates(connection.certificateFiles ?? []),
     linearizable: createLinearizableReads(options.linearizableEverySeconds ?? 30, commandTimeoutMs, signal),
     readLock: createLockReader(),
     content: createClusterContent(connection, !statusOnly, options.followsPods),
     addLocalHosts: createLocalHosts(connection),
     addPeerHosts: peerDaemons && createPeerHosts(peerDaemons),
-    addFlags: createStartFlags(scraper.text),
+    addFlags: createStartFlags(scraper.readText),
     addPeerPorts: createPeerPorts(connection, signal, statusOnly),
     addPeerTls: statusOnly ? undefined : createPeerTls(connection, signal),
     explainRejections: createRejectionExplainer(connection, signal),

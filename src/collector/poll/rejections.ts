@@ -1,15 +1,15 @@
-import { joinNames } from '../../model/basics/format.ts';
 import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
-import { endsWithin } from '../../system/deadline.ts';
-import { readTrusted } from '../../system/pem/pem-files.ts';
+import { waitAtMost } from '../../system/deadline.ts';
+import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
+import { joinNames } from '../../util/format.ts';
 import { openKernelFiles } from '../host/kernel-files.ts';
-import { etcdProcesses, listensHere } from '../host/member-process.ts';
+import { listEtcdProcessStats, matchByListener } from '../host/member-process.ts';
 import { watchStartFiles } from '../host/start-files.ts';
-import type { Connection } from '../wire/connection.ts';
-import { listChainNames, readServerHello } from '../wire/server-hello.ts';
-import { oneLine } from '../wire/tls-error-text.ts';
-import type { TlsMaterial } from '../wire/tls-store.ts';
+import type { Connection } from '../transport/connection.ts';
+import { listChainNames, readServerHello } from '../transport/server-hello.ts';
+import { formatDn } from '../transport/tls-errors.ts';
+import type { TlsMaterial } from '../transport/tls-store.ts';
 
 const intervalMs = 30_000;
 /** A slower result goes into the next sample. */
@@ -37,7 +37,7 @@ export function createRejectionExplainer(options: Options, closing: AbortSignal)
       probes.set(endpoint, probe);
       probe.error = await findStaleCa(endpoint, error, tls, options, closing).catch(() => undefined);
     });
-    await endsWithin(Promise.all(running), waitMs);
+    await waitAtMost(Promise.all(running), waitMs);
     const explain = (endpoint: string, error: SampleError) =>
       (isRejection(error) && probes.get(endpoint)?.error) || error;
     return {
@@ -56,19 +56,19 @@ const isRejection = (error: SampleError | undefined): boolean =>
 async function findStaleCa(
   endpoint: string,
   error: SampleError | undefined,
-  { ownCertificate: clientCert, files }: TlsMaterial,
+  { clientCertificate: clientCert, files }: TlsMaterial,
   { dialTimeoutMs, hostRoot }: Options,
   closing: AbortSignal,
 ): Promise<SampleError | undefined> {
   if (clientCert === undefined || files.ca === undefined) return undefined;
-  const cas = readTrusted({ path: files.ca }).all;
+  const cas = readTrustedCas({ path: files.ca }).certificates;
   const ca = cas.find(({ publicKey }) => clientCert.verify(publicKey));
   if (ca === undefined) return undefined;
   const { chain, trustedNames } = await readServerHello(new URL(endpoint), dialTimeoutMs, closing);
   if (!chain[0]?.verify(ca.publicKey)) return undefined;
   const isUnlisted = trustedNames && listChainNames([ca])?.every((name) => !trustedNames.includes(name));
   const only = isUnlisted ? ` and accepts only ${joinNames(trustedNames.map((name) => `CN=${name}`))}` : '';
-  const text = shorten(`the server rejects its own issuer ${oneLine(ca.subject)}${only}`);
+  const text = shorten(`the server rejects its own issuer ${formatDn(ca.subject)}${only}`);
   if (await hasNewCaFile(endpoint, hostRoot)) return { kind: 'tls', code: 'ca-not-reloaded', text };
   // Older Go releases send "bad certificate" for every reason, including a common name that is not allowed.
   return isUnlisted || error?.code === 'client-ca-unknown'
@@ -78,7 +78,7 @@ async function findStaleCa(
 
 async function hasNewCaFile(endpoint: string, hostRoot: string | undefined): Promise<boolean> {
   const host = openKernelFiles(hostRoot);
-  const process = (await listensHere(host, etcdProcesses(host), { endpoint }))?.process;
+  const process = (await matchByListener(host, listEtcdProcessStats(host), { endpoint }))?.process;
   const files = process && (await watchStartFiles(host, process)());
   return files?.caFiles?.some(({ flag, change }) => flag === 'trusted-ca-file' && change !== undefined) ?? false;
 }

@@ -1,15 +1,15 @@
-import { refusesStatus, unstarted } from '../../model/sample/access.ts';
+import { isStatusDenied, isUnstarted } from '../../model/sample/access.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
-import { total } from '../../model/sample/series-index.ts';
-import { hasTime, timeLeft } from '../../system/deadline.ts';
+import { sumSeries } from '../../model/sample/series-index.ts';
+import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
 import type { Scraper } from '../metrics/scrape.ts';
-import { againWhenClosed } from '../wire/another-try.ts';
-import { endpointKey } from '../wire/endpoint.ts';
-import type { ClientContext } from '../wire/grpc/caller.ts';
-import { createEtcdClient, type EtcdClient } from '../wire/grpc/etcd-client.ts';
-import { ownAddressesOf } from '../wire/member-addresses.ts';
-import { serverIdOf } from './given-metrics.ts';
+import { toEndpointKey } from '../transport/endpoint.ts';
+import { retryOnReset } from '../transport/etcd-error.ts';
+import type { ClientContext } from '../transport/grpc/caller.ts';
+import { createEtcdClient, type EtcdClient } from '../transport/grpc/etcd-client.ts';
+import { listExclusiveAddresses } from '../transport/member-addresses.ts';
+import { findPageMemberId } from './metrics-urls.ts';
 
 /** If this many parallel connections all reach one member, the address is assumed to be that member's. */
 const batchSize = 6;
@@ -39,10 +39,10 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
 
   /** Opens a connection and identifies its member. Later calls reach that member or fail. */
   const connect = async (endpoint: string, clusterId: string | undefined, deadlineAt: number) => {
-    const member = { id: '', clusterId, addresses: [endpoint], nameOf: () => 'another member', withinMs: searchMs };
+    const member = { id: '', clusterId, addresses: [endpoint], getLabel: () => 'another member', timeoutMs: searchMs };
     const client = createEtcdClient(endpoint, { ...context, member: () => member });
     try {
-      member.id = (await client.memberList(timeLeft(deadlineAt))).from.memberId;
+      member.id = (await client.memberList(getRemainingMs(deadlineAt))).from.memberId;
       return [{ id: member.id, client }];
     } catch {
       client.close();
@@ -51,7 +51,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
   };
 
   const searchEndpoint = async (endpoint: string, missing: readonly MemberSample[], search: Search) => {
-    const atEndpoint = search.members.filter((member) => isUp(member) && endpointKey(member.endpoint) === endpoint);
+    const atEndpoint = search.members.filter((member) => isUp(member) && toEndpointKey(member.endpoint) === endpoint);
     const targets = new Set([...missing, ...atEndpoint].map(({ id }) => id));
     const seen = new Set(atEndpoint.map(({ id }) => id));
     const found: string[] = [];
@@ -62,8 +62,8 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
       } else client.close();
     };
     const isDone = () => [...targets].every((id) => pinned.has(id));
-    for (let round = 0; round < maxRounds && !isDone() && hasTime(search.until); round += 1) {
-      const attempts = Array.from({ length: batchSize }, () => connect(endpoint, search.clusterId, search.until));
+    for (let round = 0; round < maxRounds && !isDone() && hasTimeLeft(search.deadlineAt); round += 1) {
+      const attempts = Array.from({ length: batchSize }, () => connect(endpoint, search.clusterId, search.deadlineAt));
       const opened = (await Promise.all(attempts)).flat();
       for (const { id } of opened) seen.add(id);
       hadFailures = opened.length < batchSize;
@@ -76,19 +76,22 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
 
   /** Skips members that their peers have lost. A reachable member is missing if it got another member's metrics. */
   const isMissing = (member: MemberSample, members: readonly MemberSample[]): boolean => {
-    if (pinned.has(member.id) || unstarted(member)) return false;
+    if (pinned.has(member.id) || isUnstarted(member)) return false;
     if (isUp(member))
       return (member.metricsError?.attempts ?? []).some(
         ({ url, code }) => url === `${member.endpoint}/metrics` && code === 'other-member',
       );
     // If others respond at their own addresses, this member will too when it is back.
-    const isListUsable = members.some((other) => isUp(other) && !endpoints.includes(endpointKey(other.endpoint)));
-    return (!isListUsable || wasPinned.get(member.id) === true) && linkTo(member.id, pagesOf(members)) !== 'lost';
+    const isListUsable = members.some((other) => isUp(other) && !endpoints.includes(toEndpointKey(other.endpoint)));
+    return (
+      (!isListUsable || wasPinned.get(member.id) === true) &&
+      getPeerLinkState(member.id, listMetricSets(members)) !== 'lost'
+    );
   };
 
   /** Runs in the background, so that an unresponsive address cannot delay a sample. */
   const tryDirectAddresses = (member: MemberSample, members: readonly MemberSample[]) => {
-    for (const address of ownAddressesOf(member, members).filter((url) => !shared.has(endpointKey(url)))) {
+    for (const address of listExclusiveAddresses(member, members).filter((url) => !shared.has(toEndpointKey(url)))) {
       const client = createEtcdClient(address, { ...context, onLost: undefined });
       void client
         .memberList(searchMs)
@@ -104,11 +107,11 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
   };
 
   return {
-    clientOf: (id: string): EtcdClient | undefined => pinned.get(id),
+    getPinned: (id: string): EtcdClient | undefined => pinned.get(id),
     /** Whether the member's last response came through a shared address. */
     wasShared: (id: string): boolean => wasPinned.get(id) === true,
     /** Unpins members that did not respond or are now directly reachable, and returns their IDs. */
-    releaseUseless: (members: readonly MemberSample[]): string[] => {
+    releaseUnneeded: (members: readonly MemberSample[]): string[] => {
       for (const { id } of members.filter(isUp)) wasPinned.set(id, pinned.has(id));
       const unneeded = members.filter((member) => pinned.has(member.id) && (!isUp(member) || direct.has(member.id)));
       direct.clear();
@@ -126,7 +129,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
       const isDue = performance.now() - last.mono >= (shared.size > 0 || hadFailures ? pauseMs.shared : pauseMs.single);
       last = { ...last, missing: new Set(missing.map(({ id }) => id)) };
       if (missing.length === 0 || !(isNew || isDue)) return [];
-      const search = { members, clusterId, until: performance.now() + searchMs };
+      const search = { members, clusterId, deadlineAt: performance.now() + searchMs };
       const addresses = endpoints.filter((endpoint) => shared.has(endpoint) || canBeShared(endpoint, members));
       const found = (await Promise.all(addresses.map((endpoint) => searchEndpoint(endpoint, missing, search)))).flat();
       for (const id of found) {
@@ -152,30 +155,30 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
 type Search = {
   readonly members: readonly MemberSample[];
   readonly clusterId: string | undefined;
-  readonly until: number;
+  readonly deadlineAt: number;
 };
 
-const isUp = (member: MemberSample): boolean => member.status !== undefined || refusesStatus(member);
+const isUp = (member: MemberSample): boolean => member.status !== undefined || isStatusDenied(member);
 
 /** Whether a member responds at the endpoint without being the only one to advertise it. */
 const canBeShared = (endpoint: string, members: readonly MemberSample[]): boolean =>
   members.some(
     (member) =>
       isUp(member) &&
-      endpointKey(member.endpoint) === endpoint &&
-      !ownAddressesOf(member, members).map(endpointKey).includes(endpoint),
+      toEndpointKey(member.endpoint) === endpoint &&
+      !listExclusiveAddresses(member, members).map(toEndpointKey).includes(endpoint),
   );
 
 /** A member's state as its peers report it. Since etcd 3.5, a frozen member still counts as connected. */
-export type Link = 'connected' | 'lost' | 'unknown';
+export type PeerLinkState = 'connected' | 'lost' | 'unknown';
 
-export const pagesOf = (members: readonly MemberSample[]): readonly MetricSet[] =>
+export const listMetricSets = (members: readonly MemberSample[]): readonly MetricSet[] =>
   members.flatMap(({ metrics }) => metrics?.set ?? []);
 
 /** A peer that was never connected has no series, and counts as lost. */
-export function linkTo(id: string, pages: readonly MetricSet[]): Link {
+export function getPeerLinkState(id: string, pages: readonly MetricSet[]): PeerLinkState {
   if (pages.length === 0) return 'unknown';
-  return pages.some((page) => (total(page, 'etcd_network_active_peers', { Remote: id }) ?? 0) > 0)
+  return pages.some((page) => (sumSeries(page, 'etcd_network_active_peers', { Remote: id }) ?? 0) > 0)
     ? 'connected'
     : 'lost';
 }
@@ -199,13 +202,13 @@ export function createSharedPages(openScraper: () => Scraper) {
       const deadlineAt = performance.now() + timeoutMs;
       for (let attempt = 1; ; attempt += 1) {
         const scraper = pinned.get(id) ?? openScraper();
-        const page = await againWhenClosed(() => scraper.scrape(url, timeLeft(deadlineAt), shape)).catch(
+        const page = await retryOnReset(() => scraper.scrape(url, getRemainingMs(deadlineAt), shape)).catch(
           (error: unknown) => {
             scraper.drop();
             throw error;
           },
         );
-        const owner = serverIdOf(page.set) ?? id;
+        const owner = findPageMemberId(page.set) ?? id;
         if (owner !== id && pinned.get(id) === scraper) pinned.delete(id);
         pin(scraper, owner);
         if (owner === id || attempt === maxScrapeAttempts) return page;
@@ -214,10 +217,10 @@ export function createSharedPages(openScraper: () => Scraper) {
 
   return {
     /** Returns a scraper that reads this member's page at `address`, and uses `fallback` for other URLs. */
-    scraperOf: (id: string, address: string, fallback: Scraper): Scraper => ({
+    createScraper: (id: string, address: string, fallback: Scraper): Scraper => ({
       ...fallback,
       scrape: (url, ...rest) =>
-        (endpointKey(url) === endpointKey(address) ? createScrape(id) : fallback.scrape)(url, ...rest),
+        (toEndpointKey(url) === toEndpointKey(address) ? createScrape(id) : fallback.scrape)(url, ...rest),
     }),
     /** Closes the connections of members that are no longer known. */
     forget: (isKnown: (id: string) => boolean): void => {

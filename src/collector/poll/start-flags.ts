@@ -1,5 +1,4 @@
-import type { MemberSample } from '../../model/sample/sample.ts';
-import type { StartFlags } from '../../model/sample/start-flags.ts';
+import type { MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { readFlags } from '../discovery/command-line.ts';
 
 const deadlineMs = 2000;
@@ -22,7 +21,7 @@ export function createStartFlags(readText: (url: string, deadlineMs: number) => 
     cache.set(id, entry);
     readText(`${member.endpoint}/debug/vars`, deadlineMs).then(
       (page) => {
-        entry.flags = startFlagsIn(page);
+        entry.flags = parseStartFlags(page);
       },
       () => undefined,
     );
@@ -40,7 +39,7 @@ const hasDirectHttp = ({ id, endpoint, metrics }: MemberSample, members: readonl
   metrics?.from === `${endpoint}/metrics` && members.every((other) => other.id === id || other.endpoint !== endpoint);
 
 /** Returns undefined if etcd uses a config file, is configured only by its environment, or is embedded. */
-export function startFlagsIn(page: string): StartFlags | undefined {
+export function parseStartFlags(page: string): StartFlags | undefined {
   const flags = readFlags(parseCmdline(page));
   if (flags['config-file'] !== undefined || flags['advertise-client-urls'] === undefined) return undefined;
   const parseMs = (name: string) => (/^[1-9]\d{0,8}$/.test(flags[name] ?? '') ? Number(flags[name]) : undefined);

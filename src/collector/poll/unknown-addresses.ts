@@ -1,20 +1,20 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
-import { timings } from '../../model/basics/timings.ts';
-import { advertisesLoopback } from '../../model/checks/advertised.ts';
-import { answered, isLearner, seesLeader, tellsNothing } from '../../model/sample/access.ts';
+import { advertisesLoopback } from '../../model/checks/network/advertised-urls.ts';
+import { timings } from '../../model/core/timings.ts';
+import { hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
-import { endsWithin } from '../../system/deadline.ts';
+import { waitAtMost } from '../../system/deadline.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
-import { againWhenClosed } from '../wire/another-try.ts';
-import { endpointKey } from '../wire/endpoint.ts';
-import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
-import { isDenied } from '../wire/grpc/rpc-error-text.ts';
-import { ownAddressesOf } from '../wire/member-addresses.ts';
-import { serverIdOf, usualPagesAt } from './given-metrics.ts';
-import { type Link, linkTo, pagesOf } from './peer-links.ts';
+import { toEndpointKey } from '../transport/endpoint.ts';
+import { retryOnReset } from '../transport/etcd-error.ts';
+import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
+import { isDenied } from '../transport/grpc/rpc-errors.ts';
+import { listExclusiveAddresses } from '../transport/member-addresses.ts';
+import { findPageMemberId, listDefaultMetricsUrls } from './metrics-urls.ts';
+import { getPeerLinkState, listMetricSets, type PeerLinkState } from './shared-addresses.ts';
 
-type Context = Clients & {
+type Context = ClientLookup & {
   readonly wasShared: (id: string) => boolean;
   /** Set if the polls read no metrics. One page is then read when a member is unreachable. */
   readonly readPages: PageSources | undefined;
@@ -24,9 +24,9 @@ type Context = Clients & {
 type Outage = {
   /** The endpoint and time (monotonic ms) of that response, or undefined if there never was one. */
   readonly last?: { readonly endpoint: string; readonly mono: number };
-  endedBy?: SampleError | undefined;
+  firstError?: SampleError | undefined;
   /** Whether its addresses are proven to be the cause. */
-  isShown?: boolean;
+  isProven?: boolean;
   triedMono?: number;
   /** When its peers last had no connection to it. */
   lostMono?: number;
@@ -46,31 +46,36 @@ export function createUnknownAddresses(context: Context) {
   /** A proof that the addresses are the cause holds until the member responds. */
   const runProofs = async (member: MemberSample, members: readonly MemberSample[], quorum: () => Promise<boolean>) => {
     const outage = getOrCreate(outages, member.id, (): Outage => ({}));
-    outage.endedBy ??= member.statusError;
+    outage.firstError ??= member.statusError;
     const now = performance.now();
-    if (outage.isShown || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
+    if (outage.isProven || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
     outage.triedMono = now;
     const applyProof = async (proof: Promise<boolean>) => {
-      if (await proof) outage.isShown = true;
+      if (await proof) outage.isProven = true;
     };
     await Promise.all([
-      endsWithin(applyProof(quorum()), readWaitMs),
-      outage.last ?? applyProof(listMisleads(member, members, context)),
+      waitAtMost(applyProof(quorum()), readWaitMs),
+      outage.last ?? applyProof(isMemberListUnusable(member, members, context)),
     ]);
   };
 
-  const classifyError = (member: MemberSample, error: SampleError, link: Link, members: readonly MemberSample[]) => {
+  const classifyError = (
+    member: MemberSample,
+    error: SampleError,
+    link: PeerLinkState,
+    members: readonly MemberSample[],
+  ) => {
     const outage = outages.get(member.id) ?? {};
-    const { last, endedBy = error, isShown } = outage;
+    const { last, firstError = error, isProven } = outage;
     const hasMoved =
       context.wasShared(member.id) || members.some((other) => other.status && other.endpoint === last?.endpoint);
     if (link === 'lost') {
       outage.lostMono = performance.now();
-      return isShown || hasMoved ? lostByPeers : error;
+      return isProven || hasMoved ? lostByPeers : error;
     }
-    if (isShown) return toAddressError(error);
+    if (isProven) return toAddressError(error);
     // The failure of the connection that used to reach the member says more than its other addresses do.
-    if (hasMoved && (endedBy.kind === 'timeout' || link === 'unknown')) return endedBy;
+    if (hasMoved && (firstError.kind === 'timeout' || link === 'unknown')) return firstError;
     // Peers can still report a connection to a frozen or powered-off member, but not to one whose port is closed.
     const isClosed = error.code === 'port-closed' && !isRecent(outage);
     return link === 'connected' && (hasMoved || isClosed) ? toAddressError(error) : error;
@@ -79,21 +84,24 @@ export function createUnknownAddresses(context: Context) {
   return async (members: readonly MemberSample[]): Promise<readonly MemberSample[]> => {
     for (const id of outages.keys()) if (!members.some((other) => other.id === id)) outages.delete(id);
     const mono = performance.now();
-    for (const { id, endpoint } of members.filter(answered)) outages.set(id, { last: { endpoint, mono } });
+    for (const { id, endpoint } of members.filter(hasResponded)) outages.set(id, { last: { endpoint, mono } });
     const unreachable = members.filter(canBeAddressProblem);
     if (unreachable.length === 0) return members;
     let quorumCheck: Promise<boolean> | undefined;
     const checkQuorumOnce = () => {
-      quorumCheck ??= worksWithSilent(members, context);
+      quorumCheck ??= hasHiddenQuorum(members, context);
       return quorumCheck;
     };
     const [pages] = await Promise.all([
-      context.readPages ? readAnyPage(members, context.readPages) : pagesOf(members),
+      context.readPages ? readAnyPage(members, context.readPages) : listMetricSets(members),
       ...unreachable.map((member) => runProofs(member, members, checkQuorumOnce)),
     ]);
     return members.map((member) =>
       member.statusError && unreachable.includes(member)
-        ? { ...member, statusError: classifyError(member, member.statusError, linkTo(member.id, pages), members) }
+        ? {
+            ...member,
+            statusError: classifyError(member, member.statusError, getPeerLinkState(member.id, pages), members),
+          }
         : member,
     );
   };
@@ -109,7 +117,7 @@ const networkErrors: ReadonlySet<ErrorKind | undefined> = new Set([
 
 /** Includes TLS errors, because a certificate need not be valid for a guessed address. */
 const canBeAddressProblem = (member: MemberSample): boolean =>
-  !answered(member) &&
+  !hasResponded(member) &&
   (networkErrors.has(member.statusError?.kind) || (member.statusError?.kind === 'tls' && advertisesLoopback(member)));
 
 /** A member that is stopping or starting is connected to its peers while its client port is closed. */
@@ -121,40 +129,39 @@ const toAddressError = ({ text }: SampleError): SampleError => ({ kind: 'address
 const lostByPeers: SampleError = { kind: 'other', text: 'the reachable members have no connection to it' };
 
 /** Clients by endpoint, and by the ID of a reachable member. */
-export type Clients = {
+type ClientLookup = {
   readonly client: (endpoint: string) => EtcdClient;
-  readonly clientOf: (id: string) => EtcdClient | undefined;
+  readonly findClient: (id: string) => EtcdClient | undefined;
 };
 
-export type PageSources = { readonly scraper: Scraper; readonly urls: readonly string[] };
+type PageSources = { readonly scraper: Scraper; readonly urls: readonly string[] };
 
 const probeTimeoutMs = 1_000;
 
 /** A linearizable read that succeeds without a reachable quorum proves that unreachable members are running. */
-export async function worksWithSilent(members: readonly MemberSample[], { clientOf }: Clients): Promise<boolean> {
+async function hasHiddenQuorum(members: readonly MemberSample[], { findClient }: ClientLookup): Promise<boolean> {
   const voters = members.filter((member) => !isLearner(member));
-  if (voters.filter((member) => !tellsNothing(member)).length > voters.length / 2) return false;
-  const [reader] = voters.flatMap((member) => (seesLeader(member) === true ? (clientOf(member.id) ?? []) : []));
+  if (voters.filter((member) => !hasNoData(member)).length > voters.length / 2) return false;
+  const [reader] = voters.flatMap((member) => (seesLeader(member) === true ? (findClient(member.id) ?? []) : []));
   // etcd checks permissions after confirming leadership, so a denial counts as success.
   return (await reader?.read('linearizable', probeTimeoutMs).then(() => true, isDenied)) ?? false;
 }
 
 /** If even reachable members fail at their advertised addresses, a failure there says nothing about `target`. */
-export async function listMisleads(
+async function isMemberListUnusable(
   target: MemberSample,
   members: readonly MemberSample[],
-  { client }: Clients,
+  { client }: ClientLookup,
 ): Promise<boolean> {
   const reachable = members.filter(({ status }) => status !== undefined);
   if (reachable.length === 0) return false;
-  if (ownAddressesOf(target, members).length === 0) return true;
+  if (listExclusiveAddresses(target, members).length === 0) return true;
   const comparable = advertisesLoopback(target) ? reachable.filter(advertisesLoopback) : reachable;
   const advertised = comparable.flatMap((member) =>
-    ownAddressesOf(member, members).map((address) => ({ one: member, address })),
+    listExclusiveAddresses(member, members).map((address) => ({ member, address })),
   );
-  if (advertised.some(({ one: member, address }) => endpointKey(address) === endpointKey(member.endpoint)))
-    return false;
-  const attempts = advertised.map(async ({ one: member, address }) => {
+  if (advertised.some(({ member, address }) => toEndpointKey(address) === toEndpointKey(member.endpoint))) return false;
+  const attempts = advertised.map(async ({ member, address }) => {
     if ((await client(address).status(probeTimeoutMs)).from.memberId !== member.id) throw new Error('another member');
   });
   return Promise.any(attempts).then(
@@ -164,11 +171,13 @@ export async function listMisleads(
 }
 
 /** Returns the first readable metrics page of any of these members, or an empty list. */
-export function readAnyPage(members: readonly MemberSample[], { scraper, urls }: PageSources): Promise<MetricSet[]> {
-  const defaults = members.flatMap(({ status, endpoint }) => (status === undefined ? [] : usualPagesAt(endpoint)));
+function readAnyPage(members: readonly MemberSample[], { scraper, urls }: PageSources): Promise<MetricSet[]> {
+  const defaults = members.flatMap(({ status, endpoint }) =>
+    status === undefined ? [] : listDefaultMetricsUrls(endpoint),
+  );
   const reads = [...new Set([...urls, ...defaults])].map(async (url) => {
-    const { set } = await againWhenClosed(() => scraper.scrape(url, probeTimeoutMs));
-    if (!members.some(({ id, status }) => status && id === serverIdOf(set))) throw new Error('another member');
+    const { set } = await retryOnReset(() => scraper.scrape(url, probeTimeoutMs));
+    if (!members.some(({ id, status }) => status && id === findPageMemberId(set))) throw new Error('another member');
     return [set];
   });
   return Promise.any(reads).catch(() => []);

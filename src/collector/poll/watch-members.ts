@@ -1,7 +1,7 @@
 import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { type Connection, extraDialMs } from '../wire/connection.ts';
-import { createPoller, usualLeastDeadlineMs } from './poller.ts';
+import { type Connection, getExtraDialMs } from '../transport/connection.ts';
+import { createPoller, defaultMinDeadlineMs } from './poller.ts';
 
 type WatchOptions = {
   readonly windowSeconds: number;
@@ -14,8 +14,8 @@ export type MemberWatch = ReturnType<typeof watchMembers>;
 
 /** Samples the cluster once a second, for actions and load tests that must watch their own effect. */
 export function watchMembers(connection: Connection, { windowSeconds, bounds, signal }: WatchOptions) {
-  const minDeadlineMs = usualLeastDeadlineMs + extraDialMs(connection);
-  const poller = createPoller(connection, { intervalSeconds: 1, leastDeadlineMs: minDeadlineMs });
+  const minDeadlineMs = defaultMinDeadlineMs + getExtraDialMs(connection);
+  const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: { metrics: bounds } });
   const samples = poller[Symbol.asyncIterator]();
   signal.addEventListener('abort', poller.close, { once: true });

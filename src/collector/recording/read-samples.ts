@@ -1,16 +1,28 @@
-import { plural } from '../../model/basics/format.ts';
-import type { MetricSet, Shape } from '../../model/sample/metric-set.ts';
+import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import type { Content } from '../../system/input/contents.ts';
-import { shapeOfPage } from '../metrics/parse-metrics.ts';
-import { filesOf } from './recording-files.ts';
-import { bodyLine, fromRecorded, type Header, headerLine, recordingFormat } from './recording-format.ts';
-import { asArray, lineCure, NoRecording, type RecordedLine, recordedLines } from './recording-lines.ts';
+import type { InputFile } from '../../system/input/input-files.ts';
+import { plural } from '../../util/format.ts';
+import { internPageShape } from '../metrics/parse-metrics.ts';
+import {
+  damagedLineAdvice,
+  jsonArrayAdvice,
+  NotRecordingError,
+  openRecordingFiles,
+  type RecordedLine,
+  readRecordedLines,
+} from './recording-files.ts';
+import {
+  bodyLineSchema,
+  fromRecordedSample,
+  headerLineSchema,
+  type RecordingHeader,
+  recordingFormat,
+} from './recording-format.ts';
 
 /** Yields the samples of all files of a recording. Every sample after a missing file carries a notice. */
 export async function* readSamples(path: string, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
   let missing = 0;
-  for await (const { content, missingBefore } of filesOf(path)) {
+  for await (const { content, missingBefore } of openRecordingFiles(path)) {
     missing += missingBefore;
     const notice = `${plural(missing, '# file')} of the recording ${plural(missing, 'is', 'are')} missing`;
     for await (const sample of readFileSamples(content, skip)) yield missing === 0 ? sample : addNotice(sample, notice);
@@ -44,7 +56,7 @@ const addNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
 });
 
 /** In a compressed file each sample is held back until the next, so that the last one can report a truncation. */
-async function* readFileSamples(content: Content, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
+async function* readFileSamples(content: InputFile, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
   const { name, packing } = content;
   let parseLine: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
   let pending: ClusterSample | undefined;
@@ -52,7 +64,7 @@ async function* readFileSamples(content: Content, skip?: SkipLine): AsyncGenerat
   const onTruncated = () => {
     isTruncated = true;
   };
-  for await (const line of recordedLines(content, onTruncated, skip)) {
+  for await (const line of readRecordedLines(content, onTruncated, skip)) {
     const sample = parseLine?.(line);
     parseLine ??= createLineParser(name, parseHeader(name, line));
     if (sample === undefined) continue;
@@ -60,13 +72,13 @@ async function* readFileSamples(content: Content, skip?: SkipLine): AsyncGenerat
     if (packing.length > 0) pending = sample;
     else yield sample;
   }
-  if (parseLine === undefined) throw new NoRecording(`${name} is empty, not a recording`);
+  if (parseLine === undefined) throw new NotRecordingError(`${name} is empty, not a recording`);
   if (pending !== undefined)
     yield isTruncated ? addNotice(pending, 'the compressed recording is truncated here') : pending;
 }
 
-function parseHeader(name: string, { number, value }: RecordedLine): Header {
-  const { data, error } = headerLine.safeParse(value);
+function parseHeader(name: string, { number, value }: RecordedLine): RecordingHeader {
+  const { data, error } = headerLineSchema.safeParse(value);
   if (data !== undefined) return data;
   const location = `${name} line ${number}`;
   const { etcdoc: format, sample, shape, level } = Object(value) as Readonly<Record<string, unknown>>;
@@ -76,15 +88,15 @@ function parseHeader(name: string, { number, value }: RecordedLine): Header {
     throw new Error(`${location}: it was recorded by a newer etcdoc: upgrade etcdoc to read it`);
   if (sample !== undefined || shape !== undefined)
     throw new Error(`${location}: the start of the recording is missing: use the whole file`);
-  if (Array.isArray(value)) throw new NoRecording(`${location}: ${asArray}`);
+  if (Array.isArray(value)) throw new NotRecordingError(`${location}: ${jsonArrayAdvice}`);
   const hint = level === undefined ? '' : ', but a log: read it with etcdoc diagnose logs --log-file FILE';
-  throw new NoRecording(`${location}: not an etcdoc recording${hint}`);
+  throw new NotRecordingError(`${location}: not an etcdoc recording${hint}`);
 }
 
 /** Returns a stateful parser for the lines after a header. It returns undefined for headers and shapes. */
-function createLineParser(name: string, first: Header): (line: RecordedLine) => ClusterSample | undefined {
+function createLineParser(name: string, first: RecordingHeader): (line: RecordedLine) => ClusterSample | undefined {
   let header = first;
-  const shapes = new Map<number, Shape>();
+  const shapes = new Map<number, PageShape>();
   const toMetricSet = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes.get(id);
     if (shape === undefined) throw new Error(`refers to shape ${id}, which is not defined earlier`);
@@ -93,7 +105,7 @@ function createLineParser(name: string, first: Header): (line: RecordedLine) => 
     return { shape, values };
   };
   const read = (value: unknown): ClusterSample | undefined => {
-    const nextHeader = 'etcdoc' in Object(value) ? headerLine.safeParse(value).data : undefined;
+    const nextHeader = 'etcdoc' in Object(value) ? headerLineSchema.safeParse(value).data : undefined;
     if (nextHeader) {
       if (nextHeader.run === header.run && (nextHeader.part ?? 0) < (header.part ?? 0))
         throw new Error('an older part of the recording follows a newer one: concatenate FILE.1, FILE.2, ..., FILE');
@@ -101,15 +113,15 @@ function createLineParser(name: string, first: Header): (line: RecordedLine) => 
       shapes.clear();
       return undefined;
     }
-    const { data: body, error } = bodyLine.safeParse(value);
-    if (body === undefined) throw new Error(`${formatSchemaError(error)}: ${lineCure}`);
+    const { data: body, error } = bodyLineSchema.safeParse(value);
+    if (body === undefined) throw new Error(`${formatSchemaError(error)}: ${damagedLineAdvice}`);
     if ('keys' in body) {
-      shapes.set(body.shape, shapeOfPage(body.keys));
+      shapes.set(body.shape, internPageShape(body.keys));
       return undefined;
     }
     if (isInSeconds(body.sample.at, header))
       throw new Error('sample.at is in seconds, not milliseconds: use the unmodified recording');
-    return fromRecorded(body.sample, toMetricSet);
+    return fromRecordedSample(body.sample, toMetricSet);
   };
   return ({ number, value }) => {
     try {
@@ -121,7 +133,7 @@ function createLineParser(name: string, first: Header): (line: RecordedLine) => 
 }
 
 /** Detects timestamps that another program converted to seconds. No real clock jumps back that far. */
-const isInSeconds = (at: number, { startedAt }: Header): boolean =>
+const isInSeconds = (at: number, { startedAt }: RecordingHeader): boolean =>
   startedAt > 1e12 && Math.abs(at * 1000 - startedAt) < 365 * 86_400_000;
 
 type Issue = { readonly path: readonly PropertyKey[]; readonly message: string; readonly errors?: readonly Issue[][] };

@@ -10,11 +10,11 @@ import {
   writeSync,
 } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import type { MetricSet, Shape } from '../../model/sample/metric-set.ts';
+import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, Mark } from '../../model/sample/sample.ts';
-import { jsonText } from '../../text/clean.ts';
-import { writeErrorText } from '../../text/errors.ts';
-import { recordingFormat, toRecorded } from './recording-format.ts';
+import { formatJson } from '../../text/clean.ts';
+import { describeWriteError } from '../../text/errors.ts';
+import { recordingFormat, toRecordedSample } from './recording-format.ts';
 
 export type RecorderOptions = {
   /** The size at which a file is rotated. Defaults to 64 MiB. */
@@ -22,7 +22,7 @@ export type RecorderOptions = {
   /** How many files are retained, including the current one. Defaults to 16. */
   readonly maxFiles?: number | undefined;
   /** Called when a file is rotated or deleted. */
-  readonly tell?: ((text: string) => void) | undefined;
+  readonly notify?: ((text: string) => void) | undefined;
 };
 
 /**
@@ -34,7 +34,7 @@ export type Recorder = ReturnType<typeof openRecorder>;
 
 /** Throws if the file exists or cannot be created. Symlinks are not followed. */
 export function openRecorder(path: string, options: RecorderOptions = {}) {
-  const { maxBytes = 64 * 1024 * 1024, maxFiles = 16, tell = () => {} } = options;
+  const { maxBytes = 64 * 1024 * 1024, maxFiles = 16, notify = () => {} } = options;
   const run = Date.now();
   let file = createFile(path);
   let isOpen = true;
@@ -45,11 +45,11 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
   const rotatedFiles: RotatedFile[] = [];
   let problem: string | undefined;
   let marks: Mark[] = [];
-  let shapes = new Map<Shape, number>();
+  let shapes = new Map<PageShape, number>();
 
   const writeLine = (line: object) => {
     // One gzip member per line keeps the file readable at any moment, even after a crash.
-    const data = path.endsWith('.gz') ? gzipSync(jsonText(line)) : Buffer.from(jsonText(line));
+    const data = path.endsWith('.gz') ? gzipSync(formatJson(line)) : Buffer.from(formatJson(line));
     for (let done = 0; done < data.length; ) {
       const count = writeSync(file, data, done);
       done += count;
@@ -77,13 +77,13 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
     isOpen = true;
     startFile();
     rotatedFiles.push(full);
-    tell(`${path} was full and was rotated to ${full.path}`);
+    notify(`${path} was full and was rotated to ${full.path}`);
     while (rotatedFiles.length >= maxFiles) deleteFile(rotatedFiles.shift());
   };
   const deleteFile = (oldest: RotatedFile | undefined) => {
     if (oldest === undefined || lstatSync(oldest.path, { throwIfNoEntry: false })?.ino !== oldest.ino) return;
     rmSync(oldest.path);
-    tell(`${oldest.path} was deleted: a recording keeps its newest ${maxFiles} files`);
+    notify(`${oldest.path} was deleted: a recording keeps its newest ${maxFiles} files`);
   };
   const shapeId = ({ shape }: MetricSet): number => {
     const existing = shapes.get(shape);
@@ -103,7 +103,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
     try {
       work();
     } catch (error) {
-      problem = `recording to ${path} stopped: ${writeErrorText(error)}`;
+      problem = `recording to ${path} stopped: ${describeWriteError(error)}`;
       try {
         closeFile();
       } catch {
@@ -120,7 +120,9 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
         if (!isOpen) return;
         if (bytes >= maxBytes) rotate();
         const allMarks = [...(sample.marks ?? []), ...marks];
-        writeLine({ sample: toRecorded(allMarks.length === 0 ? sample : { ...sample, marks: allMarks }, shapeId) });
+        writeLine({
+          sample: toRecordedSample(allMarks.length === 0 ? sample : { ...sample, marks: allMarks }, shapeId),
+        });
         marks = [];
       }),
     /** Puts a mark into the next sample. */
@@ -146,7 +148,7 @@ function createFile(path: string): number {
   try {
     return openNew(path);
   } catch (error) {
-    throw new Error(`cannot record to ${path}: ${writeErrorText(error)}`, { cause: error });
+    throw new Error(`cannot record to ${path}: ${describeWriteError(error)}`, { cause: error });
   }
 }
 

@@ -1,19 +1,20 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { type Content, contentsOf } from '../../system/input/contents.ts';
-import { InputError, whyUnread } from '../../system/input/input-error.ts';
+import { describeFileError, InputError } from '../../system/input/input-error.ts';
+import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
-import { isText, linesOf, textOf } from '../../system/input/text.ts';
-import { type Header, headerLine } from './recording-format.ts';
+import { decodeTextStream, isText, splitLineBatches } from '../../system/input/text.ts';
+import { tryParseJson } from '../../util/json.ts';
+import { headerLineSchema, type RecordingHeader } from './recording-format.ts';
 
 /** `missingBefore` counts the files that are missing between this one and the previous one. */
-type RecordingFile = { readonly content: Content; readonly missingBefore: number };
+type RecordingFile = { readonly content: InputFile; readonly missingBefore: number };
 
 /** `index` is the file's position in an archive. */
 type PartLocation = {
   readonly path: string;
   readonly index: number;
-  readonly header?: Header;
+  readonly header?: RecordingHeader;
   readonly entry?: string | undefined;
 };
 
@@ -21,7 +22,7 @@ type PartLocation = {
  * Yields the rotated files of a recording, oldest first, and then `path` itself. They can be compressed, or all in one
  * archive. Files of other runs are skipped. A pipe can be read only once, so it is used alone.
  */
-export async function* filesOf(path: string): AsyncGenerator<RecordingFile, void> {
+export async function* openRecordingFiles(path: string): AsyncGenerator<RecordingFile, void> {
   if (path === standardInput && process.stdin.isTTY)
     throw new Error('standard input is a terminal: pass the recording file');
   const parts = (await isRegularFile(path)) ? await findParts(path) : undefined;
@@ -54,11 +55,11 @@ const sortParts = (parts: readonly PartLocation[]) =>
     (a, b) => getPartNumber(a) - getPartNumber(b),
   );
 
-async function* openContents(path: string): AsyncGenerator<Content, void> {
+async function* openContents(path: string): AsyncGenerator<InputFile, void> {
   try {
-    yield* contentsOf(path);
+    yield* openInputFiles(path);
   } catch (error) {
-    throw unreadable(path, error);
+    throw toRecordingReadError(path, error);
   }
 }
 
@@ -86,7 +87,8 @@ function selectArchiveParts(path: string, entries: readonly PartLocation[]): rea
   const recorded = entries.filter(({ header }) => header !== undefined);
   if (entries.length === 1 && recorded.length === 0) return undefined;
   const [first, ...others] = Map.groupBy(recorded, ({ header, index }) => header?.run ?? `file ${index}`).values();
-  if (first === undefined) throw new NoRecording(`${path}: none of its ${entries.length} files is an etcdoc recording`);
+  if (first === undefined)
+    throw new NotRecordingError(`${path}: none of its ${entries.length} files is an etcdoc recording`);
   if (others.length === 0) return sortParts(first);
   const names = [first, ...others.slice(0, 2)].map((files) => sortParts(files).at(-1)?.entry);
   throw new Error(
@@ -104,9 +106,9 @@ async function listEntries(path: string): Promise<readonly PartLocation[]> {
 }
 
 /** Returns undefined if the file is unreadable or not a recording. */
-async function readHeader(content: Content): Promise<Header | undefined> {
+async function readHeader(content: InputFile): Promise<RecordingHeader | undefined> {
   try {
-    for await (const { value } of recordedLines(content)) return headerLine.parse(value);
+    for await (const { value } of readRecordedLines(content)) return headerLineSchema.parse(value);
   } catch {
     // Reading the samples will report what is wrong with the file.
   }
@@ -131,7 +133,7 @@ const isRegularFile = async (path: string): Promise<boolean> =>
 /** A parsed line and its number, counted from 1. */
 export type RecordedLine = { readonly number: number; readonly value: unknown };
 
-export class NoRecording extends Error {}
+export class NotRecordingError extends Error {}
 
 const maxLineLength = 64 * 1024 * 1024;
 
@@ -142,55 +144,47 @@ const ignoredLine = /^\s*(?:$|#|\/\/|```)/;
  * Yields the lines of one file. An incomplete last line is ignored, because the recorder stopped there. A truncated
  * compressed file ends with `onTruncated`. Lines for which `skip` returns true are not parsed.
  */
-export async function* recordedLines(
-  { name, beginning, kind, bytes }: Content,
+export async function* readRecordedLines(
+  { name, head, kind, bytes }: InputFile,
   onTruncated?: () => void,
   skip?: (text: string) => boolean,
 ): AsyncGenerator<RecordedLine, void> {
   // Only the start is checked, because a file can end in zeros after a power loss.
-  if (kind === undefined && !isText(beginning.subarray(0, 16)))
-    throw new NoRecording(`${name}: not an etcdoc recording: it is not text`);
+  if (kind === undefined && !isText(head.subarray(0, 16)))
+    throw new NotRecordingError(`${name}: not an etcdoc recording: it is not text`);
   let [number, parsedCount] = [0, 0];
   const parseLine = (text: string, isIncomplete: boolean | undefined): unknown => {
     number += 1;
     if (text.length > maxLineLength)
-      throw new NoRecording(`${name} line ${number}: longer than 64 MiB, so not a recording`);
+      throw new NotRecordingError(`${name} line ${number}: longer than 64 MiB, so not a recording`);
     if (ignoredLine.test(text) || (parsedCount > 0 && skip?.(text))) return undefined;
     const value = tryParseJson(text);
     if (value !== undefined) parsedCount += 1;
     else if (parsedCount === 0)
-      throw new NoRecording(`${name} line ${number}: ${explainMissingHeader(text, beginning)}`);
-    else if (!isIncomplete) throw new Error(`${name} line ${number}: not JSON: ${lineCure}`);
+      throw new NotRecordingError(`${name} line ${number}: ${explainMissingHeader(text, head)}`);
+    else if (!isIncomplete) throw new Error(`${name} line ${number}: not JSON: ${damagedLineAdvice}`);
     return value;
   };
   try {
-    for await (const { texts, isUnended } of linesOf(textOf(bytes), maxLineLength))
+    for await (const { texts, isUnterminated } of splitLineBatches(decodeTextStream(bytes), maxLineLength))
       for (const text of texts) {
-        const value = parseLine(text, isUnended);
+        const value = parseLine(text, isUnterminated);
         if (value !== undefined) yield { number, value };
       }
   } catch (error) {
     if (error instanceof InputError && error.fault === 'cut' && parsedCount > 0) return onTruncated?.();
     if (!(error instanceof InputError || 'code' in (error as Error))) throw error;
-    throw unreadable(name, error);
+    throw toRecordingReadError(name, error);
   }
 }
 
-export const unreadable = (name: string, cause: unknown): Error =>
-  new Error(`cannot read the recording ${name}: ${whyUnread(cause)}`, { cause });
+const toRecordingReadError = (name: string, cause: unknown): Error =>
+  new Error(`cannot read the recording ${name}: ${describeFileError(cause)}`, { cause });
 
-export const lineCure = 'it was edited or damaged: use the unmodified recording, or delete this line';
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
+export const damagedLineAdvice = 'it was edited or damaged: use the unmodified recording, or delete this line';
 
 function explainMissingHeader(line: string, beginning: Buffer): string {
-  if (line.trim() === '[') return asArray;
+  if (line.trim() === '[') return jsonArrayAdvice;
   if (line.trim() === '{' && beginning.includes('etcdoc/recording/'))
     return 'its JSON spans several lines: compact it with jq -c . FILE > NEW';
   if (/^(?:etcd|go|process)_\w+[{ ]/.test(line))
@@ -198,4 +192,4 @@ function explainMissingHeader(line: string, beginning: Buffer): string {
   return 'not JSON, so not an etcdoc recording';
 }
 
-export const asArray = "it is a JSON array, but a recording has one object per line: jq -c '.[]' FILE > NEW";
+export const jsonArrayAdvice = "it is a JSON array, but a recording has one object per line: jq -c '.[]' FILE > NEW";

@@ -1,37 +1,53 @@
 import * as z from 'zod';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
-import { longestText } from '../../text/shorten.ts';
-import { autoDiagnostics } from './recorded-diagnostics.ts';
-import { recordedError as error } from './recorded-error.ts';
-import { bytes, counter, type FieldsOf, seconds, seriesValues, text, texts, time } from './recorded-fields.ts';
-import { peerPort, peerTls } from './recorded-peer-port.ts';
-import { controlPlane, host, hungFileSystem, memberNode, startFlags } from './recorded-surroundings.ts';
-import { writes } from './recorded-writes.ts';
+import { maxTextLength } from '../../text/shorten.ts';
+import {
+  recordedError as error,
+  type FieldSchemas,
+  zBigInt,
+  zSeconds,
+  zSeriesValues,
+  zText,
+  zTexts,
+  zTime,
+  zUnsigned,
+} from './field-schemas.ts';
+import {
+  autoDiagnosticsSchema,
+  controlPlaneSchema,
+  hostSchema,
+  hungFileSystemSchema,
+  memberNodeSchema,
+  peerPortSchema,
+  peerTlsSchema,
+  startFlagsSchema,
+  writesSchema,
+} from './section-schemas.ts';
 
 const shape = z.int().min(0).max(1e6);
 
 const status = z.object({
-  version: text,
-  leaderId: text.optional(),
-  term: counter,
-  raftIndex: counter,
-  appliedIndex: counter,
-  revision: counter,
-  dbSizeBytes: bytes,
-  dbInUseBytes: bytes.optional(),
-  quotaBytes: bytes.optional(),
+  version: zText,
+  leaderId: zText.optional(),
+  term: zBigInt,
+  raftIndex: zBigInt,
+  appliedIndex: zBigInt,
+  revision: zBigInt,
+  dbSizeBytes: zUnsigned,
+  dbInUseBytes: zUnsigned.optional(),
+  quotaBytes: zUnsigned.optional(),
   hasNoQuota: z.boolean().optional(),
-  storageVersion: text.optional(),
-  downgradeTo: text.optional(),
+  storageVersion: zText.optional(),
+  downgradeTo: zText.optional(),
   learner: z.boolean(),
-  errors: texts,
-  rttSeconds: seconds,
-  connectedMono: time.optional(),
-} satisfies FieldsOf<samples.StatusSample>);
+  errors: zTexts,
+  rttSeconds: zSeconds,
+  connectedMono: zTime.optional(),
+} satisfies FieldSchemas<samples.StatusSample>);
 
-const clock = z.object({ offsetSeconds: seconds, errorSeconds: seconds } satisfies FieldsOf<samples.ClockSample>);
-const relay = z.object({ from: text, everySeconds: seconds.positive() } satisfies FieldsOf<samples.Relay>);
+const clock = z.object({ offsetSeconds: zSeconds, errorSeconds: zSeconds } satisfies FieldSchemas<samples.ClockSample>);
+const relay = z.object({ from: zText, everySeconds: zSeconds.positive() } satisfies FieldSchemas<samples.Relay>);
 
 /** A recording stores the values of the series, and the ID of the shape that has their keys. */
 type RecordedMetrics = Omit<samples.MetricsSample, 'set'> & {
@@ -40,123 +56,127 @@ type RecordedMetrics = Omit<samples.MetricsSample, 'set'> & {
 };
 
 const metrics = z.object({
-  from: text,
-  seconds,
-  bytes,
-  mono: time,
+  from: zText,
+  seconds: zSeconds,
+  bytes: zUnsigned,
+  mono: zTime,
   shape,
-  values: seriesValues,
+  values: zSeriesValues,
   clock: clock.optional(),
   relay: relay.optional(),
-} satisfies FieldsOf<RecordedMetrics>);
+} satisfies FieldSchemas<RecordedMetrics>);
 
 const linearizable = z.object({
-  at: time,
-  seconds: seconds.optional(),
+  at: zTime,
+  seconds: zSeconds.optional(),
   error: error.optional(),
-} satisfies FieldsOf<samples.LinearizableSample>);
+} satisfies FieldSchemas<samples.LinearizableSample>);
 
 const member = z.object({
-  id: text,
-  name: text,
-  endpoint: text,
-  peerUrls: texts,
-  clientUrls: texts,
+  id: zText,
+  name: zText,
+  endpoint: zText,
+  peerUrls: zTexts,
+  clientUrls: zTexts,
   learner: z.boolean(),
   status: status.optional(),
   statusError: error.optional(),
   metrics: metrics.optional(),
   metricsError: error.optional(),
   linearizable: linearizable.optional(),
-  servingCertNotAfter: time.optional(),
-  peerPort: peerPort.optional(),
-  peerTls: peerTls.optional(),
-  flags: startFlags.optional(),
-  host: host.optional(),
-  node: memberNode.optional(),
-  nodeProblem: text.optional(),
+  servingCertNotAfter: zTime.optional(),
+  peerPort: peerPortSchema.optional(),
+  peerTls: peerTlsSchema.optional(),
+  flags: startFlagsSchema.optional(),
+  host: hostSchema.optional(),
+  node: memberNodeSchema.optional(),
+  nodeProblem: zText.optional(),
   nodePending: z.boolean().optional(),
   isNodeEncrypted: z.boolean().optional(),
-} satisfies FieldsOf<samples.MemberSample>);
+} satisfies FieldSchemas<samples.MemberSample>);
 
 const otherCluster = z.object({
-  id: text,
-  voters: bytes.optional(),
-  revision: counter.optional(),
-  name: text.optional(),
-  peerUrls: texts.optional(),
-} satisfies FieldsOf<samples.OtherCluster>);
+  id: zText,
+  voters: zUnsigned.optional(),
+  revision: zBigInt.optional(),
+  name: zText.optional(),
+  peerUrls: zTexts.optional(),
+} satisfies FieldSchemas<samples.OtherCluster>);
 const endpoint = z.object({
-  endpoint: text,
+  endpoint: zText,
   error,
   cluster: otherCluster.optional(),
-  peerPort: peerPort.optional(),
-} satisfies FieldsOf<samples.EndpointSample>);
-const certificate = z.object({ what: text, notAfter: time } satisfies FieldsOf<samples.CertificateSample>);
+  peerPort: peerPortSchema.optional(),
+} satisfies FieldSchemas<samples.EndpointSample>);
+const certificate = z.object({ what: zText, notAfter: zTime } satisfies FieldSchemas<samples.CertificateSample>);
 
-const mark = z.object({ at: time, text } satisfies FieldsOf<samples.Mark>);
+const mark = z.object({ at: zTime, text: zText } satisfies FieldSchemas<samples.Mark>);
 
 const reservation = z.object({
-  action: text,
-  by: text,
-  since: time,
-  memberId: text.optional(),
+  action: zText,
+  by: zText,
+  since: zTime,
+  memberId: zText.optional(),
   phase: z.enum(['running', 'prepared']).optional(),
-  expiresAt: time.optional(),
-  restartAfter: time.optional(),
+  expiresAt: zTime.optional(),
+  restartAfter: zTime.optional(),
   isPermanent: z.boolean().optional(),
-} satisfies FieldsOf<samples.MaintenanceLock>);
+} satisfies FieldSchemas<samples.MaintenanceLock>);
 
-const unasked = z.object({ id: text, name: text, learner: z.boolean() } satisfies FieldsOf<samples.UnaskedMember>);
+const unasked = z.object({
+  id: zText,
+  name: zText,
+  learner: z.boolean(),
+} satisfies FieldSchemas<samples.UnpolledMember>);
 
-export const recordedSample = z.object({
-  at: time,
-  mono: time,
-  intervalSeconds: seconds.positive(),
-  clusterId: text.optional(),
-  members: z.array(member).max(samples.mostMembers),
+export const sampleSchema = z.object({
+  at: zTime,
+  mono: zTime,
+  intervalSeconds: zSeconds.positive(),
+  clusterId: zText.optional(),
+  members: z.array(member).max(samples.maxPolledMembers),
   endpoints: z.array(endpoint),
-  unasked: z.array(unasked).max(samples.mostMembers).readonly().optional(),
+  unasked: z.array(unasked).max(samples.maxPolledMembers).readonly().optional(),
   reservation: reservation.optional(),
   lockProblem: z.enum(['denied', 'unreadable']).optional(),
-  given: texts.optional(),
-  notices: texts.optional(),
+  given: zTexts.optional(),
+  notices: zTexts.optional(),
   certificates: z.array(certificate).optional(),
-  hungFileSystems: z.array(hungFileSystem).optional(),
-  writes: writes.optional(),
-  controlPlane: controlPlane.optional(),
-  diagnostics: autoDiagnostics.optional(),
+  hungFileSystems: z.array(hungFileSystemSchema).optional(),
+  writes: writesSchema.optional(),
+  controlPlane: controlPlaneSchema.optional(),
+  diagnostics: autoDiagnosticsSchema.optional(),
   marks: z.array(mark).optional(),
-} satisfies FieldsOf<samples.ClusterSample>);
+} satisfies FieldSchemas<samples.ClusterSample>);
 
 export const recordingFormat = 'etcdoc/recording/v1';
 
 /** The first line of a file. The files of one recording share `run`, and `part` numbers them from 1. */
-export const headerLine = z.object({
+export const headerLineSchema = z.object({
   etcdoc: z.literal(recordingFormat),
-  startedAt: time,
-  run: time.optional(),
+  startedAt: zTime,
+  run: zTime.optional(),
   part: z.number().int().min(1).max(1_000_000).optional(),
 });
 
-export type Header = z.infer<typeof headerLine>;
+export type RecordingHeader = z.infer<typeof headerLineSchema>;
 
 /** The name and labels of a series. A long key is rejected, because truncating it would name another series. */
-export const seriesKey = z.string().max(longestText);
+export const seriesKeySchema = z.string().max(maxTextLength);
 
 /** Every later line is a sample or a shape. A shape is written once, before the first sample that uses it. */
-export const bodyLine = z.union([
-  z.object({ sample: recordedSample }),
-  z.object({ shape, keys: z.array(seriesKey).max(200_000) }),
+export const bodyLineSchema = z.union([
+  z.object({ sample: sampleSchema }),
+  z.object({ shape, keys: z.array(seriesKeySchema).max(200_000) }),
 ]);
 
 type DeepReadonly<T> = T extends object ? { readonly [Name in keyof T]: DeepReadonly<T[Name]> } : T;
 
 /** Converts a sample for JSON: 64-bit integers become decimal strings, and series keys become a shape ID. */
-export function toRecorded(
+export function toRecordedSample(
   sample: samples.ClusterSample,
   shapeId: (set: MetricSet) => number,
-): DeepReadonly<z.input<typeof recordedSample>> {
+): DeepReadonly<z.input<typeof sampleSchema>> {
   return {
     ...sample,
     members: sample.members.map((entry) => ({
@@ -177,8 +197,8 @@ function toRecordedMetrics({ set, ...rest }: samples.MetricsSample, shapeId: (se
 }
 
 /** `toMetricSet` looks up the keys of the shape, and throws if they do not match the values. */
-export function fromRecorded(
-  recorded: z.output<typeof recordedSample>,
+export function fromRecordedSample(
+  recorded: z.output<typeof sampleSchema>,
   toMetricSet: (shape: number, values: Float64Array) => MetricSet,
 ): samples.ClusterSample {
   const members = recorded.members.map(
@@ -192,7 +212,7 @@ export function fromRecorded(
 
 function fromRecordedMetrics(
   { shape, values, ...rest }: z.infer<typeof metrics>,
-  toMetricSet: Parameters<typeof fromRecorded>[1],
+  toMetricSet: Parameters<typeof fromRecordedSample>[1],
 ): samples.MetricsSample {
   return { ...rest, set: toMetricSet(shape, values) };
 }

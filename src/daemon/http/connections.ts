@@ -1,9 +1,8 @@
 import type { Server as HttpServer, IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { repeatEvery } from '../../system/repeat.ts';
-import type { Limits } from './limits.ts';
-import type { TrafficCount } from './traffic.ts';
-import type { Transport } from './transport.ts';
+import type { ListenerLimits, TrafficCounter } from './traffic.ts';
+import type { ListenerTransport } from './transport.ts';
 
 type OpenConnection = {
   readonly key: string;
@@ -12,18 +11,18 @@ type OpenConnection = {
   readonly socket: Socket;
   /** The socket that carries HTTP. With TLS, it is a different socket and is set after the handshake. */
   http?: Socket;
-  underWay: number;
+  inFlight: number;
   /** `bytesRead` when the last response ended. Undefined before the first response and once more data arrives. */
-  bytesAnswered?: number | undefined;
+  bytesHandled?: number | undefined;
   /** When the wait for a request, or for the rest of its headers, began. */
   since: number;
 };
 
 type ConnectionsOptions = {
-  readonly transport: Transport;
+  readonly transport: ListenerTransport;
   readonly http: HttpServer;
-  readonly limits: Limits;
-  readonly traffic: TrafficCount;
+  readonly limits: ListenerLimits;
+  readonly traffic: TrafficCounter;
 };
 
 /**
@@ -31,7 +30,7 @@ type ConnectionsOptions = {
  * longest-idle connection is evicted, because the new one could be a probe. If none is idle, the new one is rejected.
  * Timeouts are enforced here too, because an HTTP server applies its own only when it listens.
  */
-export function boundConnections({ transport, http, limits, traffic }: ConnectionsOptions) {
+export function limitConnections({ transport, http, limits, traffic }: ConnectionsOptions) {
   /** Keyed by client address and port, with the longest-idle connection first. */
   const open = new Map<string, OpenConnection>();
   let closing = false;
@@ -42,8 +41,8 @@ export function boundConnections({ transport, http, limits, traffic }: Connectio
     const full =
       sameIp.length >= limits.connectionsPerAddress ? sameIp : conns.length >= limits.connections ? conns : [];
     if (full.length === 0) return true;
-    traffic.refuse('connections');
-    const idle = full.find(({ underWay }) => underWay === 0);
+    traffic.countRejection('connections');
+    const idle = full.find(({ inFlight }) => inFlight === 0);
     if (idle) destroy(idle);
     return idle !== undefined;
   };
@@ -55,19 +54,19 @@ export function boundConnections({ transport, http, limits, traffic }: Connectio
     const now = performance.now();
     for (const conn of open.values()) {
       // The TLS server times out handshakes, and `limitPendingResponses` times out slow readers.
-      if (!conn.http || conn.underWay > 0) continue;
+      if (!conn.http || conn.inFlight > 0) continue;
       if (isIdle(conn)) {
         if (now - conn.since >= limits.keepAliveMs) destroy(conn);
         continue;
       }
-      if (conn.bytesAnswered !== undefined) {
-        conn.bytesAnswered = undefined;
+      if (conn.bytesHandled !== undefined) {
+        conn.bytesHandled = undefined;
         conn.since = now;
       }
       if (now - conn.since < limits.headersMs) continue;
       conn.since = now;
-      traffic.refuse('slow');
-      refuseSocket(conn.http, '408 Request Timeout');
+      traffic.countRejection('slow');
+      rejectSocket(conn.http, '408 Request Timeout');
     }
   };
 
@@ -81,7 +80,7 @@ export function boundConnections({ transport, http, limits, traffic }: Connectio
       return;
     }
     const key = getSocketKey(socket);
-    const conn: OpenConnection = { key, address, socket, underWay: 0, since: 0 };
+    const conn: OpenConnection = { key, address, socket, inFlight: 0, since: 0 };
     open.set(key, conn);
     traffic.openConnections = open.size;
     socket.once('close', () => {
@@ -102,10 +101,10 @@ export function boundConnections({ transport, http, limits, traffic }: Connectio
   http.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
     const conn = open.get(getSocketKey(socket));
     if (!conn) return;
-    conn.underWay += 1;
+    conn.inFlight += 1;
     response.once('close', () => {
-      conn.underWay -= 1;
-      conn.bytesAnswered = socket.bytesRead;
+      conn.inFlight -= 1;
+      conn.bytesHandled = socket.bytesRead;
       conn.since = performance.now();
       if (open.get(conn.key) !== conn) return;
       open.delete(conn.key);
@@ -132,12 +131,12 @@ export function boundConnections({ transport, http, limits, traffic }: Connectio
 }
 
 /** Whether all responses are complete and no data has arrived since. */
-const isIdle = ({ http, underWay, bytesAnswered }: OpenConnection): boolean =>
-  underWay === 0 && bytesAnswered !== undefined && http?.bytesRead === bytesAnswered;
+const isIdle = ({ http, inFlight, bytesHandled }: OpenConnection): boolean =>
+  inFlight === 0 && bytesHandled !== undefined && http?.bytesRead === bytesHandled;
 
 const getSocketKey = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
 
-export function refuseSocket(socket: Socket, status: string): void {
+export function rejectSocket(socket: Socket, status: string): void {
   // The HTTP server no longer handles the errors of this socket.
   socket.on('error', () => {});
   if (!socket.writable || socket.writableEnded) {

@@ -4,16 +4,13 @@ import type { TLSSocket } from 'node:tls';
 import { repeatEvery } from '../../system/repeat.ts';
 import type { DaemonState } from '../state/daemon-state.ts';
 import type { ListenAddress } from '../state/settings.ts';
-import { answerRequests } from './answer-requests.ts';
-import { boundConnections, refuseSocket } from './connections.ts';
-import { type Limits, listenerLimits } from './limits.ts';
-import { type ListenerTlsFiles, openListenerTls } from './listener-tls.ts';
-import { metricsPage } from './metrics-page.ts';
+import { limitConnections, rejectSocket } from './connections.ts';
+import { createMetricsPage } from './metrics-page.ts';
 import type { PageData } from './page.ts';
-import { pages as allPages } from './pages.ts';
-import { openToken } from './token.ts';
-import { countTraffic, type TrafficCount } from './traffic.ts';
-import { listening, transportOf } from './transport.ts';
+import { daemonPages } from './pages.ts';
+import { createRequestHandler, openToken } from './request-handler.ts';
+import { createTrafficCounter, type ListenerLimits, listenerLimits, type TrafficCounter } from './traffic.ts';
+import { createListenerTransport, type ListenerTlsFiles, openListenerTls, startListening } from './transport.ts';
 
 export type ListenerOptions = {
   readonly listen: ListenAddress;
@@ -24,10 +21,10 @@ export type ListenerOptions = {
   readonly tokenFrom?: string | undefined;
   /** Whether to serve /metrics. Defaults to true. */
   readonly metrics?: boolean | undefined;
-  readonly limits?: Partial<Limits> | undefined;
+  readonly limits?: Partial<ListenerLimits> | undefined;
 };
 
-export type Listener = Awaited<ReturnType<typeof openListener>>;
+export type HttpListener = Awaited<ReturnType<typeof openListener>>;
 
 const refreshIntervalMs = 5000;
 
@@ -37,32 +34,32 @@ export async function openListener(
   daemonState: DaemonState,
   { memberPage }: Pick<PageData, 'memberPage'>,
 ) {
-  const limits: Limits = { ...listenerLimits, ...options.limits };
+  const limits: ListenerLimits = { ...listenerLimits, ...options.limits };
   const tls = options.tls && openListenerTls(options.tls);
   const token = options.tokenFile === undefined ? undefined : openToken(options.tokenFile, options.tokenFrom);
-  const traffic = countTraffic();
-  const metrics = metricsPage(daemonState, { version: options.version, traffic });
+  const traffic = createTrafficCounter();
+  const metrics = createMetricsPage(daemonState, { version: options.version, traffic });
   const data: PageData = {
     daemonState,
     version: options.version,
-    pages: options.metrics === false ? allPages.filter(({ path }) => path !== '/metrics') : allPages,
+    pages: options.metrics === false ? daemonPages.filter(({ path }) => path !== '/metrics') : daemonPages,
     exposition: metrics.text,
     memberPage,
   };
   const http = createHttpServer(limits);
-  const handleRequest = answerRequests({ data, token, limits, traffic });
+  const handleRequest = createRequestHandler({ data, token, limits, traffic });
   http.on('request', handleRequest);
   // Reject `Expect: 100-continue` before the client sends its body.
   http.on('checkContinue', handleRequest);
   http.on('checkExpectation', handleRequest);
   rejectInvalidRequests(http, traffic);
-  const transport = transportOf(tls, limits);
+  const transport = createListenerTransport(tls, limits);
   transport.server.on('tlsClientError', (_error, socket: TLSSocket) => {
-    traffic.refuse('tls');
+    traffic.countRejection('tls');
     socket.destroy();
   });
-  const connections = boundConnections({ transport, http, limits, traffic });
-  const address = await listening(transport.server, options.listen);
+  const connections = limitConnections({ transport, http, limits, traffic });
+  const address = await startListening(transport.server, options.listen);
 
   function refresh() {
     if (tls?.refresh()) transport.renewTls();
@@ -90,7 +87,7 @@ export async function openListener(
   };
 }
 
-function createHttpServer(limits: Limits): HttpServer {
+function createHttpServer(limits: ListenerLimits): HttpServer {
   const http = createServer({
     maxHeaderSize: limits.headerBytes,
     // Only advertised to clients. `limitConnections` enforces it.
@@ -103,14 +100,14 @@ function createHttpServer(limits: Limits): HttpServer {
 }
 
 /** Rejects CONNECT and data that is not HTTP. */
-function rejectInvalidRequests(http: HttpServer, traffic: TrafficCount): void {
+function rejectInvalidRequests(http: HttpServer, traffic: TrafficCounter): void {
   http.on('connect', (_request, socket: Socket) => {
-    traffic.refuse('method');
-    refuseSocket(socket, '405 Method Not Allowed\r\nAllow: GET, HEAD');
+    traffic.countRejection('method');
+    rejectSocket(socket, '405 Method Not Allowed\r\nAllow: GET, HEAD');
   });
   http.on('clientError', ({ code }: NodeJS.ErrnoException, socket: Socket) => {
     // If a response already ended the connection, the partial request was already counted as rejected.
-    if (!socket.writableEnded) traffic.refuse('malformed');
-    refuseSocket(socket, code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request');
+    if (!socket.writableEnded) traffic.countRejection('malformed');
+    rejectSocket(socket, code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request');
   });
 }

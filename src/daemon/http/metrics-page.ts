@@ -1,16 +1,23 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import type { CheckId } from '../../model/basics/check-id.ts';
-import { checksWith } from '../../model/checks/own-limits.ts';
+import { listChecks } from '../../model/checks/custom-thresholds.ts';
+import type { CheckId } from '../../model/core/check-id.ts';
 import { errorKinds } from '../../model/sample/sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { metricOfCheck } from '../../report/metric-of-check.ts';
+import { getCheckMetric } from '../../report/check-metric.ts';
 import { writeExposition } from '../../report/metrics/exposition.ts';
-import { counter, type Family, gaugeFamily, moment, one, states } from '../../report/metrics/exposition-family.ts';
 import type { ExpositionFormat } from '../../report/metrics/exposition-format.ts';
-import { subjectLabels, viewFamilies } from '../../report/metrics/exposition-view.ts';
+import {
+  counterFamily,
+  type ExportedFamily,
+  gaugeFamily,
+  scalarGauge,
+  timestampGauge,
+  toStateSeries,
+} from '../../report/metrics/metric-family.ts';
+import { buildViewFamilies, toSubjectLabels } from '../../report/metrics/view-families.ts';
 import { repeatEvery } from '../../system/repeat.ts';
-import { countedAs, type DaemonState, silentTooLong, statusOf } from '../state/daemon-state.ts';
-import type { Traffic } from './traffic.ts';
+import { type DaemonState, getHealthStatus, isLoopStalled, toAlertCountKey } from '../state/daemon-state.ts';
+import type { HttpTraffic } from './traffic.ts';
 
 /** The cache expires even without a new sample, so that the page can show a stalled loop. */
 const cacheTtlMs = 1000;
@@ -18,15 +25,15 @@ const cacheTtlMs = 1000;
 type CachedPage = { readonly at: number; readonly view: ClusterView | undefined; readonly text: Promise<Buffer> };
 
 /** Renders /metrics at most once per sample, and at most once a second between samples. */
-export function metricsPage(daemonState: DaemonState, { version, traffic }: Omit<RuntimeInfo, 'process'>) {
+export function createMetricsPage(daemonState: DaemonState, { version, traffic }: Omit<RuntimeInfo, 'process'>) {
   const processMetrics = watchProcess();
   const cache = new Map<ExpositionFormat, CachedPage>();
 
-  function collectFamilies(): Family[] {
+  function collectFamilies(): ExportedFamily[] {
     const { view } = daemonState;
     return [
-      ...daemonFamilies(daemonState, { version, traffic, process: processMetrics.families() }),
-      ...(view ? viewFamilies(view, { silent: silentTooLong(daemonState) }) : []),
+      ...collectDaemonMetrics(daemonState, { version, traffic, process: processMetrics.families() }),
+      ...(view ? buildViewFamilies(view, { silent: isLoopStalled(daemonState) }) : []),
     ];
   }
 
@@ -60,22 +67,22 @@ export function watchProcess() {
     if (lags.push(delayMs / 1000) > maxLagSamples) lags.shift();
   });
   return {
-    families: (): readonly Family[] => {
+    families: (): readonly ExportedFamily[] => {
       const { user, system } = process.cpuUsage();
       const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
       const sorted = lags.toSorted((a, b) => a - b);
       const getLag = (quantile: number) => sorted[Math.ceil(quantile * sorted.length) - 1] ?? 0;
       return [
-        counter('process_cpu_seconds_total', 'CPU time used by this process.', [[{}, (user + system) / 1e6]]),
-        one('process_resident_memory_bytes', 'Resident memory of this process.', rss),
-        one('process_start_time_seconds', 'Start time of this process, in Unix seconds.', startedAtSeconds),
-        one('process_open_fds', 'Open file descriptors of this process.', countOpenFds()),
-        one('process_max_fds', 'Limit of open file descriptors.', maxFds),
-        one('nodejs_heap_size_used_bytes', 'Heap in use.', heapUsed),
-        one('nodejs_heap_size_total_bytes', 'Heap reserved.', heapTotal),
-        one('nodejs_external_memory_bytes', 'Memory held outside the heap.', external),
-        one('nodejs_eventloop_lag_p99_seconds', 'Timer delay over the last two minutes, p99.', getLag(0.99)),
-        one('nodejs_eventloop_lag_max_seconds', 'Timer delay over the last two minutes, maximum.', getLag(1)),
+        counterFamily('process_cpu_seconds_total', 'CPU time used by this process.', [[{}, (user + system) / 1e6]]),
+        scalarGauge('process_resident_memory_bytes', 'Resident memory of this process.', rss),
+        scalarGauge('process_start_time_seconds', 'Start time of this process, in Unix seconds.', startedAtSeconds),
+        scalarGauge('process_open_fds', 'Open file descriptors of this process.', countOpenFds()),
+        scalarGauge('process_max_fds', 'Limit of open file descriptors.', maxFds),
+        scalarGauge('nodejs_heap_size_used_bytes', 'Heap in use.', heapUsed),
+        scalarGauge('nodejs_heap_size_total_bytes', 'Heap reserved.', heapTotal),
+        scalarGauge('nodejs_external_memory_bytes', 'Memory held outside the heap.', external),
+        scalarGauge('nodejs_eventloop_lag_p99_seconds', 'Timer delay over the last two minutes, p99.', getLag(0.99)),
+        scalarGauge('nodejs_eventloop_lag_max_seconds', 'Timer delay over the last two minutes, maximum.', getLag(1)),
       ];
     },
     close,
@@ -103,10 +110,14 @@ function readFdLimit(): number | undefined {
 /** Info alerts are never reported, so they are not counted. */
 const alertSeverities = ['warning', 'critical'] as const;
 
-type RuntimeInfo = { readonly version: string; readonly traffic: Traffic; readonly process: readonly Family[] };
+type RuntimeInfo = {
+  readonly version: string;
+  readonly traffic: HttpTraffic;
+  readonly process: readonly ExportedFamily[];
+};
 
 /** The metrics of the daemon itself: its alerts, loop, outputs, listener and process. */
-export function daemonFamilies(daemonState: DaemonState, runtime: RuntimeInfo): readonly Family[] {
+export function collectDaemonMetrics(daemonState: DaemonState, runtime: RuntimeInfo): readonly ExportedFamily[] {
   return [
     gaugeFamily('etcdoc_build_info', 'Version of the running etcdoc; always 1.', [
       [{ version: runtime.version, node_version: process.version }, 1],
@@ -114,7 +125,11 @@ export function daemonFamilies(daemonState: DaemonState, runtime: RuntimeInfo): 
     gaugeFamily(
       'etcdoc_status',
       'The cluster status that /health reports.',
-      states('status', ['initializing', 'healthy', 'unhealthy', 'unknown', 'stale'], statusOf(daemonState)),
+      toStateSeries(
+        'status',
+        ['initializing', 'healthy', 'unhealthy', 'unknown', 'stale'],
+        getHealthStatus(daemonState),
+      ),
     ),
     ...collectAlertMetrics(daemonState),
     ...collectLoopMetrics(daemonState),
@@ -125,46 +140,50 @@ export function daemonFamilies(daemonState: DaemonState, runtime: RuntimeInfo): 
   ];
 }
 
-function collectAlertMetrics({ firing, totals, view }: DaemonState): readonly Family[] {
+function collectAlertMetrics({ firing, totals, view }: DaemonState): readonly ExportedFamily[] {
   return [
     gaugeFamily(
       'etcdoc_alert_active',
       'Firing alerts. Resolved alerts have no series.',
-      firing.map(({ alert, severity }) => [{ check: alert.check, severity, ...subjectLabels(alert) }, 1]),
+      firing.map(({ alert, severity }) => [{ check: alert.check, severity, ...toSubjectLabels(alert) }, 1]),
     ),
-    counter(
+    counterFamily(
       'etcdoc_alerts_total',
       'Alerts raised, not counting repeats.',
       // Every series starts at 0, so that the first alert shows as an increase.
       listCheckIds(view).flatMap((check) =>
         alertSeverities.map(
-          (severity) => [{ check, severity }, totals.alerts.get(countedAs(check, severity)) ?? 0] as const,
+          (severity) => [{ check, severity }, totals.alerts.get(toAlertCountKey(check, severity)) ?? 0] as const,
         ),
       ),
     ),
   ];
 }
 
-const listCheckIds = (view: DaemonState['view']): readonly CheckId[] => checksWith(view?.bounds).map(({ id }) => id);
+const listCheckIds = (view: DaemonState['view']): readonly CheckId[] => listChecks(view?.bounds).map(({ id }) => id);
 
-function collectLoopMetrics(daemonState: DaemonState): readonly Family[] {
+function collectLoopMetrics(daemonState: DaemonState): readonly ExportedFamily[] {
   const { sample, intervalSeconds, totals } = daemonState;
   return [
-    one('etcdoc_interval_seconds', 'Time between samples.', intervalSeconds),
-    counter('etcdoc_samples_total', 'Samples taken.', [[{}, totals.samples]]),
-    moment('etcdoc_last_sample_timestamp_seconds', 'When the last sample was taken, successful or not.', sample?.at),
-    one(
+    scalarGauge('etcdoc_interval_seconds', 'Time between samples.', intervalSeconds),
+    counterFamily('etcdoc_samples_total', 'Samples taken.', [[{}, totals.samples]]),
+    timestampGauge(
+      'etcdoc_last_sample_timestamp_seconds',
+      'When the last sample was taken, successful or not.',
+      sample?.at,
+    ),
+    scalarGauge(
       'etcdoc_silent_seconds',
       'Time since the last sample, or since startup before the first one.',
       daemonState.silentSeconds(),
     ),
-    counter(
+    counterFamily(
       'etcdoc_scrape_errors_total',
       'Failed member polls.',
       errorKinds.map((kind) => [{ kind }, totals.scrapeErrors.get(kind) ?? 0]),
     ),
-    counter('etcdoc_loop_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
-    counter(
+    counterFamily('etcdoc_loop_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
+    counterFamily(
       'etcdoc_reloads_total',
       'Configuration reloads, by result.',
       Object.entries(totals.reloads).map(([result, count]) => [{ result }, count]),
@@ -172,17 +191,17 @@ function collectLoopMetrics(daemonState: DaemonState): readonly Family[] {
   ];
 }
 
-function collectOutputMetrics({ totals }: DaemonState): readonly Family[] {
+function collectOutputMetrics({ totals }: DaemonState): readonly ExportedFamily[] {
   return [
-    counter('etcdoc_lines_dropped_total', 'Alert lines dropped because stdout was blocked.', [
+    counterFamily('etcdoc_lines_dropped_total', 'Alert lines dropped because stdout was blocked.', [
       [{}, totals.linesDropped],
     ]),
-    one(
+    scalarGauge(
       'etcdoc_lines_stuck_seconds',
       'Time for which stdout has been blocked, because the reader is stuck or the disk is full.',
       totals.linesStuckSeconds,
     ),
-    counter(
+    counterFamily(
       'etcdoc_output_notices_total',
       'Notifications by output and result: sent, failed after all retries, or dropped from a full queue.',
       [...totals.outputs].flatMap(([output, counts]) =>
@@ -192,9 +211,9 @@ function collectOutputMetrics({ totals }: DaemonState): readonly Family[] {
   ];
 }
 
-function collectHttpMetrics({ answered, refused, openConnections }: Traffic): readonly Family[] {
+function collectHttpMetrics({ answered, refused, openConnections }: HttpTraffic): readonly ExportedFamily[] {
   return [
-    counter(
+    counterFamily(
       'etcdoc_http_requests_total',
       'HTTP requests served, by page and status.',
       [...answered].map(([key, count]) => {
@@ -202,32 +221,33 @@ function collectHttpMetrics({ answered, refused, openConnections }: Traffic): re
         return [{ page, code }, count];
       }),
     ),
-    counter(
+    counterFamily(
       'etcdoc_http_refused_total',
       'Rejected requests and connections, by reason.',
       [...refused].map(([reason, count]) => [{ reason }, count]),
     ),
-    one('etcdoc_http_connections', 'Open connections to this listener.', openConnections),
+    scalarGauge('etcdoc_http_connections', 'Open connections to this listener.', openConnections),
   ];
 }
 
 /** The metrics of the Go etcdoc, which existing dashboards use. */
-function collectLegacyMetrics({ totals, view }: DaemonState): readonly Family[] {
-  const raised = (check: CheckId) => alertSeverities.map((level) => totals.alerts.get(countedAs(check, level)) ?? 0);
-  const byMetric = Map.groupBy(listCheckIds(view), metricOfCheck);
+function collectLegacyMetrics({ totals, view }: DaemonState): readonly ExportedFamily[] {
+  const raised = (check: CheckId) =>
+    alertSeverities.map((level) => totals.alerts.get(toAlertCountKey(check, level)) ?? 0);
+  const byMetric = Map.groupBy(listCheckIds(view), getCheckMetric);
   const respondedAt = (view?.members ?? []).flatMap(({ ageSeconds }) =>
     view === undefined || ageSeconds === undefined ? [] : [view.at / 1000 - ageSeconds],
   );
   const scrapeErrors = [...totals.scrapeErrors.values()].reduce((sum, count) => sum + count, 0);
   return [
-    counter('etcd_reliability_scrape_errors_total', 'Failed member polls.', [[{}, scrapeErrors]]),
-    counter('etcd_reliability_eval_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
-    counter(
+    counterFamily('etcd_reliability_scrape_errors_total', 'Failed member polls.', [[{}, scrapeErrors]]),
+    counterFamily('etcd_reliability_eval_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
+    counterFamily(
       'etcd_reliability_alerts_dispatched_total',
       'Alerts raised, by metric, or by check if it has no single metric.',
       [...byMetric].map(([metric, checks]) => [{ metric }, checks.flatMap(raised).reduce((sum, n) => sum + n, 0)]),
     ),
-    one(
+    scalarGauge(
       'etcd_reliability_last_success_timestamp_seconds',
       'When a member last responded.',
       respondedAt.length === 0 ? undefined : Math.max(...respondedAt),

@@ -25,7 +25,7 @@ export type PageData = {
   readonly memberPage: () => string | undefined;
 };
 
-export type Answer = {
+export type PageResponse = {
   readonly status: number;
   readonly type: string;
   readonly body: string | Buffer;
@@ -34,10 +34,10 @@ export type Answer = {
 
 export type HttpPage = {
   readonly path: string;
-  readonly about: string;
+  readonly description: string;
   /** Needs no token, because kubelet probes send none. */
-  readonly open?: true | undefined;
+  readonly isPublic?: true | undefined;
   /** Counts toward the limit on in-flight responses. */
-  readonly large?: true | undefined;
-  readonly answer: (data: PageData, accept: string | undefined) => Answer | Promise<Answer>;
+  readonly isLarge?: true | undefined;
+  readonly render: (data: PageData, accept: string | undefined) => PageResponse | Promise<PageResponse>;
 };

@@ -1,56 +1,56 @@
-import type { AlertNotice, Heartbeat } from '../../model/alerts/notice.ts';
-import { metricOfCheck } from '../../report/metric-of-check.ts';
-import { expositionTypes, wantedFormat } from '../../report/metrics/exposition-format.ts';
-import { clean, jsonText, withoutSecrets } from '../../text/clean.ts';
-import { firingText } from '../log/alert-line.ts';
-import { type DaemonState, statusOf } from '../state/daemon-state.ts';
-import { type Answer, contentTypes, type HttpPage, memberHeader, type PageData, silentHeader } from './page.ts';
+import type { AlertNotification, Heartbeat } from '../../model/alerts/notification.ts';
+import { getCheckMetric } from '../../report/check-metric.ts';
+import { expositionTypes, negotiateFormat } from '../../report/metrics/exposition-format.ts';
+import { clean, formatJson, redactUrls } from '../../text/clean.ts';
+import { formatFiring } from '../log/daemon-log.ts';
+import { type DaemonState, getHealthStatus } from '../state/daemon-state.ts';
+import { contentTypes, type HttpPage, memberHeader, type PageData, type PageResponse, silentHeader } from './page.ts';
 
-export const pages: readonly HttpPage[] = [
+export const daemonPages: readonly HttpPage[] = [
   {
     path: '/',
-    about: 'this page',
-    answer: (data) => ({ status: 200, type: contentTypes.html, body: renderIndex(data) }),
+    description: 'this page',
+    render: (data) => ({ status: 200, type: contentTypes.html, body: renderIndex(data) }),
   },
   {
     path: '/health',
-    about: 'cluster status and firing alerts as JSON; 200 if healthy, 503 otherwise',
-    answer: ({ daemonState }) => {
-      const status = statusOf(daemonState);
+    description: 'cluster status and firing alerts as JSON; 200 if healthy, 503 otherwise',
+    render: ({ daemonState }) => {
+      const status = getHealthStatus(daemonState);
       const body = renderHealth(status, daemonState);
       return { status: status === 'healthy' ? 200 : 503, type: contentTypes.json, body };
     },
   },
   {
     path: '/livez',
-    about: "whether the daemon's polling loop is running, regardless of etcd",
-    open: true,
-    answer: ({ daemonState }) =>
+    description: "whether the daemon's polling loop is running, regardless of etcd",
+    isPublic: true,
+    render: ({ daemonState }) =>
       daemonState.silentSeconds() > getDeadlockSeconds(daemonState)
         ? unavailable('the polling loop is stalled\n')
         : { ...ok('ok\n'), headers: { ...buildMemberHeader(daemonState), ...buildSilentHeader(daemonState) } },
   },
   {
     path: '/readyz',
-    about: 'whether a first sample was taken',
-    open: true,
-    answer: ({ daemonState }) => (daemonState.view === undefined ? unavailable('no sample yet\n') : ok('ok\n')),
+    description: 'whether a first sample was taken',
+    isPublic: true,
+    render: ({ daemonState }) => (daemonState.view === undefined ? unavailable('no sample yet\n') : ok('ok\n')),
   },
   {
     path: '/metrics',
-    about: 'Prometheus metrics; OpenMetrics on request',
-    large: true,
-    answer: async ({ exposition }, accept) => {
-      const format = wantedFormat(accept);
+    description: 'Prometheus metrics; OpenMetrics on request',
+    isLarge: true,
+    render: async ({ exposition }, accept) => {
+      const format = negotiateFormat(accept);
       const headers = { Vary: 'Accept' };
       return { status: 200, type: expositionTypes[format], body: await exposition(format), headers };
     },
   },
   {
     path: '/member',
-    about: 'the last raw sample of the local member, for etcdoc top on other hosts',
-    large: true,
-    answer: ({ memberPage }) => {
+    description: 'the last raw sample of the local member, for etcdoc top on other hosts',
+    isLarge: true,
+    render: ({ memberPage }) => {
       const body = memberPage();
       return body === undefined
         ? unavailable('no sample of a local member yet\n')
@@ -59,18 +59,18 @@ export const pages: readonly HttpPage[] = [
   },
 ];
 
-const ok = (body: string): Answer => ({ status: 200, type: contentTypes.plain, body });
-const unavailable = (body: string): Answer => ({ status: 503, type: contentTypes.plain, body });
+const ok = (body: string): PageResponse => ({ status: 200, type: contentTypes.plain, body });
+const unavailable = (body: string): PageResponse => ({ status: 503, type: contentTypes.plain, body });
 
 /** Validates the id, so that untrusted text cannot get into a header. */
-function buildMemberHeader({ localId = '' }: DaemonState): Answer['headers'] {
+function buildMemberHeader({ localId = '' }: DaemonState): PageResponse['headers'] {
   return /^[0-9a-f]{1,16}$/.test(localId) ? { [memberHeader]: localId } : undefined;
 }
 
 /** Tolerates a briefly full disk or a busy stdout reader. */
 const maxBlockedSeconds = 10;
 
-function buildSilentHeader({ totals }: DaemonState): Answer['headers'] {
+function buildSilentHeader({ totals }: DaemonState): PageResponse['headers'] {
   return totals.linesStuckSeconds > maxBlockedSeconds ? { [silentHeader]: 'true' } : undefined;
 }
 
@@ -97,7 +97,7 @@ function renderIndex({ daemonState, version, pages }: PageData): string {
 <h1>etcdoc ${toSafeHtml(version)}</h1>
 <p>On ${toSafeHtml(node)}, watching ${scopeText} every ${intervalSeconds} s: ${toSafeHtml(watched)}.</p>
 <ul>
-${pages.map(({ path, about }) => `<li><a href="${path}">${path}</a>: ${about}</li>`).join('\n')}
+${pages.map(({ path, description }) => `<li><a href="${path}">${path}</a>: ${description}</li>`).join('\n')}
 </ul>
 </body>
 </html>
@@ -105,7 +105,7 @@ ${pages.map(({ path, about }) => `<li><a href="${path}">${path}</a>: ${about}</l
 }
 
 function toSafeHtml(text: string): string {
-  return withoutSecrets(clean(text.slice(0, 4000)))
+  return redactUrls(clean(text.slice(0, 4000)))
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;')
@@ -119,15 +119,15 @@ function renderHealth(status: Heartbeat['status'], { sample, firing }: DaemonSta
     last_check: sample === undefined ? null : new Date(sample.at).toISOString(),
     alerts: firing.map(toHealthAlert),
   };
-  return withoutSecrets(jsonText(body));
+  return redactUrls(formatJson(body));
 }
 
-function toHealthAlert(notification: AlertNotice) {
+function toHealthAlert(notification: AlertNotification) {
   const { alert, severity, cause } = notification;
   return {
     check: alert.check,
-    metric: metricOfCheck(alert.check),
-    message: firingText(notification),
+    metric: getCheckMetric(alert.check),
+    message: formatFiring(notification),
     severity,
     member: alert.subjectName,
     since: new Date(alert.raisedAt).toISOString(),

@@ -11,30 +11,30 @@ const rejectReasons = [
   'failed',
 ] as const;
 
-export type Refusal = (typeof rejectReasons)[number];
+export type RejectReason = (typeof rejectReasons)[number];
 
 /** Counts since startup. `answered` is keyed by `PATH STATUS`. */
-export type Traffic = {
+export type HttpTraffic = {
   readonly answered: ReadonlyMap<string, number>;
-  readonly refused: ReadonlyMap<Refusal, number>;
+  readonly refused: ReadonlyMap<RejectReason, number>;
   readonly openConnections: number;
 };
 
-export type TrafficCount = Traffic & {
+export type TrafficCounter = HttpTraffic & {
   openConnections: number;
-  readonly answer: (path: string, status: number) => void;
-  readonly refuse: (reason: Refusal) => void;
+  readonly countResponse: (path: string, status: number) => void;
+  readonly countRejection: (reason: RejectReason) => void;
 };
 
-export function countTraffic(): TrafficCount {
+export function createTrafficCounter(): TrafficCounter {
   const answered = new Map<string, number>();
-  const refused = new Map<Refusal, number>(rejectReasons.map((reason) => [reason, 0]));
+  const refused = new Map<RejectReason, number>(rejectReasons.map((reason) => [reason, 0]));
   return {
     answered,
     refused,
     openConnections: 0,
-    answer: (path, status) => answered.set(`${path} ${status}`, (answered.get(`${path} ${status}`) ?? 0) + 1),
-    refuse: (reason) => refused.set(reason, (refused.get(reason) ?? 0) + 1),
+    countResponse: (path, status) => answered.set(`${path} ${status}`, (answered.get(`${path} ${status}`) ?? 0) + 1),
+    countRejection: (reason) => refused.set(reason, (refused.get(reason) ?? 0) + 1),
   };
 }
 
@@ -56,4 +56,4 @@ export const listenerLimits = {
   requestsPerConnection: 1000,
 };
 
-export type Limits = Readonly<typeof listenerLimits>;
+export type ListenerLimits = Readonly<typeof listenerLimits>;

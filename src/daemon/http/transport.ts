@@ -3,18 +3,18 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { readKeyPair } from '../../system/pem/pem-files.ts';
-import { secureContext } from '../../system/pem/secure-context.ts';
+import { buildSecureContext } from '../../system/pem/secure-context.ts';
 import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
-import { asUsage, UsageError } from '../../text/errors.ts';
-import { hostPort } from '../../text/host.ts';
+import { UsageError, withUsageErrors } from '../../text/errors.ts';
+import { joinHostPort } from '../../util/address.ts';
 import type { ListenAddress } from '../state/settings.ts';
-import type { Limits } from './limits.ts';
+import type { ListenerLimits } from './traffic.ts';
 
 /**
  * Accepts connections and terminates TLS for an HTTP server that does not listen itself. Listening HTTP servers differ
  * by runtime: Bun's cannot reload a certificate, and reports no connection before its first request.
  */
-export type Transport = {
+export type ListenerTransport = {
   /** Emits 'connection' for each socket that it accepts, and 'tlsClientError' for a handshake that fails. */
   readonly server: Server;
   /** Calls back when a connection is ready for HTTP. With TLS, it passes the TLS socket after the handshake. */
@@ -23,7 +23,10 @@ export type Transport = {
   readonly renewTls: () => void;
 };
 
-export function transportOf(tls: ListenerTls | undefined, { headersMs }: Limits): Transport {
+export function createListenerTransport(
+  tls: ListenerTls | undefined,
+  { headersMs }: ListenerLimits,
+): ListenerTransport {
   if (!tls) {
     // Like any HTTP server, let a client half-close after its request.
     const server = createServer({ allowHalfOpen: true, noDelay: true });
@@ -39,7 +42,7 @@ export function transportOf(tls: ListenerTls | undefined, { headersMs }: Limits)
 }
 
 /** Returns the bound address, or rejects with a UsageError. */
-export async function listening(server: Server, { host, port }: ListenAddress): Promise<ListenAddress> {
+export async function startListening(server: Server, { host, port }: ListenAddress): Promise<ListenAddress> {
   try {
     // Resolve the name first, because `listen` on Bun gives no useful error if that fails.
     const { address } = await lookup(host);
@@ -50,7 +53,7 @@ export async function listening(server: Server, { host, port }: ListenAddress): 
     });
   } catch (error) {
     const { code = 'unknown error' } = error as NodeJS.ErrnoException;
-    throw new UsageError(`cannot listen on ${hostPort(host, port)}`, listenErrorHints[code]?.(host) ?? code);
+    throw new UsageError(`cannot listen on ${joinHostPort(host, port)}`, listenErrorHints[code]?.(host) ?? code);
   }
   // Later errors, such as too many open files, affect only one new connection.
   server.on('error', () => {});
@@ -89,8 +92,8 @@ export function openListenerTls(files: ListenerTlsFiles): ListenerTls {
     const { certFrom, keyFrom }: Partial<ListenerTlsFiles> = isFirst ? files : {};
     const certFile = { path: files.cert, from: certFrom };
     const { cert, key } = readKeyPair(certFile, { path: files.key, from: keyFrom });
-    secureContext({ cert, key }, certFile);
+    buildSecureContext({ cert, key }, certFile);
     return { cert, key, minVersion: 'TLSv1.2' } as const;
   };
-  return asUsage(() => watchFiles([files.cert, files.key], load));
+  return withUsageErrors(() => watchFiles([files.cert, files.key], load));
 }

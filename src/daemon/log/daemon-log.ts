@@ -1,21 +1,26 @@
-import { clearedText } from '../../model/alerts/alerts.ts';
-import type { AlertNotice, Heartbeat, Notice, QuietNotice } from '../../model/alerts/notice.ts';
-import { stepText } from '../../model/basics/step.ts';
-import { causeText } from '../../model/view/cause.ts';
-import { metricOfCheck } from '../../report/metric-of-check.ts';
-import { clean, cleanLines, type PrintableText, withoutSecrets } from '../../text/clean.ts';
+import { describeResolvedAlert } from '../../model/alerts/alerts.ts';
+import type { AlertNotification, Heartbeat, Notification, QuietNotification } from '../../model/alerts/notification.ts';
+import { formatStep } from '../../model/core/step.ts';
+import { formatCause } from '../../model/view/cause.ts';
+import { getCheckMetric } from '../../report/check-metric.ts';
+import { clean, cleanLines, type PrintableText, redactUrls } from '../../text/clean.ts';
 import { type LogFormat, type LogLevel, logLevels, type ServeSettings } from '../state/settings.ts';
 import { createLineQueue, type LineQueue, type LineSink } from './line-queue.ts';
 
 /** The daemon's log on stdout. It follows reloads of the format and level. */
 export type DaemonLog = Pick<LineQueue, 'dropped' | 'stuckSeconds' | 'end' | 'flush'> & {
-  readonly notices: (notifications: readonly Notice[]) => void;
-  readonly entry: (entry: LogEntry) => void;
+  readonly notifications: (notifications: readonly Notification[]) => void;
+  readonly entry: (entry: DaemonLogEntry) => void;
   /** Logs a message about the daemon itself. */
-  readonly message: (level: LogEntry['level'], msg: string, text: string, fields?: LogEntry['fields']) => void;
+  readonly message: (
+    level: DaemonLogEntry['level'],
+    msg: string,
+    text: string,
+    fields?: DaemonLogEntry['fields'],
+  ) => void;
 };
 
-const isRoutine = (notification: Notice): boolean =>
+const isRoutine = (notification: Notification): boolean =>
   notification.kind === 'alert' ? notification.occasion === 'repeated' : notification.kind === 'heartbeat';
 
 export function createDaemonLog(
@@ -23,8 +28,13 @@ export function createDaemonLog(
   node: string,
   getSettings: () => Pick<ServeSettings, 'logFormat' | 'logLevel'>,
 ): DaemonLog {
-  const format = (entry: LogEntry) => logLine(entry, getSettings().logFormat);
-  const createEntry = (level: LogEntry['level'], msg: string, text: string, extra: LogEntry['fields']): LogEntry => {
+  const format = (entry: DaemonLogEntry) => formatLogLine(entry, getSettings().logFormat);
+  const createEntry = (
+    level: DaemonLogEntry['level'],
+    msg: string,
+    text: string,
+    extra: DaemonLogEntry['fields'],
+  ): DaemonLogEntry => {
     const fields = { ...extra, node, message: text };
     return { at: Date.now(), level, msg, fields, text };
   };
@@ -32,40 +42,40 @@ export function createDaemonLog(
     const text = `${dropped} lines were dropped because standard output was blocked`;
     return format(createEntry('warn', 'ETCD_DROPPED', text, { dropped }));
   });
-  const write = (entry: LogEntry, isRepeat = false) => {
+  const write = (entry: DaemonLogEntry, isRepeat = false) => {
     if (logLevels.indexOf(entry.level) >= logLevels.indexOf(getSettings().logLevel))
       lines.write(format(entry), isRepeat);
   };
   return {
     ...lines,
     entry: (entry) => write(entry),
-    notices: (notifications) => {
-      for (const notification of notifications) write(entryOf(notification, node), isRoutine(notification));
+    notifications: (notifications) => {
+      for (const notification of notifications) write(toDaemonLogEntry(notification, node), isRoutine(notification));
     },
     message: (level, msg, text, fields = {}) => write(createEntry(level, msg, text, fields)),
   };
 }
 
 /** `node` is the name of this daemon's host. */
-export function entryOf(notification: Notice, node: string): LogEntry {
+export function toDaemonLogEntry(notification: Notification, node: string): DaemonLogEntry {
   if (notification.kind === 'quiet') return toQuietEntry(notification, node);
   return notification.kind === 'alert' ? toAlertEntry(notification, node) : toHeartbeatEntry(notification, node);
 }
 
-function toAlertEntry(notification: AlertNotice, node: string): LogEntry {
+function toAlertEntry(notification: AlertNotification, node: string): DaemonLogEntry {
   const { alert, state, occasion, severity, cause } = notification;
   const { value, threshold } = alert.finding;
   const prefix = alert.subject === 'cluster' ? '' : `${alert.subjectName}: `;
   const message = `${prefix}${formatMessage(notification)}`;
   const firing = state === 'firing';
-  const next = firing ? stepText(cause?.next[0] ?? alert.finding.remedy) : undefined;
+  const next = firing ? formatStep(cause?.next[0] ?? alert.finding.remedy) : undefined;
   return {
     at: notification.at,
     level: pickLogLevel(notification),
     msg: 'ETCD_ALERT',
     fields: {
       check: alert.check,
-      metric: metricOfCheck(alert.check),
+      metric: getCheckMetric(alert.check),
       severity,
       state,
       occasion,
@@ -79,33 +89,33 @@ function toAlertEntry(notification: AlertNotice, node: string): LogEntry {
       since: new Date(alert.raisedAt).toISOString(),
       message,
       cause: cause?.cause,
-      causeText: cause && causeText(cause),
+      causeText: cause && formatCause(cause),
       next,
     },
     text: [
       `${state} ${severity} ${alert.check} ${message}`,
-      ...(firing && cause ? [`cause: ${causeText(cause)}`] : []),
+      ...(firing && cause ? [`cause: ${formatCause(cause)}`] : []),
       ...(next === undefined ? [] : [`next: ${next}`]),
     ].join(' | '),
   };
 }
 
-function formatMessage(notification: AlertNotice): string {
+function formatMessage(notification: AlertNotification): string {
   const { alert, state } = notification;
-  if (state === 'firing') return firingText(notification);
-  return clearedText(alert, Math.max(0, ((alert.clearedAt ?? alert.raisedAt) - alert.raisedAt) / 1000));
+  if (state === 'firing') return formatFiring(notification);
+  return describeResolvedAlert(alert, Math.max(0, ((alert.clearedAt ?? alert.raisedAt) - alert.raisedAt) / 1000));
 }
 
 /** Adds "was:" if the finding is gone or cannot be measured now. */
-export const firingText = ({ alert, findingGone }: AlertNotice): string =>
+export const formatFiring = ({ alert, findingGone }: AlertNotification): string =>
   `${findingGone ? 'was: ' : ''}${alert.finding.text}`;
 
-function pickLogLevel({ state, severity }: AlertNotice): LogLevel {
+function pickLogLevel({ state, severity }: AlertNotification): LogLevel {
   if (state === 'resolved') return 'info';
   return severity === 'critical' ? 'error' : 'warn';
 }
 
-function toHeartbeatEntry({ at, status, firing, summary }: Heartbeat, node: string): LogEntry {
+function toHeartbeatEntry({ at, status, firing, summary }: Heartbeat, node: string): DaemonLogEntry {
   return {
     at,
     level: 'info',
@@ -115,7 +125,10 @@ function toHeartbeatEntry({ at, status, firing, summary }: Heartbeat, node: stri
   };
 }
 
-function toQuietEntry({ at, alert: { check, subject, subjectName, finding } }: QuietNotice, node: string): LogEntry {
+function toQuietEntry(
+  { at, alert: { check, subject, subjectName, finding } }: QuietNotification,
+  node: string,
+): DaemonLogEntry {
   const message = `${subjectName} ${finding.text}`;
   const fields = { check, member: subjectName, memberId: subject, node, message };
   return { at, level: 'info', msg: 'ETCD_MAINTENANCE', fields, text: message };
@@ -124,7 +137,7 @@ function toQuietEntry({ at, alert: { check, subject, subjectName, finding } }: Q
 type FieldValue = string | number | null | undefined;
 
 /** Undefined fields are omitted. Null means that the field has no value. */
-export type LogEntry = {
+export type DaemonLogEntry = {
   /** Milliseconds since the epoch. */
   readonly at: number;
   readonly level: LogLevel;
@@ -137,11 +150,11 @@ export type LogEntry = {
 };
 
 /** Includes the line break, and redacts secrets in URLs. */
-export function logLine(entry: LogEntry, format: LogFormat): PrintableText {
-  return withoutSecrets(cleanLines(`${formatters[format](entry)}\n`));
+export function formatLogLine(entry: DaemonLogEntry, format: LogFormat): PrintableText {
+  return redactUrls(cleanLines(`${formatters[format](entry)}\n`));
 }
 
-const formatters: Readonly<Record<LogFormat, (entry: LogEntry) => string>> = {
+const formatters: Readonly<Record<LogFormat, (entry: DaemonLogEntry) => string>> = {
   json: (entry) => JSON.stringify({ ...toFields(entry), ...(entry.lines && { report: entry.lines.map(clean) }) }),
   logfmt: (entry) =>
     Object.entries({ ...toFields(entry), ...(entry.lines && { report: entry.lines.map(clean).join(' | ') }) })
@@ -155,7 +168,7 @@ const formatters: Readonly<Record<LogFormat, (entry: LogEntry) => string>> = {
     ].join('\n'),
 };
 
-function toFields({ at, level, msg, fields }: LogEntry): Record<string, Exclude<FieldValue, undefined>> {
+function toFields({ at, level, msg, fields }: DaemonLogEntry): Record<string, Exclude<FieldValue, undefined>> {
   const line: Record<string, Exclude<FieldValue, undefined>> = { time: toIsoTime(at), level, msg };
   for (const [key, value] of Object.entries(fields)) {
     if (value === undefined) continue;

@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs';
-import { endsWithin } from '../../system/deadline.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 
 /** A bounded queue in front of a stream that can stall. `write` never blocks. */
 export type LineQueue = ReturnType<typeof createLineQueue>;
@@ -77,7 +77,7 @@ export function createLineQueue(
     /** Resolves when every line is written, at the latest after `deadlineMs`. */
     async flush(deadlineMs: number) {
       if (ended || (!isBlocked && queue.length === 0)) return;
-      await endsWithin(new Promise<void>((resolve) => flushWaiters.push(resolve)), deadlineMs);
+      await waitAtMost(new Promise<void>((resolve) => flushWaiters.push(resolve)), deadlineMs);
     },
   };
 }

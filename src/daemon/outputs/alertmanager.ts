@@ -1,20 +1,21 @@
 import * as z from 'zod';
-import type { AlertNotice } from '../../model/alerts/notice.ts';
-import { stepText } from '../../model/basics/step.ts';
-import { causeText } from '../../model/view/cause.ts';
-import { firingText } from '../log/alert-line.ts';
-import { sumOfDeliveries } from '../state/daemon-state.ts';
-import { safeText, sentenceOf } from './alert-text.ts';
-import { createDelivery, limitsWith, type Output, type OutputContext } from './delivery.ts';
-import type { Message } from './queue.ts';
+import type { AlertNotification } from '../../model/alerts/notification.ts';
+import { formatStep } from '../../model/core/step.ts';
+import { formatCause } from '../../model/view/cause.ts';
+import { formatFiring } from '../log/daemon-log.ts';
+import { sumDeliveries } from '../state/daemon-state.ts';
+import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
+import type { AlertMessage } from './queue.ts';
 import {
   checkReceiver,
-  oneIdentity,
-  oneIdentityMessage,
-  postTo,
+  hasValidAuth,
+  invalidAuthMessage,
+  postToReceiver,
   receiverKeys,
   receiverUrl,
   secondsBetween,
+  summarizeAlert,
+  toSafeText,
 } from './receiver.ts';
 
 /** Splits only before a scheme, because a URL can contain commas too. */
@@ -38,7 +39,7 @@ export const alertmanagerSchema = z
     resend_seconds: secondsBetween(1, 300).optional(),
     ...receiverKeys,
   })
-  .refine(oneIdentity, oneIdentityMessage);
+  .refine(hasValidAuth, invalidAuthMessage);
 
 export type AlertmanagerConfig = z.infer<typeof alertmanagerSchema>;
 
@@ -50,7 +51,7 @@ const batchSize = 64;
 type SentAlert = AlertmanagerAlert & { readonly endsAt?: string };
 
 /** Sends alerts when they change, and periodically while they fire, because Alertmanager expires them otherwise. */
-export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): Output {
+export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): AlertOutput {
   checkReceiver('alertmanager', config);
   const { resend_seconds: resendSeconds = 60 } = config;
   // The Prometheus Operator restricts each route of an AlertmanagerConfig to alerts with its namespace label.
@@ -63,25 +64,28 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
     const url = toAlertsUrl(base);
     return createDelivery<SentAlert>({
       batch: batchSize,
-      limits: limitsWith(config.timeout_seconds),
+      limits: getDeliveryLimits(config.timeout_seconds),
       send: (alerts, signal) =>
-        postTo(config, url, { body: formatBody(alerts, resendMs) }, `etcdoc/${context.version}`, signal),
+        postToReceiver(config, url, { body: formatBody(alerts, resendMs) }, `etcdoc/${context.version}`, signal),
     });
   });
   /** The last message for each firing alert, by alert key. Resolving an alert requires its original labels. */
-  const sent = new Map<string, Message<SentAlert>>();
+  const sent = new Map<string, AlertMessage<SentAlert>>();
 
-  function toFiring(notification: AlertNotice, previous: Message<SentAlert> | undefined): Message<SentAlert> {
+  function toFiring(
+    notification: AlertNotification,
+    previous: AlertMessage<SentAlert> | undefined,
+  ): AlertMessage<SentAlert> {
     const { node } = context;
     const labels = previous
       ? { ...previous.content.labels, severity: extra.severity ?? notification.severity }
-      : labelsOf(notification, { node, clusterId: context.daemonState().view?.clusterId }, extra);
+      : buildAlertLabels(notification, { node, clusterId: context.daemonState().view?.clusterId }, extra);
     const startsAt = new Date(notification.alert.raisedAt).toISOString();
-    const content = { labels, annotations: annotationsOf(notification, node), startsAt };
+    const content = { labels, annotations: buildAnnotations(notification, node), startsAt };
     return { key: JSON.stringify(labels), state: 'firing', occasion: 'repeated', content };
   }
 
-  function toMessages(notification: AlertNotice): readonly Message<SentAlert>[] {
+  function toMessages(notification: AlertNotification): readonly AlertMessage<SentAlert>[] {
     const { alert, state, occasion } = notification;
     const previous = sent.get(alert.key);
     if (state === 'resolved') {
@@ -95,11 +99,11 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
     return [toResolved(previous, notification.at), { ...message, occasion: 'raised' }];
   }
 
-  function deliver(messages: readonly Message<SentAlert>[]): void {
+  function deliver(messages: readonly AlertMessage<SentAlert>[]): void {
     for (const delivery of deliveries) delivery.take(messages);
   }
 
-  const take = (notifications: readonly AlertNotice[]) => deliver(notifications.flatMap(toMessages));
+  const take = (notifications: readonly AlertNotification[]) => deliver(notifications.flatMap(toMessages));
 
   take(context.daemonState().firing);
   const resend = setInterval(() => {
@@ -112,7 +116,7 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   return {
     id: 'alertmanager',
     take,
-    delivered: () => sumOfDeliveries(deliveries.map((delivery) => delivery.delivered())),
+    delivered: () => sumDeliveries(deliveries.map((delivery) => delivery.delivered())),
     problem: () => deliveries.map((delivery) => delivery.problem()).find((text) => text !== undefined),
     async close(deadlineMs) {
       clearInterval(resend);
@@ -121,7 +125,7 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   };
 }
 
-function toResolved(message: Message<SentAlert>, at: number): Message<SentAlert> {
+function toResolved(message: AlertMessage<SentAlert>, at: number): AlertMessage<SentAlert> {
   // Alertmanager refuses an alert that ends before it began.
   const endsAt = new Date(Math.max(at, Date.parse(message.content.startsAt))).toISOString();
   return { ...message, state: 'resolved', occasion: 'cleared', content: { ...message.content, endsAt } };
@@ -139,7 +143,7 @@ function toAlertsUrl(base: string): URL {
 }
 
 /** An alert for `POST /api/v2/alerts`, without `endsAt`. */
-export type AlertmanagerAlert = {
+type AlertmanagerAlert = {
   /** Alertmanager identifies an alert by its labels. */
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
@@ -147,7 +151,7 @@ export type AlertmanagerAlert = {
 };
 
 /** The name that routes and silences match: `EtcdWalFsyncP99` for `wal-fsync-p99`. */
-export function alertName(check: string): string {
+export function toAlertName(check: string): string {
   const words = check.split('-').map((word) => `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`);
   return `Etcd${words.join('')}`;
 }
@@ -156,41 +160,41 @@ export function alertName(check: string): string {
  * Every daemon must produce the same labels, so that an alert keeps its identity when another daemon takes over. The
  * node and endpoint differ between daemons, so they are labels only if the cluster or member is unknown.
  */
-export function labelsOf(
-  { alert, severity, memberId, endpoint }: AlertNotice,
+function buildAlertLabels(
+  { alert, severity, memberId, endpoint }: AlertNotification,
   { node, clusterId }: { readonly node: string; readonly clusterId: string | undefined },
   extra: Readonly<Record<string, string>>,
 ) {
   const isClusterAlert = alert.subject === 'cluster';
   const isIdentified = clusterId !== undefined && (isClusterAlert || memberId !== undefined);
   return omitEmpty({
-    alertname: alertName(alert.check),
+    alertname: toAlertName(alert.check),
     check: alert.check,
     severity,
-    member: isClusterAlert ? undefined : safeText(alert.subjectName),
+    member: isClusterAlert ? undefined : toSafeText(alert.subjectName),
     cluster: clusterId,
-    node: isIdentified ? undefined : safeText(node),
-    endpoint: isIdentified || endpoint === undefined ? undefined : safeText(endpoint),
+    node: isIdentified ? undefined : toSafeText(node),
+    endpoint: isIdentified || endpoint === undefined ? undefined : toSafeText(endpoint),
     ...extra,
   });
 }
 
-export function annotationsOf(notification: AlertNotice, node: string) {
+function buildAnnotations(notification: AlertNotification, node: string) {
   const { alert, cause, endpoint } = notification;
   const { finding } = alert;
   return omitEmpty({
-    summary: sentenceOf(notification, node),
-    description: safeText(
-      [firingText(notification), cause && causeText(cause), stepText(finding.remedy)].filter(Boolean).join('. '),
+    summary: summarizeAlert(notification, node),
+    description: toSafeText(
+      [formatFiring(notification), cause && formatCause(cause), formatStep(finding.remedy)].filter(Boolean).join('. '),
     ),
-    cause: cause && safeText(`${cause.cause}: ${causeText(cause)}`),
-    next: cause?.next.map((step) => safeText(stepText(step))).join('\n'),
-    remedy: safeText(stepText(finding.remedy)),
+    cause: cause && toSafeText(`${cause.cause}: ${formatCause(cause)}`),
+    next: cause?.next.map((step) => toSafeText(formatStep(step))).join('\n'),
+    remedy: toSafeText(formatStep(finding.remedy)),
     value: finding.value?.toString(),
     threshold: finding.threshold?.toString(),
-    endpoint: endpoint && safeText(endpoint),
-    node: safeText(node),
-    source: safeText(finding.source),
+    endpoint: endpoint && toSafeText(endpoint),
+    node: toSafeText(node),
+    source: toSafeText(finding.source),
   });
 }
 

@@ -1,15 +1,15 @@
-import type { AlertNotice } from '../../model/alerts/notice.ts';
-import { endsWithin } from '../../system/deadline.ts';
+import type { AlertNotification } from '../../model/alerts/notification.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { DaemonState, DeliveryCounts } from '../state/daemon-state.ts';
-import { createQueue, type Message } from './queue.ts';
+import { type AlertMessage, createMessageQueue } from './queue.ts';
 
 /** A receiver of alerts besides stdout. The loop never waits for it. */
-export type Output = {
+export type AlertOutput = {
   /** Its key under `serve:` in the config file, and its label in /metrics. */
   readonly id: string;
   /** Adds notifications to a bounded queue. Never blocks or throws. */
-  readonly take: (notifications: readonly AlertNotice[]) => void;
+  readonly take: (notifications: readonly AlertNotification[]) => void;
   readonly delivered: () => DeliveryCounts;
   /** The error of the last attempt, or undefined if it succeeded. */
   readonly problem: () => string | undefined;
@@ -43,19 +43,19 @@ export const deliveryLimits = {
   ageMs: 10 * 60_000,
   /** The initial and maximum backoff. */
   firstMs: 1_000,
-  mostMs: 60_000,
-  longestAskedMs: 120_000,
+  maxMs: 60_000,
+  maxRetryAfterMs: 120_000,
 };
 
 export type DeliveryLimits = Readonly<typeof deliveryLimits>;
 
-export const limitsWith = (timeoutSeconds: number | undefined): DeliveryLimits => ({
+export const getDeliveryLimits = (timeoutSeconds: number | undefined): DeliveryLimits => ({
   ...deliveryLimits,
   ...(timeoutSeconds !== undefined && { timeoutMs: timeoutSeconds * 1000 }),
 });
 
 /** One queue to one receiver. */
-type Delivery<T> = Omit<Output, 'id' | 'take'> & { readonly take: (messages: readonly Message<T>[]) => void };
+type Delivery<T> = Omit<AlertOutput, 'id' | 'take'> & { readonly take: (messages: readonly AlertMessage<T>[]) => void };
 
 type DeliveryOptions<T> = {
   readonly batch: number;
@@ -65,7 +65,7 @@ type DeliveryOptions<T> = {
 
 /** Sends messages in order, one attempt at a time, and retries transient failures with backoff. */
 export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): Delivery<T> {
-  const queue = createQueue<T>(limits.queue);
+  const queue = createMessageQueue<T>(limits.queue);
   let [sent, failed, failures] = [0, 0, 0];
   let problem: string | undefined;
   let retryTimer: NodeJS.Timeout | undefined;
@@ -95,7 +95,7 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
     if (outcome.kind === 'sent') sent += queue.end();
     else if (outcome.kind === 'refused') failed += queue.end();
     else {
-      failed += queue.again(limits.tries, performance.now() - limits.ageMs);
+      failed += queue.requeue(limits.tries, performance.now() - limits.ageMs);
       // There is no time for another attempt while the output closes.
       if (state === 'closing') onIdle?.();
       else retryTimer = setTimeout(resume, getRetryDelayMs(outcome.afterMs));
@@ -110,7 +110,7 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
   }
 
   const getRetryDelayMs = (requestedMs = 0): number =>
-    Math.max(backoffMs(failures, limits, Math.random()), Math.min(requestedMs, limits.longestAskedMs));
+    Math.max(computeBackoffMs(failures, limits, Math.random()), Math.min(requestedMs, limits.maxRetryAfterMs));
 
   return {
     take(messages) {
@@ -128,7 +128,7 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
       const idle = Promise.withResolvers<void>();
       onIdle = idle.resolve;
       sendNext();
-      await endsWithin(idle.promise, deadlineMs);
+      await waitAtMost(idle.promise, deadlineMs);
       state = 'closed';
       attempt?.abort();
       failed += queue.size();
@@ -159,16 +159,16 @@ async function tryOnce<T>(
   }
 }
 
-type Backoff = Pick<DeliveryLimits, 'firstMs' | 'mostMs'>;
+type Backoff = Pick<DeliveryLimits, 'firstMs' | 'maxMs'>;
 
 /** Exponential backoff. `jitter` (0 to 1) removes up to half the delay, so that daemons do not retry in lockstep. */
-export function backoffMs(failures: number, { firstMs, mostMs }: Backoff, jitter: number): number {
-  const delayMs = Math.min(mostMs, firstMs * 2 ** Math.min(failures - 1, 20));
+export function computeBackoffMs(failures: number, { firstMs, maxMs }: Backoff, jitter: number): number {
+  const delayMs = Math.min(maxMs, firstMs * 2 ** Math.min(failures - 1, 20));
   return delayMs * (0.5 + 0.5 * jitter);
 }
 
 /** Parses a Retry-After header (seconds or a date) to a delay in ms. Returns undefined if it is invalid. */
-export function retryAfterMs(header: string | undefined, now: number): number | undefined {
+export function parseRetryAfter(header: string | undefined, now: number): number | undefined {
   const text = header?.trim() ?? '';
   if (/^\d{1,9}$/.test(text)) return Number(text) * 1000;
   // `Date.parse` would accept a signed or fractional number as a date.

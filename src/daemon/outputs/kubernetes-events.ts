@@ -1,14 +1,13 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import * as z from 'zod';
-import type { AlertNotice } from '../../model/alerts/notice.ts';
-import { causeText } from '../../model/view/cause.ts';
+import type { AlertNotification } from '../../model/alerts/notification.ts';
+import { formatCause } from '../../model/view/cause.ts';
 import { UsageError } from '../../text/errors.ts';
-import { hostPort } from '../../text/host.ts';
-import { safeText, sentenceOf, upToBytes } from './alert-text.ts';
-import { createDelivery, limitsWith, type Output, type OutputContext } from './delivery.ts';
-import { messageOf } from './queue.ts';
-import { checkReceiver, postTo, timeoutKeys } from './receiver.ts';
+import { joinHostPort } from '../../util/address.ts';
+import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
+import { toAlertMessage } from './queue.ts';
+import { checkReceiver, postToReceiver, summarizeAlert, timeoutKeys, toSafeText, truncateToBytes } from './receiver.ts';
 
 const id = 'kubernetes_events';
 
@@ -29,26 +28,26 @@ const maxInstanceBytes = 128;
  * Creates an Event on the node or pod for each notification, using the pod's service account. This often fails just
  * when an alert fires, because the API server depends on the unhealthy etcd.
  */
-export function openKubernetesEvents(config: KubernetesEventsConfig, context: OutputContext): Output {
+export function openKubernetesEvents(config: KubernetesEventsConfig, context: OutputContext): AlertOutput {
   const { node, version, environment } = context;
   const directory = context.serviceAccount ?? serviceAccountDir;
   const account = { bearer_token_file: join(directory, 'token'), ca_file: join(directory, 'ca.crt') };
   const server = getApiServerUrl(environment);
   const regarding = buildObjectRef(config.object ?? 'node', context);
   checkReceiver(id, account);
-  const url = new URL(`/apis/events.k8s.io/v1/namespaces/${namespaceOf(regarding)}/events`, server);
+  const url = new URL(`/apis/events.k8s.io/v1/namespaces/${getEventNamespace(regarding)}/events`, server);
   const reporter = { node, instance: environment.POD_NAME || node };
-  const delivery = createDelivery<ReturnType<typeof eventOf>>({
+  const delivery = createDelivery<ReturnType<typeof toKubeEvent>>({
     batch: 1,
-    limits: limitsWith(config.timeout_seconds),
+    limits: getDeliveryLimits(config.timeout_seconds),
     // 409 means that an earlier attempt succeeded but its response was lost.
     send: ([event], signal) =>
-      postTo(account, url, { body: JSON.stringify(event), okStatuses: [409] }, `etcdoc/${version}`, signal),
+      postToReceiver(account, url, { body: JSON.stringify(event), okStatuses: [409] }, `etcdoc/${version}`, signal),
   });
   /** The time of the last Event for each firing alert, by alert key. */
   const sentAt = new Map<string, number>();
 
-  function needsEvent({ alert: { key }, state, occasion, at }: AlertNotice): boolean {
+  function needsEvent({ alert: { key }, state, occasion, at }: AlertNotification): boolean {
     const last = sentAt.get(key);
     if (state === 'resolved') sentAt.delete(key);
     else if (occasion === 'repeated' && last !== undefined && at - last < repeatMs) return false;
@@ -63,7 +62,7 @@ export function openKubernetesEvents(config: KubernetesEventsConfig, context: Ou
       delivery.take(
         notifications
           .filter(needsEvent)
-          .map((notification) => messageOf(notification, eventOf(notification, regarding, reporter))),
+          .map((notification) => toAlertMessage(notification, toKubeEvent(notification, regarding, reporter))),
       ),
   };
 }
@@ -76,7 +75,7 @@ function getApiServerUrl(environment: OutputContext['environment']): URL {
       'KUBERNETES_SERVICE_HOST is not set',
       'run in a pod, or remove this output outside Kubernetes',
     );
-  const text = `https://${hostPort(host, port || '443')}`;
+  const text = `https://${joinHostPort(host, port || '443')}`;
   if (!URL.canParse(text)) throw new UsageError(`serve.${id}`, `${host}:${port} is not a valid API server address`);
   return new URL(text);
 }
@@ -101,12 +100,12 @@ function buildObjectRef(object: 'node' | 'pod', { node, environment }: OutputCon
 type ObjectRef = ReturnType<typeof buildObjectRef>;
 
 /** An Event belongs to its object's namespace, or to `default` for a cluster-scoped object. */
-export const namespaceOf = (regarding: ObjectRef): string =>
+export const getEventNamespace = (regarding: ObjectRef): string =>
   regarding.kind === 'Pod' ? regarding.namespace : 'default';
 
 /** The Event's name is a hash of the notification, which makes retries idempotent. */
-export function eventOf(
-  notification: AlertNotice,
+export function toKubeEvent(
+  notification: AlertNotification,
   regarding: ObjectRef,
   { node, instance }: { node: string; instance: string },
 ) {
@@ -115,20 +114,20 @@ export function eventOf(
     .update(JSON.stringify([node, alert.key, state, occasion, at]))
     .digest('hex');
   const firing = state === 'firing';
-  const causeSuffix = firing && cause ? `; ${safeText(`${cause.cause}: ${causeText(cause)}`)}` : '';
+  const causeSuffix = firing && cause ? `; ${toSafeText(`${cause.cause}: ${formatCause(cause)}`)}` : '';
   return {
     apiVersion: 'events.k8s.io/v1',
     kind: 'Event',
-    metadata: { name: `etcdoc.${hash.slice(0, 24)}`, namespace: namespaceOf(regarding) },
+    metadata: { name: `etcdoc.${hash.slice(0, 24)}`, namespace: getEventNamespace(regarding) },
     // The API requires exactly six fractional digits.
     eventTime: new Date(at).toISOString().replace('Z', '000Z'),
     reportingController: 'etcdoc',
-    reportingInstance: upToBytes(instance, maxInstanceBytes),
+    reportingInstance: truncateToBytes(instance, maxInstanceBytes),
     action: firing ? 'Alert' : 'Resolve',
     reason: firing ? 'EtcdAlert' : 'EtcdAlertResolved',
     regarding,
-    note: upToBytes(
-      `${notification.severity} ${alert.check}: ${sentenceOf(notification, node)}${causeSuffix}`,
+    note: truncateToBytes(
+      `${notification.severity} ${alert.check}: ${summarizeAlert(notification, node)}${causeSuffix}`,
       maxNoteBytes,
     ),
     type: firing ? 'Warning' : 'Normal',

@@ -1,13 +1,13 @@
 import type * as z from 'zod';
-import type { AlertNotice } from '../../model/alerts/notice.ts';
-import { type DaemonState, type DeliveryCounts, sumOfDeliveries } from '../state/daemon-state.ts';
+import type { AlertNotification } from '../../model/alerts/notification.ts';
+import { type DaemonState, type DeliveryCounts, sumDeliveries } from '../state/daemon-state.ts';
 import { alertmanagerSchema, openAlertmanager } from './alertmanager.ts';
-import type { Output, OutputContext } from './delivery.ts';
+import type { AlertOutput, OutputContext } from './delivery.ts';
 import { kubernetesEventsSchema, openKubernetesEvents } from './kubernetes-events.ts';
 import { openWebhook, webhookSchema } from './webhook.ts';
 
 /** Keyed as under `serve:` in the config file. */
-export const outputRows = {
+export const outputDefinitions = {
   kubernetes_events: { schema: kubernetesEventsSchema, open: openKubernetesEvents },
   alertmanager: { schema: alertmanagerSchema, open: openAlertmanager },
   webhook: { schema: webhookSchema, open: openWebhook },
@@ -15,24 +15,24 @@ export const outputRows = {
 
 type OutputDefinition = {
   readonly schema: z.ZodObject;
-  readonly open: (config: never, context: OutputContext) => Output;
+  readonly open: (config: never, context: OutputContext) => AlertOutput;
 };
 
-export type OutputKey = keyof typeof outputRows;
+export type OutputKey = keyof typeof outputDefinitions;
 
-export const outputIds = Object.keys(outputRows) as readonly OutputKey[];
+export const outputIds = Object.keys(outputDefinitions) as readonly OutputKey[];
 
 /** An output without configuration is disabled. */
 export type OutputsConfig = {
-  readonly [Key in OutputKey]?: z.infer<(typeof outputRows)[Key]['schema']> | null | undefined;
+  readonly [Key in OutputKey]?: z.infer<(typeof outputDefinitions)[Key]['schema']> | null | undefined;
 };
 
 /** Opens every configured output. Throws a UsageError when one cannot be opened, and then closes the others. */
-export function openOutputs(config: OutputsConfig, context: OutputContext): readonly Output[] {
-  const opened: Output[] = [];
+export function openOutputs(config: OutputsConfig, context: OutputContext): readonly AlertOutput[] {
+  const opened: AlertOutput[] = [];
   try {
     for (const key of outputIds) {
-      const { open }: OutputDefinition = outputRows[key];
+      const { open }: OutputDefinition = outputDefinitions[key];
       if (config[key]) opened.push(open(config[key] as never, context));
     }
     return opened;
@@ -47,17 +47,17 @@ const retireMs = 5000;
 
 /** Manages the active outputs. Their counters survive a reload. */
 export function createOutputs(version: string) {
-  let outputs: readonly Output[] = [];
+  let outputs: readonly AlertOutput[] = [];
   /** Both maps are keyed by output id. */
   const retiredCounts = new Map<string, DeliveryCounts>();
   const lastProblems = new Map<string, string>();
 
-  const sumCounts = (output: Output): DeliveryCounts => {
+  const sumCounts = (output: AlertOutput): DeliveryCounts => {
     const earlier = retiredCounts.get(output.id);
-    return sumOfDeliveries([...(earlier ? [earlier] : []), output.delivered()]);
+    return sumDeliveries([...(earlier ? [earlier] : []), output.delivered()]);
   };
 
-  async function retire(output: Output, deadlineMs: number): Promise<void> {
+  async function retire(output: AlertOutput, deadlineMs: number): Promise<void> {
     await output.close(deadlineMs);
     retiredCounts.set(output.id, sumCounts(output));
   }
@@ -70,7 +70,7 @@ export function createOutputs(version: string) {
       for (const output of outputs) void retire(output, retireMs);
       outputs = opened;
     },
-    take(notifications: readonly AlertNotice[]): void {
+    take(notifications: readonly AlertNotification[]): void {
       for (const output of outputs) output.take(notifications);
     },
     delivered: (): ReadonlyMap<string, DeliveryCounts> => {

@@ -1,25 +1,25 @@
-import type { AlertNotice } from '../../model/alerts/notice.ts';
+import type { AlertNotification } from '../../model/alerts/notification.ts';
 
 /** A notification in a receiver's format. */
-export type Message<T> = Pick<AlertNotice, 'state' | 'occasion'> & {
+export type AlertMessage<T> = Pick<AlertNotification, 'state' | 'occasion'> & {
   /** The alert's identity, as the receiver defines it. */
   readonly key: string;
   readonly content: T;
 };
 
 /** For receivers that identify alerts by etcdoc's alert key. */
-export function messageOf<T>({ alert, state, occasion }: AlertNotice, content: T): Message<T> {
+export function toAlertMessage<T>({ alert, state, occasion }: AlertNotification, content: T): AlertMessage<T> {
   return { key: alert.key, state, occasion, content };
 }
 
 /** `first` means that the receiver has not been told about this alert yet. */
-type QueuedMessage<T> = Message<T> & { readonly since: number; readonly first: boolean; tries: number };
+type QueuedMessage<T> = AlertMessage<T> & { readonly since: number; readonly first: boolean; tries: number };
 
 /**
  * A FIFO queue whose head can be in flight. Above `limit`, it drops repeats first, then the oldest messages. Dropping
  * an alert's first message also drops its later ones, so that a receiver never gets a resolution for an unknown alert.
  */
-export function createQueue<T>(limit: number) {
+export function createMessageQueue<T>(limit: number) {
   let queue: QueuedMessage<T>[] = [];
   let inFlight = 0;
   let dropped = 0;
@@ -42,7 +42,7 @@ export function createQueue<T>(limit: number) {
 
   return {
     size: () => queue.length,
-    add(message: Message<T>, now: number): void {
+    add(message: AlertMessage<T>, now: number): void {
       const last = queue.findLast(({ key }) => key === message.key);
       // A repeat is redundant while a firing message is still queued.
       if (message.occasion === 'repeated' && last?.state === 'firing') return;
@@ -74,7 +74,7 @@ export function createQueue<T>(limit: number) {
       return count;
     },
     /** Requeues the in-flight messages. Removes those that are out of tries or too old, and returns their count. */
-    again(tries: number, oldest: number): number {
+    requeue(tries: number, oldest: number): number {
       inFlight = 0;
       return remove((message) => message.tries >= tries || message.since < oldest);
     },
@@ -85,5 +85,5 @@ export function createQueue<T>(limit: number) {
   };
 }
 
-const isFirst = ({ occasion }: Pick<AlertNotice, 'occasion'>): boolean =>
+const isFirst = ({ occasion }: Pick<AlertNotification, 'occasion'>): boolean =>
   occasion === 'raised' || occasion === 'returned';

@@ -1,13 +1,12 @@
 import * as z from 'zod';
-import type { AlertNotice } from '../../model/alerts/notice.ts';
-import { type HttpAnswer, requestOnce } from '../../system/http-request.ts';
-import { readSecret } from '../../system/named-file.ts';
-import { readTrusted } from '../../system/pem/pem-files.ts';
-import { clean, withoutSecrets } from '../../text/clean.ts';
-import { asUsage, errorMessage } from '../../text/errors.ts';
-import { entryOf } from '../log/alert-line.ts';
-import { retryAfterMs } from './backoff.ts';
-import type { AttemptResult } from './delivery.ts';
+import type { AlertNotification } from '../../model/alerts/notification.ts';
+import { readSecret } from '../../system/credential-file.ts';
+import { type HttpResult, sendHttpRequest } from '../../system/http-request.ts';
+import { readTrustedCas } from '../../system/pem/pem-files.ts';
+import { clean, redactUrls } from '../../text/clean.ts';
+import { errorMessage, withUsageErrors } from '../../text/errors.ts';
+import { toDaemonLogEntry } from '../log/daemon-log.ts';
+import { type AttemptResult, parseRetryAfter } from './delivery.ts';
 
 const nonEmptyString = z.string().refine((text) => text.trim() !== '', 'is empty: set a value, or remove it');
 
@@ -39,10 +38,10 @@ export const receiverUrl = z.string().check((context) => {
     addIssue('contains a user name or password: use username and password_file, or bearer_token_file');
 });
 
-export const oneIdentity = (receiver: ReceiverAuth): boolean =>
+export const hasValidAuth = (receiver: ReceiverAuth): boolean =>
   (receiver.username === undefined) === (receiver.password_file === undefined) &&
   (receiver.username === undefined || receiver.bearer_token_file === undefined);
-export const oneIdentityMessage = 'needs username and password_file together, or bearer_token_file, or neither';
+export const invalidAuthMessage = 'needs username and password_file together, or bearer_token_file, or neither';
 
 /** Throws a UsageError if a credential file is unusable. `key` is the output's key under `serve:`. */
 export function checkReceiver(key: string, receiver: ReceiverAuth): void {
@@ -50,13 +49,13 @@ export function checkReceiver(key: string, receiver: ReceiverAuth): void {
     const path = receiver[name];
     if (path === undefined) continue;
     const file = { path, from: `serve.${key}.${name}` };
-    if (name === 'ca_file') asUsage(() => readTrusted(file));
-    else asUsage(() => readSecret(file, name === 'password_file' ? 'password' : 'token'));
+    if (name === 'ca_file') withUsageErrors(() => readTrustedCas(file));
+    else withUsageErrors(() => readSecret(file, name === 'password_file' ? 'password' : 'token'));
   }
 }
 
 /** Posts JSON to a receiver once. The files are read each time, because they are renewed in place. */
-export async function postTo(
+export async function postToReceiver(
   receiver: ReceiverAuth,
   url: URL,
   content: { readonly body: string; readonly okStatuses?: readonly number[] | undefined },
@@ -64,12 +63,12 @@ export async function postTo(
   signal: AbortSignal,
 ): Promise<AttemptResult> {
   try {
-    const ca = receiver.ca_file === undefined ? undefined : readTrusted({ path: receiver.ca_file });
+    const ca = receiver.ca_file === undefined ? undefined : readTrustedCas({ path: receiver.ca_file });
     const { header, secrets } = readCredentials(receiver);
     const headers = { 'user-agent': agent, ...(header !== undefined && { authorization: header }) };
-    const result = await post({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
-    const hasSkippedCa = result.kind === 'later' && ca?.leftOut !== undefined;
-    return hasSkippedCa ? { ...result, why: clean(`${result.why}; ${ca.leftOut}`) } : result;
+    const result = await postJsonOnce({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
+    const hasSkippedCa = result.kind === 'later' && ca?.warning !== undefined;
+    return hasSkippedCa ? { ...result, why: clean(`${result.why}; ${ca.warning}`) } : result;
   } catch (error) {
     // The file could be in the middle of a rotation. The next attempt reads it again.
     return { kind: 'later', why: clean(errorMessage(error)) };
@@ -104,7 +103,7 @@ const maxBodyBytes = 16 * 1024;
 const maxExcerptLength = 200;
 
 /** Posts JSON once; the signal is its only time limit. */
-export async function post(
+export async function postJsonOnce(
   { url, body, headers, ca, secrets = [], okStatuses = [] }: PostRequest,
   signal: AbortSignal,
 ) {
@@ -114,7 +113,15 @@ export async function post(
   );
   const describe = (text: string) => `${url.host}: ${toExcerpt(text, hidden)}`;
   const allHeaders = { ...headers, 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-  const reply = requestOnce({ method: 'POST', url, headers: allHeaders, body, ca, bodyBytes: maxBodyBytes, signal });
+  const reply = sendHttpRequest({
+    method: 'POST',
+    url,
+    headers: allHeaders,
+    body,
+    ca,
+    bodyBytes: maxBodyBytes,
+    signal,
+  });
   try {
     return classifyResponse(await reply, okStatuses, describe);
   } catch (error) {
@@ -124,7 +131,7 @@ export async function post(
 }
 
 function classifyResponse(
-  { status, headers, body }: HttpAnswer,
+  { status, headers, body }: HttpResult,
   okStatuses: readonly number[],
   describe: (text: string) => string,
 ): AttemptResult {
@@ -132,7 +139,7 @@ function classifyResponse(
   const why = describe(`returned ${status}${body.trim() === '' ? '' : `: ${body}`}`);
   const isRetryable = status === 408 || status === 429 || status >= 500;
   if (!isRetryable) return { kind: 'refused', why };
-  return { kind: 'later', why, afterMs: retryAfterMs(headers['retry-after'], Date.now()) };
+  return { kind: 'later', why, afterMs: parseRetryAfter(headers['retry-after'], Date.now()) };
 }
 
 function describeFailure(error: Error): string {
@@ -148,13 +155,13 @@ function toExcerpt(text: string, hidden: readonly string[]): string {
   return line.length > maxExcerptLength ? `${line.slice(0, maxExcerptLength)}...` : line;
 }
 
-export const safeText = (text: string): string => withoutSecrets(clean(text));
+export const toSafeText = (text: string): string => redactUrls(clean(text));
 
-export const sentenceOf = (notification: AlertNotice, node: string): string =>
-  safeText(String(entryOf(notification, node).fields.message));
+export const summarizeAlert = (notification: AlertNotification, node: string): string =>
+  toSafeText(String(toDaemonLogEntry(notification, node).fields.message));
 
 /** Truncates to a UTF-8 length without splitting a character. */
-export function upToBytes(text: string, maxBytes: number): string {
+export function truncateToBytes(text: string, maxBytes: number): string {
   if (Buffer.byteLength(text) <= maxBytes) return text;
   const ellipsis = '...';
   let end = 0;

@@ -1,54 +1,53 @@
-import { isLoopback } from '../../model/basics/loopback.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { addressesOf as lookUp } from '../../system/host-addresses.ts';
-import { requestOnce } from '../../system/http-request.ts';
+import { resolveHostName } from '../../system/host-addresses.ts';
+import { sendHttpRequest } from '../../system/http-request.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { hostPort, withoutBrackets } from '../../text/host.ts';
+import { isLoopback, joinHostPort, stripBrackets } from '../../util/address.ts';
 import { memberHeader, serverName, silentHeader } from '../http/page.ts';
 import type { ListenAddress } from '../state/settings.ts';
-import { isHere } from './local-member.ts';
+import { isLocalName } from './local-member.ts';
 
 export type PeerLiveness = ReturnType<typeof watchPeerLiveness>;
 
-type PeerLivenessOptions = DaemonPort &
-  Pick<NamedDaemonsOptions, 'everyMs' | 'addressesOf'> & {
+type PeerLivenessOptions = PeerProbeOptions &
+  Pick<DnsPeersOptions, 'everyMs' | 'resolveHosts'> & {
     /** A DNS name for all daemons, used if the member list cannot be read. */
     readonly name: () => string | undefined;
   };
 
-type PeerState = { answers?: boolean | undefined; failures: number; askedMono: number };
+type PeerState = { isAlive?: boolean | undefined; failures: number; probedMono: number };
 
 /** Probes `/livez` on the other members' hosts, at this daemon's own port. */
 export function watchPeerLiveness(options: PeerLivenessOptions) {
-  const { everyMs = askAgainMs } = options;
+  const { everyMs = probeIntervalMs } = options;
   const peers = new Map<string, PeerState>();
   const inFlight = new Set<string>();
-  const dnsPeers = watchNamedDaemons(options);
+  const dnsPeers = watchDnsPeers(options);
   let usesDns = false;
 
   async function probePeer(id: string, host: string): Promise<void> {
     const previous = peers.get(id);
-    const responded = (await askDaemon(host, options)) !== undefined;
+    const responded = (await probeDaemon(host, options)) !== undefined;
     const failures = responded ? 0 : (previous?.failures ?? 0) + 1;
-    const isDown = previous?.answers !== true || failures >= failuresToSilence;
-    peers.set(id, { answers: responded || !isDown, failures, askedMono: performance.now() });
+    const isDown = previous?.isAlive !== true || failures >= failureThreshold;
+    peers.set(id, { isAlive: responded || !isDown, failures, probedMono: performance.now() });
     inFlight.delete(id);
   }
 
   return {
     /** Starts the probes that are due in the background. */
-    ask(view: ClusterView, localId: string | undefined): void {
+    probe(view: ClusterView, localId: string | undefined): void {
       const name = options.name();
       usesDns = view.clusterId === undefined && name !== undefined;
-      if (view.clusterId === undefined && name !== undefined) dnsPeers.ask(name);
+      if (view.clusterId === undefined && name !== undefined) dnsPeers.probe(name);
       const others = view.members.filter(({ id, role }) => id !== localId && role !== 'unstarted');
       for (const id of peers.keys()) if (!others.some((other) => other.id === id)) peers.delete(id);
       for (const member of others) {
         const host = getMemberHost(member);
-        const last = peers.get(member.id)?.askedMono ?? Number.NEGATIVE_INFINITY;
+        const last = peers.get(member.id)?.probedMono ?? Number.NEGATIVE_INFINITY;
         if (host === undefined || inFlight.has(member.id) || performance.now() - last < everyMs) continue;
-        if (isOurs(host, options)) {
-          peers.set(member.id, { answers: false, failures: 0, askedMono: performance.now() });
+        if (isSelf(host, options)) {
+          peers.set(member.id, { isAlive: false, failures: 0, probedMono: performance.now() });
           continue;
         }
         inFlight.add(member.id);
@@ -56,7 +55,7 @@ export function watchPeerLiveness(options: PeerLivenessOptions) {
       }
     },
     /** Returns undefined if the daemon has not been probed yet or its host is unknown. */
-    answers: (id: string) => peers.get(id)?.answers ?? (usesDns ? dnsPeers.answers(id) : undefined),
+    answers: (id: string) => peers.get(id)?.isAlive ?? (usesDns ? dnsPeers.answers(id) : undefined),
     problem: () => (usesDns ? dnsPeers.problem() : undefined),
   };
 }
@@ -66,17 +65,17 @@ function getMemberHost({ sample }: MemberView): string | undefined {
   return [...sample.peerUrls, ...sample.clientUrls].map((url) => URL.parse(url)?.hostname).find(Boolean);
 }
 
-export type NamedDaemonsOptions = DaemonPort & {
+export type DnsPeersOptions = PeerProbeOptions & {
   readonly everyMs?: number | undefined;
-  readonly addressesOf?: ((name: string) => Promise<readonly string[]>) | undefined;
+  readonly resolveHosts?: ((name: string) => Promise<readonly string[]>) | undefined;
 };
 
 /** No etcd cluster is larger, so more addresses indicate a wrong name. */
 const maxHosts = 16;
 
 /** Probes the daemons behind a DNS name, such as a headless Service. Keeps the last addresses if DNS fails. */
-export function watchNamedDaemons(options: NamedDaemonsOptions) {
-  const { everyMs = askAgainMs, addressesOf = lookUpAddresses } = options;
+function watchDnsPeers(options: DnsPeersOptions) {
+  const { everyMs = probeIntervalMs, resolveHosts = lookUpAddresses } = options;
   /** Consecutive failures of each daemon that has responded before, by member id. */
   const failures = new Map<string, number>();
   let hosts: readonly string[] = [];
@@ -86,7 +85,7 @@ export function watchNamedDaemons(options: NamedDaemonsOptions) {
 
   async function resolve(name: string): Promise<void> {
     try {
-      hosts = (await addressesOf(name)).slice(0, maxHosts);
+      hosts = (await resolveHosts(name)).slice(0, maxHosts);
       problem = undefined;
     } catch (error) {
       problem = `serve.peers: ${name} resolves to no hosts (${errorMessage(error)}), so each daemon reports cluster alerts`;
@@ -95,12 +94,12 @@ export function watchNamedDaemons(options: NamedDaemonsOptions) {
   }
 
   async function probeAll(): Promise<void> {
-    const others = hosts.filter((host) => !isOurs(host, options));
-    const responses = await Promise.all(others.map((host) => askDaemon(host, options)));
+    const others = hosts.filter((host) => !isSelf(host, options));
+    const responses = await Promise.all(others.map((host) => probeDaemon(host, options)));
     const ids = new Set(responses.flatMap((response) => response?.memberId ?? []));
     for (const [id, failed] of failures) {
       if (ids.has(id)) continue;
-      if (failed + 1 >= failuresToSilence) failures.delete(id);
+      if (failed + 1 >= failureThreshold) failures.delete(id);
       else failures.set(id, failed + 1);
     }
     for (const id of ids) failures.set(id, 0);
@@ -108,7 +107,7 @@ export function watchNamedDaemons(options: NamedDaemonsOptions) {
 
   return {
     /** Starts the probes in the background if they are due. */
-    ask(name: string) {
+    probe(name: string) {
       if (performance.now() - probedMono < everyMs) return;
       probedMono = performance.now();
       if (hosts.length > 0) void probeAll();
@@ -124,37 +123,37 @@ export function watchNamedDaemons(options: NamedDaemonsOptions) {
 }
 
 const lookUpAddresses = async (name: string): Promise<readonly string[]> =>
-  (await lookUp(name)).map(({ address }) => address);
+  (await resolveHostName(name)).map(({ address }) => address);
 
 /** All daemons of a cluster are assumed to use the same port and TLS setting. */
-export type DaemonPort = {
+type PeerProbeOptions = {
   readonly listen: ListenAddress;
   readonly secure: boolean;
   /** The names and addresses of this host. */
-  readonly here: ReadonlySet<string>;
+  readonly localNames: ReadonlySet<string>;
   readonly timeoutMs?: number | undefined;
 };
 
 /** A peer counts as down after this many failures in a row. One failure would cause premature takeovers. */
-export const failuresToSilence = 2;
-export const askAgainMs = 4000;
+const failureThreshold = 2;
+export const probeIntervalMs = 4000;
 
 /** Whether this daemon itself listens on that host, so that no peer can. */
-export function isOurs(host: string, { listen, here }: DaemonPort): boolean {
-  const name = withoutBrackets(host).toLowerCase();
-  if (listen.host === '::' || listen.host === '0.0.0.0') return isHere(name, here);
+function isSelf(host: string, { listen, localNames }: PeerProbeOptions): boolean {
+  const name = stripBrackets(host).toLowerCase();
+  if (listen.host === '::' || listen.host === '0.0.0.0') return isLocalName(name, localNames);
   return name === listen.host || (isLoopback(name) && listen.host === 'localhost');
 }
 
 /** Returns the peer's member id, if known. Returns undefined if the peer is absent, stalled or unable to log. */
-export async function askDaemon(
+async function probeDaemon(
   host: string,
-  { listen, secure, timeoutMs = 1000 }: DaemonPort,
+  { listen, secure, timeoutMs = 1000 }: PeerProbeOptions,
 ): Promise<{ readonly memberId: string | undefined } | undefined> {
   try {
-    const { status, headers } = await requestOnce({
+    const { status, headers } = await sendHttpRequest({
       method: 'GET',
-      url: new URL(`${secure ? 'https' : 'http'}://${hostPort(withoutBrackets(host), listen.port)}/livez`),
+      url: new URL(`${secure ? 'https' : 'http'}://${joinHostPort(stripBrackets(host), listen.port)}/livez`),
       // The certificate need not name the member's address, and nothing in the response has to be trusted.
       checkCertificate: false,
       bodyBytes: 0,

@@ -1,4 +1,4 @@
-import { seriesOf } from '../../model/sample/metric-set.ts';
+import { listSeries } from '../../model/sample/metric-set.ts';
 import type { Alert } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 
@@ -7,7 +7,7 @@ type DaemonTopology = {
   /** The id of the member on this host, if known. */
   readonly localId: string | undefined;
   /** Whether the daemon on a member's host responds. Undefined if it has not been or cannot be probed. */
-  readonly daemonAnswers: (memberId: string) => boolean | undefined;
+  readonly isDaemonAlive: (memberId: string) => boolean | undefined;
 };
 
 /**
@@ -18,20 +18,20 @@ type DaemonTopology = {
  * With cluster scope, no local member or no reachable peer, this daemon reports everything, because a duplicate
  * notification is better than none.
  */
-export function reportedHere(
+export function createAlertFilter(
   view: ClusterView,
-  { scope, localId, daemonAnswers }: DaemonTopology,
+  { scope, localId, isDaemonAlive }: DaemonTopology,
 ): (alert: Alert) => boolean {
   if (scope === 'cluster' || localId === undefined) return () => true;
-  const canReport = (id: string) => id === localId || daemonAnswers(id) !== false;
+  const canReport = (id: string) => id === localId || isDaemonAlive(id) !== false;
   const reachable = view.members.filter(({ id, access }) => access !== 'down' && canReport(id));
-  const connected = listConnectedIds(view, localId).filter((id) => daemonAnswers(id) === true);
+  const connected = listConnectedIds(view, localId).filter((id) => isDaemonAlive(id) === true);
   const lowest = [...reachable.map(({ id }) => id), ...connected].sort(compareIds)[0];
   const reportsCluster = lowest === undefined || lowest === localId;
   const isMember = (subject: string) => view.members.some(({ id }) => id === subject);
   return ({ subject, finding: { subjectType } }) => {
     if (subject === localId || subjectType === 'file' || subjectType === 'endpoint') return true;
-    return reportsCluster && !(isMember(subject) && daemonAnswers(subject) === true);
+    return reportsCluster && !(isMember(subject) && isDaemonAlive(subject) === true);
   };
 }
 
@@ -39,7 +39,7 @@ export function reportedHere(
 function listConnectedIds(view: ClusterView, localId: string): readonly string[] {
   const page = view.members.find(({ id }) => id === localId)?.sample.metrics;
   if (view.clusterId !== undefined || !page) return [];
-  const peers = seriesOf(page.set, 'etcd_network_active_peers');
+  const peers = listSeries(page.set, 'etcd_network_active_peers');
   return peers.flatMap(({ labels, value }) => (value > 0 && labels.Remote ? [labels.Remote] : []));
 }
 

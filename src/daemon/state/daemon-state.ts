@@ -1,7 +1,7 @@
-import type { AlertNotice, Heartbeat } from '../../model/alerts/notice.ts';
-import type { Severity } from '../../model/basics/severity.ts';
+import type { AlertNotification, Heartbeat } from '../../model/alerts/notification.ts';
+import type { Severity } from '../../model/core/severity.ts';
 import type { ClusterSample, ErrorKind } from '../../model/sample/sample.ts';
-import { judge } from '../../model/summary/verdict.ts';
+import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 
 /** The loop writes this state. Pages and outputs only read it. */
@@ -20,11 +20,11 @@ export type DaemonState = {
   /** Seconds since the newest sample, or since the start before the first one, by the monotonic clock. */
   readonly silentSeconds: () => number;
   /** Firing alerts, worst first, including those about the daemon itself. */
-  readonly firing: readonly AlertNotice[];
-  readonly totals: Totals;
+  readonly firing: readonly AlertNotification[];
+  readonly totals: DaemonTotals;
 };
 
-export type Totals = {
+export type DaemonTotals = {
   readonly samples: number;
   readonly scrapeErrors: ReadonlyMap<ErrorKind, number>;
   readonly loopErrors: number;
@@ -39,12 +39,12 @@ export type Totals = {
   readonly outputs: ReadonlyMap<string, DeliveryCounts>;
 };
 
-export const countedAs = (check: string, severity: Severity): string => `${check} ${severity}`;
+export const toAlertCountKey = (check: string, severity: Severity): string => `${check} ${severity}`;
 
 /** Notifications that were sent, failed after all retries, or were dropped from a full queue. */
 export type DeliveryCounts = { readonly sent: number; readonly failed: number; readonly dropped: number };
 
-export function sumOfDeliveries(counts: readonly DeliveryCounts[]): DeliveryCounts {
+export function sumDeliveries(counts: readonly DeliveryCounts[]): DeliveryCounts {
   const total = { sent: 0, failed: 0, dropped: 0 };
   for (const { sent, failed, dropped } of counts) {
     total.sent += sent;
@@ -55,9 +55,9 @@ export function sumOfDeliveries(counts: readonly DeliveryCounts[]): DeliveryCoun
 }
 
 /** The cluster status for /health and the heartbeat. */
-export function statusOf(daemonState: DaemonState): Heartbeat['status'] {
+export function getHealthStatus(daemonState: DaemonState): Heartbeat['status'] {
   // Check this first, because the alerts and causes of a stale sample are out of date.
-  if (silentTooLong(daemonState)) return 'stale';
+  if (isLoopStalled(daemonState)) return 'stale';
   if (daemonState.view === undefined || daemonState.waitsForEtcd) return 'initializing';
   if (daemonState.view.freshness.state === 'stale') return 'stale';
   // Automation acts on this status, while warnings are for people. As in `check`, only critical alerts count.
@@ -68,13 +68,13 @@ export function statusOf(daemonState: DaemonState): Heartbeat['status'] {
   );
   if (hasAlert || hasCause) return 'unhealthy';
   // If this user cannot read etcd's status, the absence of alerts does not mean that it is healthy.
-  return judge(daemonState.view).verdict === 'unknown' ? 'unknown' : 'healthy';
+  return assessCluster(daemonState.view).verdict === 'unknown' ? 'unknown' : 'healthy';
 }
 
-export function silentTooLong(daemonState: DaemonState): boolean {
-  return daemonState.silentSeconds() > staleSeconds(daemonState);
+export function isLoopStalled(daemonState: DaemonState): boolean {
+  return daemonState.silentSeconds() > getStaleSeconds(daemonState);
 }
 
-export function staleSeconds({ intervalSeconds }: DaemonState): number {
+export function getStaleSeconds({ intervalSeconds }: DaemonState): number {
   return 3 * intervalSeconds;
 }

@@ -1,4 +1,4 @@
-import type { RulesOption } from '../../model/basics/rules-option.ts';
+import type { RulesOption } from '../../model/core/option-values.ts';
 
 export const logFormats = ['json', 'logfmt', 'text'] as const;
 /** In ascending order of severity. */

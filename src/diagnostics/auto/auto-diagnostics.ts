@@ -1,10 +1,10 @@
-import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
+import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { endsWithin, timeLeft } from '../../system/deadline.ts';
+import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
-import { watchExits, watchStalls } from './watch-exits.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
+import { watchExits, watchStalls } from './watch-log.ts';
 import type { Watcher } from './watcher.ts';
 
 const timeoutMs = 10_000;
@@ -13,7 +13,7 @@ const timeoutMs = 10_000;
  * Runs cheap diagnostics in the background when a sample calls for them, and adds their results to later samples.
  * `waitMs` is for commands that exit after a few samples: each sample but the first waits that long from its start.
  */
-export function createAutoDiagnostics(baseConnection: ConnectionHere, waitMs = 0) {
+export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 0) {
   const { connection, findServers } = createLocalServers(baseConnection);
   const watchers = [watchExits(findServers), watchStalls(findServers), watchKeyspace(connection)];
   const running = new Map<Watcher, Promise<void>>();
@@ -37,7 +37,7 @@ export function createAutoDiagnostics(baseConnection: ConnectionHere, waitMs = 0
             watcher,
             run(watcher, sample).finally(() => running.delete(watcher)),
           );
-      if (waitMs > 0 && !isFirst) await endsWithin(Promise.all(running.values()), timeLeft(sample.mono + waitMs));
+      if (waitMs > 0 && !isFirst) await waitAtMost(Promise.all(running.values()), getRemainingMs(sample.mono + waitMs));
       isFirst = false;
       const results = watchers.flatMap((watcher) => watcher.report(sample) ?? []);
       if (results.length === 0) return sample;

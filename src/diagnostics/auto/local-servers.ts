@@ -1,11 +1,11 @@
-import type { Search } from '../../collector/discovery/etcd-here.ts';
-import { type ConnectionHere, placeIn } from '../../collector/write-log/connection-here.ts';
-import { logOwnerIn } from '../../collector/write-log/log-owner.ts';
+import type { LocalEtcdSearch } from '../../collector/discovery/local-etcd.ts';
+import { type LocalConnection, toDataLocation } from '../../collector/wal/local-connection.ts';
+import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import type { HostPlace } from '../diagnostic.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
 
 /** An etcd on this host. `memberId` comes from its WAL. */
-export type LocalServer = { readonly place: HostPlace; readonly memberId: string | undefined };
+export type LocalServer = { readonly location: EtcdLocation; readonly memberId: string | undefined };
 
 export type FindServers = (sample: ClusterSample) => Promise<readonly LocalServer[]>;
 
@@ -13,15 +13,15 @@ export type FindServers = (sample: ClusterSample) => Promise<readonly LocalServe
 const cacheMs = 60_000;
 
 /** Finds the local members of the polled cluster. Searches through the returned `connection` fill the same cache. */
-export function createLocalServers(base: ConnectionHere) {
-  const { searchHere, hostRoot: root = '/', distribution } = base;
-  let latest: Search = { found: [] };
+export function createLocalServers(base: LocalConnection) {
+  const { searchLocal, hostRoot: root = '/', distribution } = base;
+  let latest: LocalEtcdSearch = { found: [] };
   let expiresMono = 0;
   // An etcd without a manifest or config file can be discovered only while it runs.
-  const seenRunning = new Map<string, Search['found'][number]>();
+  const seenRunning = new Map<string, LocalEtcdSearch['found'][number]>();
 
   const search = async () => {
-    const result = (await searchHere?.()) ?? latest;
+    const result = (await searchLocal?.()) ?? latest;
     latest = result;
     for (const server of result.found) if (server.pid !== undefined) seenRunning.set(`${server.clientPorts}`, server);
     expiresMono = performance.now() + cacheMs;
@@ -36,14 +36,14 @@ export function createLocalServers(base: ConnectionHere) {
       ({ dataDir }) => !described.some((other) => other.dataDir === dataDir),
     );
     const servers = [...described, ...exited];
-    const owners = await Promise.all(servers.map((server) => logOwnerIn(placeIn(server))));
+    const owners = await Promise.all(servers.map((server) => findWalOwner(toDataLocation(server))));
     return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];
       const isPolled = owner && clusterId !== undefined ? owner.clusterId === clusterId : found.includes(server);
       const location = { root, distribution, ...server, clientPorts: server.clientPorts ?? [] };
-      return isPolled ? { place: location, memberId: owner?.memberId } : [];
+      return isPolled ? { location, memberId: owner?.memberId } : [];
     });
   };
 
-  return { connection: searchHere === undefined ? base : { ...base, searchHere: search }, findServers };
+  return { connection: searchLocal === undefined ? base : { ...base, searchLocal: search }, findServers };
 }

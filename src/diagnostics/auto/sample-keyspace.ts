@@ -1,11 +1,11 @@
-import { holdsSecret } from '../../collector/etcd-files/key-place.ts';
-import type { Connection } from '../../collector/wire/connection.ts';
-import { createEtcdClient } from '../../collector/wire/grpc/etcd-client.ts';
-import { clientContextOf } from '../../collector/wire/member-clients.ts';
+import { isSecretKey } from '../../collector/etcd-files/keys.ts';
+import type { Connection } from '../../collector/transport/connection.ts';
+import { createEtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
+import { createClientContext } from '../../collector/transport/member-clients.ts';
 import type { KeyspaceSample } from '../../model/sample/auto-diagnostics.ts';
-import { closing } from '../../system/closing.ts';
+import { toDisposable } from '../../system/disposable.ts';
 import { shorten } from '../../text/shorten.ts';
-import { type AskKeys, findGroups, type KeyGroup, mergeGroups } from '../keyspace/find-groups.ts';
+import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups } from '../keyspace/find-groups.ts';
 import { measureGroup } from '../keyspace/measure-groups.ts';
 
 type KeyspaceEstimate = Omit<KeyspaceSample, 'inUseBytes'>;
@@ -16,17 +16,17 @@ const limits = { requests: 600, bytes: 24 * 2 ** 20, totalMs: 4000, requestMs: 1
 const maxGroups = { listed: 200, probed: 60, measured: 3 };
 
 export async function sampleMember(endpoint: string, connection: Connection, signal: AbortSignal) {
-  using client = closing(createEtcdClient(endpoint, clientContextOf(connection)));
+  using client = toDisposable(createEtcdClient(endpoint, createClientContext(connection)));
   return await sampleKeyspace((range) => client.keys(range, limits.requestMs, signal));
 }
 
 /** Estimates each resource from one object, then measures the largest more closely. Secrets are only counted. */
-export async function sampleKeyspace(unlimited: AskKeys): Promise<KeyspaceEstimate | undefined> {
+export async function sampleKeyspace(unlimited: FetchKeys): Promise<KeyspaceEstimate | undefined> {
   const fetchKeys = limitRequests(unlimited);
   const listed: KeyGroup[] = [];
-  for await (const group of findGroups(fetchKeys)) if (listed.push(group) >= maxGroups.listed) break;
-  const groups = mergeGroups(listed).toSorted((a, b) => b.count - a.count);
-  const secrets = groups.filter(({ ranges }) => ranges.some(({ key }) => holdsSecret(key)));
+  for await (const group of findKeyGroups(fetchKeys)) if (listed.push(group) >= maxGroups.listed) break;
+  const groups = mergeKeyGroups(listed).toSorted((a, b) => b.count - a.count);
+  const secrets = groups.filter(({ ranges }) => ranges.some(({ key }) => isSecretKey(key)));
 
   const probed: SizedGroup[] = [];
   for (const group of groups.filter((other) => !secrets.includes(other)).slice(0, maxGroups.probed)) {
@@ -56,7 +56,7 @@ export async function sampleKeyspace(unlimited: AskKeys): Promise<KeyspaceEstima
 
 const bySize = (a: SizedGroup, b: SizedGroup) => b.bytes - a.bytes;
 
-function limitRequests(fetchKeys: AskKeys): AskKeys {
+function limitRequests(fetchKeys: FetchKeys): FetchKeys {
   const deadline = performance.now() + limits.totalMs;
   let [requests, bytes] = [0, 0];
   return async (range) => {

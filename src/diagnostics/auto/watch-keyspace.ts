@@ -1,8 +1,8 @@
-import type { Connection } from '../../collector/wire/connection.ts';
+import type { Connection } from '../../collector/transport/connection.ts';
 import { isLearner, seesLeader } from '../../model/sample/access.ts';
 import type { KeyspaceSample } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import { total } from '../../model/sample/series-index.ts';
+import { sumSeries } from '../../model/sample/series-index.ts';
 import type { Watcher } from './watcher.ts';
 
 const nearlyFullRatio = 0.8;
@@ -39,7 +39,7 @@ export function watchKeyspace(connection: Connection): Watcher {
   };
 }
 
-const readGauge = ({ metrics }: MemberSample, family: string) => metrics && total(metrics.set, family);
+const readGauge = ({ metrics }: MemberSample, family: string) => metrics && sumSeries(metrics.set, family);
 
 /** A file that is mostly unused needs a defragmentation, whatever its keys are. */
 function isNearlyFull(member: MemberSample): boolean {

@@ -1,13 +1,13 @@
 import { basename, join, relative } from 'node:path';
 import { hasBoltPages } from '../../collector/etcd-files/bolt/meta.ts';
-import { lockOf } from '../../inspect/file-lock.ts';
-import { firstBytesOf, type Met, statOf, walk } from '../../inspect/walk.ts';
-import { kindOf } from '../../system/input/file-kinds.ts';
+import { findFileLock } from '../../inspect/file-lock.ts';
+import { readFirstPages, tryStatPath, type WalkEntry, walkDirectory } from '../../inspect/walk.ts';
+import { detectFileKind } from '../../system/input/file-kinds.ts';
 import { isText } from '../../system/input/text.ts';
 import { runInSlices } from '../../system/slices.ts';
 
 /** A file that appears to be a snapshot or to contain one. */
-export type FoundSnapshot = {
+export type SnapshotCandidate = {
   readonly path: string;
   readonly kind: 'database' | 'compressed' | 'encrypted' | 'unknown';
   readonly bytes: number;
@@ -16,9 +16,9 @@ export type FoundSnapshot = {
   readonly device: number;
 };
 
-export type FoundSnapshots = {
+export type SnapshotSearch = {
   /** Newest first. */
-  readonly snapshots: readonly FoundSnapshot[];
+  readonly snapshots: readonly SnapshotCandidate[];
   /** Other files, and skipped directories. */
   readonly others: readonly string[];
   /** Directories that are not readable, and directories that were too large to search completely. */
@@ -34,20 +34,20 @@ type SearchOptions = {
 };
 
 /** Searches recursively and reads only the first bytes of each file. Rejects if the signal is aborted. */
-export const findSnapshots = (directories: readonly string[], options: SearchOptions): Promise<FoundSnapshots> =>
+export const findSnapshots = (directories: readonly string[], options: SearchOptions): Promise<SnapshotSearch> =>
   runInSlices(searchAll(directories, options), () => options.signal.throwIfAborted());
 
 function* searchAll(
   directories: readonly string[],
   { isDedicated, dataDir }: SearchOptions,
-): Generator<void, FoundSnapshots> {
-  const found = new Map<string, FoundSnapshot>();
+): Generator<void, SnapshotSearch> {
+  const found = new Map<string, SnapshotCandidate>();
   const [others, denied, unfinished]: [string[], string[], string[]] = [[], [], []];
-  const memberDir = dataDir === undefined ? undefined : statOf(join(dataDir, 'member'));
+  const memberDir = dataDir === undefined ? undefined : tryStatPath(join(dataDir, 'member'));
   for (const directory of directories) {
     const isForEtcd = (path: string) =>
       isDedicated || backupName.test(join(basename(directory), relative(directory, path)));
-    const shouldEnter = ({ path, name, stat, depth }: Met): boolean => {
+    const shouldEnter = ({ path, name, stat, depth }: WalkEntry): boolean => {
       // etcd's live database is not a backup.
       const isInUse = (name === 'member' && depth === 1) || (stat.ino === memberDir?.ino && stat.dev === memberDir.dev);
       // A general backup directory can contain whole file systems.
@@ -56,7 +56,7 @@ function* searchAll(
       else return true;
       return false;
     };
-    const steps = walk(directory, shouldEnter);
+    const steps = walkDirectory(directory, shouldEnter);
     let step = steps.next();
     for (; step.done !== true; step = steps.next()) {
       const { path, stat } = step.value;
@@ -83,16 +83,20 @@ const ignoredName = /^static_kuberesources|\.part$/;
 /** Other files in a copy of a data directory, and dotfiles. */
 const auxiliaryName = /\.(?:wal|snap|tmp|broken)$|^\./;
 
-export const isNamedAsOne = (path: string): boolean => databaseName.test(path) && backupName.test(basename(path));
+export const hasSnapshotName = (path: string): boolean => databaseName.test(path) && backupName.test(basename(path));
 
 /** Goes by content, since a script can be named etcd-backup. The name decides only in cases like an empty file. */
-function detectKind({ name, path }: Met, isForEtcd: boolean, isDedicated: boolean): FoundSnapshot['kind'] | undefined {
+function detectKind(
+  { name, path }: WalkEntry,
+  isForEtcd: boolean,
+  isDedicated: boolean,
+): SnapshotCandidate['kind'] | undefined {
   if (ignoredName.test(name)) return undefined;
-  const bytes = firstBytesOf(path);
-  if (bytes !== undefined && hasBoltPages(bytes)) return name === 'db' && lockOf(path) ? undefined : 'database';
+  const bytes = readFirstPages(path);
+  if (bytes !== undefined && hasBoltPages(bytes)) return name === 'db' && findFileLock(path) ? undefined : 'database';
   if (!isForEtcd) return undefined;
-  const kind = bytes && kindOf(bytes);
-  if (kind?.hasInside) return kind.name.endsWith('encrypted') ? 'encrypted' : 'compressed';
+  const kind = bytes && detectFileKind(bytes);
+  if (kind?.isContainer) return kind.name.endsWith('encrypted') ? 'encrypted' : 'compressed';
   if (archiveName.test(name)) return 'compressed';
   if (bytes === undefined || databaseName.test(name)) return 'database';
   // Some encrypted formats have no magic number.

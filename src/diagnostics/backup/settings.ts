@@ -1,7 +1,7 @@
-import { installedSettings } from '../../collector/discovery/distributions/rancher.ts';
+import { readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { shorten } from '../../text/shorten.ts';
-import type { HostPlace } from '../diagnostic.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
 
 /** The snapshot settings of K3s or RKE2. S3 credentials are never read. */
 export type BackupSettings = {
@@ -15,9 +15,9 @@ export type BackupSettings = {
 };
 
 /** Returns undefined for other distributions, or if the config is unreadable. */
-export function readBackupSettings({ root, distribution }: HostPlace): BackupSettings | undefined {
+export function readBackupSettings({ root, distribution }: EtcdLocation): BackupSettings | undefined {
   if (distribution !== 'k3s' && distribution !== 'rke2') return undefined;
-  const { settings, denied } = installedSettings(openHost(root), distribution);
+  const { settings, denied } = readRancherSettings(openHost(root), distribution);
   if (denied !== undefined) return undefined;
   const get = (name: string) => (settings[name] ? shorten(settings[name]) : undefined);
   return {
@@ -44,7 +44,7 @@ const cronMacros: Readonly<Record<string, string>> = {
 };
 
 /** The longest gap between two cron runs in seconds, accurate to an hour. Undefined if it cannot be determined. */
-export function longestGap(schedule: string): number | undefined {
+export function findMaxCronGap(schedule: string): number | undefined {
   const [minute, hour, day, month, weekday, extra] = (cronMacros[schedule] ?? schedule).trim().split(/\s+/);
   if (minute === undefined || weekday === undefined || extra !== undefined) return undefined;
   const hours = parseField(hour, 0, 23);

@@ -1,31 +1,31 @@
-import { placeIn } from '../../collector/write-log/connection-here.ts';
-import { logOwnerIn } from '../../collector/write-log/log-owner.ts';
-import { formatBytes, formatSeconds } from '../../model/basics/format.ts';
+import { toDataLocation } from '../../collector/wal/local-connection.ts';
+import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import { withLevel } from '../../model/metrics/read-metric.ts';
-import { boundsOf } from '../../model/metrics/thresholds.ts';
+import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { type Conclusion, type Diagnostic, notKnown, progress, whileRunning } from '../diagnostic.ts';
-import { apartNote } from '../host/data-directory.ts';
-import { quantile } from '../quantile.ts';
-import { findPlace, mostPerSecond, mostWrites, probeDisk, probeSeconds, writeBytes } from './probe.ts';
+import { formatBytes, formatSeconds } from '../../util/format.ts';
+import { awaitWithProgress, type Conclusion, concludeUnknown, createProgress, type Diagnostic } from '../diagnostic.ts';
+import { describeSeparateWal } from '../host/data-directory.ts';
+import { pickQuantile } from '../quantile.ts';
+import { findProbeTarget, maxProbeRate, maxProbeWrites, probeDisk, probeSeconds, probeWriteBytes } from './probe.ts';
 
-const maxSize = formatBytes(mostWrites * writeBytes);
+const maxSize = formatBytes(maxProbeWrites * probeWriteBytes);
 
-export const fsync: Diagnostic = {
+export const fsyncDiagnostic: Diagnostic = {
   id: 'fsync',
   title: 'Disk fsync benchmark',
   effect: 'write',
   needs: 'host',
   help: `Writes up to ${maxSize} to a file on the WAL disk of this host for ${probeSeconds} s, the way etcd writes its WAL, and removes the file. Asks first, because it competes with etcd for the disk.`,
-  asks({ place }) {
-    const target = findPlace(place);
+  getPrompt({ location }) {
+    const target = findProbeTarget(location);
     if ('why' in target) return undefined;
-    return `Writes ${writeBytes} bytes up to ${mostPerSecond} times per second for ${probeSeconds} s to a file in ${target.directory} (${maxSize} at most), with an fdatasync after each write, and removes the file. It competes with etcd for the disk, so a slow disk slows etcd down meanwhile.`;
+    return `Writes ${probeWriteBytes} bytes up to ${maxProbeRate} times per second for ${probeSeconds} s to a file in ${target.directory} (${maxSize} at most), with an fdatasync after each write, and removes the file. It competes with etcd for the disk, so a slow disk slows etcd down meanwhile.`;
   },
-  async *run({ agreed, place, view, signal }) {
-    const target = findPlace(place);
-    if ('why' in target) return notKnown(target.why);
-    if (!agreed) return notKnown('not confirmed');
+  async *run({ confirmed, location, view, signal }) {
+    const target = findProbeTarget(location);
+    if ('why' in target) return concludeUnknown(target.why);
+    if (!confirmed) return concludeUnknown('not confirmed');
     const { directory } = target;
     const stop = new AbortController();
     let count = 0;
@@ -33,8 +33,8 @@ export const fsync: Diagnostic = {
       count = written;
     });
     try {
-      yield* whileRunning(probing, (second) =>
-        progress(Math.min(second, probeSeconds), probeSeconds, `${count} writes to ${directory}`),
+      yield* awaitWithProgress(probing, (second) =>
+        createProgress(Math.min(second, probeSeconds), probeSeconds, `${count} writes to ${directory}`),
       );
     } finally {
       stop.abort();
@@ -42,9 +42,9 @@ export const fsync: Diagnostic = {
     }
     const latencies = await probing;
     if (signal.aborted) return undefined;
-    const owner = await logOwnerIn(placeIn(place));
+    const owner = await findWalOwner(toDataLocation(location));
     const member = view?.members.find(({ id }) => id === owner?.memberId);
-    return concludeFsync(latencies, { directory, view, member, note: apartNote(place) });
+    return concludeFsync(latencies, { directory, view, member, note: describeSeparateWal(location) });
   },
 };
 
@@ -57,8 +57,8 @@ type ProbeContext = {
 
 /** Applies the threshold for etcd's WAL fsyncs to `latencies`, which must be sorted. */
 export function concludeFsync(latencies: Float64Array, { directory, view, member, note }: ProbeContext): Conclusion {
-  const [p50, p99, p999] = [0.5, 0.99, 0.999].map((fraction) => quantile(latencies, fraction));
-  const thresholds = boundsOf(view ?? {}, 'walFsyncP99');
+  const [p50, p99, p999] = [0.5, 0.99, 0.999].map((fraction) => pickQuantile(latencies, fraction));
+  const thresholds = getMetricLevels(view ?? {}, 'walFsyncP99');
   const { level } = withLevel({ value: p99 }, thresholds);
   const etcdP99 = member?.readings.walFsyncP99.value;
   const format = (seconds: number | undefined) => (seconds === undefined ? '-' : formatSeconds(seconds));

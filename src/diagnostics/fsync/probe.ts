@@ -2,21 +2,21 @@ import { existsSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { neededByEtcd } from '../../collector/etcd-files/log-file.ts';
-import { formatBytes } from '../../model/basics/format.ts';
+import { etcdReserveBytes } from '../../collector/etcd-files/wal-file.ts';
 import { isWritable } from '../../system/regular-file.ts';
-import type { HostPlace } from '../diagnostic.ts';
-import { noDataDirectory, whyNotSeen } from '../host/data-directory.ts';
+import { formatBytes } from '../../util/format.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
+import { describeDataDirError, noDataDirMessage } from '../host/data-directory.ts';
 
 /** The size of a small WAL write. */
-export const writeBytes = 2300;
+export const probeWriteBytes = 2300;
 /** The rate limit leaves disk time for etcd. */
-export const mostPerSecond = 200;
+export const maxProbeRate = 200;
 export const probeSeconds = 10;
-export const mostWrites = mostPerSecond * probeSeconds;
+export const maxProbeWrites = maxProbeRate * probeSeconds;
 
 /** The name is fixed, so that the next run removes the file if etcdoc was killed. */
-export const probeName = 'etcdoc-fsync-probe';
+export const probeFileName = 'etcdoc-fsync-probe';
 
 /** Imitates WAL writes and returns the sorted fdatasync durations in seconds. Always removes its file. */
 export async function probeDisk(
@@ -24,7 +24,7 @@ export async function probeDisk(
   signal: AbortSignal,
   onSync: (count: number) => void = () => {},
 ): Promise<Float64Array> {
-  const path = join(directory, probeName);
+  const path = join(directory, probeFileName);
   await rm(path, { force: true });
   // Exclusive creation refuses to follow a symlink that someone has planted.
   const file = await open(path, 'wx', 0o600);
@@ -37,35 +37,40 @@ export async function probeDisk(
 }
 
 async function writeAndSync(file: FileHandle, signal: AbortSignal, onSync: (count: number) => void) {
-  const latencies = new Float64Array(mostWrites);
-  const block = Buffer.alloc(writeBytes, 'etcdoc ');
+  const latencies = new Float64Array(maxProbeWrites);
+  const block = Buffer.alloc(probeWriteBytes, 'etcdoc ');
   // etcd preallocates its WAL files, so that a sync does not have to update the file size.
-  await file.truncate(mostWrites * writeBytes);
+  await file.truncate(maxProbeWrites * probeWriteBytes);
   const started = performance.now();
   let count = 0;
-  while (count < mostWrites && !signal.aborted && performance.now() - started < probeSeconds * 1000) {
-    await file.write(block, 0, writeBytes, count * writeBytes);
+  while (count < maxProbeWrites && !signal.aborted && performance.now() - started < probeSeconds * 1000) {
+    await file.write(block, 0, probeWriteBytes, count * probeWriteBytes);
     const before = performance.now();
     await file.datasync();
     latencies[count] = (performance.now() - before) / 1000;
     count += 1;
     onSync(count);
-    const aheadMs = (count / mostPerSecond) * 1000 - (performance.now() - started);
+    const aheadMs = (count / maxProbeRate) * 1000 - (performance.now() - started);
     if (aheadMs > 1) await pause(aheadMs);
   }
   return latencies.subarray(0, count).sort();
 }
 
-export type ProbePlace = { readonly directory: string } | { readonly why: string };
+export type ProbeTarget = { readonly directory: string } | { readonly why: string };
 
 /**
  * Finds a writable directory on the WAL's file system. Tries the parent of the data directory, the data directory, and
  * the parent of a separate WAL directory. Uses the WAL directory itself only if it is a mount point; etcd ignores
  * unknown files there.
  */
-export function findPlace({ dataDir, walDir, isUnchecked, why }: Omit<HostPlace, 'root' | 'clientPorts'>): ProbePlace {
-  if (dataDir === undefined) return { why: why ?? noDataDirectory };
-  if (isUnchecked)
+export function findProbeTarget({
+  dataDir,
+  walDir,
+  isUnverified,
+  problem,
+}: Omit<EtcdLocation, 'root' | 'clientPorts'>): ProbeTarget {
+  if (dataDir === undefined) return { why: problem ?? noDataDirMessage };
+  if (isUnverified)
     return {
       why: `cannot verify that ${dataDir} belongs to this etcd: run as root, or pass --data-dir`,
     };
@@ -82,14 +87,14 @@ export function findPlace({ dataDir, walDir, isUnchecked, why }: Omit<HostPlace,
     );
     if (directory !== undefined) {
       const { bavail, bsize } = statfsSync(directory);
-      if (bavail * bsize >= neededByEtcd) return { directory };
+      if (bavail * bsize >= etcdReserveBytes) return { directory };
       return { why: `${directory} has only ${formatBytes(bavail * bsize)} free, which etcd needs` };
     }
     return {
       why: `cannot write next to ${walDir ?? dataDir}: run as root, or mount the directory read-write in the container`,
     };
   } catch (error) {
-    return { why: whyNotSeen((error as NodeJS.ErrnoException).path ?? dataDir, error) };
+    return { why: describeDataDirError((error as NodeJS.ErrnoException).path ?? dataDir, error) };
   }
 }
 

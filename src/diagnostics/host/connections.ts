@@ -1,30 +1,30 @@
 import type { HostFiles } from '../../collector/discovery/host-files.ts';
-import { processesOf } from '../../collector/discovery/processes.ts';
+import { findProcesses } from '../../collector/discovery/processes.ts';
 import {
-  type LocalAddress,
-  listeningSockets,
+  readListeningSockets,
+  readTcpSockets,
+  type TcpAddress,
   type TcpSocket,
-  tcpSockets,
   tcpStates,
 } from '../../collector/discovery/tcp-table.ts';
-import type { HostPlace } from '../diagnostic.ts';
-import { eachProcess, processName } from './processes.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
+import { readProcessName, visitProcesses } from './processes.ts';
 
 export type ClientConnection = {
-  readonly from: LocalAddress;
+  readonly from: TcpAddress;
   /** The client process, if it is local and visible. */
   readonly process?: { readonly pid: number; readonly name: string } | undefined;
 };
 
 /** Excludes etcdoc's own connections. Returns undefined if nothing listens on the client ports. */
-export async function clientConnections(
+export async function listClientConnections(
   host: HostFiles,
-  { clientPorts: ports, pid }: Pick<HostPlace, 'clientPorts' | 'pid'>,
+  { clientPorts: ports, pid }: Pick<EtcdLocation, 'clientPorts' | 'pid'>,
   signal: AbortSignal,
 ): Promise<readonly ClientConnection[] | undefined> {
   const sockets = listSockets(host, ports, pid);
   if (sockets === undefined) return undefined;
-  const toKey = ({ address, port }: LocalAddress) => `${address} ${port}`;
+  const toKey = ({ address, port }: TcpAddress) => `${address} ${port}`;
   // Deduplicate by address pair: the kernel can list a socket twice if the table changes during the read.
   const established = new Map(
     sockets
@@ -55,28 +55,28 @@ function listSockets(
   ports: readonly number[],
   pid: number | undefined,
 ): readonly TcpSocket[] | undefined {
-  const pids = pid === undefined ? processesOf(host, 'etcd').map((etcd) => etcd.pid) : [pid];
+  const pids = pid === undefined ? findProcesses(host, 'etcd').map((etcd) => etcd.pid) : [pid];
   const procDirs = [...pids, 1].map((id) => host.path(`/proc/${id}`));
   for (const procDir of [...procDirs, '/proc/self']) {
     const tables = ['tcp', 'tcp6'].map((table) => `${procDir}/net/${table}`);
-    if (tables.some((table) => isListening(table, ports))) return tables.flatMap((table) => [...tcpSockets(table)]);
+    if (tables.some((table) => isListening(table, ports))) return tables.flatMap((table) => [...readTcpSockets(table)]);
   }
   return undefined;
 }
 
 const isListening = (table: string, ports: readonly number[]): boolean =>
-  listeningSockets(table).some(({ local }) => ports.includes(local.port));
+  readListeningSockets(table).some(({ local }) => ports.includes(local.port));
 
 /** Maps socket inodes to processes. Only root can see the sockets of other users. */
 async function findSocketOwners(host: HostFiles, inodes: ReadonlySet<string>, signal: AbortSignal) {
   const owners = new Map<string, { readonly pid: number; readonly name: string }>();
   if (inodes.size === 0) return owners;
-  await eachProcess(host, signal, (pid) => {
+  await visitProcesses(host, signal, (pid) => {
     for (const file of host.list(`/proc/${pid}/fd`)) {
       const inode = /^socket:\[(\d+)\]$/.exec(host.link(`/proc/${pid}/fd/${file}`) ?? '')?.[1];
       // Keep the first owner, because child processes inherit the socket.
       if (inode !== undefined && inodes.has(inode) && !owners.has(inode))
-        owners.set(inode, { pid, name: processName(host, pid) ?? '' });
+        owners.set(inode, { pid, name: readProcessName(host, pid) ?? '' });
     }
     return owners.size < inodes.size;
   });

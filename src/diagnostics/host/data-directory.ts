@@ -1,18 +1,18 @@
 import { statSync } from 'node:fs';
-import type { HostPlace } from '../diagnostic.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
 
-export const noDataDirectory =
+export const noDataDirMessage =
   "etcd's data directory was not found on this host: etcdoc discover shows where it searched";
 
 /** Returns undefined unless the WAL and the data are on different disks. */
-export function apartNote({ dataDir, walDir }: Pick<HostPlace, 'dataDir' | 'walDir'>): string | undefined {
+export function describeSeparateWal({ dataDir, walDir }: Pick<EtcdLocation, 'dataDir' | 'walDir'>): string | undefined {
   if (dataDir === undefined || walDir === undefined) return undefined;
   const [data, wal] = [dataDir, walDir].map((path) => statSync(path, { throwIfNoEntry: false })?.dev);
   if (data === wal) return undefined;
   return `This is the disk of the WAL, ${walDir}, because etcd waits for that one. The data is on another disk, in ${dataDir}.`;
 }
 
-export function whyNotSeen(dataDir: string, error: unknown): string {
+export function describeDataDirError(dataDir: string, error: unknown): string {
   const { code = String(error) } = error as NodeJS.ErrnoException;
   return `cannot read etcd's data directory ${dataDir}: ${errnoMessages[code] ?? code}`;
 }

@@ -1,7 +1,12 @@
 import type { HostFiles } from '../../collector/discovery/host-files.ts';
-import { type BlockDevice, deviceOf, disksOf, mountsOf } from '../../collector/host/block-device.ts';
-import type { Mount } from '../../system/mount-table.ts';
-import { eachProcess, processName } from './processes.ts';
+import {
+  type BlockDevice,
+  findBlockDevice,
+  listPhysicalDisks,
+  readProcessMounts,
+} from '../../collector/host/block-device.ts';
+import type { MountInfo } from '../../system/mount-table.ts';
+import { readProcessName, visitProcesses } from './processes.ts';
 
 export type DiskWriter = ProcessWrites & DiskUse;
 
@@ -16,7 +21,12 @@ type DiskUse = {
 const maxWriters = 10;
 
 /** Tracks the top writers and their disks. `mounts` are the host's, and `device` is etcd's. */
-export function watchDiskWriters(host: HostFiles, mounts: readonly Mount[], device: BlockDevice, signal: AbortSignal) {
+export function watchDiskWriters(
+  host: HostFiles,
+  mounts: readonly MountInfo[],
+  device: BlockDevice,
+  signal: AbortSignal,
+) {
   const writes = watchProcessWrites(host, signal);
   const uses = new Map<number, DiskUse>();
   const listTopWriters = () => writes.writers().slice(0, maxWriters);
@@ -41,18 +51,18 @@ export function watchDiskWriters(host: HostFiles, mounts: readonly Mount[], devi
 
 function inspectOpenFiles(
   host: HostFiles,
-  mounts: readonly Mount[],
+  mounts: readonly MountInfo[],
   device: BlockDevice,
   { pid, name }: ProcessWrites,
 ): DiskUse {
-  const disks = disksOf(device);
-  const processMounts = mountsOf(host, pid);
+  const disks = listPhysicalDisks(device);
+  const processMounts = readProcessMounts(host, pid);
   const isShared = (id: string): boolean => {
     const mount = processMounts.find((entry) => entry.id === id);
-    const other = mount && deviceOf(host, mounts, mount);
-    return other !== undefined && disksOf(other).some((disk) => disks.includes(disk));
+    const other = mount && findBlockDevice(host, mounts, mount);
+    return other !== undefined && listPhysicalDisks(other).some((disk) => disks.includes(disk));
   };
-  const files = filesWritten(host, pid);
+  const files = listWrittenFiles(host, pid);
   const shared = new Set([...new Set(files.map(({ mount }) => mount))].filter(isShared));
   const file = files.find(({ mount }) => shared.has(mount))?.path;
   return {
@@ -69,10 +79,10 @@ type WatchedProcess = {
   readonly parent: number;
   /** The `write_bytes` counter at the first, the previous and the latest scan. */
   first: number;
-  before: number;
+  previous: number;
   last: number;
   /** The number of the last scan that saw this process. */
-  reading: number;
+  scan: number;
 };
 
 const maxAncestors = 20;
@@ -89,22 +99,22 @@ export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
     }
     // A process that started after the first scan wrote all its bytes during the watch.
     const first = scan === 1 ? bytes : 0;
-    const name = processName(host, pid) ?? '';
-    watched.set(pid, { name, parent: readParentPid(host, pid), first, before: first, last: bytes, reading: scan });
+    const name = readProcessName(host, pid) ?? '';
+    watched.set(pid, { name, parent: readParentPid(host, pid), first, previous: first, last: bytes, scan });
   };
   /** Returns the nearest ancestor that the latest scan saw. */
   const findLiveAncestor = ({ parent }: WatchedProcess): WatchedProcess | undefined => {
     let entry = watched.get(parent);
-    for (let steps = 0; entry !== undefined && entry.reading !== scan && steps < maxAncestors; steps += 1)
+    for (let steps = 0; entry !== undefined && entry.scan !== scan && steps < maxAncestors; steps += 1)
       entry = watched.get(entry.parent);
-    return entry?.reading === scan ? entry : undefined;
+    return entry?.scan === scan ? entry : undefined;
   };
   return {
     /** Bytes that a process writes between its last scan and its exit are attributed to its parent. */
     async read(): Promise<void> {
       scan += 1;
       unread = 0;
-      await eachProcess(host, signal, (pid) => {
+      await visitProcesses(host, signal, (pid) => {
         if (pid === process.pid) return undefined;
         const read = host.read(`/proc/${pid}/io`);
         if (read.state === 'denied') unread += 1;
@@ -113,10 +123,10 @@ export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
         return undefined;
       });
       for (const entry of watched.values()) {
-        const ancestor = entry.reading === scan - 1 ? findLiveAncestor(entry) : undefined;
+        const ancestor = entry.scan === scan - 1 ? findLiveAncestor(entry) : undefined;
         // When a process exits, the kernel adds its lifetime total to its parent's counter.
-        if (ancestor === undefined || ancestor.last - ancestor.before < entry.last) continue;
-        ancestor.before += entry.last;
+        if (ancestor === undefined || ancestor.last - ancestor.previous < entry.last) continue;
+        ancestor.previous += entry.last;
         ancestor.first += entry.last;
       }
     },
@@ -135,10 +145,7 @@ const readParentPid = (host: HostFiles, pid: number): number =>
   Number(/^.*\) \S+ (\d+)/s.exec(host.text(`/proc/${pid}/stat`) ?? '')?.[1] ?? 0);
 
 /** Lists the files open for writing, with their mount IDs. Empty if access is denied. */
-export function filesWritten(
-  host: HostFiles,
-  pid: number,
-): readonly { readonly path: string; readonly mount: string }[] {
+function listWrittenFiles(host: HostFiles, pid: number): readonly { readonly path: string; readonly mount: string }[] {
   return host.list(`/proc/${pid}/fd`).flatMap((file) => {
     const path = host.link(`/proc/${pid}/fd/${file}`);
     if (path === undefined || !/^\/(?!dev\/|proc\/|sys\/)/.test(path)) return [];

@@ -1,21 +1,21 @@
-import { EtcdError } from '../../collector/wire/etcd-error.ts';
-import { after, everything, isSame } from '../../collector/wire/grpc/key-ranges.ts';
-import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
+import { EtcdError } from '../../collector/transport/etcd-error.ts';
+import { getPrefixEnd, isSameRangeEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
+import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 
 type KeyValuePair = { readonly key: Uint8Array; readonly value: Uint8Array };
 
 /** Returns the first `limit` keys. `count` is the number of keys in the whole range. */
-export type AskPage<Key> = (
+export type FetchPage<Key> = (
   range: KeyRange & { readonly limit: number },
 ) => Promise<{ readonly kvs: readonly Key[]; readonly more: boolean; readonly count: number }>;
 
 /** etcd reads the values even for a keys-only request, so pages are small, and shrink for large values. */
-const pageSize = { first: 16, most: 250, bytes: 1024 * 1024 };
+const pageSize = { first: 16, max: 250, bytes: 1024 * 1024 };
 /** A range with more keys is narrowed before the next request. */
 const maxRangeKeys = 4000;
 
 /** The next range ends at its first key with `delta` added to the byte at `index`. */
-type Stride = { readonly at: number; readonly by: number };
+type Stride = { readonly index: number; readonly delta: number };
 
 /**
  * Pages through a range in key order. For every response, etcd counts the whole requested range and blocks writes
@@ -24,11 +24,11 @@ type Stride = { readonly at: number; readonly by: number };
  * key.
  */
 export async function* walkRange<Key extends KeyValuePair>(
-  fetchPage: AskPage<Key>,
+  fetchPage: FetchPage<Key>,
   range: KeyRange,
 ): AsyncGenerator<readonly Key[]> {
   let { key, end } = range;
-  let stride: Stride = { at: 0, by: 256 };
+  let stride: Stride = { index: 0, delta: 256 };
   let limit = pageSize.first;
   for (;;) {
     const response = await fetchPage({ key, end, limit }).catch((error: unknown) => {
@@ -49,7 +49,7 @@ export async function* walkRange<Key extends KeyValuePair>(
       if (count <= maxRangeKeys) continue;
       stride = measureStride(first, last);
     } else {
-      if (isSame(end, range.end)) return;
+      if (isSameRangeEnd(end, range.end)) return;
       key = end;
       stride = widenStride(stride, key, count);
     }
@@ -62,28 +62,28 @@ const isTooLarge = (error: unknown): boolean => error instanceof EtcdError && /l
 function adaptLimit(limit: number, kvs: readonly KeyValuePair[]): number {
   if (kvs.length === 0) return limit;
   const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-  return Math.max(1, Math.min(2 * limit, pageSize.most, Math.floor((pageSize.bytes * kvs.length) / bytes)));
+  return Math.max(1, Math.min(2 * limit, pageSize.max, Math.floor((pageSize.bytes * kvs.length) / bytes)));
 }
 
 /** Returns the stride that spans a page with these first and last keys. */
 function measureStride(first: Uint8Array, last: Uint8Array): Stride {
   const mismatch = last.findIndex((byte, index) => byte !== first[index]);
   const index = mismatch < 0 ? last.length - 1 : mismatch;
-  return { at: index, by: Math.max(1, (last[index] ?? 0) - (first[index] ?? 0)) };
+  return { index, delta: Math.max(1, (last[index] ?? 0) - (first[index] ?? 0)) };
 }
 
 /** Adapts the stride after a range that ended at `key` and had `count` keys in its last response. */
-function widenStride({ at: index, by: delta }: Stride, key: Uint8Array, count: number): Stride {
+function widenStride({ index, delta }: Stride, key: Uint8Array, count: number): Stride {
   // This byte has overflowed, so carry into the previous one.
-  if (index >= key.length) return { at: key.length - 1, by: 1 };
-  if (count === 0) return { at: index, by: delta * 16 };
-  return { at: index, by: count < pageSize.most / 4 ? delta * 2 : delta };
+  if (index >= key.length) return { index: key.length - 1, delta: 1 };
+  if (count === 0) return { index, delta: delta * 16 };
+  return { index, delta: count < pageSize.max / 4 ? delta * 2 : delta };
 }
 
-function advanceKey(key: Uint8Array, { at: index, by: delta }: Stride): Uint8Array {
+function advanceKey(key: Uint8Array, { index, delta }: Stride): Uint8Array {
   const [prefix, byte] = [key.subarray(0, index), (key[index] ?? 0) + delta];
-  return byte > 255 ? after(prefix) : Buffer.concat([prefix, Buffer.of(byte)]);
+  return byte > 255 ? getPrefixEnd(prefix) : Buffer.concat([prefix, Buffer.of(byte)]);
 }
 
 const pickLowerEnd = (a: Uint8Array, b: Uint8Array): Uint8Array =>
-  b === everything || (a !== everything && Buffer.compare(a, b) < 0) ? a : b;
+  b === unboundedKey || (a !== unboundedKey && Buffer.compare(a, b) < 0) ? a : b;

@@ -1,5 +1,5 @@
-import { formatBytes, formatCount, formatDuration, formatInteger } from '../../model/basics/format.ts';
-import type { EarlierKeys } from './earlier.ts';
+import { formatBytes, formatCount, formatDuration, formatInteger } from '../../util/format.ts';
+import type { KeyspaceBaseline } from './baseline.ts';
 import type { GroupSize } from './measure-groups.ts';
 
 type CountedGroup = { readonly resource: string; readonly count: number; readonly size?: GroupSize | undefined };
@@ -12,7 +12,10 @@ export type GroupChange = {
 };
 
 /** Includes resources that have disappeared. Sorted by growth, descending. */
-export function changesOf(groups: readonly CountedGroup[], earlier: EarlierKeys | undefined): readonly GroupChange[] {
+export function diffKeyGroups(
+  groups: readonly CountedGroup[],
+  earlier: KeyspaceBaseline | undefined,
+): readonly GroupChange[] {
   if (earlier?.kind !== 'counted') return [];
   const removed = [...earlier.resources.keys()].filter((name) => !groups.some(({ resource }) => resource === name));
   const combined: readonly CountedGroup[] = [...groups, ...removed.map((resource) => ({ resource, count: 0 }))];
@@ -29,25 +32,26 @@ export function changesOf(groups: readonly CountedGroup[], earlier: EarlierKeys 
     .toSorted((a, b) => b.bytes - a.bytes || b.keys - a.keys);
 }
 
-export const signed = (value: number, format: (size: number) => string = formatInteger): string =>
+export const formatSignedChange = (value: number, format: (size: number) => string = formatInteger): string =>
   value === 0 ? '0' : `${value > 0 ? '+' : '-'}${format(Math.abs(value))}`;
 
-export function changeText(
+export function describeKeyChanges(
   keys: number,
   changes: readonly GroupChange[],
-  earlier: EarlierKeys,
+  earlier: KeyspaceBaseline,
   now: { readonly at: number; readonly databaseBytes: number | undefined },
 ): string {
   const seconds = Math.max(0, now.at - earlier.at) / 1000;
   const since = `in the ${formatDuration(seconds)} since ${earlier.kind === 'recorded' ? 'the recording ended' : 'the earlier count'}`;
-  const keyChange = earlier.keys === undefined ? [] : [`${signed(keys - earlier.keys)} keys`];
+  const keyChange = earlier.keys === undefined ? [] : [`${formatSignedChange(keys - earlier.keys)} keys`];
   const [before, after] = [earlier.databaseBytes, now.databaseBytes];
-  const size = before === undefined || after === undefined ? [] : [`${signed(after - before, formatBytes)} on disk`];
+  const size =
+    before === undefined || after === undefined ? [] : [`${formatSignedChange(after - before, formatBytes)} on disk`];
   const [first] = changes;
   const topGrowth =
     first === undefined || first.bytes <= 0
       ? ''
-      : `; ${first.resource} grew most: ${first.keys === 0 ? '' : `${signed(first.keys)} keys, `}${signed(first.bytes, formatBytes)}${formatGrowthRate(first, seconds)}`;
+      : `; ${first.resource} grew most: ${first.keys === 0 ? '' : `${formatSignedChange(first.keys)} keys, `}${formatSignedChange(first.bytes, formatBytes)}${formatGrowthRate(first, seconds)}`;
   return `${[...keyChange, ...size].join(' and ') || 'the key count was unknown'} ${since}${topGrowth}`;
 }
 

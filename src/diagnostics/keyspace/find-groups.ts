@@ -1,8 +1,14 @@
-import { textOf } from '../../collector/etcd-files/fields.ts';
-import { binaryKeys, placeOf } from '../../collector/etcd-files/key-place.ts';
-import type { EtcdClient } from '../../collector/wire/grpc/etcd-client.ts';
-import { after, below, bytesOf, everything, isSame } from '../../collector/wire/grpc/key-ranges.ts';
-import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
+import { binaryKeysLabel, parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
+import type { EtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
+import {
+  getPrefixEnd,
+  isSameRangeEnd,
+  toKeyBytes,
+  toPrefixRange,
+  unboundedKey,
+} from '../../collector/transport/grpc/key-ranges.ts';
+import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 
 /** A Kubernetes resource, or other keys with a common prefix. */
 export type KeyGroup = {
@@ -14,11 +20,11 @@ export type KeyGroup = {
   readonly ranges: readonly KeyRange[];
 };
 
-export type AskKeys = (range: Parameters<EtcdClient['keys']>[0]) => ReturnType<EtcdClient['keys']>;
+export type FetchKeys = (range: Parameters<EtcdClient['keys']>[0]) => ReturnType<EtcdClient['keys']>;
 
 /** More groups indicate unstructured keys. The remainder is counted as one group. */
 const maxGroups = 400;
-export const registry = '/registry/';
+export const registryKeyPrefix = '/registry/';
 /**
  * The built-in resources as they appear in keys. The list is only an optimization, and unlisted resources are found
  * too: a range that ends at the next known name is faster to count than an open-ended one.
@@ -36,7 +42,7 @@ const knownResources = `
   .trim()
   .split(/\s+/);
 const boundaries = knownResources
-  .map((name) => below(`${registry}${name}/`))
+  .map((name) => toPrefixRange(`${registryKeyPrefix}${name}/`))
   .flatMap(({ key, end }) => [key, end])
   .sort(Buffer.compare);
 
@@ -44,33 +50,35 @@ const boundaries = knownResources
  * Yields the groups in key order, with one or two requests each. Never requests values. A count scans etcd's index, so
  * each range ends at the boundary of a known resource.
  */
-export async function* findGroups(fetchKeys: AskKeys): AsyncGenerator<KeyGroup> {
-  let from: Uint8Array = everything;
+export async function* findKeyGroups(fetchKeys: FetchKeys): AsyncGenerator<KeyGroup> {
+  let from: Uint8Array = unboundedKey;
   for (let found = 0; found < maxGroups; ) {
-    const to = boundaries.find((boundary) => Buffer.compare(boundary, from) > 0) ?? everything;
+    const to = boundaries.find((boundary) => Buffer.compare(boundary, from) > 0) ?? unboundedKey;
     const { count: inRange, keys } = await fetchKeys({ key: from, end: to, limit: 1, want: 'keys' });
     const [first] = keys;
     if (first === undefined) {
-      if (to === everything) return;
+      if (to === unboundedKey) return;
       from = to;
       continue;
     }
-    const text = textOf(first.key);
-    const { resource, kubernetes } = placeOf(text);
+    const text = decodeUtf8(first.key);
+    const { resource, kubernetes } = parseKeyScope(text);
     const range = { key: first.key, end: findGroupEnd(first.key) };
-    const count = isSame(range.end, to) ? inRange : (await fetchKeys({ ...range, limit: 0, want: 'count' })).count;
+    const count = isSameRangeEnd(range.end, to)
+      ? inRange
+      : (await fetchKeys({ ...range, limit: 0, want: 'count' })).count;
     yield { resource, prefix: kubernetes ? getResourcePrefix(text) : undefined, count, ranges: [range] };
     found += 1;
-    if (range.end === everything) return;
+    if (range.end === unboundedKey) return;
     from = range.end;
   }
-  const rest = { key: from, end: everything };
+  const rest = { key: from, end: unboundedKey };
   const { count } = await fetchKeys({ ...rest, limit: 0, want: 'count' });
   if (count > 0) yield { resource: '(others)', count, ranges: [rest] };
 }
 
 /** A group can have several ranges, separated by the keys of other groups. */
-export function mergeGroups(groups: readonly KeyGroup[]): readonly KeyGroup[] {
+export function mergeKeyGroups(groups: readonly KeyGroup[]): readonly KeyGroup[] {
   const byName = Map.groupBy(groups, ({ resource }) => resource);
   return [...byName].map(([resource, parts]) => ({
     resource,
@@ -87,22 +95,22 @@ const separators = ['  ', '##', '-.', '0:'] as const;
 function findGroupEnd(key: Uint8Array): Uint8Array {
   const end = findResourceEnd(key);
   // A non-UTF-8 key can sort after the computed range end.
-  return end !== undefined && (end === everything || Buffer.compare(end, key) > 0)
+  return end !== undefined && (end === unboundedKey || Buffer.compare(end, key) > 0)
     ? end
     : Buffer.concat([key, Buffer.of(0)]);
 }
 
 /** Returns undefined if the key is a group by itself. */
 function findResourceEnd(key: Uint8Array): Uint8Array | undefined {
-  const text = textOf(key);
-  const { resource, kubernetes } = placeOf(text);
-  if (resource === binaryKeys) return after(key.subarray(0, key.findIndex(isBinaryByte) + 1));
+  const text = decodeUtf8(key);
+  const { resource, kubernetes } = parseKeyScope(text);
+  if (resource === binaryKeysLabel) return getPrefixEnd(key.subarray(0, key.findIndex(isBinaryByte) + 1));
   const prefix = kubernetes ? getResourcePrefix(text) : resource;
-  if (prefix.endsWith('/')) return text.startsWith(prefix) ? below(prefix).end : undefined;
+  if (prefix.endsWith('/')) return text.startsWith(prefix) ? toPrefixRange(prefix).end : undefined;
   const word = resource.slice(0, -1);
   const next = text.charAt(word.length);
   const run = separators.find(([first = '', last = '']) => first <= next && next <= last);
-  return run === undefined || !resource.endsWith('*') ? undefined : after(bytesOf(word + run.charAt(1)));
+  return run === undefined || !resource.endsWith('*') ? undefined : getPrefixEnd(toKeyBytes(word + run.charAt(1)));
 }
 
 const isBinaryByte = (byte: number): boolean => byte < 0x20 || byte >= 0x80;

@@ -1,14 +1,20 @@
-import { textOf } from '../../collector/etcd-files/fields.ts';
-import { below } from '../../collector/wire/grpc/key-ranges.ts';
-import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio } from '../../model/basics/format.ts';
-import { leasesHeld } from '../../model/view/leases.ts';
+import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
+import { toPrefixRange } from '../../collector/transport/grpc/key-ranges.ts';
+import { countActiveLeases } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
-import { answerWithin } from '../../system/deadline.ts';
-import { type Conclusion, type Diagnostic, type DiagnosticContext, type Progress, progress } from '../diagnostic.ts';
-import { anyMember } from '../each-member.ts';
-import { changesOf, changeText, type GroupChange, signed } from './changes.ts';
-import type { EarlierKeys, Written } from './earlier.ts';
-import { type AskKeys, findGroups, type KeyGroup, mergeGroups, registry } from './find-groups.ts';
+import { awaitWithTimeout } from '../../system/deadline.ts';
+import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio } from '../../util/format.ts';
+import {
+  type Conclusion,
+  createProgress,
+  type Diagnostic,
+  type DiagnosticContext,
+  type Progress,
+} from '../diagnostic.ts';
+import { callAnyMember } from '../member-calls.ts';
+import type { KeyspaceBaseline, ResourceWrites } from './baseline.ts';
+import { describeKeyChanges, diffKeyGroups, formatSignedChange, type GroupChange } from './changes.ts';
+import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups, registryKeyPrefix } from './find-groups.ts';
 import { type GroupSize, type LargeObject, measureGroup, type NamespaceCount } from './measure-groups.ts';
 
 /** Groups are ranked by key count. The top ones are measured, and the very top ones also counted by namespace. */
@@ -22,25 +28,25 @@ const concurrency = 4;
 const minKeysForBreakdown = 50;
 
 /** Key counts come from etcd's index. Sizes are estimated from a sample of each resource. */
-export const keyspace: Diagnostic = {
+export const keyspaceDiagnostic: Diagnostic = {
   id: 'keyspace',
   title: 'Largest resources',
   effect: 'read',
   needs: 'members',
   help: 'Counts keys by resource and namespace on one member, preferably a follower, and samples up to 2000 objects for their size.',
-  run: (context) => anyMember(context, (member) => scanKeyspace(member, context)),
+  run: (context) => callAnyMember(context, (member) => scanKeyspace(member, context)),
 };
 
 async function* scanKeyspace(member: MemberView, context: DiagnosticContext): AsyncGenerator<Progress, Conclusion> {
   const { client, deadlineMs, signal } = context;
-  const fetchKeys: AskKeys = (range) =>
-    answerWithin(client(member.id).keys(range, deadlineMs, signal), deadlineMs, signal);
+  const fetchKeys: FetchKeys = (range) =>
+    awaitWithTimeout(client(member.id).keys(range, deadlineMs, signal), deadlineMs, signal);
   const groups: KeyGroup[] = [];
-  for await (const group of findGroups(fetchKeys)) {
+  for await (const group of findKeyGroups(fetchKeys)) {
     groups.push(group);
-    yield progress(0, 1, `${group.resource}: ${formatInteger(group.count)}`);
+    yield createProgress(0, 1, `${group.resource}: ${formatInteger(group.count)}`);
   }
-  const sorted = mergeGroups(groups).toSorted((a, b) => b.count - a.count);
+  const sorted = mergeKeyGroups(groups).toSorted((a, b) => b.count - a.count);
   const names = await listNamespaces(fetchKeys);
   const measured: MeasuredGroup[] = [];
   for (const [rank, group] of sorted.slice(0, maxMeasured).entries()) {
@@ -53,22 +59,26 @@ async function* scanKeyspace(member: MemberView, context: DiagnosticContext): As
       namespaces,
       size: await measureGroup(fetchKeys, group, namespaces, rank < maxByNamespace ? points.many : points.few),
     });
-    yield progress(measured.length, Math.min(maxMeasured, sorted.length), group.resource);
+    yield createProgress(measured.length, Math.min(maxMeasured, sorted.length), group.resource);
   }
   const rest = sorted.slice(maxMeasured).map((group): MeasuredGroup => ({ ...group, namespaces: [] }));
   return concludeKeyspace([...measured, ...rest], member, context);
 }
 
-async function listNamespaces(fetchKeys: AskKeys): Promise<readonly string[]> {
-  const { keys } = await fetchKeys({ ...below(`${registry}namespaces/`), limit: maxNamespaces, want: 'keys' });
-  return keys.map(({ key }) => textOf(key).slice(`${registry}namespaces/`.length));
+async function listNamespaces(fetchKeys: FetchKeys): Promise<readonly string[]> {
+  const { keys } = await fetchKeys({
+    ...toPrefixRange(`${registryKeyPrefix}namespaces/`),
+    limit: maxNamespaces,
+    want: 'keys',
+  });
+  return keys.map(({ key }) => decodeUtf8(key).slice(`${registryKeyPrefix}namespaces/`.length));
 }
 
-async function countByNamespace(fetchKeys: AskKeys, { prefix = '' }: KeyGroup, names: readonly string[]) {
+async function countByNamespace(fetchKeys: FetchKeys, { prefix = '' }: KeyGroup, names: readonly string[]) {
   const counts: NamespaceCount[] = [];
   for (let from = 0; from < names.length; from += concurrency) {
     const batch = names.slice(from, from + concurrency).map(async (namespace) => {
-      const { count } = await fetchKeys({ ...below(`${prefix}${namespace}/`), limit: 0, want: 'count' });
+      const { count } = await fetchKeys({ ...toPrefixRange(`${prefix}${namespace}/`), limit: 0, want: 'count' });
       return { namespace, count };
     });
     counts.push(...(await Promise.all(batch)));
@@ -98,16 +108,16 @@ function concludeKeyspace(
   const isOtherCluster =
     baseline?.clusterId !== undefined && view.clusterId !== undefined && baseline.clusterId !== view.clusterId;
   const earlier = isOtherCluster ? undefined : baseline;
-  const changes = changesOf(groups, earlier);
+  const changes = diffKeyGroups(groups, earlier);
   const content =
     first === undefined || share === undefined
       ? 'the database holds no keys'
       : `${formatInteger(count)} keys, about ${formatBytes(bytes)}; the largest resource is ${first.resource}: ${formatInteger(first.count)} keys, ${formatRatio(share)} of the bytes`;
   const summary = earlier
-    ? `${changeText(count, changes, earlier, { at: view.at, databaseBytes })}. Now ${content}`
+    ? `${describeKeyChanges(count, changes, earlier, { at: view.at, databaseBytes })}. Now ${content}`
     : content;
-  const leases = leasesHeld(view.members);
-  const largest = judgeLargest(groups.flatMap(({ size }) => size?.largest ?? []));
+  const leases = countActiveLeases(view.members);
+  const largest = assessLargest(groups.flatMap(({ size }) => size?.largest ?? []));
   return {
     verdict: largest.warning === undefined ? 'ok' : 'warning',
     summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
@@ -116,7 +126,7 @@ function concludeKeyspace(
       isOtherCluster && 'Not compared: the given file is from another cluster.',
       earlier?.kind === 'recorded' && describeRecording(earlier),
       ...largest.notes,
-      inUse !== undefined && inUse > 2 * bytes && restText(inUse, bytes, leases),
+      inUse !== undefined && inUse > 2 * bytes && explainOverhead(inUse, bytes, leases),
       `Read from ${member.label}. Bytes are estimated from ${groups.reduce((sum, { size }) => sum + (size?.read ?? 0), 0)} objects and are usually within the +- margin.`,
     ],
     data: {
@@ -135,9 +145,13 @@ function concludeKeyspace(
 }
 
 /** With a baseline, the largest change comes first. */
-function toTable(groups: readonly MeasuredGroup[], changes: readonly GroupChange[], earlier: EarlierKeys | undefined) {
+function toTable(
+  groups: readonly MeasuredGroup[],
+  changes: readonly GroupChange[],
+  earlier: KeyspaceBaseline | undefined,
+) {
   const changesByResource = new Map(changes.map((change) => [change.resource, change]));
-  const written = earlier?.kind === 'recorded' ? earlier.written : new Map<string, Written>();
+  const written = earlier?.kind === 'recorded' ? earlier.written : new Map<string, ResourceWrites>();
   const weighChange = (resource: string) => {
     const { puts, deletes } = written.get(resource) ?? { puts: 0, deletes: 0 };
     return Math.abs(changesByResource.get(resource)?.bytes ?? 0) + puts + deletes;
@@ -149,7 +163,7 @@ function toTable(groups: readonly MeasuredGroup[], changes: readonly GroupChange
   const toChangeCells = (resource: string): readonly string[] => {
     const change = changesByResource.get(resource);
     if (earlier?.kind === 'counted')
-      return change ? [signed(change.keys), signed(change.bytes, formatBytes)] : ['-', '-'];
+      return change ? [formatSignedChange(change.keys), formatSignedChange(change.bytes, formatBytes)] : ['-', '-'];
     const { puts, deletes } = written.get(resource) ?? { puts: 0, deletes: 0 };
     return earlier === undefined ? [] : [formatInteger(puts), formatInteger(deletes)];
   };
@@ -174,7 +188,7 @@ function toTable(groups: readonly MeasuredGroup[], changes: readonly GroupChange
   };
 }
 
-const describeRecording = ({ seconds, written }: Extract<EarlierKeys, { kind: 'recorded' }>): string =>
+const describeRecording = ({ seconds, written }: Extract<KeyspaceBaseline, { kind: 'recorded' }>): string =>
   written.size === 0
     ? 'The recording has no write statistics, because no WAL could be read at the time.'
     : `PUTS and DELETES cover the ${formatDuration(seconds)} of the recording.`;
@@ -187,7 +201,7 @@ const nearLimitBytes = 0.8 * requestLimitBytes;
 const requestLimitText = '1.5 MiB';
 const maxListedObjects = 3;
 
-export function judgeLargest(objects: readonly LargeObject[]) {
+export function assessLargest(objects: readonly LargeObject[]) {
   const largest = objects.toSorted((a, b) => b.bytes - a.bytes);
   const [first] = largest;
   // An object above the default proves that the limit was raised, to an unknown value.
@@ -215,7 +229,7 @@ const leaseBytes = 80;
 const minLeaseShare = 0.1;
 
 /** Explains the bytes in use that current objects do not account for. */
-export function restText(inUseBytes: number, objectBytes: number, leases: number | undefined): string {
+function explainOverhead(inUseBytes: number, objectBytes: number, leases: number | undefined): string {
   const inUse = `${formatBytes(inUseBytes)} of the database are in use`;
   const older = 'older revisions that are not compacted yet';
   const overhead = inUseBytes - objectBytes;

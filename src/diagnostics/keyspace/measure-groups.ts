@@ -1,8 +1,8 @@
-import { textOf } from '../../collector/etcd-files/fields.ts';
-import { after, below, everything } from '../../collector/wire/grpc/key-ranges.ts';
-import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
+import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
+import { getPrefixEnd, toPrefixRange, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
+import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { shorten } from '../../text/shorten.ts';
-import type { AskKeys, KeyGroup } from './find-groups.ts';
+import type { FetchKeys, KeyGroup } from './find-groups.ts';
 
 export type NamespaceCount = { readonly namespace: string; readonly count: number };
 
@@ -22,20 +22,24 @@ const minPointsPerRange = 4;
 
 /** Estimates a group's size from about `points` sampling points across several namespaces. */
 export async function measureGroup(
-  fetchKeys: AskKeys,
+  fetchKeys: FetchKeys,
   group: KeyGroup,
   namespaces: readonly NamespaceCount[],
   points: number,
 ): Promise<GroupSize> {
   const ranges = pickRanges(group, namespaces);
   const jumps = Math.max(minPointsPerRange, Math.floor(points / ranges.length)) - 1;
-  const samples: (Sampled & SampledSizes)[] = [];
+  const samples: (RangeSample & SampledSizes)[] = [];
   for (const [seed, range] of ranges.entries()) {
     const sizes = await readSizes(fetchKeys, range, { limit: objectsPerPoint, jumps, seed });
     samples.push({ ...sizes, isLarge: seed < maxRanges / 2 });
   }
   const largest = samples.flatMap((sample) => sample.largest ?? []).toSorted((a, b) => b.bytes - a.bytes)[0];
-  return { ...estimate(samples, group.count), read: samples.flatMap(({ parts }) => parts.flat()).length, largest };
+  return {
+    ...estimateGroupSize(samples, group.count),
+    read: samples.flatMap(({ parts }) => parts.flat()).length,
+    largest,
+  };
 }
 
 /** Picks the largest namespaces and an even selection of the rest. Without namespaces, uses the group's ranges. */
@@ -44,7 +48,7 @@ function pickRanges({ prefix, ranges }: KeyGroup, namespaces: readonly Namespace
   const sorted = namespaces.toSorted((a, b) => b.count - a.count);
   const step = Math.max(1, Math.ceil((sorted.length - maxRanges / 2) / (maxRanges / 2)));
   const chosen = sorted.filter((_, index) => index < maxRanges / 2 || (index - maxRanges / 2) % step === 0);
-  return chosen.slice(0, maxRanges).map(({ namespace }) => below(`${prefix}${namespace}/`));
+  return chosen.slice(0, maxRanges).map(({ namespace }) => toPrefixRange(`${prefix}${namespace}/`));
 }
 
 export type LargeObject = { readonly key: string; readonly bytes: number };
@@ -54,14 +58,14 @@ const digits = '0123456789';
 const characters = `${digits}abcdefghijklmnopqrstuvwxyz`;
 const afterDigits = Buffer.from(':');
 
-type SampledSizes = Pick<Sampled, 'count' | 'parts'> & { readonly largest: LargeObject | undefined };
+type SampledSizes = Pick<RangeSample, 'count' | 'parts'> & { readonly largest: LargeObject | undefined };
 
 /**
  * Reads `limit` sizes at the start of a range and at `jumps` other points, because objects with adjacent names are
  * often similar. `seed` varies the points.
  */
 async function readSizes(
-  fetchKeys: AskKeys,
+  fetchKeys: FetchKeys,
   { key, end }: KeyRange,
   { limit, jumps, seed }: { readonly limit: number; readonly jumps: number; readonly seed: number },
 ): Promise<SampledSizes> {
@@ -75,14 +79,14 @@ async function readSizes(
     if (response.keys.length > 0) parts.push(response.keys.map((entry) => entry.key.length + entry.valueBytes));
     for (const entry of response.keys) {
       const bytes = entry.key.length + entry.valueBytes;
-      if (bytes > (largest?.bytes ?? 0)) largest = { key: shorten(textOf(entry.key)), bytes };
+      if (bytes > (largest?.bytes ?? 0)) largest = { key: shorten(decodeUtf8(entry.key)), bytes };
     }
     return response;
   };
 
   const { count, keys } = await read(key);
   const [first, last] = [keys[0]?.key, keys.at(-1)?.key];
-  if (first === undefined || last === undefined || count <= keys.length || end === everything)
+  if (first === undefined || last === undefined || count <= keys.length || end === unboundedKey)
     return { count, parts, largest };
   const shared = findCommonPrefix(first, last);
   const namespace = first.subarray(0, first.lastIndexOf(slash) + 1);
@@ -97,9 +101,9 @@ async function readSizes(
 const slash = '/'.charCodeAt(0);
 
 /** Returns the first prefix that most keys share, such as `web-` for `web-1` and `web-2`. */
-async function findDominantPrefix(fetchKeys: AskKeys, count: number, prefixes: readonly Uint8Array[]) {
+async function findDominantPrefix(fetchKeys: FetchKeys, count: number, prefixes: readonly Uint8Array[]) {
   for (const prefix of prefixes.filter(({ length }) => length > 0)) {
-    const response = await fetchKeys({ key: prefix, end: after(prefix), limit: 0, want: 'count' });
+    const response = await fetchKeys({ key: prefix, end: getPrefixEnd(prefix), limit: 0, want: 'count' });
     if (response.count > count / 2) return prefix;
   }
   return undefined;
@@ -129,7 +133,7 @@ function toPrefix(end: Uint8Array): Uint8Array {
 }
 
 /** A range with `count` objects. `parts` has the sampled sizes, one array per read. */
-export type Sampled = {
+export type RangeSample = {
   readonly count: number;
   readonly parts: readonly (readonly number[])[];
   /** A range that was chosen for its size does not represent the unsampled ranges. */
@@ -141,8 +145,8 @@ export type Sampled = {
  * mean. Objects outside the sampled ranges use the mean of the representative ranges. Adjacent objects tend to be
  * similar, so each read counts as one observation.
  */
-export function estimate(
-  sampled: readonly Sampled[],
+export function estimateGroupSize(
+  sampled: readonly RangeSample[],
   count: number,
 ): { readonly bytes: number; readonly error: number } {
   const ranges = sampled.filter(({ parts }) => parts.length > 0);
@@ -177,7 +181,7 @@ const sumSquaredDeviations = (values: readonly number[]): number => {
 };
 
 /** Each range has only a few reads, so the variance is pooled over all ranges. */
-function poolVariance(ranges: readonly Sampled[]): { readonly spread: number; readonly freedom: number } {
+function poolVariance(ranges: readonly RangeSample[]): { readonly spread: number; readonly freedom: number } {
   const hasParts = ranges.some(({ parts }) => parts.length > 1);
   // With only one read per range, the individual objects have to serve as observations.
   const observations = ranges.map(({ parts }) => (hasParts ? parts.map(average) : parts.flat()));

@@ -1,5 +1,5 @@
 import { decodeFirst, encode, type TagDecoder } from 'cborg';
-import { isRecord } from '../../collector/etcd-files/object-envelope.ts';
+import { isRecord } from '../../util/json.ts';
 
 // In the API server's CBOR for custom resources, all strings and keys are byte strings.
 

@@ -1,44 +1,48 @@
-import { bytesOf } from '../../collector/etcd-files/fields.ts';
-import { holdsSecret, placeOf } from '../../collector/etcd-files/key-place.ts';
-import { isRecord } from '../../collector/etcd-files/object-envelope.ts';
-import { metadataOf, metadataOfJson, type ObjectMetadata } from '../../collector/etcd-files/object-metadata.ts';
-import { formatBytes, formatInteger } from '../../model/basics/format.ts';
+import { isSecretKey, parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import {
+  type ObjectMetadata,
+  readJsonMetadata,
+  readProtobufMetadata,
+} from '../../collector/etcd-files/object-metadata.ts';
+import { readBytesField } from '../../collector/etcd-files/protobuf-fields.ts';
+import { formatBytes, formatInteger } from '../../util/format.ts';
+import { isRecord } from '../../util/json.ts';
 import type { Conclusion } from '../diagnostic.ts';
 import type { StoredKey } from './etcdctl-output.ts';
-import { forStringify, readableText, withBase64 } from './json.ts';
-import { newestRelease } from './protobuf/definitions.ts';
-import { hasNumbered } from './protobuf/numbered.ts';
-import { annotationsToShow, hiddenPlace, isSecretKind, withoutSecrets } from './secrets.ts';
+import { newestKubernetesMinor } from './protobuf/definitions.ts';
+import { hasNumberedField } from './protobuf/wire-format.ts';
+import { findRedactedPath, isSecretKind, redactAnnotations, redactObject } from './secrets.ts';
 import {
+  decodeStoredObject,
+  encodeStoredObject,
   encodingNames,
-  formComment,
   type KubernetesObject,
-  objectIn,
-  readValue,
-  type StoredForm,
+  parseStoredValue,
+  type StorageFormat,
   type StoredValue,
-  storedBytes,
-} from './stored-form.ts';
-import { writeYaml } from './yaml.ts';
+  writeFormatComment,
+} from './storage-format.ts';
+import { decodePrintable, encodeByteFields, wrapBigInts } from './values.ts';
+import { formatObjectYaml } from './yaml.ts';
 
-export type Told = {
+export type ObjectReport = {
   readonly description: ObjectDescription;
   readonly notes: readonly string[];
   /** YAML. */
   readonly document: string;
 };
 
-export function tell(stored: StoredKey, showValue: boolean): Told {
+export function reportObject(stored: StoredKey, showValue: boolean): ObjectReport {
   const description = describeObject(stored, showValue);
   return { description, notes: buildNotes(description, stored.value), document: formatDocument(description) };
 }
 
 /** With several keys, each key's notes become comments above its document. */
-export function conclusionOf(reports: readonly Told[]): Conclusion {
+export function concludeObjects(reports: readonly ObjectReport[]): Conclusion {
   const [first] = reports;
   if (first !== undefined && reports.length === 1) {
     const { description, notes, document } = first;
-    return { verdict: 'ok', summary: summarize(description), notes, document, data: forStringify(description) };
+    return { verdict: 'ok', summary: summarize(description), notes, document, data: wrapBigInts(description) };
   }
   const bytes = reports.reduce((sum, { description }) => sum + description.bytes, 0);
   return {
@@ -48,28 +52,28 @@ export function conclusionOf(reports: readonly Told[]): Conclusion {
     document: reports
       .map(({ notes, document }) => notes.map((note) => `# ${note}\n`).join('') + document)
       .join('---\n'),
-    data: { objects: reports.map(({ description, notes }) => forStringify({ ...description, notes })) },
+    data: { objects: reports.map(({ description, notes }) => wrapBigInts({ ...description, notes })) },
   };
 }
 
 /** For a full object, etcd's metadata goes into comments, so that the document can be encoded again. */
 function formatDocument({ object, storedAs, bodyNotShown: _, ...description }: ObjectDescription): string {
-  if (object === undefined || storedAs === undefined) return writeYaml(description);
+  if (object === undefined || storedAs === undefined) return formatObjectYaml(description);
   const { key, createRevision, modRevision, version, lease } = description;
   const facts = Object.entries({ key, createRevision, modRevision, version, lease }).filter(([, fact]) => fact);
-  const comments = facts.length === 0 ? '' : writeYaml(Object.fromEntries(facts)).replace(/^(?=.)/gm, '# ');
-  return comments + formComment(storedAs) + writeYaml(object);
+  const comments = facts.length === 0 ? '' : formatObjectYaml(Object.fromEntries(facts)).replace(/^(?=.)/gm, '# ');
+  return comments + writeFormatComment(storedAs) + formatObjectYaml(object);
 }
 
 function buildNotes(description: ObjectDescription, value: Uint8Array): readonly string[] {
   const { bodyNotShown, object, storedAs } = description;
   if (bodyNotShown !== undefined) return [`The content is not shown: ${bodyNotShown}.`];
   if (object === undefined || storedAs === undefined) return [];
-  const isComplete = hiddenPlace(object) === undefined;
+  const isComplete = findRedactedPath(object) === undefined;
   return [
     storedAs.encoding === 'protobuf' &&
-      hasNumbered(object) &&
-      `Fields that Kubernetes up to 1.${newestRelease} does not define are shown by number. --encode preserves them.`,
+      hasNumberedField(object) &&
+      `Fields that Kubernetes up to 1.${newestKubernetesMinor} does not define are shown by number. --encode preserves them.`,
     !isComplete && 'Parts that could contain a Secret are hidden. --encode rejects the object without them.',
     isComplete &&
       !canRoundTrip(description, value) &&
@@ -79,7 +83,7 @@ function buildNotes(description: ObjectDescription, value: Uint8Array): readonly
 
 function canRoundTrip({ object, storedAs }: ObjectDescription, value: Uint8Array): boolean {
   try {
-    const bytes = Buffer.from(object && storedAs ? storedBytes(object, storedAs) : []);
+    const bytes = Buffer.from(object && storedAs ? encodeStoredObject(object, storedAs) : []);
     // Piped input does not reveal whether the newline after JSON was stored.
     return bytes.equals(value) || (storedAs?.encoding === 'json' && bytes.subarray(0, -1).equals(value));
   } catch {
@@ -113,7 +117,7 @@ export type ObjectDescription = {
   readonly body?: unknown;
   /** The whole object, as kubectl shows it. */
   readonly object?: KubernetesObject | undefined;
-  readonly storedAs?: StoredForm | undefined;
+  readonly storedAs?: StorageFormat | undefined;
   /** Why there is no body. */
   readonly bodyNotShown?: string | undefined;
 };
@@ -121,7 +125,7 @@ export type ObjectDescription = {
 /** Includes the body only with `showValue`, and never for a Secret. */
 export function describeObject(stored: StoredKey, showValue: boolean): ObjectDescription {
   const { key, value, createRevision, modRevision, version, lease } = stored;
-  const envelope = readValue(value);
+  const envelope = parseStoredValue(value);
   const { encoding } = envelope;
   const common = {
     key,
@@ -138,10 +142,10 @@ export function describeObject(stored: StoredKey, showValue: boolean): ObjectDes
     const bodyNotShown = 'it is encrypted, and only the API server has the key';
     return { ...common, encryptedBy: { provider, key: keyName }, bodyNotShown };
   }
-  const parsedKey = key === undefined ? undefined : placeOf(key);
-  const isSecret = isSecretKind(common.kind) || (key !== undefined && holdsSecret(Buffer.from(key)));
+  const parsedKey = key === undefined ? undefined : parseKeyScope(key);
+  const isSecret = isSecretKind(common.kind) || (key !== undefined && isSecretKey(Buffer.from(key)));
   const metadata = extractMetadata(envelope);
-  const annotations = annotationsToShow(metadata?.annotations, { isSecret, showValue });
+  const annotations = redactAnnotations(metadata?.annotations, { isSecret, showValue });
   // kube-apiserver does not store resourceVersion, but derives it from the mod revision.
   const resourceVersion = metadata?.resourceVersion ?? common.modRevision;
   return {
@@ -165,7 +169,7 @@ const objectField = /\b(apiVersion|kind|data|stringData)["'\\]*\s*:/;
 /** A Secret cannot be recognized if it is truncated, in an unknown format, or inside a protobuf List. */
 function canHoldSecrets(envelope: StoredValue, value: Uint8Array, canBeKubernetes: boolean): boolean {
   if (envelope.encoding !== 'other') return envelope.encoding === 'protobuf' && envelope.kind === 'List';
-  const text = readableText(value);
+  const text = decodePrintable(value);
   return canBeKubernetes && (text === undefined || objectField.test(text));
 }
 
@@ -177,10 +181,10 @@ function readTypeMeta(envelope: StoredValue): { readonly apiVersion?: string; re
 
 function extractMetadata(envelope: StoredValue): ObjectMetadata | undefined {
   if ('object' in envelope)
-    return isRecord(envelope.object.metadata) ? metadataOfJson(envelope.object.metadata) : undefined;
+    return isRecord(envelope.object.metadata) ? readJsonMetadata(envelope.object.metadata) : undefined;
   if (envelope.encoding !== 'protobuf') return undefined;
   try {
-    return metadataOf(bytesOf(envelope.raw, 1) ?? new Uint8Array());
+    return readProtobufMetadata(readBytesField(envelope.raw, 1) ?? new Uint8Array());
   } catch {
     return undefined;
   }
@@ -188,11 +192,11 @@ function extractMetadata(envelope: StoredValue): ObjectMetadata | undefined {
 
 function describeContent(envelope: StoredValue, value: Uint8Array): Partial<ObjectDescription> {
   if (envelope.encoding === 'other')
-    return { body: withBase64(withoutSecrets(readableText(value) ?? { base64: value })) };
-  const decoded = objectIn(envelope);
+    return { body: encodeByteFields(redactObject(decodePrintable(value) ?? { base64: value })) };
+  const decoded = decodeStoredObject(envelope);
   if (decoded === undefined) return unreadable;
   const { object: unredacted, ...storedAs } = decoded;
-  const object: KubernetesObject = Object(withBase64(withoutSecrets(unredacted)));
+  const object: KubernetesObject = Object(encodeByteFields(redactObject(unredacted)));
   const { apiVersion: _, kind: __, metadata: ___, ...body } = object;
   return { body, object, storedAs };
 }

@@ -1,11 +1,11 @@
-import { isRecord } from '../../collector/etcd-files/object-envelope.ts';
-import type { ObjectEncoding } from '../../model/basics/diagnostic.ts';
+import type { ObjectEncoding } from '../../model/core/diagnostic.ts';
 import { decodeText, isUnicode } from '../../system/input/text.ts';
+import { isRecord } from '../../util/json.ts';
 import { isKnownKind } from './protobuf/definitions.ts';
-import { hasNumbered } from './protobuf/numbered.ts';
-import { hiddenPlace } from './secrets.ts';
-import { formInComment, type KubernetesObject, storedBytes } from './stored-form.ts';
-import { readYaml } from './yaml.ts';
+import { hasNumberedField } from './protobuf/wire-format.ts';
+import { findRedactedPath } from './secrets.ts';
+import { encodeStoredObject, type KubernetesObject, parseFormatComment } from './storage-format.ts';
+import { parseObjectYaml } from './yaml.ts';
 
 /**
  * Encodes one YAML or JSON object for storage. The encoding is the requested one, else the original one, else the
@@ -13,13 +13,13 @@ import { readYaml } from './yaml.ts';
  */
 export function encodeDocument(input: Uint8Array, requested?: ObjectEncoding): Uint8Array {
   const text = decodeUnicode(Buffer.from(input));
-  const object = validateObject(readYaml(text));
-  const format = formInComment(text);
-  const needsProtobuf = format?.encoding === 'protobuf' && hasNumbered(object);
+  const object = validateObject(parseObjectYaml(text));
+  const format = parseFormatComment(text);
+  const needsProtobuf = format?.encoding === 'protobuf' && hasNumberedField(object);
   const encoding = requested ?? format?.encoding ?? getDefaultEncoding(object);
   if (needsProtobuf && encoding !== 'protobuf')
     throw new Error('it has numbered fields, which only protobuf can store: remove them, or remove --encoding');
-  return storedBytes(object, { encoding, release: format?.release });
+  return encodeStoredObject(object, { encoding, release: format?.release });
 }
 
 /** The result is written to etcd, so the character encoding is never guessed. */
@@ -35,7 +35,7 @@ function validateObject(documents: readonly unknown[]): KubernetesObject {
     throw new Error(
       'it is a summary, not the whole object: use the output of --show-value, which never prints Secrets or encrypted values',
     );
-  const hidden = hiddenPlace(object);
+  const hidden = findRedactedPath(object);
   if (hidden) throw new Error(`${hidden.slice(1)}: this value was hidden: replace it with the real value`);
   if (!isRecord(object) || !isName(object.apiVersion) || !isName(object.kind))
     throw new Error('it is not a Kubernetes object: it needs apiVersion and kind');
@@ -52,5 +52,5 @@ const storedAsJson = /^(apiextensions|apiregistration)\.k8s\.io\//;
 function getDefaultEncoding(object: KubernetesObject): ObjectEncoding {
   const apiVersion = String(object.apiVersion);
   const isBuiltIn = isKnownKind(apiVersion, String(object.kind)) && !storedAsJson.test(apiVersion);
-  return isBuiltIn || hasNumbered(object) ? 'protobuf' : 'json';
+  return isBuiltIn || hasNumberedField(object) ? 'protobuf' : 'json';
 }

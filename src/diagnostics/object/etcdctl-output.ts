@@ -1,9 +1,10 @@
 import { BinaryReader } from '@bufbuild/protobuf/wire';
-import { isProtobufObject, isRecord } from '../../collector/etcd-files/object-envelope.ts';
-import type { KeyWithValue } from '../../collector/wire/grpc/etcd-client.ts';
+import { isProtobufObject } from '../../collector/etcd-files/object-envelope.ts';
+import type { KeyWithValue } from '../../collector/transport/grpc/etcd-client.ts';
 import { decodeText } from '../../system/input/text.ts';
+import { isRecord } from '../../util/json.ts';
 import { isCbor, readCbor } from './cbor.ts';
-import { readableText, readJson } from './json.ts';
+import { decodePrintable, parseGoJson } from './values.ts';
 
 const newline = 0x0a;
 const slash = 0x2f;
@@ -13,7 +14,7 @@ const maxKeyBytes = 4096;
  * Parses the output of `etcdctl get`: newline-terminated keys and values, values only (`--print-value-only`), or JSON.
  * Also accepts the raw bytes of a single value.
  */
-export function keysIn(output: Buffer): readonly StoredKey[] {
+export function parseEtcdctlOutput(output: Buffer): readonly StoredKey[] {
   const fromJson = parseJsonOutput(output);
   if (fromJson !== undefined) return fromJson;
   const keys: StoredKey[] = [];
@@ -52,14 +53,14 @@ function parseJsonOutput(output: Buffer): readonly StoredKey[] | undefined {
 
 function tryParseJson(bytes: Buffer): unknown {
   try {
-    return readJson(bytes.toString());
+    return parseGoJson(bytes.toString());
   } catch {
     return undefined;
   }
 }
 
 /** Encrypted objects count too. */
-export const beginsAsObject = (bytes: Buffer): boolean =>
+const isObjectStart = (bytes: Buffer): boolean =>
   isProtobufObject(bytes) || isCbor(bytes) || /^(k8s:enc:|\{")/.test(bytes.toString('latin1', 0, 8));
 
 const takeLine = (bytes: Buffer): Buffer =>
@@ -70,9 +71,9 @@ const skipLine = (bytes: Buffer): Buffer => bytes.subarray(takeLine(bytes).lengt
 /** Keys are printed but values can be secret, so a key must start with a slash or precede an object. */
 function isKeyStart(bytes: Buffer): boolean {
   const rest = skipLine(bytes);
-  if (rest.length === 0 || bytes.length - rest.length > maxKeyBytes || beginsAsObject(bytes)) return false;
-  const line = readableText(takeLine(bytes)) ?? '';
-  return /^\/(?![/*])/.test(line) || (/^\w\S*$/.test(line) && beginsAsObject(rest));
+  if (rest.length === 0 || bytes.length - rest.length > maxKeyBytes || isObjectStart(bytes)) return false;
+  const line = decodePrintable(takeLine(bytes)) ?? '';
+  return /^\/(?![/*])/.test(line) || (/^\w\S*$/.test(line) && isObjectStart(rest));
 }
 
 /** Objects are self-delimiting. Returns undefined for other values and for malformed objects. */
@@ -98,7 +99,7 @@ function measureEnvelope(bytes: Buffer): number {
 /** The API server stores JSON as one line plus a newline. Without that newline, the value might continue. */
 function measureJson(bytes: Buffer, hasKeys: boolean): number | undefined {
   const [line, rest] = [takeLine(bytes), skipLine(bytes)];
-  if (!beginsAsObject(bytes) || Object(tryParseJson(line)).kind === undefined) return undefined;
+  if (!isObjectStart(bytes) || Object(tryParseJson(line)).kind === undefined) return undefined;
   if (rest[0] === newline) return line.length + 1;
   return !hasKeys || isKeyStart(rest) ? line.length : undefined;
 }
@@ -108,9 +109,9 @@ function measureOtherValue(bytes: Buffer, key: string | undefined): number {
   const root = Buffer.from(/^\/?[^/]*\//.exec(key ?? '')?.[0] ?? '/');
   const isNext = (rest: Buffer) =>
     key === undefined
-      ? rest.toString('latin1', 0, 3) === 'k8s' && beginsAsObject(rest)
+      ? rest.toString('latin1', 0, 3) === 'k8s' && isObjectStart(rest)
       : isKeyStart(rest) &&
-        (root.equals(rest.subarray(0, root.length)) || (rest[0] === slash && beginsAsObject(skipLine(rest))));
+        (root.equals(rest.subarray(0, root.length)) || (rest[0] === slash && isObjectStart(skipLine(rest))));
   for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, end + 1))
     if (end === bytes.length - 1 || isNext(bytes.subarray(end + 1))) return end;
   return bytes.length;
@@ -134,7 +135,7 @@ const unsupportedInputs: readonly (readonly [regex: RegExp, message: string])[] 
  * Restores etcdctl output that a Windows shell or editor re-encoded, and decodes a single base64 value. Anything else
  * stays unchanged, because values are binary. Throws with advice for unsupported input.
  */
-export function asPrinted(saved: Buffer): Buffer {
+export function restoreEtcdctlOutput(saved: Buffer): Buffer {
   const output = isReencoded(saved) ? Buffer.from(decodeText(saved)) : saved;
   if (output !== saved && output.includes('k8s\0'))
     throw new Error(`it was saved as text, which changed the object's bytes: ${jsonAdvice}`);
@@ -157,7 +158,7 @@ function decodeBase64Object(output: Buffer): Buffer | undefined {
   if (/[^A-Za-z0-9+/=\r\n]/.test(text)) return undefined;
   const value = Buffer.from(text, 'base64');
   const isOtherJson = value[0] === 0x7b && !value.includes('"apiVersion"');
-  return beginsAsObject(value) && !isOtherJson ? value : undefined;
+  return isObjectStart(value) && !isOtherJson ? value : undefined;
 }
 
 /** Revisions and the lease are set only if the source has them. */

@@ -1,16 +1,16 @@
-import { diagnosticArguments } from '../../model/basics/diagnostic.ts';
+import { diagnosticArguments } from '../../model/core/diagnostic.ts';
 import { runInSlices } from '../../system/slices.ts';
 import {
   type Conclusion,
+  concludeUnknown,
+  createProgress,
   type Diagnostic,
   type DiagnosticContext,
   type DiagnosticWithArgument,
-  notKnown,
-  progress,
 } from '../diagnostic.ts';
-import { anyMember } from '../each-member.ts';
+import { callAnyMember } from '../member-calls.ts';
 import type { StoredKey } from './etcdctl-output.ts';
-import { fromFile, fromInput, type ObjectSource } from './source.ts';
+import { createDatabaseSource, createEtcdctlSource, type ObjectSource } from './source.ts';
 
 const entry = {
   id: 'object',
@@ -21,16 +21,18 @@ const entry = {
   help: 'Reads one key and shows as YAML who owns the object and who changed it when. Use - to read the output of etcdctl get, or --file to read a snapshot. --show-value prints the whole object, except for Secrets. --encode converts it back to its stored form.',
 } as const;
 
-export const object: DiagnosticWithArgument = {
+export const objectDiagnostic: DiagnosticWithArgument = {
   ...entry,
-  of: (key, { showValue, file }) => {
-    if (key === '-') return objectFrom(fromInput(file), key, showValue);
-    return file === undefined ? diagnoseLiveObject(key, showValue) : objectFrom(fromFile(file, key), key, showValue);
+  create: (key, { showValue, file }) => {
+    if (key === '-') return diagnoseOfflineObject(createEtcdctlSource(file), key, showValue);
+    return file === undefined
+      ? diagnoseLiveObject(key, showValue)
+      : diagnoseOfflineObject(createDatabaseSource(file, key), key, showValue);
   },
 };
 
 /** Needs no connection to etcd. */
-export const objectFrom = (source: ObjectSource, key: string, showValue: boolean): Diagnostic => ({
+export const diagnoseOfflineObject = (source: ObjectSource, key: string, showValue: boolean): Diagnostic => ({
   ...entry,
   needs: 'nothing',
   async run({ signal }) {
@@ -43,8 +45,8 @@ const diagnoseLiveObject = (key: string, showValue: boolean): Diagnostic => ({
   ...entry,
   async *run(context: DiagnosticContext) {
     const { client, deadlineMs, signal } = context;
-    const stored = yield* anyMember(context, async function* ({ id, label }) {
-      yield progress(0, 1, `reading from ${label}`);
+    const stored = yield* callAnyMember(context, async function* ({ id, label }) {
+      yield createProgress(0, 1, `reading from ${label}`);
       return await client(id).get(Buffer.from(key), deadlineMs, signal);
     });
     return signal.aborted ? undefined : conclude(key, stored ? [{ ...stored, key }] : [], showValue, signal);
@@ -59,22 +61,22 @@ async function conclude(
 ): Promise<Conclusion> {
   if (stored.length === 0) {
     const hint = key.startsWith('/') ? '' : '; Kubernetes keys start with /registry/';
-    return notKnown(key === '-' ? 'etcdctl found no key' : `key ${key} does not exist${hint}`);
+    return concludeUnknown(key === '-' ? 'etcdctl found no key' : `key ${key} does not exist${hint}`);
   }
   // Loaded lazily, because only this diagnostic needs the Kubernetes definitions, YAML and CBOR.
-  const { conclusionOf, tell } = await import('./conclusion.ts');
+  const { concludeObjects, reportObject } = await import('./conclusion.ts');
   function* reportAll() {
     const reports = [];
     for (const storedKey of stored) {
-      reports.push(tell(storedKey, showValue));
+      reports.push(reportObject(storedKey, showValue));
       yield;
     }
     return reports;
   }
   try {
-    return conclusionOf(await runInSlices(reportAll(), () => signal.throwIfAborted()));
+    return concludeObjects(await runInSlices(reportAll(), () => signal.throwIfAborted()));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return notKnown('the object is nested too deeply to show; remove --show-value to see its metadata');
+    return concludeUnknown('the object is nested too deeply to show; remove --show-value to see its metadata');
   }
 }

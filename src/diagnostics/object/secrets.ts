@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isRecord } from '../../collector/etcd-files/object-envelope.ts';
-import { readJson, writeJson } from './json.ts';
+import { isRecord } from '../../util/json.ts';
+import { parseGoJson, stringifyGoJson } from './values.ts';
 
 // Redacts objects for display. Only the metadata of a Secret is ever printed, regardless of flags.
 
@@ -25,18 +25,18 @@ const toPlaceholder = (text: string) => `(${text.length} characters, not shown)`
 const placeholder = /(?:^|")\((?:\d+ (?:characters|bytes), )?not shown\)(?:\\*"|$)/;
 
 /** Returns the path of the first redacted value, such as `.data.manifest`, or undefined if there is none. */
-export function hiddenPlace(value: unknown): string | undefined {
+export function findRedactedPath(value: unknown): string | undefined {
   if (typeof value === 'string') return placeholder.test(value) ? '' : undefined;
   if (typeof value !== 'object' || value === null) return undefined;
   for (const [name, inner] of Object.entries(value)) {
-    const path = hiddenPlace(inner);
+    const path = findRedactedPath(inner);
     if (path !== undefined) return (Array.isArray(value) ? `[${name}]` : `.${name}`) + path;
   }
   return undefined;
 }
 
 /** Replaces sensitive annotations with their length. */
-export function annotationsToShow(annotations: unknown, { isSecret, showValue }: RedactOptions): unknown {
+export function redactAnnotations(annotations: unknown, { isSecret, showValue }: RedactOptions): unknown {
   if (!isRecord(annotations)) return undefined;
   return Object.fromEntries(
     Object.entries(annotations).map(([name, value]) => {
@@ -51,9 +51,9 @@ export function annotationsToShow(annotations: unknown, { isSecret, showValue }:
 /** An applied configuration can embed other objects. Returns undefined for invalid JSON. */
 function redactJson(text: string): string | undefined {
   try {
-    const value = readJson(text);
-    const redacted = withoutSecrets(value);
-    return isDeepStrictEqual(redacted, value) ? text : writeJson(redacted);
+    const value = parseGoJson(text);
+    const redacted = redactObject(value);
+    return isDeepStrictEqual(redacted, value) ? text : stringifyGoJson(redacted);
   } catch {
     return undefined;
   }
@@ -86,10 +86,10 @@ const isReference = (record: Readonly<Record<string, unknown>>): boolean =>
   );
 
 /** Reduces every embedded Secret to its name. */
-export function withoutSecrets(value: unknown): unknown {
+export function redactObject(value: unknown): unknown {
   if (typeof value === 'string') return redactText(value);
   if (value instanceof Uint8Array) return redactBytes(value);
-  if (Array.isArray(value)) return value.map(withoutSecrets);
+  if (Array.isArray(value)) return value.map(redactObject);
   if (!isRecord(value)) return value;
   if (isSecretKind(value.kind) && !isReference(value)) {
     const { name = null, namespace = null } = isRecord(value.metadata) ? value.metadata : {};
@@ -100,7 +100,7 @@ export function withoutSecrets(value: unknown): unknown {
       name,
       appliedConfigurations.has(name) && typeof inner === 'string'
         ? (redactJson(inner) ?? toPlaceholder(inner))
-        : withoutSecrets(inner),
+        : redactObject(inner),
     ]),
   );
 }

@@ -11,10 +11,10 @@ import {
   YAMLException,
 } from 'js-yaml';
 import { clean } from '../../text/clean.ts';
-import { wholeNumber } from './json.ts';
+import { narrowBigInt } from './values.ts';
 
 /** Writes kubectl-style YAML that is safe for a terminal and parses back to the same value. */
-export function writeYaml(value: unknown): string {
+export function formatObjectYaml(value: unknown): string {
   const text = dump(value, {
     schema: dumpSchema,
     lineWidth: -1,
@@ -28,7 +28,7 @@ export function writeYaml(value: unknown): string {
 }
 
 /** Returns the non-empty documents; also accepts JSON. Errors give the line number, never its content. */
-export function readYaml(text: string): readonly unknown[] {
+export function parseObjectYaml(text: string): readonly unknown[] {
   try {
     // Aliases can expand a small input to gigabytes.
     return loadAll(text, { schema: loadSchema, maxAliases: 0, maxDepth: 200 }).filter((document) => document !== null);
@@ -65,7 +65,7 @@ function addBigInts(schema: Schema): Schema {
     ...int,
     resolve: (source, ...rest) => {
       if (/^0[0-7]+$/.test(source)) return Number.parseInt(source, 8);
-      return /^-?[1-9]\d*$/.test(source) ? wholeNumber(BigInt(source)) : int.resolve(source, ...rest);
+      return /^-?[1-9]\d*$/.test(source) ? narrowBigInt(BigInt(source)) : int.resolve(source, ...rest);
     },
     identify: (value) => typeof value === 'bigint' || int.identify(value),
   });

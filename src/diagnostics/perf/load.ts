@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { LoadSize } from '../../model/basics/diagnostic.ts';
-import { formatCount, formatDuration, plural } from '../../model/basics/format.ts';
+import type { LoadSize } from '../../model/core/diagnostic.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
+import { formatCount, formatDuration, plural } from '../../util/format.ts';
 import type { WritingContext } from '../diagnostic.ts';
 
 /** `clients` is the maximum number of puts in flight. */
 type Load = { readonly perSecond: number; readonly clients: number };
 
 /** The loads of `etcdctl check perf` (etcdctl/ctlv3/command/check.go). */
-export const loads: Readonly<Record<LoadSize, Load>> = {
+export const perfLoads: Readonly<Record<LoadSize, Load>> = {
   s: { perSecond: 150, clients: 50 },
   m: { perSecond: 1000, clients: 200 },
   l: { perSecond: 8000, clients: 500 },
@@ -73,7 +73,7 @@ export async function runLoad(
   return { seconds: (performance.now() - started) / 1000, latencies: latencies.subarray(0, completed).sort(), errors };
 }
 
-export const commonPrefix = 'etcdoc/perf/';
+export const perfKeyPrefix = 'etcdoc/perf/';
 /** Sizes as in `etcdctl check perf`. */
 const keyBytes = 256;
 const valueBytes = 1024;
@@ -89,12 +89,12 @@ const leaseGraceSeconds = 60;
 const backoffMs = 1000;
 
 /** Attaches all keys of a run to one lease, so that they expire even if etcdoc is killed. */
-export async function openKeys(
+export async function createPerfKeys(
   members: readonly MemberView[],
   seconds: number,
   { client, writer, deadlineMs, signal }: WritingContext,
 ) {
-  const prefix = `${commonPrefix}${randomBytes(4).toString('hex')}/`;
+  const prefix = `${perfKeyPrefix}${randomBytes(4).toString('hex')}/`;
   const leaseSeconds = Math.ceil(seconds) + leaseGraceSeconds;
   const lease = await tryMembers(members, ({ id }) => writer(id).grantLease(leaseSeconds, deadlineMs, signal));
   const value = Buffer.alloc(valueBytes, 'etcdoc ');

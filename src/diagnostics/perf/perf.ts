@@ -1,50 +1,52 @@
 import { type MemberWatch, watchMembers } from '../../collector/poll/watch-members.ts';
-import { formatBytes, formatCount, formatRatio } from '../../model/basics/format.ts';
-import { hasNoQuota } from '../../model/basics/reading.ts';
-import { alarmsRefused, refusedText } from '../../model/sample/refusal.ts';
-import { diagnosisOf } from '../../model/summary/diagnosis.ts';
-import { judge } from '../../model/summary/verdict.ts';
-import { alarmText } from '../../model/view/alarms.ts';
+import { hasNoQuota } from '../../model/core/reading.ts';
+import { findAlarmDenial, formatDenial } from '../../model/sample/connection-errors.ts';
+import { getDiagnosis } from '../../model/summary/diagnosis.ts';
+import { assessCluster } from '../../model/summary/verdict.ts';
+import { formatAlarm } from '../../model/view/alarms.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { closing } from '../../system/closing.ts';
+import { toDisposable } from '../../system/disposable.ts';
 import { errorMessage } from '../../text/errors.ts';
+import { formatBytes, formatCount, formatRatio } from '../../util/format.ts';
 import {
   type Conclusion,
+  concludeUnknown,
+  createProgress,
   type Diagnostic,
-  type LoadChoice,
-  notKnown,
+  type LoadOptions,
   type Progress,
-  progress,
   type WritingContext,
 } from '../diagnostic.ts';
-import { bytesPerPut, commonPrefix, type LoadOutcome, loads, openKeys, runLoad } from './load.ts';
+import { bytesPerPut, createPerfKeys, type LoadOutcome, perfKeyPrefix, perfLoads, runLoad } from './load.ts';
 import { concludePerf } from './result.ts';
 
 const defaultSeconds = 60;
 /** How long the members are measured before the load starts. */
 const baselineSeconds = 5;
 
-export const perf: Diagnostic = {
+export const perfDiagnostic: Diagnostic = {
   id: 'perf',
   title: 'Write throughput benchmark',
   effect: 'write',
   needs: 'members',
   help: `Writes a load like etcdctl check perf (--load s, m, l or xl: 150, 1000, 8000 or 15000 puts/s, for ${defaultSeconds} s or --duration), names the bottleneck and deletes its keys. Asks first. Refuses if the cluster is unhealthy, an alarm is active or more than 70% of the quota is used.`,
-  asks({ view, load }) {
+  getPrompt({ view, load }) {
     const { size, seconds, bytes } = planLoad(load);
-    if (whyNoLoad(view, bytes) !== undefined) return undefined;
-    const { perSecond } = loads[size];
-    return `Writes ${formatCount(perSecond)} times per second for ${seconds} s to keys under ${commonPrefix}, ${formatBytes(bytes)} in total. This slows down other clients and uses about twice that on each member's disk. The keys are deleted afterwards, and the next compaction frees their space.`;
+    if (findLoadBlocker(view, bytes) !== undefined) return undefined;
+    const { perSecond } = perfLoads[size];
+    return `Writes ${formatCount(perSecond)} times per second for ${seconds} s to keys under ${perfKeyPrefix}, ${formatBytes(bytes)} in total. This slows down other clients and uses about twice that on each member's disk. The keys are deleted afterwards, and the next compaction frees their space.`;
   },
   async *run(context) {
-    const { view, connection, agreed, load, signal } = context;
+    const { view, connection, confirmed, load, signal } = context;
     const { bytes } = planLoad(load);
-    if (!agreed) return concludeNotRun(whyNoLoad(view, bytes) ?? 'not confirmed');
-    using watch = closing(watchMembers(connection, { windowSeconds: baselineSeconds, bounds: view.bounds, signal }));
+    if (!confirmed) return concludeNotRun(findLoadBlocker(view, bytes) ?? 'not confirmed');
+    using watch = toDisposable(
+      watchMembers(connection, { windowSeconds: baselineSeconds, bounds: view.bounds, signal }),
+    );
     let before = view;
     // Check again, because the cluster can have changed while the prompt was open.
     for (let second = 0; second <= baselineSeconds; second += 1) {
-      yield progress(second, baselineSeconds, 'measuring the members before the load');
+      yield createProgress(second, baselineSeconds, 'measuring the members before the load');
       const latest = await watch.next();
       if (signal.aborted || latest === undefined) return undefined;
       const blocker = findStopReason(latest, bytes);
@@ -55,8 +57,8 @@ export const perf: Diagnostic = {
   },
 };
 
-function planLoad({ size = 's', seconds = defaultSeconds }: LoadChoice) {
-  return { size, seconds, bytes: Math.floor(loads[size].perSecond * seconds) * bytesPerPut };
+function planLoad({ size = 's', seconds = defaultSeconds }: LoadOptions) {
+  return { size, seconds, bytes: Math.floor(perfLoads[size].perSecond * seconds) * bytesPerPut };
 }
 
 async function* runBenchmark(
@@ -67,13 +69,13 @@ async function* runBenchmark(
   const { load, signal } = context;
   const { size, seconds } = planLoad(load);
   const voters = before.members.filter(({ role }) => role === 'leader' || role === 'follower');
-  const keys = await openKeys(voters, seconds, context);
+  const keys = await createPerfKeys(voters, seconds, context);
   const controller = new AbortController();
   const stop = AbortSignal.any([signal, controller.signal]);
   const [started, cpuBefore] = [performance.now(), process.cpuUsage()];
   const elapsed = () => (performance.now() - started) / 1000;
   let isRunning = true;
-  const running = runLoad(loads[size], seconds, (number) => keys.put(number, stop), stop).finally(() => {
+  const running = runLoad(perfLoads[size], seconds, (number) => keys.put(number, stop), stop).finally(() => {
     isRunning = false;
   });
   let during = before;
@@ -84,7 +86,7 @@ async function* runBenchmark(
   try {
     while (isRunning && !signal.aborted) {
       const done = Math.min(seconds, Math.round(elapsed()));
-      yield progress(done, seconds, `writing load ${size}, second ${done}`);
+      yield createProgress(done, seconds, `writing load ${size}, second ${done}`);
       during = (await watch.next()) ?? during;
       watch.setWindow(Math.max(1, elapsed()));
       const { user, system } = process.cpuUsage(cpuBefore);
@@ -92,7 +94,7 @@ async function* runBenchmark(
       if (isRunning) stopped ??= findStopReason(during, 0);
       if (stopped !== undefined) controller.abort();
     }
-    yield progress(seconds, seconds, 'deleting the keys');
+    yield createProgress(seconds, seconds, 'deleting the keys');
   } catch (error) {
     stopped = errorMessage(error);
   } finally {
@@ -104,26 +106,26 @@ async function* runBenchmark(
   return left === undefined ? undefined : { verdict: 'warning', summary: left, notes: [], data: { left } };
 }
 
-const concludeNotRun = (blocker: string) => notKnown(`no load was written: ${blocker}`);
+const concludeNotRun = (blocker: string) => concludeUnknown(`no load was written: ${blocker}`);
 
 /** The load must not fill the database beyond this share of its quota. */
 const maxQuotaRatio = 0.7;
 
 /** Returns why a load of this size must not run, or undefined if it is safe. */
-export function whyNoLoad(view: ClusterView, bytes: number): string | undefined {
-  const { verdict } = judge(view);
+export function findLoadBlocker(view: ClusterView, bytes: number): string | undefined {
+  const { verdict } = assessCluster(view);
   const blocker = findStopReason(view, bytes);
   if (blocker !== undefined) return blocker;
-  if (verdict === 'unhealthy') return `the cluster is not healthy: ${diagnosisOf(view).headline}`;
+  if (verdict === 'unhealthy') return `the cluster is not healthy: ${getDiagnosis(view).headline}`;
   return verdict === 'unknown' ? "the cluster's health is unknown" : undefined;
 }
 
 /** The blockers that do not depend on findings. These also stop a running load. */
 function findStopReason({ alarms, quorum, members }: ClusterView, bytes: number): string | undefined {
-  const refusal = alarmsRefused({ members });
-  if (refusal !== undefined) return refusedText(refusal.why);
+  const refusal = findAlarmDenial({ members });
+  if (refusal !== undefined) return formatDenial(refusal.reason);
   const [alarm] = alarms;
-  if (alarm !== undefined) return `${alarmText(alarm)} is active`;
+  if (alarm !== undefined) return `${formatAlarm(alarm)} is active`;
   if (quorum.state !== 'ok') return 'quorum is not confirmed';
   const voters = members.filter(({ role }) => role !== 'learner');
   const missing = voters.find(

@@ -1,11 +1,11 @@
-import type { LoadSize } from '../../model/basics/diagnostic.ts';
-import { formatCount, formatSeconds, formatValue, plural } from '../../model/basics/format.ts';
-import { type MetricId, registry } from '../../model/metrics/registry.ts';
-import { boundsOf } from '../../model/metrics/thresholds.ts';
+import type { LoadSize } from '../../model/core/diagnostic.ts';
+import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
+import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { formatCount, formatSeconds, formatValue, plural } from '../../util/format.ts';
 import type { Conclusion } from '../diagnostic.ts';
-import { quantile } from '../quantile.ts';
-import { type LoadOutcome, loads } from './load.ts';
+import { pickQuantile } from '../quantile.ts';
+import { type LoadOutcome, perfLoads } from './load.ts';
 
 export type PerfEvidence = {
   readonly size: LoadSize;
@@ -30,12 +30,12 @@ const compared = ['walFsyncP99', 'backendCommitP99', 'peerRttP99', 'cpuCores'] a
 export function concludePerf(evidence: PerfEvidence): Conclusion {
   const { size, outcome, before, during, clientCores, stopped, left } = evidence;
   const { latencies, errors, seconds } = outcome;
-  const target = loads[size].perSecond;
+  const target = perfLoads[size].perSecond;
   const perSecond = latencies.length / seconds;
-  const [p50, p99, slowest] = [0.5, 0.99, 1].map((fraction) => quantile(latencies, fraction));
+  const [p50, p99, slowest] = [0.5, 0.99, 1].map((fraction) => pickQuantile(latencies, fraction));
   const failures = listFailures(evidence, perSecond, slowest);
   const passes = failures.length === 0;
-  const bottleneck = passes ? undefined : limitOf(during, clientCores);
+  const bottleneck = passes ? undefined : findBottleneck(during, clientCores);
   const formatLatency = (value: number | undefined) => (value === undefined ? '-' : formatSeconds(value));
   const reached = `${formatCount(Math.round(perSecond))} of ${formatCount(target)} writes/s, p50 ${formatLatency(p50)}, p99 ${formatLatency(p99)}`;
   return {
@@ -78,7 +78,7 @@ function listFailures({ size, outcome, stopped }: PerfEvidence, perSecond: numbe
   return [
     stopped === undefined ? undefined : `stopped early, ${stopped}`,
     failed === 0 ? undefined : `${formatCount(failed)} ${plural(failed, 'put')} failed`,
-    perSecond > loads[size].perSecond * minThroughputRatio ? undefined : 'throughput is too low',
+    perSecond > perfLoads[size].perSecond * minThroughputRatio ? undefined : 'throughput is too low',
     slowest <= maxLatencySeconds ? undefined : `the slowest took ${formatSeconds(slowest)}`,
     computeStdDev(outcome.latencies) <= maxStdDevSeconds ? undefined : 'the standard deviation exceeds 100 ms',
   ].filter((text) => text !== undefined);
@@ -90,7 +90,8 @@ function computeStdDev(values: Float64Array): number {
 }
 
 function formatChange(metric: MetricId, before: number | undefined, during: number | undefined): string {
-  const format = (value: number | undefined) => (value === undefined ? '-' : formatValue(value, registry[metric].unit));
+  const format = (value: number | undefined) =>
+    value === undefined ? '-' : formatValue(value, metricRegistry[metric].unit);
   return before === undefined ? format(during) : `${format(during)} (${format(before)})`;
 }
 
@@ -102,20 +103,20 @@ const causes = {
 
 type BottleneckId = keyof typeof causes | 'client' | 'cpu';
 
-export type Limit = { readonly id: BottleneckId; readonly member?: string | undefined; readonly text: string };
+export type Bottleneck = { readonly id: BottleneckId; readonly member?: string | undefined; readonly text: string };
 
 /** etcdoc runs on one core, so from this usage on it limits the load itself. */
 const busyClientCores = 0.85;
 const busyMemberCores = 0.9;
 
 /** Picks the metric that exceeded its threshold most. Returns undefined if no metric shows a bottleneck. */
-export function limitOf(during: ClusterView, clientCores: number): Limit | undefined {
+export function findBottleneck(during: ClusterView, clientCores: number): Bottleneck | undefined {
   if (clientCores >= busyClientCores)
     return { id: 'client', text: 'the host that runs etcdoc, which could not send faster' };
   const slow = during.members.flatMap(({ label, readings }) =>
     (Object.keys(causes) as (keyof typeof causes)[]).flatMap((id) => {
       const { value } = readings[id];
-      const threshold = boundsOf(during, id)?.warning;
+      const threshold = getMetricLevels(during, id)?.warning;
       if (value === undefined || threshold === undefined || value < threshold) return [];
       return [{ id, label, value, times: value / threshold }];
     }),
@@ -123,7 +124,11 @@ export function limitOf(during: ClusterView, clientCores: number): Limit | undef
   const [worst] = slow.toSorted((a, b) => b.times - a.times);
   if (worst !== undefined) {
     const { id, label, value } = worst;
-    return { id, member: label, text: `${causes[id]} of ${label} (p99 ${formatValue(value, registry[id].unit)})` };
+    return {
+      id,
+      member: label,
+      text: `${causes[id]} of ${label} (p99 ${formatValue(value, metricRegistry[id].unit)})`,
+    };
   }
   const [busiest] = during.members.toSorted((a, b) => getCores(b) - getCores(a));
   if (busiest === undefined || getCores(busiest) < busyMemberCores) return undefined;

@@ -1,12 +1,12 @@
-import { placeOf } from '../../collector/etcd-files/key-place.ts';
-import { dayTime } from '../../model/basics/clock.ts';
-import { formatSeconds } from '../../model/basics/format.ts';
-import { parseDuration } from '../../text/duration.ts';
+import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import { parseDuration } from '../../util/duration.ts';
+import { formatSeconds } from '../../util/format.ts';
+import { formatDayTime } from '../../util/time.ts';
 import type { Progress } from '../diagnostic.ts';
-import type { OtherLine } from './ending.ts';
-import { timeOf } from './parse/log-entry.ts';
+import type { OtherLine } from './exits.ts';
+import { parseLogTime } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
-import { type OtherLogRead, type Reading, readOtherLog } from './read.ts';
+import { type LogReadOptions, type OtherLogRead, readOtherLog } from './read.ts';
 
 /** Slow requests with the same client, verb and resource. */
 type SlowApiRequests = Pick<ApiTrace, 'verb' | 'resource' | 'client'> & {
@@ -17,7 +17,7 @@ type SlowApiRequests = Pick<ApiTrace, 'verb' | 'resource' | 'client'> & {
 };
 
 /** `slow` is sorted by count, descending. */
-export type ApiServerRead = OtherLogRead & { readonly slow: readonly SlowApiRequests[] };
+export type ApiServerSummary = OtherLogRead & { readonly slow: readonly SlowApiRequests[] };
 
 /** K3s and k0s are not listed, because their API server shares etcd's log. */
 const logFiles = [
@@ -31,17 +31,17 @@ const maxGroups = 1000;
 const overflowGroup = { verb: 'other', resource: 'requests', client: undefined };
 
 /** Aggregates API server traces. Unless log files were passed, `finish` also reads the local API server log. */
-export function createApiServerLog(options: Reading) {
+export function createApiServerLog(options: LogReadOptions) {
   const groups = { request: new Map<string, SlowApiRequests>(), storage: new Map<string, SlowApiRequests>() };
   const addLine = (line: OtherLine): void => {
-    const trace = traceIn(line.text);
+    const trace = parseTrace(line.text);
     if (trace === undefined) return;
-    const { at: traceAt, seconds, of, ...identity } = trace;
+    const { at: traceAt, seconds, kind, ...identity } = trace;
     const at = line.at ?? traceAt;
-    const byName = groups[of];
-    const group = byName.size < maxGroups || byName.has(nameOf(identity)) ? identity : overflowGroup;
-    const { count = 0, longestSeconds = 0, first = at, last = at } = byName.get(nameOf(group)) ?? {};
-    byName.set(nameOf(group), {
+    const byName = groups[kind];
+    const group = byName.size < maxGroups || byName.has(formatApiRequest(identity)) ? identity : overflowGroup;
+    const { count = 0, longestSeconds = 0, first = at, last = at } = byName.get(formatApiRequest(group)) ?? {};
+    byName.set(formatApiRequest(group), {
       ...group,
       count: count + 1,
       longestSeconds: Math.max(longestSeconds, seconds),
@@ -51,7 +51,7 @@ export function createApiServerLog(options: Reading) {
   };
   return {
     addLine,
-    async *finish(): AsyncGenerator<Progress, ApiServerRead> {
+    async *finish(): AsyncGenerator<Progress, ApiServerSummary> {
       const isLocal = options.log.files === undefined;
       const read =
         isLocal && options.log.tail === undefined
@@ -65,15 +65,15 @@ export function createApiServerLog(options: Reading) {
 }
 
 /** For example, `List pods by kubectl`. */
-export const nameOf = ({ verb, resource, client }: Pick<ApiTrace, 'verb' | 'resource' | 'client'>): string =>
+export const formatApiRequest = ({ verb, resource, client }: Pick<ApiTrace, 'verb' | 'resource' | 'client'>): string =>
   `${verb} ${resource}${client === undefined ? '' : ` by ${client}`}`;
 
 const maxListed = 8;
 
-export function apiServerNotes({ slow, names, notes }: ApiServerRead): readonly string[] {
+export function buildApiServerNotes({ slow, names, notes }: ApiServerSummary): readonly string[] {
   const lines = slow.slice(0, maxListed).map((group) => {
-    const when = group.last === undefined ? '' : `, last at ${dayTime(group.last)}`;
-    return `API server: ${nameOf(group)}: ${group.count} slow, longest ${formatSeconds(group.longestSeconds)}${when}`;
+    const when = group.last === undefined ? '' : `, last at ${formatDayTime(group.last)}`;
+    return `API server: ${formatApiRequest(group)}: ${group.count} slow, longest ${formatSeconds(group.longestSeconds)}${when}`;
   });
   const more = slow.length > maxListed ? [`API server: ${slow.length - maxListed} more are listed in -o json.`] : [];
   const none = slow.length === 0 ? ': no slow requests; newer releases log them only with --v=2 or higher' : '';
@@ -81,22 +81,22 @@ export function apiServerNotes({ slow, names, notes }: ApiServerRead): readonly 
   return [...lines, ...more, ...notes, ...read];
 }
 
-export const apiServerData = ({ slow }: ApiServerRead) =>
+export const toApiServerData = ({ slow }: ApiServerSummary) =>
   slow.map(({ client, first, last, ...rest }) => ({
     ...rest,
     client: client ?? null,
-    first: isoTime(first),
-    last: isoTime(last),
+    first: toIsoOrNull(first),
+    last: toIsoOrNull(last),
   }));
 
-export const isoTime = (at: number | undefined): string | null =>
+export const toIsoOrNull = (at: number | undefined): string | null =>
   at === undefined ? null : new Date(at).toISOString();
 
 /** A slow operation from the kube-apiserver log. Never contains an object name. */
 export type ApiTrace = {
   readonly at: number | undefined;
   /** Older releases log the etcd call of a request as a separate `storage` trace. */
-  readonly of: 'request' | 'storage';
+  readonly kind: 'request' | 'storage';
   /** For example, `List` or `Update`. */
   readonly verb: string;
   readonly resource: string;
@@ -112,7 +112,7 @@ const traceHeader =
 const requestVerbs = new Set(['Get', 'List', 'Create', 'Update', 'Patch', 'Delete', 'DeleteCollection']);
 
 /** Parses the first line of a request or storage trace. Returns undefined for anything else, such as a webhook. */
-export function traceIn(text: string): ApiTrace | undefined {
+export function parseTrace(text: string): ApiTrace | undefined {
   const match = canBeApiTrace(text) ? traceHeader.exec(text) : null;
   if (match === null) return undefined;
   const [, name = '', fields = '', started = '', total = ''] = match;
@@ -120,23 +120,23 @@ export function traceIn(text: string): ApiTrace | undefined {
   if (ms === undefined) return undefined;
   const getField = (key: string) => new RegExp(`(?:^|,)${key}:(.*?)(?=,[a-zA-Z-]+:|\\s*$)`).exec(fields)?.[1]?.trim();
   const [verb = '', rest = ''] = name.split(/[ (]/, 2);
-  const at = timeOf(text.slice(0, match.index)) ?? parseStartTime(started);
+  const at = parseLogTime(text.slice(0, match.index)) ?? parseStartTime(started);
   const common = { at, verb: truncate(verb), seconds: ms / 1000 };
   if (/\betcd3?\b/.test(name.split(/[:/]/, 1)[0] ?? '')) {
     const target = getField('key') ?? getField('type') ?? name.split(': ')[1];
     const resource = truncate(getField('resource') || parseStorageResource(target));
-    return { ...common, of: 'storage', resource, client: undefined };
+    return { ...common, kind: 'storage', resource, client: undefined };
   }
   const url = getField('url') ?? (rest.startsWith('/') ? rest : undefined);
   if (!requestVerbs.has(verb) || url === undefined) return undefined;
   const client = parseUserAgent(getField('user-agent'));
-  return { ...common, of: 'request', resource: truncate(parseUrlResource(url)), client };
+  return { ...common, kind: 'request', resource: truncate(parseUrlResource(url)), client };
 }
 
 /** Accepts `started: 2019-12-26 10:25:24.498 +0000 UTC` and the newer `26-Dec-2019 10:25:24.498`. */
 function parseStartTime(text: string): number | undefined {
   const [, day, month, year, time] = /^(\d\d)-(\w{3})-(\d{4}) (\S+)$/.exec(text) ?? [];
-  if (day === undefined) return timeOf(text.replace(/ (?=[+-]\d{4})/, ''));
+  if (day === undefined) return parseLogTime(text.replace(/ (?=[+-]\d{4})/, ''));
   return Date.parse(`${month} ${day}, ${year} ${time}`) || undefined;
 }
 
@@ -152,7 +152,8 @@ function parseUrlResource(url: string): string {
 function parseStorageResource(target: string | undefined): string {
   if (!target) return unknownResource;
   return (
-    (target.startsWith('/') ? placeOf(`/registry${target}`).resource : target.replace(/^.*[.*]/, '')) || unknownResource
+    (target.startsWith('/') ? parseKeyScope(`/registry${target}`).resource : target.replace(/^.*[.*]/, '')) ||
+    unknownResource
   );
 }
 

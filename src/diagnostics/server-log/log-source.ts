@@ -1,19 +1,20 @@
-import { type Step, saidBefore } from '../../model/basics/step.ts';
-import { type Content, contentsOf } from '../../system/input/contents.ts';
-import { beginningBytes, rejectKind, shellWord } from '../../system/input/file-kinds.ts';
-import { InputError, whyUnread } from '../../system/input/input-error.ts';
+import { prefixStep, type Step } from '../../model/core/step.ts';
+import { createFileKindError, signatureBytes } from '../../system/input/file-kinds.ts';
+import { describeFileError, InputError } from '../../system/input/input-error.ts';
+import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import type { OpenOptions } from '../../system/input/open-file.ts';
-import { isText, textOf } from '../../system/input/text.ts';
-import { type Progress, progress, whileRunning } from '../diagnostic.ts';
-import type { LogEntry } from './parse/log-entry.ts';
-import { readEntries } from './parse/read-entries.ts';
+import { decodeTextStream, isText } from '../../system/input/text.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { awaitWithProgress, createProgress, type Progress } from '../diagnostic.ts';
+import type { ServerLogEntry } from './parse/log-entry.ts';
+import { readLogEntries } from './parse/read-entries.ts';
 
 /** A file, pipe or journal. */
 export type LogSource = {
   readonly name: string;
   /** Known only for regular files. */
   readonly bytes?: number | undefined;
-  readonly isOfHost: boolean;
+  readonly isLocal: boolean;
   readonly open: (options: OpenOptions) => AsyncIterable<LogContent> | Iterable<LogContent>;
 };
 
@@ -26,13 +27,13 @@ export type FoundLogs = {
 };
 
 /** A decompressed file. A journal has only a name and bytes. */
-type LogContent = Pick<Content, 'name' | 'bytes'> & Partial<Content>;
+type LogContent = Pick<InputFile, 'name' | 'bytes'> & Partial<InputFile>;
 
-export const fileSource = (path: string, bytes: number | undefined, isLocal: boolean): LogSource => ({
+export const createFileSource = (path: string, bytes: number | undefined, isLocal: boolean): LogSource => ({
   name: path === '-' ? 'standard input' : path,
   bytes,
-  isOfHost: isLocal,
-  open: (options) => contentsOf(path, options),
+  isLocal,
+  open: (options) => openInputFiles(path, options),
 });
 
 export type SourcesRead = {
@@ -41,24 +42,24 @@ export type SourcesRead = {
   /** The sources that were not read completely, as `NAME: reason`. */
   readonly failures: readonly Step[];
   /** The files that are not logs, and what they are instead. */
-  readonly noLogs: readonly { readonly name: string; readonly why: string }[];
+  readonly nonLogs: readonly { readonly name: string; readonly why: string }[];
   /** Notes on assumed years and time zones, without duplicates. */
-  readonly filledIn: readonly string[];
+  readonly assumptions: readonly string[];
 };
 
 /** Creates the entry handler for one log. */
-export type TakeLog = (content: LogContent) => (entry: LogEntry) => void;
+export type CreateEntryHandler = (content: LogContent) => (entry: ServerLogEntry) => void;
 
 const mebibyte = 1 << 20;
 
-export async function* readSources(
+export async function* readLogSources(
   sources: readonly LogSource[],
   signal: AbortSignal,
-  createHandler: TakeLog,
+  createHandler: CreateEntryHandler,
 ): AsyncGenerator<Progress, SourcesRead> {
   const [names, failures, assumptions] = [[] as string[], [] as Step[], new Set<string>()];
   let lastError: unknown;
-  const nonLogs: SourcesRead['noLogs'][number][] = [];
+  const nonLogs: SourcesRead['nonLogs'][number][] = [];
   let [finishedBytes, currentBytes] = [0, 0];
   const onRead = (bytes: number) => {
     currentBytes = bytes;
@@ -67,7 +68,7 @@ export async function* readSources(
     const why = explainNonLog(content);
     if (why !== undefined) return void nonLogs.push({ name: content.name, why });
     const { sentences, failure } = await readLog(content, isLocal, signal, createHandler(content));
-    if (content.beginning?.length === 0 && failure === undefined && !isLocal)
+    if (content.head?.length === 0 && failure === undefined && !isLocal)
       return void nonLogs.push({ name: content.name, why: 'it is empty' });
     names.push(content.name);
     for (const note of sentences) assumptions.add(note);
@@ -75,7 +76,7 @@ export async function* readSources(
     lastError = failure;
   };
   const readAll = async () => {
-    for (const { name, bytes, isOfHost: isLocal, open } of sources) {
+    for (const { name, bytes, isLocal, open } of sources) {
       try {
         for await (const content of open({ signal, onRead })) {
           await readContent(content, isLocal);
@@ -92,11 +93,11 @@ export async function* readSources(
   const label = sources.length === 1 ? sources[0]?.name : `${sources.length} files`;
   const getProgress = (second: number): Progress => {
     const done = Math.floor((finishedBytes + currentBytes) / mebibyte);
-    if (second > 0 && total > 0) return progress(Math.min(done, total), total, `MiB read of ${label}`);
-    return progress(0, 1, `reading ${label}${done > 0 ? `: ${done} MiB so far` : ''}`);
+    if (second > 0 && total > 0) return createProgress(Math.min(done, total), total, `MiB read of ${label}`);
+    return createProgress(0, 1, `reading ${label}${done > 0 ? `: ${done} MiB so far` : ''}`);
   };
-  if (sources.length > 0) yield* whileRunning(readAll(), getProgress);
-  return { names, failures, noLogs: nonLogs, filledIn: [...assumptions] };
+  if (sources.length > 0) yield* awaitWithProgress(readAll(), getProgress);
+  return { names, failures, nonLogs, assumptions: [...assumptions] };
 }
 
 const isTruncation = (error: unknown): boolean => error instanceof InputError && error.fault === 'cut';
@@ -105,16 +106,21 @@ const isTruncation = (error: unknown): boolean => error instanceof InputError &&
 const isSameFailure = (a: unknown, b: unknown): boolean => a === b || (isTruncation(a) && isTruncation(b));
 
 function describeFailure(name: string, error: unknown): Step {
-  if (error instanceof InputError && error.fix) return saidBefore(`${name}: ${error.reason}`, error.fix);
+  if (error instanceof InputError && error.fix) return prefixStep(`${name}: ${error.reason}`, error.fix);
   const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES';
-  return `${name}: ${whyUnread(error)}${isDenied ? ', run as root' : ''}`;
+  return `${name}: ${describeFileError(error)}${isDenied ? ', run as root' : ''}`;
 }
 
 /** A file that was modified this recently can end in a partly written line. */
 const recentWriteMs = 60_000;
 
 /** Entries before a read error are still emitted. */
-async function readLog(content: LogContent, isLocal: boolean, signal: AbortSignal, emit: (entry: LogEntry) => void) {
+async function readLog(
+  content: LogContent,
+  isLocal: boolean,
+  signal: AbortSignal,
+  emit: (entry: ServerLogEntry) => void,
+) {
   const { changedAt, packing = [] } = content;
   let failure: unknown;
   let endsWithNewline = true;
@@ -129,14 +135,14 @@ async function readLog(content: LogContent, isLocal: boolean, signal: AbortSigna
     }
   }
   async function* decodeChunks(): AsyncGenerator<string, void> {
-    for await (const chunk of textOf(readChunks())) {
+    for await (const chunk of decodeTextStream(readChunks())) {
       if (chunk !== '') endsWithNewline = chunk.endsWith('\n');
       yield chunk;
     }
   }
   // Hold back a truncated line until the next entry shows that it was not the last one.
-  let truncated: LogEntry | undefined;
-  const sentences = await readEntries(decodeChunks(), { changedAt, isOfHost: isLocal }, (entry) => {
+  let truncated: ServerLogEntry | undefined;
+  const sentences = await readLogEntries(decodeChunks(), { changedAt, isLocal }, (entry) => {
     if (truncated !== undefined) emit(truncated);
     truncated = entry.kind === 'unread' && entry.why === 'cut' ? entry : undefined;
     if (truncated === undefined) emit(entry);
@@ -147,12 +153,12 @@ async function readLog(content: LogContent, isLocal: boolean, signal: AbortSigna
 }
 
 /** Returns undefined for text, and for formats that can contain a log, whose read then fails with advice. */
-function explainNonLog({ name, entry, kind, beginning }: LogContent): string | undefined {
+function explainNonLog({ name, entry, kind, head: beginning }: LogContent): string | undefined {
   if (kind !== undefined)
-    return kind.hasInside || ['journal', 'utf-32'].includes(kind.id) ? undefined : rejectKind(kind).message;
+    return kind.isContainer || ['journal', 'utf-32'].includes(kind.id) ? undefined : createFileKindError(kind).message;
   if (beginning === undefined) return undefined;
-  const head = beginning.subarray(0, beginningBytes);
-  const path = entry === undefined && name !== 'standard input' ? shellWord(name) : 'FILE';
+  const head = beginning.subarray(0, signatureBytes);
+  const path = entry === undefined && name !== 'standard input' ? quoteShellArg(name) : 'FILE';
   if (head.toString('hex', 16, 20) === 'edda0ced') return `it is a database or a snapshot: etcdoc inspect ${path}`;
   if (head.includes('"etcdoc/recording/')) return `it is a recording: etcdoc top --replay ${path}`;
   // After logrotate's copytruncate, a log can start with NUL bytes.

@@ -1,9 +1,9 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
-import { copyOf } from './parse/around.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { copyString } from './parse/line-meta.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
 /** One member's lines from one pod, host or file. The name and IDs are learned from those lines. */
-export type Writer = {
+export type LogWriter = {
   readonly origin: string;
   name?: string | undefined;
   id?: string | undefined;
@@ -17,7 +17,7 @@ export type LogMember = {
   readonly label: string;
   readonly id: string | undefined;
   readonly clusterId: string | undefined;
-  readonly writers: readonly Writer[];
+  readonly writers: readonly LogWriter[];
 };
 
 /** Names are untrusted input, so the number of writers is capped. */
@@ -26,16 +26,16 @@ const maxWriters = 200;
 const maxSwitches = 20;
 
 /** Attributes lines to members, first by origin and then by the name and ID that etcd last logged. */
-export function createMembers() {
-  const writers: Writer[] = [];
-  const current = new Map<string, Writer>();
+export function createMemberTracker() {
+  const writers: LogWriter[] = [];
+  const current = new Map<string, LogWriter>();
   const switches = new Map<string, number>();
-  const create = (origin: string): Writer => {
+  const create = (origin: string): LogWriter => {
     const writer = { origin };
     if (writers.length < maxWriters) writers.push(writer);
     return writers.at(-1) ?? writer;
   };
-  const identify = (writer: Writer, key: 'name' | 'id', value: string | undefined): Writer => {
+  const identify = (writer: LogWriter, key: 'name' | 'id', value: string | undefined): LogWriter => {
     if (!value || value === '0' || writer[key] === value) return writer;
     const { origin } = writer;
     const existing = writers.find((other) => other.origin === origin && other[key] === value);
@@ -43,13 +43,13 @@ export function createMembers() {
     // A start with a name can belong to a different member than the ID logged before it.
     const isUnassigned = writer[key] === undefined && (key === 'id' || writer.id === undefined);
     const next = isUnassigned ? writer : (existing ?? create(origin));
-    next[key] = copyOf(value);
+    next[key] = copyString(value);
     current.set(origin, next);
     return next;
   };
   return {
     /** Returns the writer of an etcd line. Without `line`, returns the origin's current writer. */
-    getWriter(from: string, line?: LogLine): Writer {
+    getWriter(from: string, line?: LogLine): LogWriter {
       const origin = current.size < maxWriters || current.has(from) ? from : 'others';
       const previous = getOrCreate(current, origin, () => create(origin));
       if (line === undefined) return previous;
@@ -78,21 +78,21 @@ const legacyStart = /^etcdserver: (?:re)?starting member ([0-9a-f]+) in cluster 
 const bootstrapped = /member ([0-9a-f]{1,16}) has already been bootstrapped/;
 
 /** Merges writers that are known to be the same member. */
-export function memberOf(writers: readonly Writer[]): LogMember {
+export function toLogMember(writers: readonly LogWriter[]): LogMember {
   const [name, id, clusterId] = (['name', 'id', 'clusterId'] as const).map(
     (key) => writers.findLast((writer) => writer[key] !== undefined)?.[key],
   );
   return { label: (name === 'default' ? undefined : name) ?? writers[0]?.origin ?? '', id, clusterId, writers };
 }
 
-function groupWriters(writers: readonly Writer[]): readonly LogMember[] {
+function groupWriters(writers: readonly LogWriter[]): readonly LogMember[] {
   const etcdWriters = writers.filter(({ hasLines }) => hasLines);
-  let groups: Writer[][] = [];
+  let groups: LogWriter[][] = [];
   for (const writer of etcdWriters) {
-    const isSame = (other: Writer) =>
+    const isSame = (other: LogWriter) =>
       (writer.id !== undefined && writer.id === other.id) ||
       (writer.name !== undefined && writer.name === other.name && (writer.name !== 'default' || hasSameOrigin(other)));
-    const hasSameOrigin = (other: Writer) => other.origin === writer.origin;
+    const hasSameOrigin = (other: LogWriter) => other.origin === writer.origin;
     const same = groups.filter((group) => group.some(isSame));
     groups = [...groups.filter((group) => !same.includes(group)), [...same.flat(), writer]];
   }
@@ -108,12 +108,13 @@ function groupWriters(writers: readonly Writer[]): readonly LogMember[] {
   // systemd and the kernel log the host name, which is usually a suffix of the pod or member name.
   const [only] = groups.length === 1 ? groups : [];
   for (const writer of writers.filter(({ hasLines }) => !hasLines)) {
-    const isOnHost = ({ origin, name = '' }: Writer) => origin.endsWith(writer.origin) || name.endsWith(writer.origin);
+    const isOnHost = ({ origin, name = '' }: LogWriter) =>
+      origin.endsWith(writer.origin) || name.endsWith(writer.origin);
     const group = only ?? groups.find((other) => other.some(isOnHost));
     if (group === undefined) groups.push([writer]);
     else group.push(writer);
   }
-  const members = shortenPaths(groups.map(memberOf));
+  const members = shortenPaths(groups.map(toLogMember));
   const isAmbiguous = (label: string) => members.filter((member) => member.label === label).length > 1;
   return members.map((member) =>
     isAmbiguous(member.label) ? { ...member, label: member.id ?? member.label } : member,
@@ -131,7 +132,7 @@ function shortenPaths(members: readonly LogMember[]): readonly LogMember[] {
 }
 
 /** Maps the rotated files of a log to one origin. For kubelet's `0.log`, that is the pod name. */
-export function originOfFile(name: string): string {
+export function getFileOrigin(name: string): string {
   const pod = /(?:^|\/)[^/_]+_([^/_]+)_[^/_]+\/[^/]+\/\d+\.log[^/]*$/.exec(name.slice(-500))?.[1];
   return (
     pod ??

@@ -1,23 +1,28 @@
-import { dayMs } from '../../model/basics/clock.ts';
-import { stepText } from '../../model/basics/step.ts';
-import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
-import type { HostContext, LogChoice, Progress } from '../diagnostic.ts';
-import { newsIn, type OtherLine, type ServiceNews } from './ending.ts';
-import { type LogSource, readSources, type SourcesRead } from './log-source.ts';
-import { createMembers, type LogMember, memberOf, originOfFile, type Writer } from './members.ts';
-import { createLastPart, onlyOfEtcd } from './of-etcd.ts';
-import type { LogEntry, LogLine, UnreadWhy } from './parse/log-entry.ts';
+import { formatStep } from '../../model/core/step.ts';
+import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { dayMs } from '../../util/time.ts';
+import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
+import { type OtherLine, parseServiceEvent, type ServiceEvent } from './exits.ts';
+import { createEtcdFilter, createTailWindow } from './filters.ts';
+import { describeMissingLog, expandLogPaths, findServerLog, getLogLocations } from './find-logs.ts';
+import { type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
+import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
+import type { LogLine, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
-import { findLog, logPlacesOf, namedLogs, noLogText } from './places.ts';
 
 /** Lines that look like etcd's but failed to parse for one reason, with the position of the first. */
-type UnparsedLines = { readonly why: UnreadWhy; readonly count: number; readonly log: string; readonly line: number };
+type UnparsedLines = {
+  readonly why: UnparsedReason;
+  readonly count: number;
+  readonly log: string;
+  readonly line: number;
+};
 
-export type LogRead = SourcesRead & {
+export type LogReadResult = SourcesRead & {
   /** The logs that contain lines from or about etcd. */
   readonly withLines: readonly string[];
   /** The files that were ignored because another Go program could have written them. */
-  readonly doubted: readonly string[];
+  readonly unconfirmed: readonly string[];
   /** The number of etcd lines, and how many of them are truncated. */
   readonly lines: number;
   readonly cut: number;
@@ -35,25 +40,25 @@ export type LogRead = SourcesRead & {
   readonly notes: readonly string[];
 };
 
-export type Reading = Pick<HostContext, 'place' | 'log' | 'signal'>;
+export type LogReadOptions = Pick<HostContext, 'location' | 'log' | 'signal'>;
 
 /** `log` is the name of the file. */
-export type Listener = {
-  readonly line: (line: LogLine, writer: Writer, log: string) => void;
-  readonly news?: (event: ServiceNews, at: number | undefined, writer: Writer, log: string) => void;
+export type ServerLogListener = {
+  readonly onLine: (line: LogLine, writer: LogWriter, log: string) => void;
+  readonly onEvent?: (event: ServiceEvent, at: number | undefined, writer: LogWriter, log: string) => void;
   /** Receives lines that might be API server traces. */
-  readonly trace: (line: OtherLine) => void;
+  readonly onTrace: (line: OtherLine) => void;
 };
 
 /** The start of the window for local logs, in epoch ms. */
-export function sinceOnHost({ since }: LogChoice): number {
+export function resolveLocalSince({ since }: LogSelection): number {
   if (since === undefined) return Date.now() - dayMs;
   return 'at' in since ? since.at : Date.now() - since.seconds * 1000;
 }
 
 /** An entry without a timestamp inherits that of the previous entry. */
 type LocatedEntry = {
-  readonly entry: LogEntry;
+  readonly entry: ServerLogEntry;
   readonly log: string;
   readonly origin: string;
   readonly at?: number | undefined;
@@ -61,15 +66,16 @@ type LocatedEntry = {
 
 /** Reads the specified files, or else the local log (by default the last day). Returns undefined if canceled. */
 export async function* readServerLog(
-  { place, log, signal }: Reading,
-  listener: Listener,
-): AsyncGenerator<Progress, LogRead | undefined> {
+  { location, log, signal }: LogReadOptions,
+  listener: ServerLogListener,
+): AsyncGenerator<Progress, LogReadResult | undefined> {
   const { files, since: requested } = log;
-  const locations = files === undefined ? logPlacesOf(place) : [];
+  const locations = files === undefined ? getLogLocations(location) : [];
   const units = locations.flatMap((source) => ('unit' in source ? source.unit : []));
-  let since = files === undefined || (requested && 'at' in requested) ? sinceOnHost(log) : Number.NEGATIVE_INFINITY;
-  const findLocal = () => findLog(locations, place, since, log.tail);
-  const { sources, gaps = [], limit } = files === undefined ? await runBlockingReads(findLocal) : namedLogs(files);
+  let since =
+    files === undefined || (requested && 'at' in requested) ? resolveLocalSince(log) : Number.NEGATIVE_INFINITY;
+  const findLocal = () => findServerLog(locations, location, since, log.tail);
+  const { sources, gaps = [], limit } = files === undefined ? await runBlockingReads(findLocal) : expandLogPaths(files);
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
   let older = 0;
@@ -78,27 +84,28 @@ export async function* readServerLog(
   };
   const addIfInWindow = (located: LocatedEntry) => ((located.at ?? since) < since ? drop() : tally.add(located));
   const readAll = (emit: (located: LocatedEntry) => void) =>
-    readSources(sources, signal, ({ name, entry: inArchive }) => {
-      const fileOrigin = originOfFile(
+    readLogSources(sources, signal, ({ name, entry: inArchive }) => {
+      const fileOrigin = getFileOrigin(
         inArchive === undefined ? name : `${name.slice(`${inArchive} in `.length)}/${inArchive}`,
       );
       let previousAt: number | undefined;
-      const forward = (entry: LogEntry) => {
+      const forward = (entry: ServerLogEntry) => {
         const at = (entry.kind === 'etcd' ? entry.line.at : entry.at) ?? previousAt;
         previousAt = at;
-        if (entry.kind === 'other' && !canBeApiTrace(entry.text) && newsIn(entry, units) === undefined) return;
+        if (entry.kind === 'other' && !canBeApiTrace(entry.text) && parseServiceEvent(entry, units) === undefined)
+          return;
         withLines.add(name);
         emit({ entry, log: name, origin: files === undefined ? '' : (entry.source ?? fileOrigin), at });
       };
       const isOneOfMany = files !== undefined && (sources.length > 1 || inArchive !== undefined);
       const onPending = (isPending: boolean) => (isPending ? unconfirmed.add(name) : unconfirmed.delete(name));
-      return isOneOfMany ? onlyOfEtcd(inArchive ?? name, forward, onPending) : forward;
+      return isOneOfMany ? createEtcdFilter(inArchive ?? name, forward, onPending) : forward;
     });
   let read: SourcesRead;
   let end: number | undefined;
   if (files !== undefined && requested !== undefined && 'seconds' in requested) {
     const canReadAgain = sources.every(({ bytes }) => bytes !== undefined);
-    const tailWindow = createLastPart(requested.seconds * 1000, canReadAgain, tally.add, drop);
+    const tailWindow = createTailWindow(requested.seconds * 1000, canReadAgain, tally.add, drop);
     read = yield* readAll((located) => tailWindow.add(located, located.at));
     const tail = tailWindow.finish();
     [since, end] = [tail.since, keepFinite(tail.end)];
@@ -113,27 +120,27 @@ export async function* readServerLog(
     ...read,
     ...counts,
     withLines: [...withLines],
-    doubted: [...unconfirmed],
-    ...(files === undefined && { members: [memberOf(counts.members.flatMap(({ writers }) => writers))] }),
+    unconfirmed: [...unconfirmed],
+    ...(files === undefined && { members: [toLogMember(counts.members.flatMap(({ writers }) => writers))] }),
     // If older lines were seen, the size limit skipped only lines outside the window.
     failures: [...gaps, ...read.failures, ...(limit === undefined || older > 0 ? [] : [limit])],
     window: { since, older, end },
-    notes: files === undefined && sources.length === 0 ? [noLogText(locations)] : [],
+    notes: files === undefined && sources.length === 0 ? [describeMissingLog(locations)] : [],
   };
 }
 
 const keepFinite = (at: number) => (Number.isFinite(at) ? at : undefined);
 
 /** Counts entries and forwards them to the listener. */
-function createTally(listener: Listener, units: readonly string[]) {
-  const { getWriter, members, isMixed } = createMembers();
-  const unread = new Map<UnreadWhy, UnparsedLines>();
+function createTally(listener: ServerLogListener, units: readonly string[]) {
+  const { getWriter, members, isMixed } = createMemberTracker();
+  const unread = new Map<UnparsedReason, UnparsedLines>();
   let [lines, cut, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   const addOther = (entry: OtherLine, log: string, origin: string, at: number | undefined) => {
-    const event = newsIn({ ...entry, at }, units);
-    if (event?.is === 'dropped') dropped += event.count;
-    if (event === undefined) listener.trace(entry);
-    else listener.news?.(event, at, getWriter(origin), log);
+    const event = parseServiceEvent({ ...entry, at }, units);
+    if (event?.type === 'dropped') dropped += event.count;
+    if (event === undefined) listener.onTrace(entry);
+    else listener.onEvent?.(event, at, getWriter(origin), log);
   };
   return {
     add({ entry, log, origin, at }: LocatedEntry): void {
@@ -143,7 +150,7 @@ function createTally(listener: Listener, units: readonly string[]) {
         if (entry.isCut) cut += 1;
         from = Math.min(from, at ?? from);
         to = Math.max(to, at ?? to);
-        listener.line(line, getWriter(origin, line), log);
+        listener.onLine(line, getWriter(origin, line), log);
       } else if (entry.kind === 'unread') {
         const first = unread.get(entry.why) ?? { why: entry.why, count: 0, log, line: entry.lineNumber };
         unread.set(entry.why, { ...first, count: first.count + 1 });
@@ -157,23 +164,23 @@ function createTally(listener: Listener, units: readonly string[]) {
 }
 
 /** Empty if the program has no log on this host. */
-export type OtherLogRead = Pick<LogRead, 'names' | 'notes'>;
+export type OtherLogRead = Pick<LogReadResult, 'names' | 'notes'>;
 
 /** Reads the tail of the first pattern that matches any file, or else `fallback`. */
 export async function* readOtherLog(
   patterns: readonly string[],
-  { place, log, signal }: Reading,
+  { location, log, signal }: LogReadOptions,
   emit: (line: OtherLine) => void,
   fallback: readonly LogSource[] = [],
 ): AsyncGenerator<Progress, OtherLogRead> {
-  const since = sinceOnHost(log);
+  const since = resolveLocalSince(log);
   const locations = patterns.map((files) => ({ files }));
-  const { sources, limit } = await runBlockingReads(() => findLog(locations, place, since, log.tail));
+  const { sources, limit } = await runBlockingReads(() => findServerLog(locations, location, since, log.tail));
   let hasOlder = false;
-  const { names, failures } = yield* readSources(sources.length > 0 ? sources : fallback, signal, () => (entry) => {
+  const { names, failures } = yield* readLogSources(sources.length > 0 ? sources : fallback, signal, () => (entry) => {
     if (entry.kind !== 'other') return;
     if ((entry.at ?? since) < since) hasOlder = true;
     else emit(entry);
   });
-  return { names, notes: [...(limit === undefined || hasOlder ? [] : [limit]), ...failures.map(stepText)] };
+  return { names, notes: [...(limit === undefined || hasOlder ? [] : [limit]), ...failures.map(formatStep)] };
 }

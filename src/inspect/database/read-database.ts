@@ -3,46 +3,46 @@ import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bol
 import { crc32c } from '../../collector/etcd-files/crc32c.ts';
 import {
   type DatabaseMeta,
-  keyOfRevision,
   readAlarm,
   readClusterVersion,
   readMember,
   readMetaEntry,
   readRevision,
+  readStoredKey,
 } from '../../collector/etcd-files/database-entries.ts';
-import { textOf } from '../../collector/etcd-files/fields.ts';
-import { placeOf } from '../../collector/etcd-files/key-place.ts';
-import { createTrailingChecksum, databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
-import type { Checksum, Database } from '../../model/files/database.ts';
-import { openRegular } from '../../system/regular-file.ts';
+import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
+import { createTrailingChecksum, getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
+import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
+import { openRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { shorten } from '../../text/shorten.ts';
-import { lockOf } from '../file-lock.ts';
+import { findFileLock } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
-import { createKnownKeys } from './known-keys.ts';
+import { createKeyHashTable } from './key-hash-table.ts';
 
 /** Reads an uncompressed database or snapshot. Returns undefined if it has no valid meta page. Throws on I/O errors. */
 export async function readDatabase(
   path: string,
   progress: OnProgress = () => undefined,
-): Promise<Database | undefined> {
-  using file = openRegular(path);
+): Promise<DatabaseSummary | undefined> {
+  using file = openRegularFile(path);
   const { handle, bytes: fileBytes } = file;
-  const contentBytes = databaseBytes(fileBytes);
+  const contentBytes = getDatabaseBytes(fileBytes);
   const bolt = readBoltFile(handle, contentBytes);
   if (bolt === undefined) return undefined;
   const checkedBytes = contentBytes < fileBytes ? contentBytes : 0;
   const checksum = checkedBytes === 0 ? 'none' : await runInSlices(verifyChecksum(handle, fileBytes), progress);
-  const database = await readBolt(bolt, { fileBytes, checksum }, (bytes) => progress(checkedBytes + bytes));
-  return { ...database, lock: lockOf(path) };
+  const database = await scanDatabase(bolt, { fileBytes, checksum }, (bytes) => progress(checkedBytes + bytes));
+  return { ...database, lock: findFileLock(path) };
 }
 
 /** Reads all pages of a database whose length and checksum are known. */
-export async function readBolt(
+export async function scanDatabase(
   bolt: BoltFile,
-  { fileBytes, checksum }: Pick<Database, 'fileBytes' | 'checksum'>,
+  { fileBytes, checksum }: Pick<DatabaseSummary, 'fileBytes' | 'checksum'>,
   progress: OnProgress,
-): Promise<Database> {
+): Promise<DatabaseSummary> {
   const collector = createContentCollector();
   await runInSlices(readPages(bolt, collector.bucket), progress);
   const { meta, metas } = bolt;
@@ -64,14 +64,14 @@ function* readPages(bolt: BoltFile, bucket: Parameters<BoltFile['read']>[0]): Ge
 }
 
 type DatabaseContent = Omit<
-  Database,
+  DatabaseSummary,
   'fileBytes' | 'neededBytes' | 'pageBytes' | 'usedBytes' | 'checksum' | 'metas' | 'faults' | 'lock' | 'changed'
 >;
 
 /** Accumulates the entries of all buckets. The hash depends on their order. */
 function createContentCollector() {
-  const keys = createStoredKeys();
-  const members: Database['members'][number][] = [];
+  const keys = createKeyStats();
+  const members: DatabaseSummary['members'][number][] = [];
   const alarms: string[] = [];
   const meta: DatabaseMeta = {};
   let clusterVersion: string | undefined;
@@ -126,17 +126,17 @@ function* verifyChecksum(handle: number, fileBytes: number): Generator<number, C
     checksum.add(chunk.subarray(0, readSync(handle, chunk, 0, chunkBytes, offset)));
     yield offset;
   }
-  return checksum.sums().isRight ? 'right' : 'wrong';
+  return checksum.verify().isValid ? 'right' : 'wrong';
 }
 
 /** The length of the lists of most revised and largest keys. */
 const maxTopKeys = 10;
 
-type KeyStats = Pick<Database, 'revision' | 'revisions' | 'keys' | 'places' | 'mostRevised' | 'largest'>;
+type KeyStats = Pick<DatabaseSummary, 'revision' | 'revisions' | 'keys' | 'places' | 'mostRevised' | 'largest'>;
 
 /** Accumulates the `key` bucket in revision order. Only the sizes of values are read. */
-export function createStoredKeys() {
-  const table = createKnownKeys();
+function createKeyStats() {
+  const table = createKeyHashTable();
   const scopes = createScopeTable();
   const mostRevised = createTopKeys(maxTopKeys);
   const largest = createTopKeys(maxTopKeys);
@@ -151,19 +151,19 @@ export function createStoredKeys() {
       revision = Math.max(revision, parsed.revision);
       revisions += 1;
       hasNameless ||= value.length === 0;
-      const key = keyOfRevision(value);
+      const key = readStoredKey(value);
       if (key === undefined) return;
       const bytes = revisionKey.length + value.length;
       const slot = table.add(key);
       const { revisions: counts, newestBytes, tag: scopeIds } = table.columns();
-      const scopeId = (slot === undefined ? undefined : scopeIds[slot]) || scopes.numberOf(key);
-      const totals = scopes.sums(scopeId);
+      const scopeId = (slot === undefined ? undefined : scopeIds[slot]) || scopes.getId(key);
+      const totals = scopes.getTotals(scopeId);
       totals.revisions += 1;
       totals.bytes += bytes;
       largest.offer(key, bytes);
       if (slot === undefined) return;
       const previousBytes = newestBytes[slot] ?? 0;
-      const currentBytes = parsed.deletes ? 0 : bytes;
+      const currentBytes = parsed.isTombstone ? 0 : bytes;
       const change = Math.sign(currentBytes) - Math.sign(previousBytes);
       scopeIds[slot] = scopeId;
       newestBytes[slot] = currentBytes;
@@ -193,7 +193,7 @@ function createTopKeys(length: number) {
     /** Only the highest value of each key counts. */
     offer: (key: Uint8Array, value: number) => {
       if (value <= threshold) return;
-      const name = shorten(textOf(key));
+      const name = shorten(decodeUtf8(key));
       values.set(name, Math.max(value, values.get(name) ?? 0));
       if (values.size < length) return;
       const last = list()[length];
@@ -223,8 +223,8 @@ function createScopeTable() {
   const scopes = [others];
 
   return {
-    numberOf: (key: Uint8Array) => {
-      const { resource, namespace } = placeOf(textOf(key));
+    getId: (key: Uint8Array) => {
+      const { resource, namespace } = parseKeyScope(decodeUtf8(key));
       const name = `${resource}\n${namespace ?? ''}`;
       const existing = ids.get(name);
       if (existing !== undefined) return existing;
@@ -233,7 +233,7 @@ function createScopeTable() {
       ids.set(name, scopeId);
       return scopeId;
     },
-    sums: (scopeId: number) => scopes[scopeId - 1] ?? others,
+    getTotals: (scopeId: number) => scopes[scopeId - 1] ?? others,
     list: (areKeysKnown: boolean) =>
       scopes
         .filter(({ revisions }) => revisions > 0)

@@ -1,5 +1,5 @@
-import { beginsWith, keyBytes } from '../../collector/etcd-files/key-text.ts';
-import type { SingleEntry, SingleWrite } from '../../model/files/entry.ts';
+import { hasKeyPrefix, unescapeKey } from '../../collector/etcd-files/keys.ts';
+import type { DetailedEntry, DetailedWrite } from '../../model/files/wal.ts';
 
 /** An entry must match every field that is set. Both ranges are inclusive. */
 export type EntryFilter = {
@@ -16,40 +16,41 @@ export type EntryFilter = {
   readonly to?: number | undefined;
 };
 
-export const asksForKeys = ({ key, prefixes }: EntryFilter): boolean => key !== undefined || prefixes !== undefined;
+export const hasKeyFilter = ({ key, prefixes }: EntryFilter): boolean => key !== undefined || prefixes !== undefined;
 
 /** Returns the entry with only its matching writes, or undefined if it does not match. Ignores the time range. */
-export function narrowed(entry: SingleEntry, filter: EntryFilter): SingleEntry | undefined {
+export function applyEntryFilter(entry: DetailedEntry, filter: EntryFilter): DetailedEntry | undefined {
   const { kinds, writer, fromIndex = 0, toIndex = Number.POSITIVE_INFINITY } = filter;
   if (entry.index < fromIndex || entry.index > toIndex) return undefined;
   const isKind = kinds === undefined || kinds.includes(entry.kind);
   const isWriter = writer === undefined || writer === entry.user;
-  if (isKind && isWriter && !asksForKeys(filter)) return entry;
+  if (isKind && isWriter && !hasKeyFilter(filter)) return entry;
   const writes = entry.writes.filter(
-    (write) => (isKind || kinds.includes(write.kind)) && (isWriter || write.writer === writer) && meets(write, filter),
+    (write) =>
+      (isKind || kinds.includes(write.kind)) && (isWriter || write.writer === writer) && isKeySelected(write, filter),
   );
   return writes.length === 0 ? undefined : { ...entry, writes };
 }
 
-export function mayBeInTime({ earliest, latest }: SingleEntry, { from, to }: EntryFilter): boolean {
+export function canBeInTimeRange({ earliest, latest }: DetailedEntry, { from, to }: EntryFilter): boolean {
   const isEarly = from !== undefined && latest !== undefined && latest < from;
   return !isEarly && !(to !== undefined && earliest !== undefined && earliest > to);
 }
 
 /** Whether a write targets a selected key, or deletes a range that can contain one. */
-export function meets(write: Pick<SingleWrite, 'key' | 'end'>, filter: EntryFilter): boolean {
-  if (!asksForKeys(filter)) return true;
+export function isKeySelected(write: Pick<DetailedWrite, 'key' | 'end'>, filter: EntryFilter): boolean {
+  if (!hasKeyFilter(filter)) return true;
   const { key, prefixes = [] } = filter;
-  const start = keyBytes(write.key);
-  const isInRange = coverOf(write);
+  const start = unescapeKey(write.key);
+  const isInRange = createRangeMatcher(write);
   if (key !== undefined) return start.equals(key) || isInRange(key);
-  return prefixes.some((prefix) => beginsWith(start, prefix) || isInRange(prefix));
+  return prefixes.some((prefix) => hasKeyPrefix(start, prefix) || isInRange(prefix));
 }
 
 /** Returns a test for whether a key is in the range that a write deletes. */
-export function coverOf({ key, end }: Pick<SingleWrite, 'key' | 'end'>): (key: Uint8Array) => boolean {
+export function createRangeMatcher({ key, end }: Pick<DetailedWrite, 'key' | 'end'>): (key: Uint8Array) => boolean {
   if (end === undefined) return () => false;
-  const [start, rangeEnd] = [keyBytes(key), keyBytes(end)];
+  const [start, rangeEnd] = [unescapeKey(key), unescapeKey(end)];
   const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
   return (candidate) => start.compare(candidate) <= 0 && (isOpen || rangeEnd.compare(candidate) > 0);
 }

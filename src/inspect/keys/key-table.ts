@@ -1,5 +1,5 @@
-import { keyText } from '../../collector/etcd-files/key-place.ts';
-import type { KeyOrder } from '../../model/basics/screen-options.ts';
+import { escapeKey } from '../../collector/etcd-files/keys.ts';
+import type { KeyOrder } from '../../model/core/option-values.ts';
 import type { ListedKey } from '../../model/files/key-list.ts';
 
 type KeyStat = Exclude<KeyOrder, 'key'>;
@@ -65,7 +65,7 @@ export function createKeyTable() {
       return rows - 1;
     },
     set: (row: number, stat: KeyStat, value: number): void => set(row, columns[stat], value),
-    raise: (row: number, stat: KeyStat, amount: number): void =>
+    increment: (row: number, stat: KeyStat, amount: number): void =>
       set(row, columns[stat], get(row, columns[stat]) + amount),
     /** Yields sorted pages with the requested stats. A key with zero writes is deleted. */
     *sorted(order: KeyOrder, stats: readonly KeyStat[], withDeleted: boolean): Generator<readonly ListedKey[]> {
@@ -75,7 +75,7 @@ export function createKeyTable() {
         .filter((row) => withDeleted || exists(row))
         .sort(order === 'key' ? byName : byStat(columns[order]));
       const toListedKey = (row: number): ListedKey => {
-        const key: { -readonly [Name in keyof ListedKey]: ListedKey[Name] } = { key: keyText(getName(row)) };
+        const key: { -readonly [Name in keyof ListedKey]: ListedKey[Name] } = { key: escapeKey(getName(row)) };
         for (const stat of stats) key[stat] = get(row, columns[stat]);
         return exists(row) ? key : { ...key, deleted: true };
       };
@@ -85,7 +85,7 @@ export function createKeyTable() {
   };
 }
 
-export type WantedKeys = {
+export type KeyListQuery = {
   /** Sorted and non-overlapping. */
   readonly prefixes: readonly Uint8Array[];
   /** Lists only the keys that sort after this one. */

@@ -1,20 +1,20 @@
 import { closeSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
-import { keyOfRevision, readRevision } from '../../collector/etcd-files/database-entries.ts';
-import { databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
-import { formatBytes } from '../../model/basics/format.ts';
-import { someOf } from '../../model/files/packed.ts';
+import { readRevision, readStoredKey } from '../../collector/etcd-files/database-entries.ts';
+import { getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { summarizeNames } from '../../model/files/archive.ts';
 import { type FileFix, InputError } from '../../system/input/input-error.ts';
-import { openRegular } from '../../system/regular-file.ts';
+import { openRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { UsageError } from '../../text/errors.ts';
-import { noSnapshotLine } from '../snapshot/no-snapshot.ts';
-import { otherProgramAt } from '../snapshot/read-snapshot.ts';
+import { formatBytes } from '../../util/format.ts';
+import { detectForeignFile } from '../snapshot/read-snapshot.ts';
+import { formatSnapshotFailure } from '../snapshot/snapshot-failure.ts';
 import { type UnpackOptions, unpackSnapshot } from '../snapshot/unpack-snapshot.ts';
 
 /** Accepts a file or a data directory. Returns undefined for a directory without a database. */
-export function databaseIn(path: string): string | undefined {
+export function findDatabaseFile(path: string): string | undefined {
   if (!statSync(path).isDirectory()) return path;
   const candidates = ['member/snap/db', 'snap/db', 'db'].map((subpath) => join(path, subpath));
   return candidates.find((candidate) => statSync(candidate, { throwIfNoEntry: false })?.isFile());
@@ -27,18 +27,18 @@ export type OpenedDatabase = Disposable & {
 };
 
 /** `allowForeign` also accepts an uncompressed bbolt database of another program. */
-type OpenOptions = UnpackOptions & { readonly ofAnyProgram?: boolean | undefined };
+type OpenOptions = UnpackOptions & { readonly allowForeign?: boolean | undefined };
 
 /**
  * Opens a database or snapshot for a single read. A compressed one is loaded into memory or, if it is too large,
  * rejected with a command that unpacks it.
  */
 export async function openDatabase(path: string, options: OpenOptions): Promise<OpenedDatabase> {
-  const foreign = options.ofAnyProgram ? undefined : await otherProgramAt(path);
-  if (foreign !== undefined) throw new UsageError(path, noSnapshotLine(foreign));
-  const { handle, bytes } = openRegular(path);
+  const foreign = options.allowForeign ? undefined : await detectForeignFile(path);
+  if (foreign !== undefined) throw new UsageError(path, formatSnapshotFailure(foreign));
+  const { handle, bytes } = openRegularFile(path);
   const close = () => closeSync(handle);
-  const bolt = readBoltFile(handle, databaseBytes(bytes));
+  const bolt = readBoltFile(handle, getDatabaseBytes(bytes));
   if (bolt !== undefined)
     return { bolt, problem: () => describeReadProblem(bolt, path, false), [Symbol.dispose]: close };
   close();
@@ -58,7 +58,7 @@ async function openCompressed(path: string, options: UnpackOptions): Promise<Ope
   };
   const { found, packed } = await unpackSnapshot(path, { ...options, onLarge });
   if (packed !== undefined && packed.others.length > 0) {
-    const reason = `it contains several snapshots (${someOf([packed.entry ?? '', ...packed.others])})`;
+    const reason = `it contains several snapshots (${summarizeNames([packed.entry ?? '', ...packed.others])})`;
     const where = 'unpack the one that you need first';
     throw packed.unpack === undefined
       ? new UsageError(path, reason, where)
@@ -66,7 +66,7 @@ async function openCompressed(path: string, options: UnpackOptions): Promise<Ope
   }
   if ('state' in found) {
     const [step] = found.steps;
-    if (typeof step !== 'object' || step.where === undefined) throw new UsageError(path, noSnapshotLine(found));
+    if (typeof step !== 'object' || step.where === undefined) throw new UsageError(path, formatSnapshotFailure(found));
     throw createFixableError(`${path}: ${found.text}`, { ...step, where: step.where });
   }
   const { bolt, outline } = found;
@@ -84,13 +84,13 @@ function describeReadProblem(bolt: BoltFile, path: string, isDamaged: boolean): 
  * Returns the newest revision of a key as an encoded KeyValue, or undefined if the key is missing or deleted. Throws if
  * the file is not a database, or if the key could be in an unreadable part.
  */
-export async function findKey(path: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
+export async function findKeyInFile(path: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
   using database = await openDatabase(path, { signal });
   const key = Buffer.from(name);
   let found: Uint8Array | undefined;
   const steps = database.bolt.read((bucket) => (revisionKey, value) => {
-    if (bucket !== 'key' || !key.equals(keyOfRevision(value) ?? Buffer.alloc(0))) return;
-    found = readRevision(revisionKey)?.deletes === false ? Uint8Array.from(value) : undefined;
+    if (bucket !== 'key' || !key.equals(readStoredKey(value) ?? Buffer.alloc(0))) return;
+    found = readRevision(revisionKey)?.isTombstone === false ? Uint8Array.from(value) : undefined;
   });
   await runInSlices(steps, () => signal.throwIfAborted());
   const problem = database.problem();

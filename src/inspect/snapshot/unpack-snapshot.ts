@@ -2,17 +2,24 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { type BoltMeta, hasBoltPages, readMetas } from '../../collector/etcd-files/bolt/meta.ts';
-import { isLogFile } from '../../collector/etcd-files/log-file.ts';
-import { createTrailingChecksum, databaseBytes, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
-import type { Outline } from '../../model/files/database.ts';
-import { type Packed, someOf } from '../../model/files/packed.ts';
-import { type Content, contentsOf } from '../../system/input/contents.ts';
-import { shellWord } from '../../system/input/file-kinds.ts';
+import { createTrailingChecksum, getDatabaseBytes, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { isWalFile } from '../../collector/etcd-files/wal-file.ts';
+import { type ArchiveInfo, summarizeNames } from '../../model/files/archive.ts';
+import type { DatabaseOutline } from '../../model/files/database.ts';
 import { InputError } from '../../system/input/input-error.ts';
+import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { shorten } from '../../text/shorten.ts';
+import { quoteShellArg } from '../../util/strings.ts';
 import type { OnProgress } from '../progress.ts';
-import { closed, damaged, type NoSnapshot, noSnapshotIn, other, otherProgramOf } from './no-snapshot.ts';
+import {
+  classifyUnknownFile,
+  detectForeignBolt,
+  failAsDamaged,
+  failAsOtherFile,
+  failAsUnopenable,
+  type SnapshotFailure,
+} from './snapshot-failure.ts';
 
 export type UnpackOptions = {
   readonly signal?: AbortSignal | undefined;
@@ -21,12 +28,15 @@ export type UnpackOptions = {
   readonly onLarge?: ((bytes: number, unpack: string) => void) | undefined;
 };
 
-export type Unpacked = { readonly found: Streamed | NoSnapshot; readonly packed: Packed | undefined };
+export type UnpackResult = {
+  readonly found: StreamedDatabase | SnapshotFailure;
+  readonly packed: ArchiveInfo | undefined;
+};
 
-type ProbeResult = { readonly found: Streamed | NoSnapshot; readonly fault?: string | undefined };
+type ProbeResult = { readonly found: StreamedDatabase | SnapshotFailure; readonly fault?: string | undefined };
 
 /** `index` is the position among the archive's snapshots. */
-type Candidate = ProbeResult & { readonly content: Content; readonly index: number };
+type Candidate = ProbeResult & { readonly content: InputFile; readonly index: number };
 
 type ArchiveScan = {
   readonly names: Record<'snapshots' | 'closed' | 'other', string[]>;
@@ -43,7 +53,7 @@ const snapshotName = /(?:^db|\.db|snapshot[^.]*)(?:\.(?:gz|zst|xz|bz2|lz4|enc|ae
 const maxNames = 10_000;
 
 /** Streams a file through its compression and archive layers, and finds the newest snapshot in it by content. */
-export async function unpackSnapshot(path: string, options: UnpackOptions): Promise<Unpacked> {
+export async function unpackSnapshot(path: string, options: UnpackOptions): Promise<UnpackResult> {
   const { signal, progress } = options;
   let reportedAt = 0;
   const onRead = (bytes: number): void => {
@@ -53,9 +63,9 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   };
   const scan: ArchiveScan = { names: { snapshots: [], closed: [], other: [] }, logFiles: 0 };
   // Shared by all databases in an archive, because one is not yet freed when the next is read.
-  const budget = { bytes: mostHeld() };
+  const budget = { bytes: getMemoryBudget() };
   try {
-    for await (const content of contentsOf(path, { signal, onRead })) {
+    for await (const content of openInputFiles(path, { signal, onRead })) {
       const probe = await probeFile(content, path, budget, options);
       if (content.entry === undefined && 'state' in probe.found) return { found: probe.found, packed: undefined };
       addCandidate(scan, { ...probe, content, index: scan.names.snapshots.length }, path);
@@ -63,7 +73,7 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof InputError)) throw error;
-    if (error.fault === 'refused') return { found: closed(error.reason, error.fix), packed: undefined };
+    if (error.fault === 'refused') return { found: failAsUnopenable(error.reason, error.fix), packed: undefined };
     scan.fault = error.message;
   }
   return summarizeScan(scan, path);
@@ -75,16 +85,16 @@ function addCandidate(scan: ArchiveScan, candidate: Candidate, path: string): vo
   if (category !== 'snapshots') scan.fault ??= candidate.fault;
   else if (scan.chosen === undefined || rankCandidate(candidate) >= rankCandidate(scan.chosen)) scan.chosen = candidate;
   if (scan.names[category].length < maxNames) scan.names[category].push(shorten(content.entry ?? path));
-  if (isLogFile(basename(content.entry ?? ''))) scan.logFiles += 1;
+  if (isWalFile(basename(content.entry ?? ''))) scan.logFiles += 1;
 }
 
-function summarizeScan({ names, logFiles, chosen, fault }: ArchiveScan, path: string): Unpacked {
+function summarizeScan({ names, logFiles, chosen, fault }: ArchiveScan, path: string): UnpackResult {
   if (chosen === undefined) return { found: explainMissingSnapshot(names, fault), packed: undefined };
   const { packing, entry } = chosen.content;
   const packed = {
     packing,
     entry: entry === undefined ? undefined : shorten(entry),
-    unpack: path === standardInput ? undefined : unpackCommand(path, chosen.content),
+    unpack: path === standardInput ? undefined : buildUnpackCommand(path, chosen.content),
     fault: 'state' in chosen.found ? undefined : (chosen.fault ?? fault),
     others: names.snapshots.toSpliced(chosen.index, 1),
     closed: names.closed,
@@ -95,50 +105,58 @@ function summarizeScan({ names, logFiles, chosen, fault }: ArchiveScan, path: st
 
 /** The newest file wins, but a file that only has a snapshot's name ranks last. */
 const rankCandidate = ({ found, content }: Candidate): number =>
-  'state' in found && !hasBoltPages(content.beginning) ? -1 : (content.changedAt ?? 0);
+  'state' in found && !hasBoltPages(content.head) ? -1 : (content.changedAt ?? 0);
 
-function explainMissingSnapshot(names: Record<'closed' | 'other', string[]>, fault: string | undefined): NoSnapshot {
-  if (fault !== undefined) return damaged(fault);
+function explainMissingSnapshot(
+  names: Record<'closed' | 'other', string[]>,
+  fault: string | undefined,
+): SnapshotFailure {
+  if (fault !== undefined) return failAsDamaged(fault);
   const steps = ['unpack the archive and the files in it'];
-  if (names.closed.length > 0) return { ...closed(`${someOf(names.closed)} in it cannot be opened here`), steps };
-  return other(`an archive ${names.other.length === 0 ? 'without files' : `of ${someOf(names.other)}`}`);
+  if (names.closed.length > 0)
+    return { ...failAsUnopenable(`${summarizeNames(names.closed)} in it cannot be opened here`), steps };
+  return failAsOtherFile(
+    `an archive ${names.other.length === 0 ? 'without files' : `of ${summarizeNames(names.other)}`}`,
+  );
 }
 
 /** Reads just enough to identify a file. A database is read to its end. */
 async function probeFile(
-  content: Content,
+  content: InputFile,
   path: string,
   budget: { bytes: number },
   { signal, onLarge }: UnpackOptions,
 ): Promise<ProbeResult> {
   const { kind, entry, packing } = content;
-  if (kind !== undefined && kind.hasInside !== true)
+  if (kind !== undefined && kind.isContainer !== true)
     return {
-      found: other(kind.id === 'sqlite' ? `${kind.name}, which K3s uses when it does not run etcd` : kind.name),
+      found: failAsOtherFile(
+        kind.id === 'sqlite' ? `${kind.name}, which K3s uses when it does not run etcd` : kind.name,
+      ),
     };
-  const { beginning, rest, failure } = await splitHead(content.bytes, signal);
-  const [meta] = readMetas(beginning);
-  let found: Streamed | NoSnapshot | undefined;
+  const { head, rest, failure } = await splitHead(content.bytes, signal);
+  const [meta] = readMetas(head);
+  let found: StreamedDatabase | SnapshotFailure | undefined;
   if (meta !== undefined) {
     const bytes = meta.pages * meta.pageBytes;
     const isInMemory = bytes <= budget.bytes;
     if (isInMemory) budget.bytes -= bytes;
-    else onLarge?.(bytes, unpackCommand(path, content));
-    const streamed = await streamDatabase(beginning, rest, meta, isInMemory);
-    found = streamed && ((await otherProgramOf(streamed.bolt)) ?? streamed);
+    else onLarge?.(bytes, buildUnpackCommand(path, content));
+    const streamed = await streamDatabase(head, rest, meta, isInMemory);
+    found = streamed && ((await detectForeignBolt(streamed.bolt)) ?? streamed);
   }
-  found ??= noSnapshotIn(beginning, path);
+  found ??= classifyUnknownFile(head, path);
   // A corrupt compressed stream yields garbage, and only fails at its end.
   if ('state' in found && found.state === 'closed' && entry === undefined && packing.length > 0)
     for await (const _ of rest);
   const error = failure();
-  if (error?.fault === 'refused') return { found: closed(error.reason, error.fix) };
+  if (error?.fault === 'refused') return { found: failAsUnopenable(error.reason, error.fix) };
   const fault = error?.message;
   if (!('state' in found) || found.state === 'other') return { found, fault };
   // Empty and unknown files are normal in an archive, and do not count as damaged snapshots.
-  if (entry !== undefined && !hasBoltPages(beginning) && !snapshotName.test(basename(entry).slice(-255)))
-    return { found: other('a file'), fault };
-  return { found: fault === undefined ? found : damaged(fault) };
+  if (entry !== undefined && !hasBoltPages(head) && !snapshotName.test(basename(entry).slice(-255)))
+    return { found: failAsOtherFile('a file'), fault };
+  return { found: fault === undefined ? found : failAsDamaged(fault) };
 }
 
 /** Splits off the head of a stream. `rest` ends early on an input error, which `failure` then returns. */
@@ -165,26 +183,30 @@ async function splitHead(bytes: AsyncIterable<Buffer>, signal: AbortSignal | und
     chunks.push(next.value);
     length += next.value.length;
   }
-  return { beginning: Buffer.concat(chunks), rest, failure: () => failure };
+  return { head: Buffer.concat(chunks), rest, failure: () => failure };
 }
 
 /** Unless the database is in memory, `bolt` can only list the bucket names. */
-export type Streamed = { readonly outline: Outline; readonly bolt: BoltFile; readonly isHeld: boolean };
+type StreamedDatabase = {
+  readonly outline: DatabaseOutline;
+  readonly bolt: BoltFile;
+  readonly isInMemory: boolean;
+};
 
 /** The bytes of database to keep in memory. etcdoc often runs next to an etcd that needs the rest. */
-export function mostHeld(): number {
+function getMemoryBudget(): number {
   // Not every runtime applies the container limit to `availableMemory`. `constrainedMemory` is 0 without a limit.
   const available = Math.min(process.availableMemory(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   return Math.min(128 * 2 ** 20, Math.max(8 * 2 ** 20, available / 4));
 }
 
 /** Consumes the stream. Pages need random access, so this buffers either the whole database or only its root page. */
-export async function streamDatabase(
+async function streamDatabase(
   head: Buffer,
   rest: AsyncIterable<Buffer>,
   { pages, pageBytes, root }: BoltMeta,
   isInMemory: boolean,
-): Promise<Streamed | undefined> {
+): Promise<StreamedDatabase | undefined> {
   const neededBytes = pages * pageBytes;
   const from = isInMemory ? 0 : root * pageBytes;
   const buffer = Buffer.allocUnsafe(isInMemory ? neededBytes : pageBytes);
@@ -201,26 +223,24 @@ export async function streamDatabase(
     { at: 0, bytes: head },
     { at: from, bytes: buffer.subarray(0, filled) },
   ];
-  const bolt = readBoltFile(parts, databaseBytes(fileBytes));
-  const checksum = hasChecksum(fileBytes) ? (verifier.sums().isRight ? 'right' : 'wrong') : 'none';
-  return (
-    bolt && { outline: { fileBytes, neededBytes, pageBytes, checksum, metas: bolt.metas }, bolt, isHeld: isInMemory }
-  );
+  const bolt = readBoltFile(parts, getDatabaseBytes(fileBytes));
+  const checksum = hasChecksum(fileBytes) ? (verifier.verify().isValid ? 'right' : 'wrong') : 'none';
+  return bolt && { outline: { fileBytes, neededBytes, pageBytes, checksum, metas: bolt.metas }, bolt, isInMemory };
 }
 
 const isArchive = (format: string): boolean => format === 'tar' || format === 'zip';
 
 /** Builds a shell command that extracts into the working directory. For nested archives, it extracts the outer one. */
-export function unpackCommand(path: string, { packing, entry = '' }: Pick<Content, 'packing' | 'entry'>): string {
+function buildUnpackCommand(path: string, { packing, entry = '' }: Pick<InputFile, 'packing' | 'entry'>): string {
   const isNested = packing.filter(isArchive).length > 1;
   const formats = isNested ? packing.slice(0, packing.findIndex(isArchive) + 1) : packing;
   const commands = formats.map((format, i) => {
-    const file = i > 0 ? '-' : shellWord(path.replace(/^-/, './-'));
+    const file = i > 0 ? '-' : quoteShellArg(path.replace(/^-/, './-'));
     if (!isArchive(format)) return `${format} -dc${i > 0 ? '' : ` ${file}`}`;
     if (isNested) return format === 'tar' ? `tar -xkf ${file}` : `unzip -n ${file}`;
-    if (format === 'tar') return `tar -xOf ${file} ${entry.startsWith('-') ? '-- ' : ''}${shellWord(entry)}`;
+    if (format === 'tar') return `tar -xOf ${file} ${entry.startsWith('-') ? '-- ' : ''}${quoteShellArg(entry)}`;
     // unzip treats the name as a glob.
-    return `unzip -p ${file} ${shellWord(entry.replace(/[[*?\\]|^-/g, '\\$&'))}`;
+    return `unzip -p ${file} ${quoteShellArg(entry.replace(/[[*?\\]|^-/g, '\\$&'))}`;
   });
   return commands.join(' | ') + (isNested ? '' : ` > ${findUnusedName()}`);
 }

@@ -1,20 +1,20 @@
-import type { ActionId } from '../basics/screen-options.ts';
+import type { ActionId } from '../core/option-values.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { planDefragmentation } from './defrag.ts';
 import { planDisarm } from './disarm.ts';
 import { planDrainReady } from './drain-ready.ts';
 import type { ActionPlan, NoPlan } from './plan.ts';
 import { planRescue } from './rescue.ts';
-import type { DiskHere } from './room.ts';
-import { planCompaction, planMoveLeader } from './single.ts';
+import { planCompaction, planMoveLeader } from './single-step.ts';
+import type { LocalDiskSpace } from './space.ts';
 
 /** An entry of the screen's action menu. It is planned with default options. */
 export type ActionEntry = {
   readonly id: ActionId;
   readonly title: string;
   /** Whether the action needs a selected member (`member`) or falls back to the healthiest one (`any member`). */
-  readonly about?: 'member' | 'any member' | undefined;
-  readonly plan: (view: ClusterView, member: MemberView | undefined, disk?: DiskHere) => ActionPlan | NoPlan;
+  readonly target?: 'member' | 'any member' | undefined;
+  readonly plan: (view: ClusterView, member: MemberView | undefined, disk?: LocalDiskSpace) => ActionPlan | NoPlan;
 };
 
 const defaultDefragRequest = { compaction: true, moveLeader: false, wholeCluster: true };
@@ -22,7 +22,7 @@ const defaultDefragRequest = { compaction: true, moveLeader: false, wholeCluster
 const drainTimeoutSeconds = 300;
 
 /** `snapshot` needs a file path, so it is available only as a command. */
-export const actions: readonly ActionEntry[] = [
+export const screenActions: readonly ActionEntry[] = [
   {
     id: 'rescue',
     title: 'free space in a full database and disarm the alarm',
@@ -38,16 +38,16 @@ export const actions: readonly ActionEntry[] = [
   {
     id: 'move-leader',
     title: 'move the leader to the selected member, or the healthiest follower',
-    about: 'any member',
+    target: 'any member',
     plan: planMoveLeader,
   },
   {
     id: 'drain-ready',
     title: 'prepare the selected member for shutdown',
-    about: 'member',
+    target: 'member',
     plan: (view, member) =>
       member === undefined
-        ? { kind: 'refused', because: 'no member is selected', first: 'select one in the table with Up and Down' }
+        ? { kind: 'refused', reason: 'no member is selected', advice: 'select one in the table with Up and Down' }
         : planDrainReady(view, member, drainTimeoutSeconds),
   },
 ];

@@ -1,4 +1,4 @@
-import { parse, RuleError } from './defrag-rule/parse.ts';
+import { parseRuleTerm, RuleError } from './defrag-rule/parse.ts';
 
 /** Sizes are in bytes. All values are floats, as in etcd-defrag since February 2025 (sizes were integers before). */
 export type RuleVariables = {
@@ -10,7 +10,7 @@ export type RuleVariables = {
 };
 
 /** The condition for defragmenting a member. Callers treat blank text as "always" and do not parse it. */
-export type DefragRule = { readonly holds: (variables: RuleVariables) => boolean };
+export type DefragRule = { readonly matches: (variables: RuleVariables) => boolean };
 
 /** A syntax or type error. `at` is its offset in the rule text. */
 export type RuleProblem = { readonly message: string; readonly at: number };
@@ -18,10 +18,10 @@ export type RuleProblem = { readonly message: string; readonly at: number };
 /** Also bounds the recursion depth of parsing and evaluation. */
 const maxRuleLength = 1000;
 
-const variableNames = Object.keys(ruleVariables({ sizeBytes: 0, inUseBytes: 0, quotaBytes: 0 }));
+const variableNames = Object.keys(toRuleVariables({ sizeBytes: 0, inUseBytes: 0, quotaBytes: 0 }));
 
 /** All sizes must be known, because 0 is treated as a measured value. */
-export function ruleVariables(sizes: {
+export function toRuleVariables(sizes: {
   readonly sizeBytes: number;
   readonly inUseBytes: number;
   readonly quotaBytes: number;
@@ -41,8 +41,8 @@ export function parseDefragRule(text: string): DefragRule | RuleProblem {
   if (text.length > maxRuleLength)
     return { message: `the rule has ${text.length} characters, but the limit is ${maxRuleLength}`, at: maxRuleLength };
   try {
-    const term = parse(text, variableNames);
-    if (term.kind === 'condition') return { holds: term.value };
+    const term = parseRuleTerm(text, variableNames);
+    if (term.kind === 'condition') return { matches: term.value };
     return { message: 'the rule is a number: compare it, as in dbSize > 100', at: text.search(/\S/) };
   } catch (error) {
     if (error instanceof RuleError) return { message: error.message, at: error.at };

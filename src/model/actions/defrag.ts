@@ -1,36 +1,36 @@
-import { formatBytes, formatDuration, namesOf, plural } from '../basics/format.ts';
-import { isLoopback } from '../basics/loopback.ts';
-import { faultsOfDefrag } from '../checks/advisories.ts';
-import { type Conditions, conditionsOf } from '../checks/conditions.ts';
-import { toldFault } from '../checks/fault.ts';
-import { hostIn } from '../commands/endpoint.ts';
-import { isOn } from '../view/alarms.ts';
+import { isLoopback } from '../../util/address.ts';
+import { formatBytes, formatDuration, joinLabels, plural } from '../../util/format.ts';
+import { findDefragBugs } from '../checks/config/advisories.ts';
+import { formatKnownBug } from '../checks/config/bug.ts';
+import { type ClusterConditions, evaluateConditions } from '../checks/config/conditions.ts';
+import { parseUrlHost } from '../commands/endpoint.ts';
+import { isAlarmActive } from '../view/alarms.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { named, whyNotNow } from './members.ts';
 import {
   type ActionPlan,
   confirmCluster,
   confirmMember,
-  type DefragDue,
+  type DefragCondition,
   type DefragmentStep,
   type DisarmStep,
   type NoPlan,
   type PlanStep,
-  refused,
+  refuseAction,
 } from './plan.ts';
-import { type DiskHere, isDue, isHere, missingHere } from './room.ts';
-import { stepVerdict } from './steps.ts';
+import { findChangeBlocker, toNamedMember } from './preconditions.ts';
+import { findDiskShortage, hasLocalWal, type LocalDiskSpace, shouldDefragment } from './space.ts';
+import { checkStep } from './steps.ts';
 
 export type DefragRequest = {
   /** Undefined for all members. */
   readonly members?: ChosenMembers | undefined;
-  readonly due?: DefragDue | undefined;
+  readonly condition?: DefragCondition | undefined;
   readonly compaction: boolean;
   /** Moves the leader away before defragmenting it, because only the leader renews client leases. */
   readonly moveLeader: boolean;
   /** Stops at a member whose live data fills its quota. */
-  readonly needsRoom?: boolean | undefined;
+  readonly stopsIfFull?: boolean | undefined;
   /** If set, the NOSPACE alarm is disarmed at the end. */
   readonly disarm?: Omit<DisarmStep, 'kind' | 'alarms'> | undefined;
   /** Skips members that advertise only loopback addresses. Ignored if `members` is set. */
@@ -43,19 +43,23 @@ export type DefragRequest = {
 export type ChosenMembers = { readonly ids: readonly string[]; readonly problems: readonly string[] };
 
 /** Defragments one member at a time, the leader last. */
-export function planDefragmentation(view: ClusterView, request: DefragRequest, disk?: DiskHere): ActionPlan | NoPlan {
-  const blocker = whyNotNow(view);
+export function planDefragmentation(
+  view: ClusterView,
+  request: DefragRequest,
+  disk?: LocalDiskSpace,
+): ActionPlan | NoPlan {
+  const blocker = findChangeBlocker(view);
   if (blocker !== undefined) return blocker;
-  if (request.members?.problems.length) return refused(request.members.problems.join('; '));
+  if (request.members?.problems.length) return refuseAction(request.members.problems.join('; '));
   const chosen = view.members.filter(({ id }) => request.members?.ids.includes(id) ?? true);
   const skipped = chosen.flatMap((member) => findSkipReason(member, request) ?? []);
   const targets = chosen.filter((member) => findSkipReason(member, request) === undefined);
   const [first, ...others] = targets;
-  if (first === undefined) return refused(skipped.join('; ') || 'no member is selected');
+  if (first === undefined) return refuseAction(skipped.join('; ') || 'no member is selected');
   const isSingle = others.length === 0;
   // A compaction can make the copy small enough.
-  const shortage = isSingle && !request.compaction ? missingHere(first, view, disk) : undefined;
-  if (shortage !== undefined) return refused(shortage, 'free disk space first');
+  const shortage = isSingle && !request.compaction ? findDiskShortage(first, view, disk) : undefined;
+  if (shortage !== undefined) return refuseAction(shortage, 'free disk space first');
   const steps: PlanStep[] = [
     ...(request.compaction ? [{ kind: 'compact' } as const] : []),
     ...targets.map((member) => toDefragStep(member, view, request)),
@@ -68,11 +72,11 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
     title: isSingle ? `defragment ${first.label}` : `defragment ${targets.length} members, one at a time`,
     steps: orderLeaderLast(steps, view),
     skipped,
-    cautions: cautionsFor(view, targets, request, disk),
+    cautions: listDefragCautions(view, targets, request, disk),
     confirm: isSingle ? confirmMember(first) : confirmCluster(view),
     adapt: adaptToLeader,
     next: (current, isDone) =>
-      isDone && isOn(current, 'NOSPACE')
+      isDone && isAlarmActive(current, 'NOSPACE')
         ? {
             where: 'the NOSPACE alarm is still active and blocks writes until it is disarmed',
             command: 'etcdoc disarm',
@@ -83,7 +87,7 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
 
 function findSkipReason(member: MemberView, { members, excludeLocalhost }: DefragRequest): string | undefined {
   if (!isVoter(member)) return `${member.label} is skipped: learners reject defragmentation`;
-  const isLocal = member.sample.clientUrls.every((url) => isLoopback(hostIn(url) ?? ''));
+  const isLocal = member.sample.clientUrls.every((url) => isLoopback(parseUrlHost(url) ?? ''));
   if (members !== undefined || excludeLocalhost !== true || !isLocal) return undefined;
   return `${member.label} is skipped: it advertises only a loopback address`;
 }
@@ -91,28 +95,28 @@ function findSkipReason(member: MemberView, { members, excludeLocalhost }: Defra
 function toDefragStep(
   member: MemberView,
   view: ClusterView,
-  { due, moveLeader, needsRoom }: DefragRequest,
+  { condition, moveLeader, stopsIfFull }: DefragRequest,
 ): DefragmentStep {
   const { dbSizeBytes, dbInUseBytes } = member.readings;
   return {
     kind: 'defragment',
-    member: named(member),
+    member: toNamedMember(member),
     sizeBytes: dbSizeBytes.value,
     inUseBytes: dbInUseBytes.value,
-    seconds: defragSeconds(member),
-    leads: member.id === view.leader.id,
-    handsOver: moveLeader && view.members.filter(isVoter).length > 1,
-    needsRoom,
-    due: due && { ...due, now: isDue(member, due, view) ?? false },
+    seconds: estimateDefragSeconds(member),
+    isLeader: member.id === view.leader.id,
+    movesLeader: moveLeader && view.members.filter(isVoter).length > 1,
+    stopsIfFull,
+    condition: condition && { ...condition, now: shouldDefragment(member, condition, view) ?? false },
   };
 }
 
 /** Reorders the remaining steps for the current leader, and inserts a requested leader transfer before its step. */
 function adaptToLeader(steps: readonly PlanStep[], view: ClusterView): readonly PlanStep[] {
   const [next, ...rest] = orderLeaderLast(steps, view);
-  const needsTransfer = next?.kind === 'defragment' && next.handsOver && next.member.id === view.leader.id;
-  if (!needsTransfer || stepVerdict(next, view).go !== 'on') return next === undefined ? [] : [next, ...rest];
-  return [{ kind: 'move-leader', from: next.member }, { ...next, handsOver: false }, ...rest];
+  const needsTransfer = next?.kind === 'defragment' && next.movesLeader && next.member.id === view.leader.id;
+  if (!needsTransfer || checkStep(next, view).go !== 'on') return next === undefined ? [] : [next, ...rest];
+  return [{ kind: 'move-leader', from: next.member }, { ...next, movesLeader: false }, ...rest];
 }
 
 function orderLeaderLast(steps: readonly PlanStep[], { leader }: Pick<ClusterView, 'leader'>): readonly PlanStep[] {
@@ -122,18 +126,18 @@ function orderLeaderLast(steps: readonly PlanStep[], { leader }: Pick<ClusterVie
   return others.toSpliced(last + 1 - leaderSteps.length, 0, ...leaderSteps);
 }
 
-export function cautionsFor(
+function listDefragCautions(
   view: ClusterView,
   targets: readonly MemberView[],
   { moveLeader, compaction, wholeCluster }: DefragRequest,
-  disk: DiskHere | undefined,
+  disk: LocalDiskSpace | undefined,
 ): string[] {
-  const maxSeconds = Math.max(...targets.map((member) => defragSeconds(member) ?? 0));
+  const maxSeconds = Math.max(...targets.map((member) => estimateDefragSeconds(member) ?? 0));
   const pause = maxSeconds > 0 ? `, for about ${formatDuration(Math.max(1, maxSeconds))}` : '';
   const leader = targets.find(({ role }) => role === 'leader');
   const isOnlyVoter = wholeCluster && view.quorum.voters === 1;
   return [
-    ...listBugCautions(targets, conditionsOf(view)),
+    ...listBugCautions(targets, evaluateConditions(view)),
     ...listDiskCautions(targets, view, compaction, disk),
     // Measured with 3.4 and 3.5: a member keeps participating in raft while it defragments.
     isOnlyVoter
@@ -150,12 +154,12 @@ export function cautionsFor(
 }
 
 /** Returns one line per known defragmentation bug: "m1 and m2 run 3.5.16: ...". */
-function listBugCautions(targets: readonly MemberView[], conditions: Conditions): string[] {
+function listBugCautions(targets: readonly MemberView[], conditions: ClusterConditions): string[] {
   const versions = new Set(targets.flatMap(({ version }) => version ?? []));
   return [...versions].flatMap((version) => {
     const running = targets.filter((member) => member.version === version);
-    const subject = `${namesOf(running)} ${plural(running, 'runs', 'run')} ${version}`;
-    return faultsOfDefrag(version, conditions).map((bug) => `${subject}: ${toldFault(bug)}.`);
+    const subject = `${joinLabels(running)} ${plural(running, 'runs', 'run')} ${version}`;
+    return findDefragBugs(version, conditions).map((bug) => `${subject}: ${formatKnownBug(bug)}.`);
   });
 }
 
@@ -164,10 +168,10 @@ function listDiskCautions(
   targets: readonly MemberView[],
   view: ClusterView,
   compaction: boolean,
-  disk: DiskHere | undefined,
+  disk: LocalDiskSpace | undefined,
 ): string[] {
-  const local = targets.find((member) => disk !== undefined && isHere(member, view));
-  const shortage = local && missingHere(local, view, disk);
+  const local = targets.find((member) => disk !== undefined && hasLocalWal(member, view));
+  const shortage = local && findDiskShortage(local, view, disk);
   const others = targets.filter((member) => member !== local);
   const copyBytes = Math.max(0, ...others.map(({ readings }) => readings.dbInUseBytes.value ?? 0));
   const size = copyBytes > 0 ? `, ${formatBytes(copyBytes)} at most` : '';
@@ -180,17 +184,17 @@ function listDiskCautions(
     ...(others.length === 0
       ? []
       : [
-          `${namesOf(others)} ${plural(others, 'needs', 'need')} disk space for a copy of the data${size}. Check df first.`,
+          `${joinLabels(others)} ${plural(others, 'needs', 'need')} disk space for a copy of the data${size}. Check df first.`,
         ]),
   ];
 }
 
 /** Returns the cleanup that a member needs after a failed defragmentation, before its next write. */
-export function afterFailure(label: string, version: string | undefined, problem: string): string {
+export function adviseDefragCleanup(label: string, version: string | undefined, problem: string): string {
   const leftover = 'member/snap/db.tmp.* in its data directory';
   if (!/no space left|quota exceeded/i.test(problem))
     return `check that ${label} is running and has disk space: ${leftover} can be left over`;
-  const willCrash = faultsOfDefrag(version ?? '').some(({ defragmenting }) => defragmenting === 'without room');
+  const willCrash = findDefragBugs(version ?? '').some(({ defragmenting }) => defragmenting === 'without room');
   return willCrash
     ? `${label} runs ${version} and will crash on the next write: free disk space, remove ${leftover} and restart it`
     : `free disk space and remove ${leftover}`;
@@ -203,7 +207,7 @@ const keysPerCommit = 10_000;
 const syncsPerCommit = 5;
 
 /** etcd copies only the data in use, so the file size is just a fallback. Returns undefined if both are unknown. */
-export function defragSeconds({ readings }: Pick<MemberView, 'readings'>): number | undefined {
+function estimateDefragSeconds({ readings }: Pick<MemberView, 'readings'>): number | undefined {
   const { dbInUseBytes, dbSizeBytes, walFsyncP99, keys } = readings;
   const bytes = dbInUseBytes.value ?? dbSizeBytes.value;
   if (bytes === undefined) return undefined;

@@ -1,31 +1,33 @@
-import { canDrain } from '../maintenance/can-drain.ts';
+import { assessDrains } from '../maintenance/can-drain.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { named } from './members.ts';
-import { type ActionPlan, confirmMember, type NoPlan, type PlanStep, refused } from './plan.ts';
+import { type ActionPlan, confirmMember, type NoPlan, type PlanStep, refuseAction } from './plan.ts';
+import { toNamedMember } from './preconditions.ts';
 
 /** Prepares a member for shutdown: waits out transient blockers such as lag, and moves the leader off it. */
 export function planDrainReady(view: ClusterView, member: MemberView, seconds: number): ActionPlan | NoPlan {
-  const drain = canDrain(view).find(({ memberId }) => memberId === member.id);
+  const drain = assessDrains(view).find(({ memberId }) => memberId === member.id);
   const isSafe = drain?.answer === 'yes' || drain?.answer === 'after';
   if (drain === undefined || (drain.answer === 'unknown' && !drain.isTransient))
     return {
       kind: 'unknown',
-      because: drain?.reasons.join('; ') ?? 'all members are unreachable',
-      first: drain?.first[0],
+      reason: drain?.reasons.join('; ') ?? 'all members are unreachable',
+      advice: drain?.first[0],
     };
-  if (!isSafe && !drain.isTransient) return refused(drain.reasons.join('; '), drain.first[0]);
+  if (!isSafe && !drain.isTransient) return refuseAction(drain.reasons.join('; '), drain.first[0]);
   const isLeader = member.id === view.leader.id;
-  const ready: PlanStep = { kind: 'ready', member: named(member), seconds, mayLead: false };
+  const ready: PlanStep = { kind: 'ready', member: toNamedMember(member), seconds, allowsLeader: false };
   return {
     action: 'drain-ready',
     title: `prepare ${member.label} for shutdown`,
     // Wait for healthy voters before the transfer, or one of them might not reach the new leader.
-    steps: isLeader ? [{ ...ready, mayLead: true }, { kind: 'move-leader', from: named(member) }, ready] : [ready],
+    steps: isLeader
+      ? [{ ...ready, allowsLeader: true }, { kind: 'move-leader', from: toNamedMember(member) }, ready]
+      : [ready],
     cautions: isLeader
       ? ['Writes pause for a few milliseconds while the leader moves, and in-flight writes can fail.']
       : [],
     confirm: isLeader ? confirmMember(member) : undefined,
-    endsAtFailure: true,
+    stopsOnFailure: true,
   };
 }
 
@@ -33,14 +35,14 @@ export function planDrainReady(view: ClusterView, member: MemberView, seconds: n
 export const planRelease = (member: MemberView): ActionPlan => ({
   action: 'drain-ready',
   title: `keep ${member.label} up`,
-  steps: [{ kind: 'release', member: named(member) }],
+  steps: [{ kind: 'release', member: toNamedMember(member) }],
   cautions: [],
 });
 
 /** Waits for a member to restart. Only process starts after `since` (wall ms, default now) count. */
-export const planBack = (member: MemberView, seconds: number, since?: number): ActionPlan => ({
+export const planWaitForRestart = (member: MemberView, seconds: number, since?: number): ActionPlan => ({
   action: 'drain-ready',
   title: `wait for ${member.label}`,
-  steps: [{ kind: 'back', member: named(member), seconds, since }],
+  steps: [{ kind: 'back', member: toNamedMember(member), seconds, since }],
   cautions: [],
 });

@@ -1,18 +1,18 @@
-import { formatBytes, formatSeconds, plural } from '../basics/format.ts';
-import { type Step, stepText } from '../basics/step.ts';
+import { formatBytes, formatSeconds, plural } from '../../util/format.ts';
+import { formatStep, type Step } from '../core/step.ts';
 import type { StatusSample } from '../sample/sample.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { ActionPlan, NoPlan, PlanStep } from './plan.ts';
-import { changesCluster, isOptional, lostEffect, stepName } from './steps.ts';
+import { changesCluster, findLostEffect, getStepName, isOptionalStep } from './steps.ts';
 
 /** `stopped` means that a safety check prevented the step, or that the user canceled it before it took effect. */
 export type StepOutcome = {
   readonly step: PlanStep;
-  readonly how: 'done' | 'skipped' | 'failed' | 'stopped';
+  readonly status: 'done' | 'skipped' | 'failed' | 'stopped';
   /** etcd itself failed the request, so no further step may run. */
-  readonly ends?: boolean | undefined;
+  readonly isFatal?: boolean | undefined;
   /** The step is done, but the user did not wait for its full effect. */
-  readonly cutShort?: boolean | undefined;
+  readonly isInterrupted?: boolean | undefined;
   /** One sentence without the final period. */
   readonly text: string;
   readonly seconds?: number | undefined;
@@ -29,17 +29,17 @@ export type ActionEvent =
 
 export type ActionResult = {
   readonly plan: ActionPlan;
-  readonly how: 'done' | 'failed' | 'stopped' | 'cancelled' | 'unknown';
+  readonly status: 'done' | 'failed' | 'stopped' | 'cancelled' | 'unknown';
   readonly summary: string;
   readonly next?: Step | undefined;
   readonly outcomes: readonly StepOutcome[];
   /** The steps that were never started. */
-  readonly left: readonly PlanStep[];
+  readonly remaining: readonly PlanStep[];
 };
 
 type FinishedRun = {
   readonly outcomes: readonly StepOutcome[];
-  readonly left: readonly PlanStep[];
+  readonly remaining: readonly PlanStep[];
   readonly cancelled: boolean;
   /** The view after the last step. A step whose effect is gone by then counts as failed. */
   readonly now?: ClusterView | undefined;
@@ -47,15 +47,16 @@ type FinishedRun = {
 
 export function concludeAction(
   plan: ActionPlan,
-  { outcomes, left, cancelled: isCancelRequested, now }: FinishedRun,
+  { outcomes, remaining, cancelled: isCancelRequested, now }: FinishedRun,
 ): ActionResult {
-  const cancelled = isCancelRequested && (left.length > 0 || outcomes.some(({ cutShort }) => cutShort));
+  const cancelled = isCancelRequested && (remaining.length > 0 || outcomes.some(({ isInterrupted }) => isInterrupted));
   const failures = outcomes.filter(
-    ({ step, how, ends }) => (how === 'failed' || how === 'stopped') && (ends === true || !isOptional(step)),
+    ({ step, status, isFatal }) =>
+      (status === 'failed' || status === 'stopped') && (isFatal === true || !isOptionalStep(step)),
   );
-  const lost = lostEffects(outcomes, now);
+  const lost = findLostEffects(outcomes, now);
   const problems = [...new Set([...failures.map(({ text }) => text), ...lost.values()])];
-  const how = cancelled ? 'cancelled' : (failures.at(-1)?.how ?? (lost.size > 0 ? 'failed' : 'done'));
+  const how = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (lost.size > 0 ? 'failed' : 'done'));
   // Freed space still counts if the member has gone down since.
   const kept = outcomes.filter((outcome) => outcome.bytes !== undefined || !lost.has(outcome));
   const achieved = describeFreedSpace(kept) ?? (cancelled || problems.length > 0 ? describeChanges(kept) : undefined);
@@ -63,26 +64,26 @@ export function concludeAction(
     ...(cancelled ? ['cancelled'] : []),
     ...problems,
     ...(achieved === undefined ? [] : [achieved]),
-    ...(left.length === 0 ? [] : [`not done: ${left.map(stepName).join(', ')}`]),
+    ...(remaining.length === 0 ? [] : [`not done: ${remaining.map(getStepName).join(', ')}`]),
   ];
   const summary = parts.length > 0 ? parts.join('; ') : describeSuccess(outcomes);
   const next = now && plan.next?.(now, how === 'done');
-  return { plan, how: how === 'skipped' ? 'done' : how, summary, next, outcomes, left };
+  return { plan, status: how === 'skipped' ? 'done' : how, summary, next, outcomes, remaining };
 }
 
 /** Joins the summary and the user's next step into one line. */
-export const wholeSummary = ({ summary, next }: Pick<ActionResult, 'summary' | 'next'>): string =>
-  next === undefined ? summary : `${summary}; ${stepText(next)}`;
+export const formatActionSummary = ({ summary, next }: Pick<ActionResult, 'summary' | 'next'>): string =>
+  next === undefined ? summary : `${summary}; ${formatStep(next)}`;
 
 /** Returns the completed steps whose effect has been undone, each with the reason. */
-export function lostEffects(
+export function findLostEffects(
   outcomes: readonly StepOutcome[],
   now: ClusterView | undefined,
 ): ReadonlyMap<StepOutcome, string> {
-  const done = now === undefined ? [] : outcomes.filter(({ how }) => how === 'done');
+  const done = now === undefined ? [] : outcomes.filter(({ status }) => status === 'done');
   return new Map(
     done.flatMap((outcome) => {
-      const reason = now && lostEffect(outcome.step, now);
+      const reason = now && findLostEffect(outcome.step, now);
       return reason === undefined ? [] : [[outcome, reason] as const];
     }),
   );
@@ -90,7 +91,7 @@ export function lostEffects(
 
 function describeSuccess(outcomes: readonly StepOutcome[]): string {
   if (outcomes.some(({ step }) => step.kind === 'defragment')) return 'no member needed defragmentation';
-  const done = outcomes.filter(({ how }) => how === 'done');
+  const done = outcomes.filter(({ status }) => status === 'done');
   const changes = done.filter(({ step }) => changesCluster(step));
   // The result of a final wait matters most to the user, so it comes first.
   const last = done.filter((outcome) => outcome === done.at(-1) && !changes.includes(outcome));
@@ -99,7 +100,7 @@ function describeSuccess(outcomes: readonly StepOutcome[]): string {
 }
 
 function describeChanges(outcomes: readonly StepOutcome[]): string | undefined {
-  const changes = outcomes.filter(({ step, how }) => how === 'done' && changesCluster(step));
+  const changes = outcomes.filter(({ step, status }) => status === 'done' && changesCluster(step));
   return changes.length === 0 ? undefined : changes.map(({ text }) => text).join('; ');
 }
 
@@ -115,18 +116,22 @@ function describeFreedSpace(outcomes: readonly StepOutcome[]): string | undefine
   const later = outcomes.slice(outcomes.findLastIndex(({ bytes }) => bytes !== undefined) + 1);
   return [
     `${members} defragmented in ${time}: ${formatBytes(before)} before, ${formatBytes(after)} now`,
-    ...later.filter(({ how }) => how === 'done').map(({ text }) => text),
+    ...later.filter(({ status }) => status === 'done').map(({ text }) => text),
   ].join('; ');
 }
 
 /** Explains why --continue-on-error did not continue. Returns undefined if no member was left or the user canceled. */
-export function whyNotContinued({ how, outcomes, left }: ActionResult, continueOnError: boolean): string | undefined {
+export function explainEarlyStop(
+  { status, outcomes, remaining }: ActionResult,
+  continueOnError: boolean,
+): string | undefined {
   const last = outcomes.at(-1);
-  if (how === 'cancelled' || last === undefined || !left.some(({ kind }) => kind === 'defragment')) return undefined;
-  if (last.how === 'failed' && last.ends !== true)
+  if (status === 'cancelled' || last === undefined || !remaining.some(({ kind }) => kind === 'defragment'))
+    return undefined;
+  if (last.status === 'failed' && last.isFatal !== true)
     return '--continue-on-error=false stops the run at the first failure';
   if (!continueOnError) return undefined;
-  return last.how === 'stopped'
+  return last.status === 'stopped'
     ? '--continue-on-error applies only while all voters are healthy and no other run is in progress'
     : '--continue-on-error does not apply after etcd failed or rejected a step, because the next member could fail too';
 }

@@ -1,6 +1,6 @@
-import type { Confirmation } from '../basics/consent.ts';
-import type { ActionId } from '../basics/screen-options.ts';
-import type { Step } from '../basics/step.ts';
+import type { Confirmation } from '../core/consent.ts';
+import type { ActionId } from '../core/option-values.ts';
+import type { Step } from '../core/step.ts';
 import type { KnownAlarm } from '../sample/alarms.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { DefragRule } from './defrag-rule.ts';
@@ -15,10 +15,10 @@ export type PlanStep =
   | CompareStep
   | DisarmStep
   | TryWriteStep
-  | ContentsStep
+  | CountKeysStep
   | GrowthStep
-  | ReadyStep
-  | BackStep
+  | WaitUntilSafeStep
+  | WaitForRestartStep
   | ReleaseStep
   | SnapshotStep;
 
@@ -36,16 +36,16 @@ export type DefragmentStep = {
   /** The estimated duration. */
   readonly seconds?: number | undefined;
   /** Whether the member is the leader at planning time. `movesLeader` applies if it is the leader at run time. */
-  readonly leads: boolean;
-  readonly handsOver: boolean;
+  readonly isLeader: boolean;
+  readonly movesLeader: boolean;
   /** Stops the run if the member's live data fills its quota. */
-  readonly needsRoom?: boolean | undefined;
+  readonly stopsIfFull?: boolean | undefined;
   /** If omitted, the member is always defragmented. `now` is the rule's result at planning time. */
-  readonly due?: (DefragDue & { readonly now: boolean }) | undefined;
+  readonly condition?: (DefragCondition & { readonly now: boolean }) | undefined;
 };
 
 /** Evaluated right before each member's step, because a compaction changes the sizes. */
-export type DefragDue = {
+export type DefragCondition = {
   readonly rule: DefragRule;
   /** Overrides the member's quota. */
   readonly quotaBytes?: number | undefined;
@@ -74,22 +74,22 @@ export type DisarmStep = {
 export type TryWriteStep = { readonly kind: 'try-write' };
 
 /** Counts the keys by resource. */
-export type ContentsStep = { readonly kind: 'contents' };
+export type CountKeysStep = { readonly kind: 'contents' };
 
 /** Watches how fast the data grows, and who writes it. */
 export type GrowthStep = { readonly kind: 'growth'; readonly seconds: number };
 
 /** Waits up to `seconds` until a member is safe to stop. */
-export type ReadyStep = {
+export type WaitUntilSafeStep = {
   readonly kind: 'ready';
   readonly member: NamedMember;
   readonly seconds: number;
   /** The member is allowed to be the leader, because a leader transfer follows this step. */
-  readonly mayLead: boolean;
+  readonly allowsLeader: boolean;
 };
 
 /** Waits up to `seconds` until a member has restarted and caught up. */
-export type BackStep = {
+export type WaitForRestartStep = {
   readonly kind: 'back';
   readonly member: NamedMember;
   readonly seconds: number;
@@ -124,7 +124,7 @@ export type ActionPlan = {
   /** Undefined if the plan does not change the cluster. */
   readonly confirm?: Confirmation | undefined;
   /** Each step depends on the previous one, so a failure stops the run despite --continue-on-error. */
-  readonly endsAtFailure?: boolean | undefined;
+  readonly stopsOnFailure?: boolean | undefined;
   /** Down members that the user excluded with --without. The run ignores them. */
   readonly without?: readonly NamedMember[] | undefined;
   /** Suggests the user's next step, given the view after the run. */
@@ -136,20 +136,20 @@ export type ActionPlan = {
 /** The action is unsafe (`refused`) or unnecessary (`nothing`), or the state of the cluster is `unknown`. */
 export type NoPlan = {
   readonly kind: 'refused' | 'nothing' | 'unknown';
-  readonly because: string;
-  readonly first?: Step | undefined;
+  readonly reason: string;
+  readonly advice?: Step | undefined;
 };
 
-export const refused = (reason: string, advice?: Step): NoPlan => ({ kind: 'refused', because: reason, first: advice });
-export const nothingToDo = (reason: string): NoPlan => ({ kind: 'nothing', because: reason });
+export const refuseAction = (reason: string, advice?: Step): NoPlan => ({ kind: 'refused', reason, advice });
+export const skipAction = (reason: string): NoPlan => ({ kind: 'nothing', reason });
 export const isPlan = (planned: ActionPlan | NoPlan): planned is ActionPlan => 'steps' in planned;
 
 /** Asks for the first digits of the cluster id, because several clusters often use the same member names. */
 export function confirmCluster({ clusterId = '' }: Pick<ClusterView, 'clusterId'>): Confirmation {
-  return { word: clusterId.slice(0, 4), what: `the first digits of the cluster id ${clusterId}` };
+  return { word: clusterId.slice(0, 4), description: `the first digits of the cluster id ${clusterId}` };
 }
 
 export const confirmMember = ({ label }: NamedMember): Confirmation => ({
   word: label,
-  what: 'the name of the member',
+  description: 'the name of the member',
 });

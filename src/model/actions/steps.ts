@@ -1,84 +1,84 @@
-import { formatBytes, formatDuration, formatInteger } from '../basics/format.ts';
+import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
 import { pickSuccessor } from '../maintenance/successor.ts';
-import { isInStep, whyUnfit } from '../maintenance/voter-problems.ts';
-import { alarmsNamed, alarmText, isOn } from '../view/alarms.ts';
+import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
+import { formatAlarm, formatAlarmTypes, isAlarmActive } from '../view/alarms.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
-import { behindText, whyNotDisarm, whyNotLeader, whyNotNow } from './members.ts';
 import type {
-  BackStep,
   CompactStep,
   CompareStep,
-  ContentsStep,
+  CountKeysStep,
   DefragmentStep,
   DisarmStep,
   GrowthStep,
   MoveLeaderStep,
   NoPlan,
   PlanStep,
-  ReadyStep,
   ReleaseStep,
   SnapshotStep,
   TryWriteStep,
+  WaitForRestartStep,
+  WaitUntilSafeStep,
 } from './plan.ts';
-import { isDue, isFullOfData, sizesText, stillFull } from './room.ts';
+import { describeLagging, findChangeBlocker, findDisarmBlocker, findLeaderBlocker } from './preconditions.ts';
+import { formatDbSizes, isFullOfLiveData, listFullMembers, shouldDefragment } from './space.ts';
 
 const getDefinition = (step: PlanStep) => definitions[step.kind] as StepDefinition<PlanStep>;
 
-export const changesCluster = (step: PlanStep): boolean => getDefinition(step).changes ?? false;
-export const isOptional = (step: PlanStep): boolean => getDefinition(step).optional ?? false;
-export const takesAway = (step: PlanStep): boolean => getDefinition(step).takesAway ?? false;
+export const changesCluster = (step: PlanStep): boolean => getDefinition(step).changesCluster ?? false;
+export const isOptionalStep = (step: PlanStep): boolean => getDefinition(step).optional ?? false;
+export const isDisruptive = (step: PlanStep): boolean => getDefinition(step).isDisruptive ?? false;
 /** Whether the step relies on the other members being able to store writes. */
-export const needsOthers = (step: PlanStep): boolean => changesCluster(step) || takesAway(step);
-export const stepName = (step: PlanStep): string => getDefinition(step).name(step);
-export const planStepText = (step: PlanStep): string => getDefinition(step).says(step);
+export const needsHealthyPeers = (step: PlanStep): boolean => changesCluster(step) || isDisruptive(step);
+export const getStepName = (step: PlanStep): string => getDefinition(step).name(step);
+export const describePlanStep = (step: PlanStep): string => getDefinition(step).describe(step);
 /** Whether the step's effect can be checked again later. */
-export const canBeLost = (step: PlanStep): boolean => getDefinition(step).lost !== undefined;
-export const lostEffect = (step: PlanStep, view: ClusterView): string | undefined =>
-  getDefinition(step).lost?.(step, view);
+export const canLoseEffect = (step: PlanStep): boolean => getDefinition(step).findLostEffect !== undefined;
+export const findLostEffect = (step: PlanStep, view: ClusterView): string | undefined =>
+  getDefinition(step).findLostEffect?.(step, view);
 
-export function stepVerdict(step: PlanStep, view: ClusterView): StepVerdict {
-  const { changes, whyNot = () => whyNotNow(view), verdict } = getDefinition(step);
-  const blocker = changes ? whyNot(step, view) : undefined;
-  return blocker === undefined ? (verdict?.(step, view) ?? proceed) : stop(blocker.because);
+export function checkStep(step: PlanStep, view: ClusterView): StepVerdict {
+  const { changesCluster, findBlocker = () => findChangeBlocker(view), check } = getDefinition(step);
+  const blocker = changesCluster ? findBlocker(step, view) : undefined;
+  return blocker === undefined ? (check?.(step, view) ?? proceed) : stopRun(blocker.reason);
 }
 
 /** `skip` means that the step is no longer needed. `stop` means that it and all later steps are unsafe. */
 export type StepVerdict =
   | { readonly go: 'on' }
-  | { readonly go: 'skip'; readonly because: string }
-  | { readonly go: 'stop'; readonly because: string };
+  | { readonly go: 'skip'; readonly reason: string }
+  | { readonly go: 'stop'; readonly reason: string };
 
 type StepDefinition<T extends PlanStep> = {
   /** Such a step is recorded as an event, and runs only while the cluster is safe to change. */
-  readonly changes?: boolean | undefined;
+  readonly changesCluster?: boolean | undefined;
   /** Replaces the default safety check, `findChangeBlocker`. */
-  readonly whyNot?: ((step: T, view: ClusterView) => NoPlan | undefined) | undefined;
+  readonly findBlocker?: ((step: T, view: ClusterView) => NoPlan | undefined) | undefined;
   /** The plan succeeds even if this step fails. */
   readonly optional?: boolean | undefined;
   /** A short noun phrase: "the compaction". */
   readonly name: (step: T) => string;
   /** The step's line in the printed plan. */
-  readonly says: (step: T) => string;
+  readonly describe: (step: T) => string;
   /** Checks the cluster right before the step. If omitted, the step always runs. */
-  readonly verdict?: ((step: T, view: ClusterView) => StepVerdict) | undefined;
+  readonly check?: ((step: T, view: ClusterView) => StepVerdict) | undefined;
   /** A member can be unavailable during or soon after the step, so no other run may do the same. */
-  readonly takesAway?: boolean | undefined;
+  readonly isDisruptive?: boolean | undefined;
   /** Called at the end of the run. Returns a reason if the step's effect has been undone. */
-  readonly lost?: ((step: T, view: ClusterView) => string | undefined) | undefined;
+  readonly findLostEffect?: ((step: T, view: ClusterView) => string | undefined) | undefined;
 };
 
 const proceed: StepVerdict = { go: 'on' };
-const skip = (reason: string): StepVerdict => ({ go: 'skip', because: reason });
-export const stop = (reason: string): StepVerdict => ({ go: 'stop', because: reason });
+const skip = (reason: string): StepVerdict => ({ go: 'skip', reason });
+export const stopRun = (reason: string): StepVerdict => ({ go: 'stop', reason });
 
 const compact: StepDefinition<CompactStep> = {
-  changes: true,
+  changesCluster: true,
   name: () => 'the compaction',
-  says: ({ revision }) =>
+  describe: ({ revision }) =>
     `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}, which deletes older revisions`,
-  verdict: ({ revision }, { revision: latest, compactRevision = 0 }) => {
+  check: ({ revision }, { revision: latest, compactRevision = 0 }) => {
     const target = revision ?? latest;
     // etcd rejects a compaction to a revision that is already compacted.
     if (target === undefined || target > compactRevision) return proceed;
@@ -87,90 +87,91 @@ const compact: StepDefinition<CompactStep> = {
 };
 
 const defragment: StepDefinition<DefragmentStep> = {
-  changes: true,
-  takesAway: true,
+  changesCluster: true,
+  isDisruptive: true,
   name: ({ member }) => `the defragmentation of ${member.label}`,
-  says: ({ member, sizeBytes, inUseBytes, seconds, leads, handsOver, due }) => {
+  describe: ({ member, sizeBytes, inUseBytes, seconds, isLeader, movesLeader, condition: due }) => {
     const condition = due === undefined ? '' : ` if the rule is true at that point (now ${due.now ? 'true' : 'false'})`;
     const facts = [
-      sizesText(sizeBytes, inUseBytes),
+      formatDbSizes(sizeBytes, inUseBytes),
       seconds === undefined ? '' : `its clients are blocked for about ${formatDuration(Math.max(1, seconds))}`,
-      leads && handsOver ? 'the leader is moved first' : '',
+      isLeader && movesLeader ? 'the leader is moved first' : '',
     ].filter((fact) => fact !== '');
     return `defragment ${member.label}${condition}${facts.length === 0 ? '' : `: ${facts.join('; ')}`}`;
   },
-  verdict: ({ member, due, needsRoom }, view) => {
+  check: ({ member, condition, stopsIfFull }, view) => {
     const current = view.members.find(({ id }) => id === member.id);
     if (current === undefined) return skip(`${member.label} is no longer a member`);
     if (!isVoter(current)) return skip(`${member.label} is a learner, and learners reject defragmentation`);
     const voters = view.members.filter(isVoter);
-    const behind = voters.filter((voter) => !isInStep(voter));
-    if (behind.length > 0) return stop(behindText(behind));
+    const behind = voters.filter((voter) => !isCaughtUp(voter));
+    if (behind.length > 0) return stopRun(describeLagging(behind));
     // All voters hold the same data, but some may not have accounted for the compaction yet.
-    if (needsRoom && voters.every(isFullOfData))
-      return stop(
+    if (stopsIfFull && voters.every(isFullOfLiveData))
+      return stopRun(
         `the live data of ${member.label} fills its quota: delete unneeded keys, or raise --quota-backend-bytes`,
       );
-    if (due === undefined) return proceed;
-    const isTrue = isDue(current, due, view);
-    const sizes = sizesText(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);
+    if (condition === undefined) return proceed;
+    const isTrue = shouldDefragment(current, condition, view);
+    const sizes = formatDbSizes(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);
     if (isTrue === undefined)
-      return stop(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
+      return stopRun(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
     return isTrue ? proceed : skip(`the rule is false for ${member.label} (${sizes})`);
   },
-  lost: ({ member }, { members }) => {
+  findLostEffect: ({ member }, { members }) => {
     const current = members.find(({ id }) => id === member.id);
     // Another run may be defragmenting the member by now.
-    return current === undefined || hasIssue(current, 'defragmenting') ? undefined : whyUnfit(current);
+    return current === undefined || hasIssue(current, 'defragmenting') ? undefined : explainIneligibility(current);
   },
 };
 
 const moveLeader: StepDefinition<MoveLeaderStep> = {
-  changes: true,
-  takesAway: true,
+  changesCluster: true,
+  isDisruptive: true,
   name: ({ from }) => `the leader transfer from ${from.label}`,
-  says: ({ from, to }) => `move the leader from ${from.label} to ${to?.label ?? 'the healthiest follower'}`,
-  verdict: ({ from, to }, view) => {
+  describe: ({ from, to }) => `move the leader from ${from.label} to ${to?.label ?? 'the healthiest follower'}`,
+  check: ({ from, to }, view) => {
     if (view.leader.id !== from.id) {
       if (to === undefined || view.leader.id === to.id) return skip(`${from.label} is no longer the leader`);
-      return stop(`the leader is now ${view.leader.name ?? 'another member'}, not ${from.label}`);
+      return stopRun(`the leader is now ${view.leader.name ?? 'another member'}, not ${from.label}`);
     }
     const target = to === undefined ? pickSuccessor(view) : view.members.find(({ id }) => id === to.id);
-    const blocker = target === undefined ? 'no other voter is caught up' : whyNotLeader(target, view);
-    return blocker === undefined ? proceed : stop(blocker);
+    const blocker = target === undefined ? 'no other voter is caught up' : findLeaderBlocker(target, view);
+    return blocker === undefined ? proceed : stopRun(blocker);
   },
-  lost: ({ to }, { leader }) =>
+  findLostEffect: ({ to }, { leader }) =>
     to === undefined || leader.id === to.id
       ? undefined
       : `${leader.id === undefined ? 'the leader is now unknown' : `the leader is now ${leader.name ?? 'another member'}`}, not ${to.label}`,
 };
 
 const disarm: StepDefinition<DisarmStep> = {
-  changes: true,
-  whyNot: ({ alarms }, view) => whyNotDisarm(view, alarms),
+  changesCluster: true,
+  findBlocker: ({ alarms }, view) => findDisarmBlocker(view, alarms),
   name: () => 'disarming',
-  says: ({ alarms }) => `disarm only ${alarmsNamed(alarms)}`,
-  verdict: (step, view) => {
-    if (!step.alarms.some((type) => isOn(view, type))) return skip(`no ${step.alarms.join(' or ')} alarm is active`);
+  describe: ({ alarms }) => `disarm only ${formatAlarmTypes(alarms)}`,
+  check: (step, view) => {
+    if (!step.alarms.some((type) => isAlarmActive(view, type)))
+      return skip(`no ${step.alarms.join(' or ')} alarm is active`);
     // Space cannot be freed until CORRUPT is disarmed.
-    const full = step.alarms.includes('CORRUPT') ? [] : stillFull(view, step);
-    return full.length === 0 ? proceed : stop(`${full.join('; ')}: the alarm would come back`);
+    const full = step.alarms.includes('CORRUPT') ? [] : listFullMembers(view, step);
+    return full.length === 0 ? proceed : stopRun(`${full.join('; ')}: the alarm would come back`);
   },
-  lost: ({ alarms }, view) => alarms.filter((type) => isOn(view, type)).map(describeRaisedAgain)[0],
+  findLostEffect: ({ alarms }, view) => alarms.filter((type) => isAlarmActive(view, type)).map(describeRaisedAgain)[0],
 };
 
 const describeRaisedAgain = (type: string): string => `the ${type} alarm is active again, so all writes are rejected`;
 
 const tryWrite: StepDefinition<TryWriteStep> = {
-  changes: true,
+  changesCluster: true,
   name: () => 'the test write',
-  says: () => 'write and delete a key to verify that writes work',
-  lost: (_, view) => findWriteBlocker(view),
+  describe: () => 'write and delete a key to verify that writes work',
+  findLostEffect: (_, view) => findWriteBlocker(view),
 };
 
 function findWriteBlocker({ alarms, quorum }: ClusterView): string | undefined {
-  if (isOn({ alarms }, 'NOSPACE')) return describeRaisedAgain('NOSPACE');
-  if (alarms[0] !== undefined) return `${alarmText(alarms[0])} is now active, so writes are rejected`;
+  if (isAlarmActive({ alarms }, 'NOSPACE')) return describeRaisedAgain('NOSPACE');
+  if (alarms[0] !== undefined) return `${formatAlarm(alarms[0])} is now active, so writes are rejected`;
   return quorum.state === 'lost' ? 'quorum is lost, so writes fail' : undefined;
 }
 
@@ -178,47 +179,47 @@ function findWriteBlocker({ alarms, quorum }: ClusterView): string | undefined {
 
 const compare: StepDefinition<CompareStep> = {
   name: () => 'the data comparison',
-  says: () => 'compare the data of all voters and stop if it differs (each reads its database once)',
+  describe: () => 'compare the data of all voters and stop if it differs (each reads its database once)',
 };
 
-const contents: StepDefinition<ContentsStep> = {
+const contents: StepDefinition<CountKeysStep> = {
   optional: true,
   name: () => 'the key count',
-  says: () => 'count the keys, to see what fills the database',
+  describe: () => 'count the keys, to see what fills the database',
 };
 
 const growth: StepDefinition<GrowthStep> = {
   optional: true,
   name: () => 'the search for writers',
-  says: ({ seconds }) =>
+  describe: ({ seconds }) =>
     `watch writes for ${formatDuration(seconds)} to see who will fill it again and when (without a local WAL, one member sends all writes)`,
 };
 
-const ready: StepDefinition<ReadyStep> = {
-  takesAway: true,
+const ready: StepDefinition<WaitUntilSafeStep> = {
+  isDisruptive: true,
   name: ({ member }) => `the wait until ${member.label} is safe to take down`,
-  says: ({ member, seconds, mayLead }) =>
-    `wait until ${mayLead ? `the others keep quorum without ${member.label}` : `${member.label} is safe to take down and the others are caught up`} (${formatDuration(seconds)} at most)`,
+  describe: ({ member, seconds, allowsLeader }) =>
+    `wait until ${allowsLeader ? `the others keep quorum without ${member.label}` : `${member.label} is safe to take down and the others are caught up`} (${formatDuration(seconds)} at most)`,
 };
 
-const back: StepDefinition<BackStep> = {
+const back: StepDefinition<WaitForRestartStep> = {
   name: ({ member }) => `the wait for ${member.label}`,
-  says: ({ member, seconds }) =>
+  describe: ({ member, seconds }) =>
     `wait until ${member.label} has restarted and caught up (${formatDuration(seconds)} at most)`,
 };
 
 const release: StepDefinition<ReleaseStep> = {
   name: ({ member }) => `the release of the lock for ${member.label}`,
-  says: ({ member }) => `release the maintenance lock: ${member.label} stays up`,
+  describe: ({ member }) => `release the maintenance lock: ${member.label} stays up`,
 };
 
 const snapshot: StepDefinition<SnapshotStep> = {
   name: ({ member }) => `the snapshot of ${member.label}`,
-  says: ({ member, file, bytes }) =>
+  describe: ({ member, file, bytes }) =>
     `write a snapshot of ${member.label}${bytes === undefined ? '' : ` (${formatBytes(bytes)})`} to ${file ?? 'standard output'}`,
-  verdict: ({ member }, { members }) => {
+  check: ({ member }, { members }) => {
     const current = members.find(({ id }) => id === member.id);
-    return current === undefined || current.access === 'down' ? stop(`${member.label} is unreachable`) : proceed;
+    return current === undefined || current.access === 'down' ? stopRun(`${member.label} is unreachable`) : proceed;
   },
 };
 

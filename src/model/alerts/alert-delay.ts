@@ -1,5 +1,5 @@
-import type { Severity } from '../basics/severity.ts';
 import type { Check } from '../checks/check.ts';
+import type { Severity } from '../core/severity.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -11,7 +11,7 @@ export type AlertDelay = 'none' | 'outlast-window';
  * How long a finding stays pending before it fires. On an idle cluster, two slow observations raise a percentile for a
  * whole window, so only a longer warning rests on new data. Critical findings skip that wait.
  */
-export function holdSeconds(
+export function getPendingSeconds(
   check: Check,
   severity: Severity,
   { windowSeconds, intervalSeconds }: Facts,
@@ -26,7 +26,7 @@ export function holdSeconds(
  * The configured alert delay in seconds, or `fallback`. A warning that results from a delayed check inherits its
  * delay, because it would otherwise report the same problem under another name.
  */
-export function waitOf(
+export function getAlertDelay(
   finding: Finding,
   { waits, causes }: Pick<ClusterView, 'waits' | 'causes'>,
   fallback = 0,

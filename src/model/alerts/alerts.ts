@@ -1,12 +1,12 @@
-import { formatDuration } from '../basics/format.ts';
-import { compareSeverity, worseSeverity } from '../basics/severity.ts';
+import { formatDuration } from '../../util/format.ts';
 import type { Check } from '../checks/check.ts';
-import { checkById } from '../checks/own-limits.ts';
-import { answered, tellsNothing } from '../sample/access.ts';
+import { findCheck } from '../checks/custom-thresholds.ts';
+import { compareSeverity, maxSeverity } from '../core/severity.ts';
+import { hasNoData, hasResponded } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
-import { type AlertDelay, holdSeconds } from './alert-delay.ts';
+import { type AlertDelay, getPendingSeconds } from './alert-delay.ts';
 
 export type AlertChange = {
   readonly kind: AlertChangeKind;
@@ -17,7 +17,7 @@ export type AlertChange = {
 };
 
 /** Tracks findings over time. An alert fires once its finding has lasted long enough, and resolves with it. */
-export type Alerts = {
+export type AlertTracker = {
   /** Takes the findings and the monotonic time (ms) of the next sample. */
   update(facts: Facts, findings: readonly Finding[], mono: number, getDelay?: DelayLookup): readonly AlertChange[];
   /** Active alerts, worst first, then resolved ones, newest first. Replaced on every change. */
@@ -40,7 +40,7 @@ type TrackedFinding = {
   /** The first sample of the finding, and the first one without it. */
   since: Time;
   goneSince?: Time | undefined;
-  readonly wasFound: boolean;
+  readonly preexisting: boolean;
   foundAt: number;
   /** Undefined while the alert is pending. */
   alert?: Alert | undefined;
@@ -52,11 +52,11 @@ type Range = Pick<Alert, 'min' | 'max'>;
 
 type ResolvedAlert = { readonly alert: Alert; readonly ms: number };
 
-export function createAlerts(delay: AlertDelay = 'none'): Alerts {
+export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
   const states = new Map<string, TrackedFinding>();
   let resolved: readonly ResolvedAlert[] = [];
   let list: readonly Alert[] = [];
-  const isStartup = createFirstLook();
+  const isStartup = createStartupDetector();
   let last = { at: Number.NaN, mono: Number.NEGATIVE_INFINITY, ms: 0 };
 
   function advanceClock(at: number, mono: number): Time {
@@ -70,30 +70,40 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
     key: string,
     finding: Finding,
     facts: Facts,
-    now: Time & { readonly isFirstLook: boolean },
+    now: Time & { readonly isStartup: boolean },
     getDelay?: DelayLookup,
   ): AlertChange | undefined {
-    const state = states.get(key) ?? trackFinding(finding, now, now.isFirstLook);
+    const state = states.get(key) ?? trackFinding(finding, now, now.isStartup);
     if (!state) return undefined;
     states.set(key, state);
     state.goneSince = undefined;
     state.finding = finding;
-    if (!finding.isHeld) state.foundAt = now.at;
+    if (!finding.isCarriedOver) state.foundAt = now.at;
     state.range = extendRange(state.range, finding.value);
     let before = state.alert;
     if (before) state.alert = updateAlert(before, state);
     else {
-      const defaultSeconds = holdSeconds(state.check, finding.severity, facts, delay);
+      const defaultSeconds = getPendingSeconds(state.check, finding.severity, facts, delay);
       const forSeconds = getDelay?.(finding, defaultSeconds) ?? defaultSeconds;
       if (now.ms - state.since.ms < forSeconds * 1000) return undefined;
       before = takeResolved(key, state, now);
-      const reopened = before && { ...before, clearedAt: undefined, hasLeft: undefined, flaps: before.flaps + 1 };
+      const reopened = before && {
+        ...before,
+        clearedAt: undefined,
+        isMemberRemoved: undefined,
+        flaps: before.flaps + 1,
+      };
       state.alert = updateAlert(reopened ?? createAlert(key, state, forSeconds), state);
     }
     return toChange(before, state.alert, state, now);
   }
 
-  function updateMissing(key: string, state: TrackedFinding, now: Time, hasLeft: boolean): AlertChange | undefined {
+  function updateMissing(
+    key: string,
+    state: TrackedFinding,
+    now: Time,
+    isMemberRemoved: boolean,
+  ): AlertChange | undefined {
     state.goneSince ??= now;
     const before = state.alert;
     if (!before) {
@@ -102,7 +112,12 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
     }
     state.alert = { ...before, goneAt: state.goneSince.at };
     if (now.ms - state.goneSince.ms < (state.check.clearSeconds ?? 0) * 1000) return undefined;
-    const alert = { ...before, goneAt: undefined, clearedAt: state.goneSince.at, ...(hasLeft && { hasLeft }) };
+    const alert = {
+      ...before,
+      goneAt: undefined,
+      clearedAt: state.goneSince.at,
+      ...(isMemberRemoved && { isMemberRemoved }),
+    };
     states.delete(key);
     resolved = [{ alert, ms: state.goneSince.ms }, ...resolved].slice(0, maxResolvedAlerts);
     return toChange(before, alert, state, state.goneSince);
@@ -120,7 +135,7 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
   return {
     update(facts, findings, mono, getDelay) {
       const time = advanceClock(facts.at, mono);
-      const now = { ...time, isFirstLook: isStartup(facts, findings, time.ms) };
+      const now = { ...time, isStartup: isStartup(facts, findings, time.ms) };
       const changes: AlertChange[] = [];
       const hadFindings = states.size > 0;
       const present = new Set<string>();
@@ -131,10 +146,10 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
         if (change) changes.push(change);
       }
       // A finding that cannot be measured now has not resolved.
-      const hasNoData = facts.members.every(({ sample }) => tellsNothing(sample));
+      const isAllUnreachable = facts.members.every(({ sample }) => hasNoData(sample));
       for (const [key, state] of states) {
         const member = facts.members.find(({ id }) => id === state.finding.subject);
-        if (present.has(key) || hasNoData || state.check.unknown?.(facts, member)) continue;
+        if (present.has(key) || isAllUnreachable || state.check.unknown?.(facts, member)) continue;
         const change = updateMissing(key, state, now, state.finding.subjectType === 'member' && member === undefined);
         if (change) changes.push(change);
       }
@@ -153,8 +168,8 @@ export function hasFinding({ check, subject }: Alert, { findings }: Pick<Cluster
 }
 
 function trackFinding(finding: Finding, since: Time, preexisting: boolean): TrackedFinding | undefined {
-  const check = checkById(finding.check);
-  return check && { check, finding, since, wasFound: preexisting, foundAt: since.at, range: {} };
+  const check = findCheck(finding.check);
+  return check && { check, finding, since, preexisting, foundAt: since.at, range: {} };
 }
 
 function extendRange(range: Range, value: number | undefined): Range {
@@ -162,23 +177,19 @@ function extendRange(range: Range, value: number | undefined): Range {
   return { min: Math.min(range.min ?? value, value), max: Math.max(range.max ?? value, value) };
 }
 
-function createAlert(
-  key: string,
-  { finding, since, wasFound: preexisting }: TrackedFinding,
-  forSeconds: number,
-): Alert {
+function createAlert(key: string, { finding, since, preexisting }: TrackedFinding, forSeconds: number): Alert {
   const { check, subject, subjectName, severity } = finding;
-  const timing = { raisedAt: since.at, wasFound: preexisting, forSeconds };
+  const timing = { raisedAt: since.at, preexisting, forSeconds };
   return { key, check, subject, subjectName, severity, ...timing, flaps: 0, finding };
 }
 
 function updateAlert(alert: Alert, { finding, foundAt, range }: TrackedFinding): Alert {
-  const severity = worseSeverity(alert.severity, finding.severity);
+  const severity = maxSeverity(alert.severity, finding.severity);
   return { ...alert, ...range, goneAt: undefined, finding, foundAt, subjectName: finding.subjectName, severity };
 }
 
 function toChange(before: Alert | undefined, alert: Alert, { check, since }: TrackedFinding, at: Time) {
-  const kind = changeOf(before, alert);
+  const kind = classifyAlertChange(before, alert);
   return kind && { kind, alert, check, seconds: (at.ms - since.ms) / 1000 };
 }
 
@@ -193,7 +204,7 @@ export type AlertChangeKind = 'raised' | 'returned' | 'worse' | 'cleared';
 type AlertState = Pick<Alert, 'raisedAt' | 'severity' | 'clearedAt'>;
 
 /** The only place that classifies alert transitions. Returns undefined if nothing changed. */
-export function changeOf(before: AlertState | undefined, now: AlertState): AlertChangeKind | undefined {
+export function classifyAlertChange(before: AlertState | undefined, now: AlertState): AlertChangeKind | undefined {
   if (now.clearedAt !== undefined) return before && before.clearedAt === undefined ? 'cleared' : undefined;
   if (before === undefined) return 'raised';
   // An alert that fires again keeps its original `raisedAt`.
@@ -202,10 +213,10 @@ export function changeOf(before: AlertState | undefined, now: AlertState): Alert
 }
 
 /** `seconds` is how long the alert lasted. */
-export function clearedText(alert: Alert, seconds: number): string {
-  if (alert.hasLeft) return 'is no longer a member';
-  const check = checkById(alert.check);
-  const after = `after ${alert.wasFound && alert.flaps === 0 ? 'at least ' : ''}${formatDuration(seconds)}`;
+export function describeResolvedAlert(alert: Alert, seconds: number): string {
+  if (alert.isMemberRemoved) return 'is no longer a member';
+  const check = findCheck(alert.check);
+  const after = `after ${alert.preexisting && alert.flaps === 0 ? 'at least ' : ''}${formatDuration(seconds)}`;
   return check?.cleared?.(alert, after) ?? `${check?.title ?? alert.check}: resolved ${after}`;
 }
 
@@ -218,19 +229,19 @@ const maxStartupMs = 15_000;
  * Returns a function that takes each sample and reports whether its findings can predate etcdoc's start. The startup
  * phase begins again whenever no member returns data.
  */
-export function createFirstLook(): (facts: Facts, findings: readonly Finding[], ms: number) => boolean {
+function createStartupDetector(): (facts: Facts, findings: readonly Finding[], ms: number) => boolean {
   let firstMs: number | undefined;
   let respondedBefore = 0;
   let isOver = false;
   return ({ members }, findings, ms) => {
-    const responding = members.filter(({ sample }) => answered(sample)).length;
+    const responding = members.filter(({ sample }) => hasResponded(sample)).length;
     firstMs ??= ms;
     // A member that stops responding is an observed change.
     isOver ||= responding < respondedBefore || ms - firstMs > maxStartupMs;
     respondedBefore = responding;
     const isStartup = !isOver;
     isOver ||= ms - firstMs >= minStartupMs && findings.every(({ severity }) => severity === 'info');
-    if (members.every(({ sample }) => tellsNothing(sample))) [firstMs, isOver] = [undefined, false];
+    if (members.every(({ sample }) => hasNoData(sample))) [firstMs, isOver] = [undefined, false];
     return isStartup;
   };
 }

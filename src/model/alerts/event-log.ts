@@ -1,24 +1,24 @@
-import { firstFew } from '../basics/did-you-mean.ts';
-import { formatDuration, plural } from '../basics/format.ts';
-import { withDetails } from '../basics/message.ts';
-import { severityWords } from '../basics/severity.ts';
-import { causeNote } from '../causes/cause-words.ts';
+import { formatDuration, plural } from '../../util/format.ts';
+import { joinFirstFew } from '../../util/strings.ts';
+import { formatCauseNote } from '../causes/causes.ts';
+import { withDetails } from '../core/message.ts';
+import { severityLabels } from '../core/severity.ts';
 import type { CordonedNode } from '../history/cordoned-nodes.ts';
-import { lastRestart } from '../history/member-history.ts';
+import { findLastRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import type { NodeSteps } from '../history/node-steps.ts';
-import { isLearner, labelAmong, unstarted } from '../sample/access.ts';
+import type { NodeMaintenance } from '../history/node-maintenance.ts';
+import { getUniqueLabel, isLearner, isUnstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry, NodeStep } from '../view/finding.ts';
-import { leaderChanges } from '../view/leadership.ts';
-import { type AlertChange, clearedText } from './alerts.ts';
+import { listLeaderChanges } from '../view/leadership.ts';
+import { type AlertChange, describeResolvedAlert } from './alerts.ts';
 
 /** An alert that flaps more often than this is no longer logged. The alert list keeps counting. */
 const maxLoggedFlaps = 3;
 
 /** The events that a moment adds to the event log, in order. */
-export function eventsOf(
+export function deriveEvents(
   moment: Moment,
   before: ClusterSample | undefined,
   changes: readonly AlertChange[],
@@ -32,12 +32,12 @@ export function eventsOf(
     ...(before ? tagEvents('membership', listMembershipEvents(sample, before)) : []),
     ...tagEvents('restart', listRestartEvents(moment)),
     ...tagEvents('leader', listLeaderEvents(moment)),
-    ...tagEvents('node', nodeEventsOf(moment)),
+    ...tagEvents('node', listNodeEvents(moment)),
     ...changes.flatMap((change) => toAlertEvent(sample, change, causes) ?? []),
   ];
 }
 
-export const noticeOver = (text: string): string => `resolved: ${text}`;
+export const formatResolvedNotice = (text: string): string => `resolved: ${text}`;
 
 const tagEvents = (about: EventEntry['about'], events: readonly EventEntry[]): EventEntry[] =>
   events.map((event) => ({ ...event, about }));
@@ -63,12 +63,12 @@ function listNoticeEvents({ at, notices = [] }: ClusterSample, before: ClusterSa
     ...notices.filter((text) => !previous.includes(text)).map((text): EventEntry => ({ at, kind: 'WARN', text })),
     ...previous
       .filter((text) => !notices.includes(text))
-      .map((text): EventEntry => ({ at, kind: 'OK', text: noticeOver(text) })),
+      .map((text): EventEntry => ({ at, kind: 'OK', text: formatResolvedNotice(text) })),
   ];
 }
 
 function toMemberEvent({ at, members }: ClusterSample, member: MemberSample, text: string, short = text): EventEntry {
-  return { at, kind: 'INFO', subject: member.id, subjectName: labelAmong(members, member), text, shorter: [short] };
+  return { at, kind: 'INFO', subject: member.id, subjectName: getUniqueLabel(members, member), text, shorter: [short] };
 }
 
 function listMembershipEvents(sample: ClusterSample, before: ClusterSample): EventEntry[] {
@@ -83,7 +83,11 @@ function listMembershipEvents(sample: ClusterSample, before: ClusterSample): Eve
     if (!old) {
       const role = isLearner(member) ? ' as a learner' : '';
       return [
-        toEvent(member, `was added to the cluster${role}${unstarted(member) ? ', not started yet' : ''}`, 'was added'),
+        toEvent(
+          member,
+          `was added to the cluster${role}${isUnstarted(member) ? ', not started yet' : ''}`,
+          'was added',
+        ),
       ];
     }
     const events: EventEntry[] = [];
@@ -99,7 +103,7 @@ function listMembershipEvents(sample: ClusterSample, before: ClusterSample): Eve
 
 function listRestartEvents(moment: Moment): EventEntry[] {
   return moment.sample.members.flatMap((member) => {
-    const restart = lastRestart(moment, member.id);
+    const restart = findLastRestart(moment, member.id);
     if (restart?.sampleNumber !== moment.sampleNumber) return [];
     const versions = restart.versions ? ` (${restart.versions.join(' -> ')})` : '';
     return [toMemberEvent(moment.sample, member, `restarted${versions}`)];
@@ -109,7 +113,7 @@ function listRestartEvents(moment: Moment): EventEntry[] {
 function listLeaderEvents(moment: Moment): EventEntry[] {
   const changes = moment.changes('leader');
   if (changes.at(-1)?.sampleNumber !== moment.sampleNumber) return [];
-  const handover = leaderChanges(changes).at(-1);
+  const handover = listLeaderChanges(changes).at(-1);
   if (handover?.to.sampleNumber !== moment.sampleNumber) return [];
   const gap = changes.find(
     (change) => change.sampleNumber > handover.from.sampleNumber && change.value.state === 'none',
@@ -133,12 +137,12 @@ function toAlertEvent(
   const subject = alert.subject === 'cluster' ? undefined : alert.subject;
   const base = { at: sample.at, subject, subjectName: subject && alert.subjectName, alertKey: alert.key };
   if (kind !== 'cleared') {
-    const cause = causeNote(alert.finding, causes) || undefined;
+    const cause = formatCauseNote(alert.finding, causes) || undefined;
     const { severity, text, shorter } = alert.finding;
-    return { ...base, kind: severityWords[severity], text, shorter, cause };
+    return { ...base, kind: severityLabels[severity], text, shorter, cause };
   }
   if (alert.severity === 'info') return undefined;
-  return { ...base, kind: 'OK', text: `${clearedText(alert, seconds)}${describeFlaps(alert)}` };
+  return { ...base, kind: 'OK', text: `${describeResolvedAlert(alert, seconds)}${describeFlaps(alert)}` };
 }
 
 /** Summarizes all firings of a flapping alert, because the preceding text covers only the last one. */
@@ -146,7 +150,7 @@ function describeFlaps({ flaps, raisedAt, clearedAt = raisedAt }: Alert): string
   return flaps === 0 ? '' : `; fired ${flaps + 1} times in ${formatDuration((clearedAt - raisedAt) / 1000)}`;
 }
 
-export const nodeEventsOf = (moment: Moment): EventEntry[] => [...listCordonEvents(moment), ...listStepEvents(moment)];
+const listNodeEvents = (moment: Moment): EventEntry[] => [...listCordonEvents(moment), ...listStepEvents(moment)];
 
 /** The maintenance steps in order. Each text follows the member's name. */
 const stepTexts: Readonly<Record<NodeStep, string>> = {
@@ -170,14 +174,14 @@ function listStepEvents(moment: Moment): EventEntry[] {
       at: moment.at,
       kind: 'INFO',
       subject: current.memberId,
-      subjectName: member && labelAmong(moment.sample.members, member),
+      subjectName: member && getUniqueLabel(moment.sample.members, member),
     } as const;
     return listNewSteps(current, before).map((step) => ({ ...base, text: stepTexts[step], step }));
   });
 }
 
 /** Omits steps that happened before etcdoc started. */
-const listNewSteps = (current: NodeSteps, before: NodeSteps | undefined): NodeStep[] =>
+const listNewSteps = (current: NodeMaintenance, before: NodeMaintenance | undefined): NodeStep[] =>
   (Object.keys(stepTexts) as NodeStep[]).filter((step) => {
     const at = current[`${step}At`];
     if (at === undefined || at === before?.[`${step}At`]) return false;
@@ -211,7 +215,7 @@ function listCordonEvents(moment: Moment): EventEntry[] {
   return Object.entries(nodesByChange).flatMap(([kind, nodes]): EventEntry[] => {
     const names = nodes.map(({ name }) => name).filter((name) => kind === 'deleted' || !memberNodes.includes(name));
     const nodeChange = kind as keyof typeof nodesByChange;
-    const text = `${plural(names, 'node')} ${firstFew(names, 5)} ${kind}`;
+    const text = `${plural(names, 'node')} ${joinFirstFew(names, 5)} ${kind}`;
     return names.length === 0 ? [] : [{ at: moment.at, kind: 'INFO', text, nodeChange }];
   });
 }

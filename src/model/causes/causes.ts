@@ -1,50 +1,43 @@
 import type { Cause } from '../view/cause.ts';
 import type { Alert, Finding } from '../view/finding.ts';
-import { addressUnknown } from './address-unknown.ts';
-import { busyHost } from './busy-host.ts';
-import type { CauseRow } from './cause-row.ts';
-import { certificate } from './certificate.ts';
-import { clockDrift } from './clock-drift.ts';
-import { clusterMismatch } from './cluster-mismatch.ts';
-import { dataDiffers } from './data-differs.ts';
-import { fragmentation, noCompaction, quotaExhausted, quotaSoon } from './database-size.ts';
-import { defragmentation } from './defragmentation.ts';
-import { endpointsUnlisted } from './endpoints-unlisted.ts';
-import { entriesNotStored } from './entries-not-stored.ts';
-import { expensiveCalls } from './expensive-calls.ts';
-import { leaderFlapping } from './leader-flapping.ts';
-import { learnerNotPromoted } from './learner-not-promoted.ts';
-import { learnerStalled } from './learner-stalled.ts';
-import { leaseLeak } from './lease-leak.ts';
-import { memberDown, memberHung } from './member-down.ts';
-import { memberStarting } from './member-starting.ts';
-import { neverStarted } from './never-started.ts';
-import { noAnswer } from './no-answer.ts';
-import { nodesCordoned, plannedReboot } from './node-maintenance.ts';
-import { notCatchingUp } from './not-catching-up.ts';
-import { overload } from './overload.ts';
-import { partition } from './partition.ts';
-import { earlierStall, recentStall } from './past-stall.ts';
-import { peerCertificate } from './peer-certificate.ts';
-import { proxySet } from './proxy-set.ts';
-import { quorumLost } from './quorum-lost.ts';
-import { quotaDiffers } from './quota-differs.ts';
-import { requestsRefused } from './requests-refused.ts';
-import { resourceLeak } from './resource-leak.ts';
-import { restart } from './restart.ts';
-import { restartRisk } from './restart-risk.ts';
-import { runawayWriter } from './runaway-writer.ts';
-import { sameName } from './same-name.ts';
-import { slowDisk } from './slow-disk.ts';
-import { slowNetwork } from './slow-network.ts';
-import { snapshotFailing } from './snapshot-failing.ts';
-import { timeoutsDiffer } from './timeouts-differ.ts';
-import { clientsGone, readBurst, writeBurst } from './unusual-load.ts';
-import { downgradeInProgress, upgradeInProgress } from './upgrade-downgrade.ts';
-import { wentBack } from './went-back.ts';
+import type { CauseDefinition } from './cause-definition.ts';
+import { clusterMismatch } from './config/cluster-mismatch.ts';
+import { endpointsUnlisted } from './config/endpoints-unlisted.ts';
+import { proxySet } from './config/proxy-set.ts';
+import { sameName } from './config/same-name.ts';
+import { timeoutsDiffer } from './config/timeouts-differ.ts';
+import { busyHost } from './host/busy-host.ts';
+import { clockDrift } from './host/clock-drift.ts';
+import { leaseLeak, resourceLeak } from './load/leaks.ts';
+import { expensiveCalls, overload } from './load/overload.ts';
+import { requestsRefused } from './load/requests-refused.ts';
+import { clientsGone, readBurst, runawayWriter, writeBurst } from './load/unusual-load.ts';
+import { learnerNotPromoted, learnerStalled } from './members/learners.ts';
+import { memberDown, memberHung } from './members/member-down.ts';
+import { memberStarting } from './members/member-starting.ts';
+import { neverStarted } from './members/never-started.ts';
+import { nodesCordoned, plannedReboot } from './members/node-maintenance.ts';
+import { restart, restartRisk } from './members/restart.ts';
+import { downgradeInProgress, upgradeInProgress } from './members/upgrade-downgrade.ts';
+import { addressUnknown } from './network/address-unknown.ts';
+import { noAnswer } from './network/no-answer.ts';
+import { partition } from './network/partition.ts';
+import { slowNetwork } from './network/slow-network.ts';
+import { entriesNotStored } from './raft/entries-not-stored.ts';
+import { leaderFlapping } from './raft/leader-flapping.ts';
+import { notCatchingUp, snapshotFailing } from './raft/not-catching-up.ts';
+import { quorumLost } from './raft/quorum-lost.ts';
+import { certificate } from './security/certificate.ts';
+import { peerCertificate } from './security/peer-certificate.ts';
+import { dataDiffers } from './storage/data-differs.ts';
+import { fragmentation, noCompaction, quotaDiffers, quotaExhausted, quotaSoon } from './storage/database-size.ts';
+import { defragmentation } from './storage/defragmentation.ts';
+import { earlierStall, recentStall } from './storage/past-stall.ts';
+import { dataRollback } from './storage/rollback.ts';
+import { slowDisk } from './storage/slow-disk.ts';
 
 /** At equal severity, the earlier cause claims findings first. List each cause before those it can trigger. */
-export const causes: readonly CauseRow[] = [
+export const causeDefinitions: readonly CauseDefinition[] = [
   certificate,
   peerCertificate,
   defragmentation,
@@ -56,7 +49,7 @@ export const causes: readonly CauseRow[] = [
   noAnswer,
   addressUnknown,
   quorumLost,
-  wentBack,
+  dataRollback,
   nodesCordoned,
   plannedReboot,
   timeoutsDiffer,
@@ -97,7 +90,7 @@ export const causes: readonly CauseRow[] = [
   earlierStall,
 ];
 
-export function causeOf(
+export function findCause(
   { check, subject }: Pick<Alert, 'check' | 'subject'>,
   active: readonly Cause[],
 ): Cause | undefined {
@@ -110,17 +103,17 @@ export function causeOf(
  * The note printed after a finding: "slow disk", or "cp-3: slow disk" if another member is the cause. Empty for info
  * findings, and if the finding already names the cause.
  */
-export function causeNote({ check, subject, severity }: Finding, active: readonly Cause[]): string {
-  const cause = causeOf({ check, subject }, active);
-  if (!cause || severity === 'info' || findCauseRow(cause)?.namedBy?.includes(check)) return '';
+export function formatCauseNote({ check, subject, severity }: Finding, active: readonly Cause[]): string {
+  const cause = findCause({ check, subject }, active);
+  if (!cause || severity === 'info' || findCauseDefinition(cause)?.namedBy?.includes(check)) return '';
   const prefix = cause.subject === subject || cause.subject === 'cluster' ? '' : `${cause.subjectName}: `;
-  return `${prefix}${causeTitle(cause)}`;
+  return `${prefix}${formatCauseTitle(cause)}`;
 }
 
-export function causeTitle(cause: Cause): string {
-  const title = findCauseRow(cause)?.title ?? cause.cause;
+export function formatCauseTitle(cause: Cause): string {
+  const title = findCauseDefinition(cause)?.title ?? cause.cause;
   return cause.confidence === 'low' ? `${title}?` : title;
 }
 
-export const findCauseRow = ({ cause }: Pick<Cause, 'cause'>): CauseRow | undefined =>
-  causes.find(({ id }) => id === cause);
+export const findCauseDefinition = ({ cause }: Pick<Cause, 'cause'>): CauseDefinition | undefined =>
+  causeDefinitions.find(({ id }) => id === cause);

@@ -1,27 +1,29 @@
-import type { CheckId } from '../basics/check-id.ts';
-import { formatValue } from '../basics/format.ts';
-import { isBeyondBound } from '../basics/severity.ts';
-import { timings } from '../basics/timings.ts';
-import { secondsSinceRestart } from '../history/member-history.ts';
-import { type MetricId, registry } from '../metrics/registry.ts';
+import { formatValue } from '../../util/format.ts';
+import type { CheckId } from '../core/check-id.ts';
+import { isBreached } from '../core/severity.ts';
+import { timings } from '../core/timings.ts';
+import { getSecondsSinceRestart } from '../history/member-history.ts';
+import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { total } from '../sample/series-index.ts';
+import { sumSeries } from '../sample/series-index.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
-import type { CauseContext } from './cause-row.ts';
+import type { CauseContext } from './cause-definition.ts';
 
 /** For example, "WAL fsync p99 38 ms". Returns undefined if the value is unknown. */
-export function readingText(member: MemberView, metric: MetricId): string | undefined {
+export function describeReading(member: MemberView, metric: MetricId): string | undefined {
   const value = member.readings[metric].value;
-  return value === undefined ? undefined : `${registry[metric].title} ${formatValue(value, registry[metric].unit)}`;
+  return value === undefined
+    ? undefined
+    : `${metricRegistry[metric].title} ${formatValue(value, metricRegistry[metric].unit)}`;
 }
 
-export function readingTexts(member: MemberView, metrics: readonly MetricId[]): string[] {
-  return metrics.flatMap((metric) => readingText(member, metric) ?? []);
+export function listReadingTexts(member: MemberView, metrics: readonly MetricId[]): string[] {
+  return metrics.flatMap((metric) => describeReading(member, metric) ?? []);
 }
 
-export function highestReading(
+export function findMaxReading(
   members: readonly MemberView[],
   metric: MetricId,
 ): { readonly member: MemberView; readonly value: number } | undefined {
@@ -34,43 +36,43 @@ export function highestReading(
 }
 
 /** Returns undefined unless every member is within the thresholds, because only then does it rule out a cause. */
-export const highestWithinBounds = (
+export const findMaxIfHealthy = (
   members: readonly MemberView[],
   metric: MetricId,
-): ReturnType<typeof highestReading> =>
-  members.every(({ readings }) => readings[metric].level === 'ok') ? highestReading(members, metric) : undefined;
+): ReturnType<typeof findMaxReading> =>
+  members.every(({ readings }) => readings[metric].level === 'ok') ? findMaxReading(members, metric) : undefined;
 
-export const isOutOfBounds = (member: MemberView, metric: MetricId): boolean =>
-  isBeyondBound(member.readings[metric].level);
+export const isOverThreshold = (member: MemberView, metric: MetricId): boolean =>
+  isBreached(member.readings[metric].level);
 
-export function findingsOf(context: CauseContext, checks: readonly CheckId[], subject?: string): Finding[] {
+export function getFindings(context: CauseContext, checks: readonly CheckId[], subject?: string): Finding[] {
   return context.findings.filter(
     (finding) => checks.includes(finding.check) && (subject === undefined || finding.subject === subject),
   );
 }
 
 /** Splits peers by whether their metrics show a connection to `id`. Since 3.5, a frozen peer counts as connected. */
-export function peerConnectionsOf({ view, moment }: CauseContext, id: string) {
+export function getPeerConnections({ view, moment }: CauseContext, id: string) {
   const connectedPeers: string[] = [];
   const disconnectedPeers: string[] = [];
   for (const { id: peerId, label, sample } of view.members) {
-    if (peerId === id || !sample.metrics || secondsSinceRestart(moment, peerId) < timings.startSeconds) continue;
-    const active = activeLinks(sample, id);
+    if (peerId === id || !sample.metrics || getSecondsSinceRestart(moment, peerId) < timings.startSeconds) continue;
+    const active = countActiveLinks(sample, id);
     if (active !== undefined) (active > 0 ? connectedPeers : disconnectedPeers).push(label);
   }
   return { connectedPeers, disconnectedPeers };
 }
 
 /** Picks the target for a cluster-wide command. */
-export const leaderOrVoter = ({ members }: Facts): MemberView | undefined =>
+export const pickLeaderOrVoter = ({ members }: Facts): MemberView | undefined =>
   members.find(({ role }) => role === 'leader') ??
   members.find(({ access, role }) => access !== 'down' && role !== 'learner');
 
-export const onlyOne = (members: readonly MemberView[]): MemberView | undefined =>
+export const getSoleMember = (members: readonly MemberView[]): MemberView | undefined =>
   members.length === 1 ? members[0] : undefined;
 
-export const activeLinks = ({ metrics }: MemberSample, peer: string): number | undefined =>
-  metrics && total(metrics.set, 'etcd_network_active_peers', { Remote: peer });
+export const countActiveLinks = ({ metrics }: MemberSample, peer: string): number | undefined =>
+  metrics && sumSeries(metrics.set, 'etcd_network_active_peers', { Remote: peer });
 
 export const listAffectedMembers = ({ view }: CauseContext, findings: readonly Finding[]): MemberView[] =>
   view.members.filter(({ id }) => findings.some(({ subject }) => subject === id));

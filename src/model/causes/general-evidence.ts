@@ -1,26 +1,24 @@
-import { formatInteger, formatRatio, howOften, namesOf } from '../basics/format.ts';
-import type { Optional } from '../basics/step.ts';
-import { isGiven, onHost } from '../basics/step.ts';
-import type { CheckTag } from '../basics/traits.ts';
-import { checkById } from '../checks/own-limits.ts';
-import { pageSpanOf } from '../history/page-span.ts';
-import { rankIncreases } from '../history/spell.ts';
+import { formatInteger, formatRatio, formatTimes, joinLabels } from '../../util/format.ts';
+import { findCheck } from '../checks/custom-thresholds.ts';
+import { isPresent, type Optional, onHost } from '../core/step.ts';
+import type { CheckTag } from '../core/traits.ts';
+import { getPageSpan } from '../history/page-span.ts';
+import { rankIncreases } from '../history/streak.ts';
 import { failedCalls } from '../metrics/registry/requests.ts';
-import { registry } from '../metrics/registry.ts';
-import { handledCalls } from '../sample/client-errors.ts';
+import { metricRegistry } from '../metrics/registry.ts';
+import { handledCallsFamily } from '../sample/client-errors.ts';
 import type { Finding } from '../view/finding.ts';
 import { findDifferences } from '../view/member-differences.ts';
 import type { MemberView } from '../view/view.ts';
-import type { CauseContext, PossibleCause } from './cause-row.ts';
-import { detail } from './cause-row.ts';
-import { isSaturated, lacksProcessors } from './host-shortage.ts';
+import { type CauseContext, detail, type PossibleCause } from './cause-definition.ts';
+import { describeBusyHost, isSaturated } from './host/shortage.ts';
 /** Adds the evidence that applies to any cause: a saturated host, and how its member differs from the others. */
 export function addGeneralEvidence(context: CauseContext, cause: PossibleCause): PossibleCause {
   if (cause.support.length === 0) return cause;
   const { members } = context.view;
   const member = members.find(({ id }) => id === cause.about?.id);
   const differences = member ? describeDifferences(member, members) : describeSettings(members);
-  const isSlow = cause.support.some(({ check }) => checkById(check)?.tags?.includes('latency'));
+  const isSlow = cause.support.some(({ check }) => findCheck(check)?.tags?.includes('latency'));
   const saturated = isSlow
     ? members.filter(
         (other) =>
@@ -28,14 +26,14 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
       )
     : [];
   const [host] = saturated;
-  const baseEvidence = cause.evidence.some(isGiven) ? cause.evidence : cause.support.map(({ text }) => text);
+  const baseEvidence = cause.evidence.some(isPresent) ? cause.evidence : cause.support.map(({ text }) => text);
   const evidence = [
     ...baseEvidence,
     ...differences.map((text) => (member && cause.confidence === 'high' ? detail(text) : text)),
   ];
   if (host === undefined) return differences.length === 0 ? cause : { ...cause, evidence };
   if (!cause.canBeCpu) return { ...cause, evidence: [...evidence, describeSaturation(host)] };
-  const brief = `The host CPU of ${namesOf(saturated)} is saturated`;
+  const brief = `The host CPU of ${joinLabels(saturated)} is saturated`;
   return {
     ...cause,
     confidence: 'low',
@@ -46,7 +44,7 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
     dont: undefined,
     evidence: [describeSaturation(host), ...evidence],
     steps: [
-      ...lacksProcessors(host, undefined).steps,
+      ...describeBusyHost(host, undefined).steps,
       'If the problem persists with idle CPU time, continue:',
       ...cause.steps,
     ],
@@ -57,20 +55,20 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
 export function describeUnexplained(context: CauseContext, finding: Finding): Finding {
   const { members } = context.view;
   const member = members.find(({ id }) => id === finding.subject);
-  const { tags = [], diagnostic } = checkById(finding.check) ?? {};
+  const { tags = [], diagnostic } = findCheck(finding.check) ?? {};
   if (!member || !diagnostic || !tags.some((tag) => symptomTags.includes(tag))) return finding;
   const evidence = [
     'the cause is unknown',
     finding.check === 'grpc-failed' && describeFailedCalls(context, member),
     isSaturated(member) && describeSaturation(member),
     ...describeDifferences(member, members),
-  ].filter(isGiven);
+  ].filter(isPresent);
   // A cluster of one has no peer network, so only its disk or CPU can delay it.
   const id = diagnostic === 'network' && members.length === 1 ? 'disk' : diagnostic;
   const isRemote = id === 'network' || id === 'health';
   const step = isRemote ? context.commands.etcdoc(`diagnose ${id}`) : onHost(member, `etcdoc diagnose ${id}`);
   const remedy = id === diagnostic ? finding.remedy : "Check this member's disk and CPU.";
-  return { ...finding, remedy, unexplained: { evidence, step: context.commands.placed(step) } };
+  return { ...finding, remedy, unexplained: { evidence, step: context.commands.addShellHint(step) } };
 }
 
 const symptomTags: readonly CheckTag[] = ['request', 'heartbeat', 'lag'];
@@ -79,7 +77,7 @@ const maxDifferences = 3;
 /** Leaves out metrics with thresholds, because their own findings report them. */
 const describeDifferences = (member: MemberView, members: readonly MemberView[]): readonly string[] =>
   findDifferences(member, members)
-    .filter(({ metric }) => metric === undefined || registry[metric].levels === undefined)
+    .filter(({ metric }) => metric === undefined || metricRegistry[metric].levels === undefined)
     .slice(0, maxDifferences)
     .map(({ text }) => text);
 
@@ -96,9 +94,12 @@ const describeSaturation = ({ label, readings }: MemberView): string =>
   `host CPU usage on ${label} is ${formatRatio(readings.hostCpuRatio.value ?? 1)}`;
 
 function describeFailedCalls({ moment }: CauseContext, { id }: MemberView): Optional<string> {
-  const span = pageSpanOf(moment, id, 60);
-  const [method] = rankIncreases(span, handledCalls, 'grpc_method', failedCalls);
-  const [code] = rankIncreases(span, handledCalls, 'grpc_code', { ...failedCalls, grpc_method: method?.name ?? '' });
+  const span = getPageSpan(moment, id, 60);
+  const [method] = rankIncreases(span, handledCallsFamily, 'grpc_method', failedCalls);
+  const [code] = rankIncreases(span, handledCallsFamily, 'grpc_code', {
+    ...failedCalls,
+    grpc_method: method?.name ?? '',
+  });
   return method && code && `${formatInteger(code.count)} ${method.name} calls failed with ${code.name}`;
 }
 
@@ -109,7 +110,7 @@ export function addLoggedWarning({ moment, view }: CauseContext, cause: Possible
   );
   if (warning === undefined || cause.severity === 'info') return cause;
   const { title, advice, count, text } = warning;
-  const logged = `the local etcd logged this ${howOften(count)} in a minute: ${text}`;
+  const logged = `the local etcd logged this ${formatTimes(count)} in a minute: ${text}`;
   if (title === undefined) return { ...cause, evidence: [...cause.evidence, logged] };
   const brief = `${cause.about?.label ?? 'The local etcd'} cannot join its peers`;
   return { ...cause, headline: `${brief}: ${title}.`, brief, evidence: [logged, ...cause.evidence], steps: [advice] };

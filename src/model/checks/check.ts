@@ -1,13 +1,13 @@
-import type { CheckId } from '../basics/check-id.ts';
-import { formatDuration } from '../basics/format.ts';
-import { type Reading, type Unknown, unknownReasons } from '../basics/reading.ts';
-import { isBeyondBound } from '../basics/severity.ts';
+import { formatDuration } from '../../util/format.ts';
 import type { Commands } from '../commands/commands.ts';
+import type { CheckId } from '../core/check-id.ts';
+import { type Reading, type UnknownValue, unknownReasons } from '../core/reading.ts';
+import { isBreached } from '../core/severity.ts';
 import type { Moment } from '../history/moment.ts';
-import { type AnyMetricId, isInRegistry, readingOf } from '../metrics/own-metrics.ts';
-import { type CheckTraits, type Levels, registry } from '../metrics/registry.ts';
-import type { CheckBounds, LevelsOf } from '../metrics/thresholds.ts';
-import { whyRefused } from '../sample/refusal.ts';
+import { type AnyMetricId, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
+import { type CheckTraits, type Levels, metricRegistry } from '../metrics/registry.ts';
+import type { CheckThresholds, LevelsLookup } from '../metrics/thresholds.ts';
+import { findDenialReason } from '../sample/connection-errors.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding, UnmeasuredCheck } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
@@ -23,11 +23,11 @@ export type Check = CheckTraits & {
   /** Set if the check reads a single metric. The list of passed checks shows its values. */
   readonly metric?: AnyMetricId | undefined;
   /** Formats a member's value for the list of passed checks, if `metric` is not set. */
-  readonly shows?: ((member: MemberView, at: number) => string | undefined) | undefined;
+  readonly formatPassed?: ((member: MemberView, at: number) => string | undefined) | undefined;
   /** Default thresholds for a value that is not a registry metric. The config file can override them. */
   readonly levels?: Levels | undefined;
   /** Returns undefined if the member passes. */
-  readonly ofMember?:
+  readonly evaluateMember?:
     | ((member: MemberView, context: CheckContext, facts: Facts) => CheckFinding | undefined)
     | undefined;
   /** Returns `[]` if the check passes. A finding without a subject applies to the cluster. */
@@ -36,7 +36,9 @@ export type Check = CheckTraits & {
    * Lists the subjects that cannot be measured now, and so have not passed. Defaults to the members without a value for
    * `metric` or, if `metric` is not set, to the cluster while no member's API responds.
    */
-  readonly unmeasured?: ((facts: Facts, context: CheckContext) => Unmeasured | readonly Unmeasured[]) | undefined;
+  readonly unmeasured?:
+    | ((facts: Facts, context: CheckContext) => UnmeasuredSubject | readonly UnmeasuredSubject[])
+    | undefined;
   /** Returns the reason if the check can never apply to these members. It then counts as disabled, not passed. */
   readonly notApplicable?: ((members: readonly MemberView[]) => string | undefined) | undefined;
   /** Whether the member or cluster cannot be measured now, in which case its alert keeps its state. */
@@ -52,43 +54,43 @@ export type Check = CheckTraits & {
 /** A finding before `evaluateChecks` adds the check id and the default subject. */
 export type CheckFinding = Omit<Finding, 'check' | keyof Subject> & Partial<Subject>;
 type Subject = Pick<Finding, 'subjectType' | 'subject' | 'subjectName'>;
-export type Unmeasured = Omit<UnmeasuredCheck, 'check'>;
+export type UnmeasuredSubject = Omit<UnmeasuredCheck, 'check'>;
 
 export type CheckContext = {
   readonly moment: Moment;
-  readonly levelsOf: LevelsOf;
+  readonly getLevels: LevelsLookup;
   /** The previous sample's alerts. */
   readonly alerts?: readonly Alert[] | undefined;
   readonly etcdctl: Commands['etcdctl'];
   /** The member that this daemon is responsible for. Without its metrics, nobody monitors its disk. */
   readonly localId?: string | undefined;
   /** This check's thresholds, including overrides from the config file. */
-  readonly bounds: Levels & CheckBounds;
+  readonly bounds: Levels & CheckThresholds;
 };
 
 /** The part of the context that all checks share. */
-export type ChecksContext = Omit<CheckContext, 'bounds'>;
+export type SharedCheckContext = Omit<CheckContext, 'bounds'>;
 
-export const ofMember = ({ id, label }: Pick<MemberView, 'id' | 'label'>) =>
+export const toMemberSubject = ({ id, label }: Pick<MemberView, 'id' | 'label'>) =>
   ({ subjectType: 'member', subject: id, subjectName: label }) as const;
 
-export const ofCluster = { subjectType: 'cluster', subject: 'cluster', subjectName: 'cluster' } as const;
+export const clusterSubject = { subjectType: 'cluster', subject: 'cluster', subjectName: 'cluster' } as const;
 
 /** Returns undefined unless the reading exceeds a threshold. */
-export function breachOf({ value, level }: Reading, levels: Levels | undefined) {
-  if (value === undefined || !isBeyondBound(level)) return undefined;
+export function toBreach({ value, level }: Reading, levels: Levels | undefined) {
+  if (value === undefined || !isBreached(level)) return undefined;
   return { severity: level, value, threshold: levels?.[level] };
 }
 
 /** A reason, or how many seconds of history are missing. */
-type UnmeasuredReason = string | number | Pick<Unmeasured, 'text' | 'reason' | 'secondsLeft'>;
+type UnmeasuredReason = string | number | Pick<UnmeasuredSubject, 'text' | 'reason' | 'secondsLeft'>;
 
 /** `getReason` returns undefined for a member that the check can measure. */
-export function unmeasuredMembers(
+export function listUnmeasured(
   facts: Facts,
   getReason: (member: MemberView) => UnmeasuredReason | undefined,
-): readonly Unmeasured[] {
-  const unmeasured: Unmeasured[] = [];
+): readonly UnmeasuredSubject[] {
+  const unmeasured: UnmeasuredSubject[] = [];
   for (const member of facts.members) {
     if (member.role === 'unstarted') continue;
     const reason = member.access === 'down' ? memberDown : getReason(member);
@@ -98,28 +100,30 @@ export function unmeasuredMembers(
   return unmeasured;
 }
 
-export function unmeasuredReadings(facts: Facts, metric: AnyMetricId): readonly Unmeasured[] {
-  return unmeasuredMembers(facts, (member) => {
-    const { level, unknown } = readingOf(member, metric);
+export function listMissingReadings(facts: Facts, metric: AnyMetricId): readonly UnmeasuredSubject[] {
+  return listUnmeasured(facts, (member) => {
+    const { level, unknown } = getReading(member, metric);
     if (level !== 'unknown' || unknown === undefined) return undefined;
-    return (unknown.reason === 'not-allowed' && whyRefused(facts)) || whyUnknown(metric, unknown);
+    return (unknown.reason === 'not-allowed' && findDenialReason(facts)) || explainUnknownMetric(metric, unknown);
   });
 }
 
-export const withoutMetrics = (facts: Facts): readonly Unmeasured[] =>
-  unmeasuredMembers(facts, ({ sample }) => (sample.metrics ? undefined : noMetrics));
+export const listMissingMetrics = (facts: Facts): readonly UnmeasuredSubject[] =>
+  listUnmeasured(facts, ({ sample }) => (sample.metrics ? undefined : noMetricsReason));
 
-export const unmeasuredCluster = (reason: UnmeasuredReason): Unmeasured => ({
+export const markUnmeasured = (reason: UnmeasuredReason): UnmeasuredSubject => ({
   subject: 'cluster',
   subjectName: 'cluster',
   ...normalizeReason(reason),
 });
 
-export const unmeasuredWithoutApi = (facts: Facts): Unmeasured | [] =>
-  facts.members.some(({ sample }) => sample.status !== undefined) ? [] : unmeasuredCluster(whyRefused(facts) ?? noApi);
+export const markUnmeasuredIfNoApi = (facts: Facts): UnmeasuredSubject | [] =>
+  facts.members.some(({ sample }) => sample.status !== undefined)
+    ? []
+    : markUnmeasured(findDenialReason(facts) ?? noApi);
 
 /** "needs 4m12s more of history". */
-export function needsHistory(seconds: number): Exclude<UnmeasuredReason, string | number> {
+export function describeMissingHistory(seconds: number): Exclude<UnmeasuredReason, string | number> {
   const secondsLeft = Math.max(1, Math.ceil(seconds));
   return { text: unknownReasons.collecting.text(formatDuration(secondsLeft)), reason: 'collecting', secondsLeft };
 }
@@ -127,28 +131,31 @@ export function needsHistory(seconds: number): Exclude<UnmeasuredReason, string 
 const noApi = { reason: 'no-api', text: 'the API of all members is unreachable' } as const;
 const memberDown = { reason: 'down', text: unknownReasons.down.text } as const;
 
-export const noMetrics = unknownReasons['no-metrics'].text;
+export const noMetricsReason = unknownReasons['no-metrics'].text;
 
 const normalizeReason = (reason: UnmeasuredReason): Exclude<UnmeasuredReason, string | number> => {
-  if (typeof reason === 'number') return needsHistory(reason);
+  if (typeof reason === 'number') return describeMissingHistory(reason);
   return typeof reason === 'string' ? { text: reason } : reason;
 };
 
-export function whyUnknown(metric: AnyMetricId, unknown: Unknown): Exclude<UnmeasuredReason, string | number> {
-  if (unknown.reason === 'collecting') return needsHistory(unknown.secondsLeft);
+export function explainUnknownMetric(
+  metric: AnyMetricId,
+  unknown: UnknownValue,
+): Exclude<UnmeasuredReason, string | number> {
+  if (unknown.reason === 'collecting') return describeMissingHistory(unknown.secondsLeft);
   const { reason } = unknown;
   const { text } = unknownReasons[reason];
   if (reason !== 'not-exposed' || !isInRegistry(metric)) return { reason, text };
-  const { needs, sinceVersion } = registry[metric];
+  const { needs, sinceVersion } = metricRegistry[metric];
   if (needs) return { text: `exposed only with ${needs}` };
   return { reason, text: sinceVersion ? `${text} (since ${sinceVersion})` : text };
 }
 
-export const usualUnmeasured = ({ metric }: Check): NonNullable<Check['unmeasured']> =>
-  metric === undefined ? unmeasuredWithoutApi : (facts) => unmeasuredReadings(facts, metric);
+export const getDefaultUnmeasured = ({ metric }: Check): NonNullable<Check['unmeasured']> =>
+  metric === undefined ? markUnmeasuredIfNoApi : (facts) => listMissingReadings(facts, metric);
 
 /** Remedies that a built-in check shares with the equivalent rules of the rule sets. */
-export const remedies = {
+export const sharedRemedies = {
   'member-down': "Check the member's process, log and network. Do not stop another voter.",
   'file-system-hung':
     "Check the disk, server or FUSE daemon behind the mount, and the kernel log (dmesg). Keep etcd's data on a local disk.",

@@ -1,45 +1,50 @@
-import type { CheckId } from '../basics/check-id.ts';
-import type { CheckTag } from '../basics/traits.ts';
-import { metricIds, registry } from '../metrics/registry.ts';
-import { accessDeniedCheck } from './access-denied.ts';
-import { addressUnknownCheck } from './address-unknown.ts';
-import { alarmCorruptCheck, alarmNospaceCheck, alarmUnknownCheck } from './alarms.ts';
+import type { CheckId } from '../core/check-id.ts';
+import type { CheckTag } from '../core/traits.ts';
+import { metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { Check } from './check.ts';
-import { clockSkewCheck } from './clock-skew.ts';
-import { compactionCheck, fragmentationCheck, growthCheck } from './database-size.ts';
-import { diskSpaceCheck } from './disk-space.ts';
-import { clusterMismatchCheck, endpointDownCheck, staleCheck } from './endpoints.ts';
-import { failuresRisingCheck } from './failures-rising.ts';
-import { fileSystemHungCheck } from './file-system-hung.ts';
-import { defragInFlightCheck, snapshotInFlightCheck } from './in-flight.ts';
-import { largeQuotaCheck, manyWatchersCheck } from './known-limits.ts';
-import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './lag.ts';
-import { leaderLostCheck } from './leader-lost.ts';
-import { leaseLeakCheck } from './lease-leak.ts';
-import { linearizableReadCheck } from './linearizable-read.ts';
-import { memberDiffersCheck } from './member-differs.ts';
-import { memberUnstartedCheck } from './member-unstarted.ts';
-import { memberDownCheck, memberRestartedCheck, metricsUnavailableCheck } from './members.ts';
+import { largeQuotaCheck, manyWatchersCheck } from './config/known-limits.ts';
+import { electionTimeoutCheck, forceNewClusterCheck, memberDiffersCheck } from './config/member-settings.ts';
+import { restartRiskCheck } from './config/restart-risks.ts';
+import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './config/versions.ts';
+import { clockSkewCheck } from './host/clock-skew.ts';
+import { nodeRolesCheck, nodesCordonedCheck, plannedRebootCheck } from './host/nodes.ts';
+import { failuresRisingCheck } from './load/failures-rising.ts';
+import { leaseLeakCheck } from './load/lease-leak.ts';
+import { requestsRefusedCheck } from './load/requests-refused.ts';
+import { steadyGrowthCheck } from './load/steady-growth.ts';
+import { unusualCpuCheck } from './load/unusual-cpu.ts';
+import { unusualWritesCheck, writeLoadCheck } from './load/unusual-writes.ts';
+import { memberDownCheck, memberRestartedCheck, metricsUnavailableCheck } from './members/availability.ts';
+import {
+  evenMembersCheck,
+  learnerCheck,
+  learnerStuckCheck,
+  memberUnstartedCheck,
+  sameNameCheck,
+  tooManyMembersCheck,
+} from './members/membership.ts';
+import { pastTroubleCheck } from './members/past-trouble.ts';
 import { levelChecks } from './metric-levels.ts';
-import { nodeRolesCheck } from './node-roles.ts';
-import { nodesCordonedCheck } from './nodes-cordoned.ts';
-import { pastTroubleCheck } from './past-trouble.ts';
-import { peerCertificateCheck } from './peer-certificate.ts';
-import { peerDisconnectedCheck, splitViewCheck } from './peer-disconnected.ts';
-import { plannedRebootCheck } from './planned-reboot.ts';
-import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './quorum.ts';
-import { requestsRefusedCheck } from './requests-refused.ts';
-import { restartRiskCheck } from './restart-risk-check.ts';
-import { sameNameCheck } from './same-name.ts';
-import { electionTimeoutCheck, forceNewClusterCheck } from './start-flags.ts';
-import { steadyGrowthCheck } from './steady-growth.ts';
-import { certExpiryCheck, clientUrlCheck } from './tls.ts';
-import { unlistedEndpointCheck } from './unlisted-endpoints.ts';
-import { unusualCpuCheck } from './unusual-cpu.ts';
-import { unusualWritesCheck, writeLoadCheck } from './unusual-writes.ts';
-import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './versions.ts';
-import { evenMembersCheck, learnerCheck, learnerStuckCheck, tooManyMembersCheck } from './voters.ts';
-import { wentBackCheck } from './went-back.ts';
+import { addressUnknownCheck } from './network/address-unknown.ts';
+import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './network/endpoints.ts';
+import { peerDisconnectedCheck, splitViewCheck } from './network/peer-disconnected.ts';
+import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './raft/lag.ts';
+import { linearizableReadCheck } from './raft/linearizable-read.ts';
+import {
+  leaderChangesCheck,
+  leaderLostCheck,
+  noLeaderCheck,
+  quorumLostCheck,
+  quorumMarginCheck,
+} from './raft/quorum.ts';
+import { accessDeniedCheck } from './security/access-denied.ts';
+import { peerCertificateCheck } from './security/peer-certificate.ts';
+import { certExpiryCheck, clientUrlCheck } from './security/tls.ts';
+import { alarmCorruptCheck, alarmNospaceCheck, alarmUnknownCheck } from './storage/alarms.ts';
+import { compactionCheck, fragmentationCheck, growthCheck } from './storage/database-size.ts';
+import { diskSpaceCheck, fileSystemHungCheck } from './storage/file-system.ts';
+import { defragInFlightCheck, snapshotInFlightCheck } from './storage/in-flight.ts';
+import { rollbackCheck } from './storage/rollback.ts';
 
 /** Findings of equal severity are listed in this order. */
 export const checks: readonly Check[] = [
@@ -49,7 +54,7 @@ export const checks: readonly Check[] = [
   quorumLostCheck,
   quorumMarginCheck,
   noLeaderCheck,
-  wentBackCheck,
+  rollbackCheck,
   nothingCommittedCheck,
   noNewEntryCheck,
   leaderChangesCheck,
@@ -108,15 +113,15 @@ export const checks: readonly Check[] = [
   pastTroubleCheck,
 ];
 
-const metricCheckIds = metricIds.flatMap((id) => registry[id].check?.id ?? registry[id].judgedBy ?? []);
+const metricCheckIds = metricIds.flatMap((id) => metricRegistry[id].check?.id ?? metricRegistry[id].checkedBy ?? []);
 
 /** The checks with configurable thresholds. The others can only be disabled. */
-export const boundedChecks: readonly CheckId[] = checks
+export const thresholdChecks: readonly CheckId[] = checks
   .filter(({ id, levels }) => levels !== undefined || metricCheckIds.includes(id))
   .map(({ id }) => id);
 
 /** The checks that fire when a value falls below the threshold. */
-export const checksOfSmallNumbers: readonly CheckId[] = checks
+export const lowerThresholdChecks: readonly CheckId[] = checks
   .filter(({ levels }) => levels?.below)
   .map(({ id }) => id);
 

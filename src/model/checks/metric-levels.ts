@@ -1,41 +1,41 @@
-import { formatRatio, formatValue, type Unit } from '../basics/format.ts';
-import type { Unknown } from '../basics/reading.ts';
-import { type AnyMetricId, isInRegistry, metricOf, readingOf } from '../metrics/own-metrics.ts';
-import { lastReading } from '../metrics/read-metric.ts';
-import { type LevelCheck, metricIds, registry } from '../metrics/registry.ts';
-import { exceededBound, hasBounds } from '../metrics/thresholds.ts';
-import { breachOf, type Check, unmeasuredReadings } from './check.ts';
+import { formatRatio, formatValue, type Unit } from '../../util/format.ts';
+import type { UnknownValue } from '../core/reading.ts';
+import { type AnyMetricId, getMetric, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
+import { findLastReading } from '../metrics/read-metric.ts';
+import { type LevelCheck, metricIds, metricRegistry } from '../metrics/registry.ts';
+import { findBreachedLevel, hasThresholds } from '../metrics/thresholds.ts';
+import { type Check, listMissingReadings, toBreach } from './check.ts';
 
 /** etcd opens a file twice a minute and exits if that fails, so exhaustion cannot last longer than this. */
 const maxExhaustionSeconds = 90;
 
 /** One check for each registry metric that defines one. It compares each member's value with the thresholds. */
 export const levelChecks: readonly Check[] = metricIds.flatMap((metric) => {
-  const { check } = registry[metric];
+  const { check } = metricRegistry[metric];
   if (check === undefined) return [];
-  return metric === 'openFdsRatio' ? withFilesUsedUp(levelCheck(metric, check)) : levelCheck(metric, check);
+  return metric === 'openFdsRatio' ? addFdExhaustion(createLevelCheck(metric, check)) : createLevelCheck(metric, check);
 });
 
-export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
-  const title = isInRegistry(metric) ? registry[metric].title : metric;
+export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
+  const title = isInRegistry(metric) ? metricRegistry[metric].title : metric;
   return {
     ...rule,
     title,
     reads: metric,
     metric,
     clearSeconds: rule.clearSeconds ?? 10,
-    ofMember: (member, { levelsOf }, facts) => {
-      const breach = breachOf(readingOf(member, metric), levelsOf(metric));
+    evaluateMember: (member, { getLevels }, facts) => {
+      const breach = toBreach(getReading(member, metric), getLevels(metric));
       if (breach === undefined) return undefined;
-      const entry = metricOf(facts, metric);
+      const entry = getMetric(facts, metric);
       const { value, threshold } = breach;
       const { title: fullTitle, brief = fullTitle, unit } = entry;
-      const comparison = formatComparison(value, threshold, unit, levelsOf(metric)?.below === true);
+      const comparison = formatComparison(value, threshold, unit, getLevels(metric)?.below === true);
       const shorter = [`${brief} ${comparison}`, `${brief} ${formatValue(value, unit)}`];
       return { ...breach, unit, text: `${fullTitle} ${comparison}`, shorter, remedy: rule.remedy, source: rule.source };
     },
-    unmeasured: (facts, { levelsOf }) => (hasBounds(levelsOf(metric)) ? unmeasuredReadings(facts, metric) : []),
-    unknown: (_, member) => inconclusiveReasons.has(member && readingOf(member, metric).unknown?.reason),
+    unmeasured: (facts, { getLevels }) => (hasThresholds(getLevels(metric)) ? listMissingReadings(facts, metric) : []),
+    unknown: (_, member) => inconclusiveReasons.has(member && getReading(member, metric).unknown?.reason),
     cleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {
       const worst = value < threshold ? formatExtreme('min', min, unit) : formatExtreme('max', max, unit);
       return `${title} is back to normal ${after}${worst}`;
@@ -52,21 +52,26 @@ function formatComparison(value: number, threshold: number | undefined, unit: Un
 }
 
 /** These reasons do not show that the value has recovered, so its alert stays active. */
-const inconclusiveReasons = new Set<Unknown['reason'] | undefined>(['down', 'not-allowed', 'no-metrics', 'collecting']);
+const inconclusiveReasons = new Set<UnknownValue['reason'] | undefined>([
+  'down',
+  'not-allowed',
+  'no-metrics',
+  'collecting',
+]);
 
 const formatExtreme = (label: string, value: number | undefined, unit: Unit): string =>
   value === undefined ? '' : ` (${label} ${formatValue(value, unit)})`;
 
 /** etcd needs a file descriptor to count them, so a metric that was high and then disappears means none are left. */
-export function withFilesUsedUp(check: Check): Check {
+function addFdExhaustion(check: Check): Check {
   return {
     ...check,
-    ofMember: (member, context, facts) => {
+    evaluateMember: (member, context, facts) => {
       if (member.readings.openFdsRatio.unknown?.reason !== 'not-exposed')
-        return check.ofMember?.(member, context, facts);
-      const value = lastReading(context.moment, member.id, 'openFdsRatio', maxExhaustionSeconds);
-      if (value === undefined || !exceededBound(value, context.levelsOf('openFdsRatio') ?? {})) return undefined;
-      const { remedy = '', source = '' } = registry.openFdsRatio.check ?? {};
+        return check.evaluateMember?.(member, context, facts);
+      const value = findLastReading(context.moment, member.id, 'openFdsRatio', maxExhaustionSeconds);
+      if (value === undefined || !findBreachedLevel(value, context.getLevels('openFdsRatio') ?? {})) return undefined;
+      const { remedy = '', source = '' } = metricRegistry.openFdsRatio.check ?? {};
       const text = `out of file descriptors (${formatRatio(value)} were in use at the last reading)`;
       return { severity: 'critical', value, unit: 'ratio', text, remedy, source };
     },

@@ -1,15 +1,10 @@
-import type { Step } from '../basics/step.ts';
-
-/** Quotes a POSIX shell argument if necessary. */
-export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}
+import type { Step } from '../core/step.ts';
 
 /**
  * Splits a step into tokens that must not wrap, such as quoted arguments. If a line breaks after a token, append its
  * `ending` so that the command can still be pasted.
  */
-export function stepPieces(step: Step): { readonly text: string; readonly ending: string }[] {
+export function tokenizeStep(step: Step): { readonly text: string; readonly ending: string }[] {
   const tokenizeProse = (text: string) => (text.match(/[^ \n]+/g) ?? []).map((word) => ({ text: word, ending: '' }));
   if (typeof step === 'string') return tokenizeProse(step);
   const { where, command, remark } = step;

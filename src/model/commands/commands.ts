@@ -1,69 +1,70 @@
-import { isLoopback } from '../basics/loopback.ts';
-import { type CommandStep, type OwnAction, onHost, remarked, type Step } from '../basics/step.ts';
-import { leaderLast } from '../view/member-order.ts';
+import { isLoopback } from '../../util/address.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { addRemark, type CommandStep, onHost, type Step, type SuggestedAction } from '../core/step.ts';
+import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
-import { shellWord } from './command-line.ts';
-import { hostStep, logStep } from './distribution.ts';
-import { anyHost, type DistributionId, distributionOf } from './distributions.ts';
+import { buildHostStep, buildLogStep } from './distribution.ts';
+import { type DistributionId, genericProfile, getDistributionProfile } from './distributions.ts';
 import {
-  type Addressed,
-  type CommandPlace,
-  createAddressing,
-  endpointOf,
+  type Addressable,
+  type CommandTarget,
+  createEndpointResolver,
   endpointPlaceholder,
-  hostIn,
+  getApiEndpoint,
+  parseUrlHost,
 } from './endpoint.ts';
 import {
-  askPassword,
-  asVariables,
+  buildExportsCommand,
+  buildPasswordPrompt,
+  buildWatchArgs,
   type ConnectionSettings,
-  connectionFlags,
   type EtcdctlCommand,
-  endpointSetting,
-  flagsWithPassword,
-  longTimeout,
+  type EtcdctlFlag,
+  formatEtcdctlEnv,
+  listProxiedMemberHosts,
+  longTimeoutFlag,
   type Revisions,
-  type Setting,
-  watchWords,
+  toEndpointFlags,
+  toEtcdctlFlags,
+  toFlagsWithPassword,
 } from './etcdctl.ts';
-import { exportsCommand, hostsBehindProxy } from './exports-command.ts';
-import { proxiedHosts } from './proxy.ts';
+import { listProxiedHosts } from './proxy.ts';
 
 /** Builds the suggested commands for one distribution. */
 export type Commands = {
   /** Shows the raw server log if `remark` says what to look for, and etcdoc's analysis of it otherwise. */
-  readonly logs: (target: CommandPlace, remark?: string) => CommandStep;
+  readonly logs: (target: CommandTarget, remark?: string) => CommandStep;
   /** Shows whether etcd is running on a member's host. */
-  readonly state: (target: CommandPlace, remark?: string) => CommandStep;
+  readonly state: (target: CommandTarget, remark?: string) => CommandStep;
   /** Runs etcdoc against the same cluster, through the member `via` if that matters. */
-  readonly etcdoc: (args: string, remark?: string, via?: CommandPlace) => CommandStep;
+  readonly etcdoc: (args: string, remark?: string, via?: CommandTarget) => CommandStep;
   /** Runs etcdctl against one member. */
-  readonly etcdctl: (member: CommandPlace, command: EtcdctlCommand, ...args: readonly string[]) => CommandStep;
+  readonly etcdctl: (member: CommandTarget, command: EtcdctlCommand, ...args: readonly string[]) => CommandStep;
   readonly rescue: (remark: string) => CommandStep;
   readonly disarm: (remark: string) => CommandStep;
   readonly defrag: (remark: string) => CommandStep;
   readonly compact: (remark: string) => CommandStep;
   readonly moveLeader: (to: MemberView, remark?: string) => CommandStep;
-  readonly snapshot: (member: CommandPlace) => CommandStep;
+  readonly snapshot: (member: CommandTarget) => CommandStep;
   /** Shows the resources with the most keys. */
   readonly keyspace: () => CommandStep;
-  readonly writers: (member: CommandPlace) => CommandStep;
+  readonly writers: (member: CommandTarget) => CommandStep;
   /** Runs kubectl or the distribution's equivalent. */
   readonly kubectl: (args: string, remark?: string) => CommandStep;
   readonly uncordon: (node: string) => CommandStep;
   /** Commands that print the certificates that etcdoc uses, if any. */
-  readonly ownCertificates: readonly CommandStep[];
+  readonly showClientCertificates: readonly CommandStep[];
   /** Adds instructions for getting a shell, on distributions whose hosts have none. */
-  readonly placed: (step: Step) => Step;
+  readonly addShellHint: (step: Step) => Step;
   /** Renews the certificates. */
   readonly certificates: Step;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
-  readonly stopEtcd: (member: CommandPlace) => Step;
+  readonly stopEtcd: (member: CommandTarget) => Step;
   /** Makes a host without data join through `peer`, where the distribution adds the member itself. */
-  readonly joinAnew: (host: string, peer: CommandPlace | undefined) => readonly Step[];
+  readonly rejoin: (host: string, peer: CommandTarget | undefined) => readonly Step[];
   /** The distribution's procedure for rebuilding the cluster from one member. Undefined if etcd's tools are used. */
-  readonly newCluster: (survivor: CommandPlace) => RecoverySteps | undefined;
+  readonly newCluster: (survivor: CommandTarget) => RecoverySteps | undefined;
   /** Whether etcdoc discovers the local member, and so needs no endpoint. */
   readonly findsMember: boolean;
   /** The hosts that etcdctl in this shell would reach through a proxy, and the variable that sets the proxy. */
@@ -74,37 +75,37 @@ export type Commands = {
 
 type RecoverySteps = { readonly save: readonly CommandStep[] | undefined; readonly steps: readonly Step[] };
 
-export type Known = { readonly members: readonly MemberView[] } & Revisions;
+export type CommandContext = { readonly members: readonly MemberView[] } & Revisions;
 
-export function commandsFor(
+export function createCommands(
   distribution: DistributionId | undefined,
   connection: ConnectionSettings = {},
-  { members, ...revisions }: Known = { members: [] },
+  { members, ...revisions }: CommandContext = { members: [] },
 ): Commands {
-  const profile = distributionOf(distribution);
-  const toAddressable = createAddressing(members);
-  const voters = leaderLast(members);
+  const profile = getDistributionProfile(distribution);
+  const toAddressable = createEndpointResolver(members);
+  const voters = listVotersLeaderLast(members);
   const leader = voters.at(-1) ?? placeholderTarget;
-  const hosts = hostsBehindProxy(connection, members);
+  const hosts = listProxiedMemberHosts(connection, members);
 
   /** Builds one etcdctl command that contacts the targets in order. */
   function etcdctl(
-    targets: readonly CommandPlace[],
+    targets: readonly CommandTarget[],
     args: string,
-    settings: readonly Setting[] = [],
+    settings: readonly EtcdctlFlag[] = [],
     executable = 'etcdctl',
   ): CommandStep {
     const addressable = targets.map(toAddressable);
     const [first = placeholderTarget] = addressable;
-    const endpoints = [...new Set(addressable.flatMap((target) => endpointOf(target) ?? []))];
-    const flags = [...endpointSetting(shellWord(endpoints.join())), ...settings];
+    const endpoints = [...new Set(addressable.flatMap((target) => getApiEndpoint(target) ?? []))];
+    const flags = [...toEndpointFlags(quoteShellArg(endpoints.join())), ...settings];
     if (profile.etcdctl) return { command: `${profile.etcdctl(flags, first, connection)} ${args}` };
-    const proxied = proxiedHosts(connection.proxy, endpoints).join();
-    const noProxy = proxied === '' ? '' : `NO_PROXY=${shellWord(proxied)} `;
-    const variables = noProxy + asVariables([...flags, ...flagsWithPassword(connection, endpoints)]);
+    const proxied = listProxiedHosts(connection.proxy, endpoints).join();
+    const noProxy = proxied === '' ? '' : `NO_PROXY=${quoteShellArg(proxied)} `;
+    const variables = noProxy + formatEtcdctlEnv([...flags, ...toFlagsWithPassword(connection, endpoints)]);
     return {
       ...locateStep(first),
-      command: `${askPassword(connection)}${`${variables} ${executable}`.trimStart()} ${args}`,
+      command: `${buildPasswordPrompt(connection)}${`${variables} ${executable}`.trimStart()} ${args}`,
       short: `${executable} ${args}`,
       needsExports: true,
       ...(profile.lacksEtcdctl && { where: `with your own etcdctl (${profile.name} does not include one)` }),
@@ -114,53 +115,63 @@ export function commandsFor(
     };
   }
 
-  function buildMemberCommand(member: CommandPlace, command: EtcdctlCommand, ...args: readonly string[]): CommandStep {
-    const native = profile.own?.(member, command, args);
-    return native === undefined ? etcdctl([member], [command, ...args.map(shellWord)].join(' ')) : { command: native };
+  function buildMemberCommand(member: CommandTarget, command: EtcdctlCommand, ...args: readonly string[]): CommandStep {
+    const native = profile.nativeCommand?.(member, command, args);
+    return native === undefined
+      ? etcdctl([member], [command, ...args.map(quoteShellArg)].join(' '))
+      : { command: native };
   }
 
   /** Defragments the leader last. If any endpoint is unknown, each voter gets a separate command. */
   function defragByHand(): readonly CommandStep[] {
-    if (profile.own !== undefined) return voters.map((member) => buildMemberCommand(member, 'defrag'));
-    const hasAllEndpoints = voters.every((member) => endpointOf(toAddressable(member)) !== undefined);
+    if (profile.nativeCommand !== undefined) return voters.map((member) => buildMemberCommand(member, 'defrag'));
+    const hasAllEndpoints = voters.every((member) => getApiEndpoint(toAddressable(member)) !== undefined);
     const groups = hasAllEndpoints ? [voters] : voters.map((member) => [member]);
-    return groups.map((group) => etcdctl(group, 'defrag', [longTimeout]));
+    return groups.map((group) => etcdctl(group, 'defrag', [longTimeoutFlag]));
   }
 
   /** etcd rejects a second compaction to the same revision. */
   function compactByHand(): readonly CommandStep[] {
     const { revision, compactRevision = 0 } = revisions;
-    if (profile.own !== undefined || revision === undefined || revision <= compactRevision) return [];
-    return [etcdctl([leader], `compaction --physical ${revision}`, [longTimeout])];
+    if (profile.nativeCommand !== undefined || revision === undefined || revision <= compactRevision) return [];
+    return [etcdctl([leader], `compaction --physical ${revision}`, [longTimeoutFlag])];
   }
 
   /** On a known distribution, etcdoc discovers the endpoints and files again, so only the user must be passed. */
-  function etcdoc(args: string, remark?: string, via: CommandPlace = leader): CommandStep {
+  function etcdoc(args: string, remark?: string, via: CommandTarget = leader): CommandStep {
     const short = `etcdoc ${args}`;
     if (distribution !== undefined)
-      return { command: `${asVariables(connectionFlags({ user: connection.user }, []))} ${short}`.trimStart(), remark };
+      return {
+        command: `${formatEtcdctlEnv(toEtcdctlFlags({ user: connection.user }, []))} ${short}`.trimStart(),
+        remark,
+      };
     const target = toAddressable(via);
-    const endpoint = endpointOf(target);
+    const endpoint = getApiEndpoint(target);
     if (endpoint === undefined) return { command: short, remark };
-    const settings = [['endpoints', shellWord(endpoint)] as const, ...connectionFlags(connection, [endpoint])];
+    const settings = [['endpoints', quoteShellArg(endpoint)] as const, ...toEtcdctlFlags(connection, [endpoint])];
     const { envFlags = '' } = connection;
     const fitsInline = envFlags.length <= maxInlineFlagsLength;
     return {
       remark,
       ...locateStep(target),
-      command: `${asVariables(settings)} ${short}`,
+      command: `${formatEtcdctlEnv(settings)} ${short}`,
       short: fitsInline ? `${short} ${envFlags}`.trimEnd() : short,
       needsExports: !fitsInline,
     };
   }
 
-  const toAction = (args: string, action: OwnAction, remark: string | undefined, byHand: readonly CommandStep[]) => ({
+  const toAction = (
+    args: string,
+    action: SuggestedAction,
+    remark: string | undefined,
+    byHand: readonly CommandStep[],
+  ) => ({
     ...etcdoc(args, remark),
     action,
     byHand,
   });
   const disarmByHand = () => [
-    remarked(buildMemberCommand(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
+    addRemark(buildMemberCommand(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
   ];
   const kubectl = (args: string, remark?: string): CommandStep => ({
     ...(!profile.addsMembers && profile.kubectl === undefined && { where: 'on Kubernetes' }),
@@ -169,8 +180,8 @@ export function commandsFor(
   });
 
   return {
-    logs: (target, remark) => logStep(profile, target, remark),
-    state: (target, remark) => ({ ...hostStep(profile, 'state', target), remark }),
+    logs: (target, remark) => buildLogStep(profile, target, remark),
+    state: (target, remark) => ({ ...buildHostStep(profile, 'state', target), remark }),
     etcdoc,
     etcdctl: buildMemberCommand,
     rescue: (remark) =>
@@ -179,7 +190,7 @@ export function commandsFor(
     defrag: (remark) => toAction('defrag --cluster', { id: 'defrag' }, remark, [...compactByHand(), ...defragByHand()]),
     compact: (remark) => toAction('compact', { id: 'compact' }, remark, compactByHand()),
     moveLeader: (to, remark) =>
-      toAction(`move-leader ${shellWord(to.label)}`, { id: 'move-leader', member: to.id }, remark, [
+      toAction(`move-leader ${quoteShellArg(to.label)}`, { id: 'move-leader', member: to.id }, remark, [
         buildMemberCommand(leader, 'move-leader', to.id),
       ]),
     snapshot: (member) => ({
@@ -194,17 +205,17 @@ export function commandsFor(
     writers: (member) => ({
       ...onHost(member, 'etcdoc diagnose writers', 'shows who writes what'),
       byHand: [
-        profile === anyHost
-          ? etcdctl([member], watchWords(revisions), [], 'timeout 5 etcdctl')
+        profile === genericProfile
+          ? etcdctl([member], buildWatchArgs(revisions), [], 'timeout 5 etcdctl')
           : kubectl(countRequestsArgs, 'run it twice and compare'),
       ],
     }),
     kubectl,
-    uncordon: (node) => kubectl(`${profile.uncordon ?? 'uncordon'} ${shellWord(node)}`),
-    ownCertificates: [connection.ca, connection.cert].flatMap((path) =>
-      path === undefined ? [] : { command: `openssl x509 -noout -subject -issuer -enddate -in ${shellWord(path)}` },
+    uncordon: (node) => kubectl(`${profile.uncordon ?? 'uncordon'} ${quoteShellArg(node)}`),
+    showClientCertificates: [connection.ca, connection.cert].flatMap((path) =>
+      path === undefined ? [] : { command: `openssl x509 -noout -subject -issuer -enddate -in ${quoteShellArg(path)}` },
     ),
-    placed: (step) =>
+    addShellHint: (step) =>
       typeof step === 'object' && step.needsShell && profile.shell !== undefined
         ? { ...step, where: `${step.where}, ${profile.shell}` }
         : step,
@@ -212,7 +223,7 @@ export function commandsFor(
     addsMembers: profile.addsMembers,
     stopEtcd: (member) =>
       profile.rejoin ? onHost(member, profile.rejoin.stop, 'stops its etcd') : `Stop etcd on ${member.label}`,
-    joinAnew: (host, peer) =>
+    rejoin: (host, peer) =>
       profile.rejoin?.join(host, peer) ?? [
         `Join ${host} to the cluster as a new node. The distribution adds the member`,
       ],
@@ -224,14 +235,16 @@ export function commandsFor(
     findsMember: distribution !== undefined,
     proxied: connection.proxy && hosts.length > 0 ? { variable: connection.proxy.variable, hosts } : undefined,
     exports:
-      profile.etcdctl === undefined && profile.own === undefined ? exportsCommand(connection, members) : undefined,
+      profile.etcdctl === undefined && profile.nativeCommand === undefined
+        ? buildExportsCommand(connection, members)
+        : undefined,
   };
 }
 
 /** Longer connection flags would not fit on one line with the command. */
 const maxInlineFlagsLength = 45;
 
-const placeholderTarget: CommandPlace = { label: 'NODE', sample: { endpoint: '' } };
+const placeholderTarget: CommandTarget = { label: 'NODE', sample: { endpoint: '' } };
 
 /** The number of objects of each kind, from the metrics of the API server. */
 const countObjectsArgs = "get --raw /metrics | grep -E '^apiserver_(storage|resource)_objects' | sort -k2 -gr | head";
@@ -240,9 +253,9 @@ const countRequestsArgs = `get --raw /metrics | grep -E '^apiserver_request_tota
 const plainCopiesHint = 'with unencrypted copies of the TLS files (see etcdoc env)';
 
 /** Without a known endpoint, etcdctl runs on the member's host. If that is ambiguous, the user fills one in. */
-function locateStep(member: Addressed): Pick<CommandStep, 'where' | 'remark'> {
+function locateStep(member: Addressable): Pick<CommandStep, 'where' | 'remark'> {
   const { endpoint } = member.sample;
   if (endpoint === endpointPlaceholder) return { remark: "replace ENDPOINT with the member's client URL" };
-  const host = endpointOf(member) === undefined ? hostIn(endpoint) : undefined;
+  const host = getApiEndpoint(member) === undefined ? parseUrlHost(endpoint) : undefined;
   return host === undefined || isLoopback(host) ? {} : { where: `on ${host}` };
 }

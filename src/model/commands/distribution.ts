@@ -1,75 +1,79 @@
-import { type CommandStep, onHost, type Step } from '../basics/step.ts';
-import type { CommandPlace } from './endpoint.ts';
-import type { ConnectionSettings, EtcdctlCommand, Setting } from './etcdctl.ts';
-import type { NewCluster, Rejoin } from './new-cluster.ts';
+import { type CommandStep, onHost, type Step } from '../core/step.ts';
+import type { CommandTarget } from './endpoint.ts';
+import type { ConnectionSettings, EtcdctlCommand, EtcdctlFlag } from './etcdctl.ts';
+import type { RecoveryProcedure, RejoinProcedure } from './recovery.ts';
 
 /** How a distribution runs etcd, which determines the suggested commands. Discovered paths override the defaults. */
-export type Distribution = {
+export type DistributionProfile = {
   readonly name: string;
   /** The first location that has a server log is used. */
-  readonly logs: readonly LogPlace[];
+  readonly logs: readonly ServerLogLocation[];
   /** The static pod manifest in which users edit etcd's flags. */
   readonly manifest?: string | undefined;
   /** Overrides the log command that is derived from `logs[0]`. */
-  readonly showsLog?: string | undefined;
+  readonly logCommand?: string | undefined;
   /** A hint on where else the log can be. */
   readonly logRemark?: string | undefined;
   /** The command that shows whether etcd is running on its host. */
   readonly state: string;
   /** For hosts without a shell: wraps the log and state commands. `shell` then says how to get a shell. */
-  readonly onNode?: ((target: CommandPlace, command: string) => CommandStep) | undefined;
+  readonly onNode?: ((target: CommandTarget, command: string) => CommandStep) | undefined;
   readonly shell?: string | undefined;
   readonly certificates: Step;
-  readonly backups?: BackupPlaces | undefined;
+  readonly backups?: BackupLocations | undefined;
   /** The distribution's own snapshot command. */
-  readonly snapshot?: ((target: CommandPlace) => CommandStep) | undefined;
-  readonly newCluster?: NewCluster | undefined;
-  readonly rejoin?: Rejoin | undefined;
+  readonly snapshot?: ((target: CommandTarget) => CommandStep) | undefined;
+  readonly newCluster?: RecoveryProcedure | undefined;
+  readonly rejoin?: RejoinProcedure | undefined;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
   /** Whether etcd serves only this distribution's Kubernetes and is upgraded with it. */
-  readonly bringsEtcd?: boolean | undefined;
+  readonly bundlesEtcd?: boolean | undefined;
   /** The kubectl invocation, if plain `kubectl` does not work on the hosts. */
   readonly kubectl?: ((connection: ConnectionSettings) => string) | undefined;
   /** The subcommand that uncordons a node, if it is not kubectl's. */
   readonly uncordon?: string;
   /** The invocation of etcdctl inside the etcd pod. */
   readonly etcdctl?:
-    | ((flags: readonly Setting[], member: CommandPlace, connection: ConnectionSettings) => string)
+    | ((flags: readonly EtcdctlFlag[], member: CommandTarget, connection: ConnectionSettings) => string)
     | undefined;
   readonly lacksEtcdctl?: boolean | undefined;
   /** Translates an etcdctl command to the distribution's own tool. */
-  readonly own?:
-    | ((member: CommandPlace, command: EtcdctlCommand, args: readonly string[]) => string | undefined)
+  readonly nativeCommand?:
+    | ((member: CommandTarget, command: EtcdctlCommand, args: readonly string[]) => string | undefined)
     | undefined;
 };
 
 /** A file pattern with `*` wildcards, or the journal of a systemd unit. A shared unit also logs other components. */
-export type LogPlace = { readonly files: string } | { readonly unit: string; readonly isShared?: boolean };
+export type ServerLogLocation = { readonly files: string } | { readonly unit: string; readonly isShared?: boolean };
 
-export type BackupPlaces = {
+export type BackupLocations = {
   /** Searched together with their subdirectories. */
   readonly directories: readonly string[];
   /** The name of the distribution's backup directory, next to etcd's data directory. */
-  readonly beside?: string | undefined;
+  readonly siblingDirectory?: string | undefined;
   /** Explains where the backups are if they are not on this host. */
   readonly elsewhere?: string | undefined;
 };
 
 /** Builds the command that shows a member's server log or process state. */
-export function hostStep(profile: Distribution, kind: 'log' | 'state', target: CommandPlace): CommandStep {
-  const command = kind === 'state' ? profile.state : (profile.showsLog ?? buildLogCommand(profile.logs[0]));
+export function buildHostStep(profile: DistributionProfile, kind: 'log' | 'state', target: CommandTarget): CommandStep {
+  const command = kind === 'state' ? profile.state : (profile.logCommand ?? buildLogCommand(profile.logs[0]));
   return profile.onNode?.(target, command) ?? onHost(target, command);
 }
 
 /** Suggests the raw log if `remark` says what to look for or the host has no shell, and etcdoc's analysis otherwise. */
-export function logStep(profile: Distribution, target: CommandPlace, remark: string | undefined): CommandStep {
-  const rawLogStep = { ...hostStep(profile, 'log', target), remark: remark ?? profile.logRemark };
+export function buildLogStep(
+  profile: DistributionProfile,
+  target: CommandTarget,
+  remark: string | undefined,
+): CommandStep {
+  const rawLogStep = { ...buildHostStep(profile, 'log', target), remark: remark ?? profile.logRemark };
   if (remark !== undefined || profile.onNode !== undefined) return rawLogStep;
   return { ...onHost(target, 'etcdoc diagnose logs', 'shows errors and the last exit reason'), byHand: [rawLogStep] };
 }
 
-function buildLogCommand(location: LogPlace | undefined): string {
+function buildLogCommand(location: ServerLogLocation | undefined): string {
   if (location === undefined) return '';
   if ('files' in location) return `tail -n 200 ${location.files.replace(/\*$/, '')}`;
   return `journalctl -u ${location.unit} --since -10min${location.isShared ? ' | grep -i etcd' : ''}`;

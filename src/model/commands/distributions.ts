@@ -1,18 +1,24 @@
-import type { Step } from '../basics/step.ts';
-import { shellWord } from './command-line.ts';
-import type { BackupPlaces, Distribution, LogPlace } from './distribution.ts';
-import { type CommandPlace, talosctl } from './endpoint.ts';
-import { asFlags, asVariables, type ConnectionSettings, type EtcdctlCommand, type Setting } from './etcdctl.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import type { Step } from '../core/step.ts';
+import type { BackupLocations, DistributionProfile, ServerLogLocation } from './distribution.ts';
+import { buildTalosctl, type CommandTarget } from './endpoint.ts';
 import {
-  byItsGuide,
-  clusterReset,
+  type ConnectionSettings,
+  type EtcdctlCommand,
+  type EtcdctlFlag,
+  formatEtcdctlEnv,
+  formatEtcdctlFlags,
+} from './etcdctl.ts';
+import {
+  createRancherJoin,
+  createRancherRecovery,
   k0sJoin,
   k0sRecovery,
   kubeadmJoin,
   openShiftRecovery,
-  rancherJoin,
+  referToGuide,
   talosRecovery,
-} from './new-cluster.ts';
+} from './recovery.ts';
 
 /** Common backup directories, for distributions that define none. */
 const backupDirs = [
@@ -20,8 +26,8 @@ const backupDirs = [
   ...['/backup', '/backups', '/opt/backup'],
 ];
 
-const podLogs: LogPlace = { files: '/var/log/pods/kube-system_etcd-*/etcd/*.log*' };
-export const showExpiry: Step = {
+const podLogs: ServerLogLocation = { files: '/var/log/pods/kube-system_etcd-*/etcd/*.log*' };
+export const showExpiryStep: Step = {
   where: 'for each file of --cert-file, --peer-cert-file and the client',
   command: 'openssl x509 -enddate -noout -in FILE',
 };
@@ -33,47 +39,47 @@ const getCertDirectory = (ca: string | undefined, defaultDir: string): string =>
 /** Runs etcdctl in a static pod, whose image has no shell. */
 const execInPod =
   (kubectl: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
-  (flags: readonly Setting[], _: CommandPlace, connection: ConnectionSettings): string => {
+  (flags: readonly EtcdctlFlag[], _: CommandTarget, connection: ConnectionSettings): string => {
     const directory = getCertDirectory(connection.ca, defaultDir);
     const files = [
-      ['cacert', shellWord(`${directory}/${ca}`)],
-      ['cert', shellWord(`${directory}/${pair}.crt`)],
-      ['key', shellWord(`${directory}/${pair}.key`)],
+      ['cacert', quoteShellArg(`${directory}/${ca}`)],
+      ['cert', quoteShellArg(`${directory}/${pair}.crt`)],
+      ['key', quoteShellArg(`${directory}/${pair}.key`)],
     ] as const;
-    return `${kubectl(connection)} -n kube-system exec etcd-$(hostname) -- etcdctl ${asFlags([...files, ...flags])}`;
+    return `${kubectl(connection)} -n kube-system exec etcd-$(hostname) -- etcdctl ${formatEtcdctlFlags([...files, ...flags])}`;
   };
 
-const kubeadm: Distribution = {
+const kubeadm: DistributionProfile = {
   name: 'kubeadm',
   manifest: '/etc/kubernetes/manifests/etcd.yaml',
   logs: [podLogs],
   state: 'crictl ps -a --name etcd',
   certificates: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
   addsMembers: true,
-  bringsEtcd: true,
+  bundlesEtcd: true,
   etcdctl: execInPod(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
 };
 
-const createServiceProfile = (name: string, unit = 'etcd'): Distribution => ({
+const createServiceProfile = (name: string, unit = 'etcd'): DistributionProfile => ({
   name,
   logs: [{ unit }],
   state: `systemctl status ${unit}`,
-  certificates: showExpiry,
+  certificates: showExpiryStep,
   addsMembers: false,
 });
 
 /** The fallback for an unknown distribution. Its commands work on any host. */
-export const anyHost: Distribution = {
+export const genericProfile: DistributionProfile = {
   name: 'etcd',
   logs: [podLogs, { unit: 'etcd' }],
-  showsLog: 'journalctl _COMM=etcd --since -10min',
+  logCommand: 'journalctl _COMM=etcd --since -10min',
   logRemark: 'or the log of its container',
   state: 'ps -fC etcd,k3s-server',
-  certificates: showExpiry,
+  certificates: showExpiryStep,
   addsMembers: false,
 };
 
-const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): Distribution => ({
+const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): DistributionProfile => ({
   name,
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   state: `systemctl status ${unit}`,
@@ -81,30 +87,30 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
     where: 'one server at a time',
     command: `systemctl stop ${unit} && ${id} certificate rotate && systemctl start ${unit}`,
   },
-  backups: { directories: [], beside: 'snapshots' },
+  backups: { directories: [], siblingDirectory: 'snapshots' },
   snapshot: () => ({ command: `${id} etcd-snapshot save` }),
-  newCluster: clusterReset(id, unit),
-  rejoin: rancherJoin(id, unit),
+  newCluster: createRancherRecovery(id, unit),
+  rejoin: createRancherJoin(id, unit),
   addsMembers: true,
-  bringsEtcd: true,
+  bundlesEtcd: true,
 });
 
 /** RKE2 keeps its binaries in a directory that is not on the PATH. */
 const rke2Kubectl = ({ dataDir }: ConnectionSettings) =>
-  `${shellWord(`${dataDir?.replace(/\/server\/db\/etcd\/?$/, '') ?? '/var/lib/rancher/rke2'}/bin/kubectl`)} --kubeconfig /etc/rancher/rke2/rke2.yaml`;
+  `${quoteShellArg(`${dataDir?.replace(/\/server\/db\/etcd\/?$/, '') ?? '/var/lib/rancher/rke2'}/bin/kubectl`)} --kubeconfig /etc/rancher/rke2/rke2.yaml`;
 
 /** The member is named after its node. A label that is not a valid node name never goes into a command. */
-const toNodeName = ({ label }: CommandPlace) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
+const toNodeName = ({ label }: CommandTarget) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
 
 /** talosctl can move leadership away, but not to a chosen member, and it cannot compact. */
-function toTalos(member: CommandPlace, command: EtcdctlCommand, [id = '']: readonly string[]): string | undefined {
-  if (command === 'member remove') return talosctl(member, `etcd remove-member ${shellWord(id)}`);
-  if (command === 'move-leader') return talosctl(member, 'etcd forfeit-leadership');
+function toTalos(member: CommandTarget, command: EtcdctlCommand, [id = '']: readonly string[]): string | undefined {
+  if (command === 'member remove') return buildTalosctl(member, `etcd remove-member ${quoteShellArg(id)}`);
+  if (command === 'move-leader') return buildTalosctl(member, 'etcd forfeit-leadership');
   if (command === 'member promote' || command === 'member add' || command === 'member update') return undefined;
-  return talosctl(member, command === 'member list' ? 'etcd members' : `etcd ${command}`);
+  return buildTalosctl(member, command === 'member list' ? 'etcd members' : `etcd ${command}`);
 }
 
-export const distributions = {
+export const distributionProfiles = {
   rke2: {
     ...createRancherProfile('RKE2', 'rke2', 'rke2-server'),
     kubectl: rke2Kubectl,
@@ -118,7 +124,7 @@ export const distributions = {
     ...kubeadm,
     name: 'EKS Anywhere on Bottlerocket',
     manifest: undefined,
-    state: anyHost.state,
+    state: genericProfile.state,
     certificates: {
       where: 'on the admin machine',
       command: 'eksctl anywhere renew certificates -f FILE',
@@ -138,12 +144,12 @@ export const distributions = {
     newCluster: k0sRecovery,
     rejoin: k0sJoin,
     addsMembers: true,
-    bringsEtcd: true,
+    bundlesEtcd: true,
     kubectl: () => 'k0s kubectl',
     lacksEtcdctl: true,
   },
-  kubespray: { ...createServiceProfile('kubespray'), bringsEtcd: true },
-  'kubespray-events': { ...createServiceProfile('kubespray (events)', 'etcd-events'), bringsEtcd: true },
+  kubespray: { ...createServiceProfile('kubespray'), bundlesEtcd: true },
+  'kubespray-events': { ...createServiceProfile('kubespray (events)', 'etcd-events'), bundlesEtcd: true },
   etcdadm: createServiceProfile('etcdadm'),
   openshift: {
     name: 'OpenShift',
@@ -162,16 +168,16 @@ export const distributions = {
     }),
     newCluster: openShiftRecovery,
     addsMembers: true,
-    bringsEtcd: true,
+    bundlesEtcd: true,
     kubectl: () => 'oc',
     uncordon: 'adm uncordon',
     // The container's environment already points to the TLS files.
     etcdctl: (flags, member) =>
-      `oc exec -n openshift-etcd etcd-${toNodeName(member)} -c etcdctl -- ${flags.length > 0 ? `env ${asVariables(flags)} ` : ''}etcdctl`,
+      `oc exec -n openshift-etcd etcd-${toNodeName(member)} -c etcdctl -- ${flags.length > 0 ? `env ${formatEtcdctlEnv(flags)} ` : ''}etcdctl`,
   },
   microshift: {
     ...createServiceProfile('MicroShift', 'microshift-etcd.scope'),
-    bringsEtcd: true,
+    bundlesEtcd: true,
     certificates: 'Restart MicroShift, which renews them: systemctl restart microshift',
     kubectl: () => 'oc --kubeconfig /var/lib/microshift/resources/kubeadmin/kubeconfig',
     uncordon: 'adm uncordon',
@@ -189,56 +195,56 @@ export const distributions = {
       directories: [],
       elsewhere: "etcd-manager writes them to the cluster's backup store, not to this host",
     },
-    newCluster: byItsGuide('etcd-manager restores a backup from its store, which can be older'),
+    newCluster: referToGuide('etcd-manager restores a backup from its store, which can be older'),
     addsMembers: true,
-    bringsEtcd: true,
+    bundlesEtcd: true,
     lacksEtcdctl: true,
   },
   talos: {
     name: 'Talos',
     logs: [{ files: '/var/log/etcd.log' }],
-    showsLog: 'logs etcd --tail 200',
+    logCommand: 'logs etcd --tail 200',
     state: 'service etcd',
-    onNode: (target, args) => ({ command: talosctl(target, args) }),
+    onNode: (target, args) => ({ command: buildTalosctl(target, args) }),
     shell: 'in a pod from kubectl debug -n kube-system node/NODE',
     certificates: {
       where: 'Talos renews them automatically; to force it, one node at a time',
       command: 'talosctl -n NODE reboot',
     },
     backups: { directories: [], elsewhere: 'talosctl writes them to the host where you run it' },
-    snapshot: (target) => ({ command: talosctl(target, 'etcd snapshot backup.db') }),
+    snapshot: (target) => ({ command: buildTalosctl(target, 'etcd snapshot backup.db') }),
     newCluster: talosRecovery,
     addsMembers: true,
-    bringsEtcd: true,
+    bundlesEtcd: true,
     lacksEtcdctl: true,
-    own: toTalos,
+    nativeCommand: toTalos,
   },
   'k8s-snap': {
     ...createServiceProfile('Canonical Kubernetes', 'snap.k8s.etcd'),
-    newCluster: byItsGuide('k8sd has its own database, which lost quorum with the same nodes'),
+    newCluster: referToGuide('k8sd has its own database, which lost quorum with the same nodes'),
     addsMembers: true,
-    bringsEtcd: true,
+    bundlesEtcd: true,
     kubectl: () => 'k8s kubectl',
     lacksEtcdctl: true,
   },
   microk8s: {
     ...createServiceProfile('MicroK8s', 'snap.microk8s.daemon-etcd'),
-    bringsEtcd: true,
+    bundlesEtcd: true,
     kubectl: () => 'microk8s kubectl',
     lacksEtcdctl: true,
   },
-  process: { ...anyHost, name: 'running process' },
+  process: { ...genericProfile, name: 'running process' },
   systemd: createServiceProfile('systemd'),
   debian: createServiceProfile('Debian'),
   'red-hat': createServiceProfile('Red Hat'),
-  'config-file': { ...anyHost, name: 'etcd config file' },
-  'kube-apiserver': { ...anyHost, name: 'kube-apiserver' },
-} as const satisfies Readonly<Record<string, Distribution>>;
+  'config-file': { ...genericProfile, name: 'etcd config file' },
+  'kube-apiserver': { ...genericProfile, name: 'kube-apiserver' },
+} as const satisfies Readonly<Record<string, DistributionProfile>>;
 
-export type DistributionId = keyof typeof distributions;
+export type DistributionId = keyof typeof distributionProfiles;
 
-export const distributionOf = (id: DistributionId | undefined): Distribution =>
-  id === undefined ? anyHost : distributions[id];
+export const getDistributionProfile = (id: DistributionId | undefined): DistributionProfile =>
+  id === undefined ? genericProfile : distributionProfiles[id];
 
-export const backupPlacesOf = (id: DistributionId | undefined): BackupPlaces =>
-  distributionOf(id).backups ?? { directories: backupDirs };
+export const getBackupLocations = (id: DistributionId | undefined): BackupLocations =>
+  getDistributionProfile(id).backups ?? { directories: backupDirs };

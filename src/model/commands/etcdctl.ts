@@ -1,9 +1,9 @@
-import type { Step } from '../basics/step.ts';
-import { leaderLast } from '../view/member-order.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import type { Step } from '../core/step.ts';
+import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
-import { shellWord } from './command-line.ts';
-import { endpointOf } from './endpoint.ts';
-import { proxiedHosts, type ShellProxy } from './proxy.ts';
+import { getApiEndpoint } from './endpoint.ts';
+import { listProxiedHosts, type ShellProxy } from './proxy.ts';
 
 /** How etcdoc connected, for commands that the user pastes. Paths are absolute, and there is never a password. */
 export type ConnectionSettings = {
@@ -43,39 +43,40 @@ export const etcdctlCommands = [
 export type EtcdctlCommand = (typeof etcdctlCommands)[number];
 
 /** The value is already shell-quoted. */
-export type Setting = readonly [name: string, value: string];
+export type EtcdctlFlag = readonly [name: string, value: string];
 
-export const asFlags = (flags: readonly Setting[]): string =>
+export const formatEtcdctlFlags = (flags: readonly EtcdctlFlag[]): string =>
   flags.map(([name, value]) => `--${name}=${value}`).join(' ');
 
 /** etcdctl rejects a flag whose variable is exported, but a per-command variable overrides the exported one. */
-export const asVariables = (flags: readonly Setting[]): string =>
-  flags.map(([name, value]) => `${variableOf(name)}=${value}`).join(' ');
+export const formatEtcdctlEnv = (flags: readonly EtcdctlFlag[]): string =>
+  flags.map(([name, value]) => `${toEtcdctlVariable(name)}=${value}`).join(' ');
 
-export const variableOf = (flag: string): string => `ETCDCTL_${flag.replaceAll('-', '_').toUpperCase()}`;
+export const toEtcdctlVariable = (flag: string): string => `ETCDCTL_${flag.replaceAll('-', '_').toUpperCase()}`;
 
 /** Compacting or defragmenting a few GiB takes longer than etcdctl's default timeout of five seconds. */
-export const longTimeout: Setting = ['command-timeout', '10m'];
+export const longTimeoutFlag: EtcdctlFlag = ['command-timeout', '10m'];
 
 export type Revisions = { readonly revision?: bigint | undefined; readonly compactRevision?: number | undefined };
 
 /** Builds etcdctl arguments that count writes by key prefix: up to 1,000 past revisions, plus the next five seconds. */
-export function watchWords({ revision, compactRevision = 0 }: Revisions): string {
+export function buildWatchArgs({ revision, compactRevision = 0 }: Revisions): string {
   const from = revision === undefined ? '' : ` --rev=${Math.max(Number(revision) - 1000, compactRevision + 1, 1)}`;
   const count = `grep '^"Key"' | sed 's|/[^/]*$||' | sort | uniq -c | sort -rn | head`;
   return `watch '' --prefix${from} -w fields | ${count}`;
 }
 
-export const endpointSetting = (endpoint: string | undefined): Setting[] => (endpoint ? [['endpoints', endpoint]] : []);
+export const toEndpointFlags = (endpoint: string | undefined): EtcdctlFlag[] =>
+  endpoint ? [['endpoints', endpoint]] : [];
 
 /** Omits the certificate files if no endpoint uses TLS. */
-export const connectionFlags = (connection: ConnectionSettings, endpoints: readonly string[]): Setting[] => [
-  ...connectionValues(connection, endpoints).map(([name, value]) => [name, shellWord(value)] as const),
+export const toEtcdctlFlags = (connection: ConnectionSettings, endpoints: readonly string[]): EtcdctlFlag[] => [
+  ...toEtcdctlValues(connection, endpoints).map(([name, value]) => [name, quoteShellArg(value)] as const),
   ...(connection.srv ? [['discovery-srv', ''] as const] : []),
 ];
 
 /** Like `toEtcdctlFlags`, but unquoted and without the flags that only override exported variables. */
-export function connectionValues(connection: ConnectionSettings, endpoints: readonly string[]) {
+export function toEtcdctlValues(connection: ConnectionSettings, endpoints: readonly string[]) {
   const { ca, cert, key, insecureSkipVerify, user } = connection;
   const usesTls = endpoints.length === 0 || endpoints.some((endpoint) => !endpoint.startsWith('http:'));
   const tls = { cacert: ca, cert, key, 'insecure-skip-tls-verify': insecureSkipVerify ? 'true' : undefined };
@@ -88,13 +89,13 @@ export function connectionValues(connection: ConnectionSettings, endpoints: read
  * The shell prompts for the password, because etcdctl counts typing time toward its timeout and writes the prompt to
  * stdout, which can be a pipe.
  */
-export const askPassword = ({ user }: ConnectionSettings): string =>
+export const buildPasswordPrompt = ({ user }: ConnectionSettings): string =>
   user === undefined
     ? ''
     : `password=\${ETCDCTL_PASSWORD:-$(trap "stty echo; exit 130" INT; stty -echo; printf Password: >&2; read -r p; stty echo; printf %s "$p")}; `;
 
-export const flagsWithPassword = (connection: ConnectionSettings, endpoints: readonly string[]): Setting[] => [
-  ...connectionFlags(connection, endpoints),
+export const toFlagsWithPassword = (connection: ConnectionSettings, endpoints: readonly string[]): EtcdctlFlag[] => [
+  ...toEtcdctlFlags(connection, endpoints),
   ...(connection.user === undefined ? [] : [['password', '"$password"'] as const]),
 ];
 
@@ -103,32 +104,38 @@ export const flagsWithPassword = (connection: ConnectionSettings, endpoints: rea
  * must list exactly the reachable voters: etcdctl skips unlisted members, possibly the leader, and waits for every
  * listed one. They must also bypass any proxy.
  */
-export function exportsCommand(connection: ConnectionSettings, members: readonly MemberView[]): string | undefined {
+export function buildExportsCommand(
+  connection: ConnectionSettings,
+  members: readonly MemberView[],
+): string | undefined {
   const { endpoints = [], envFlags = '', exportedEndpoints = 0 } = connection;
-  const voters = leaderLast(members);
+  const voters = listVotersLeaderLast(members);
   const hasVoters = exportedEndpoints > 0 && (voters.length === 0 || voters.length === exportedEndpoints);
-  if (hasVoters && hostsBehindProxy(connection, members).length === 0) return undefined;
-  const [reachable] = voters.flatMap((member) => endpointOf(member) ?? []);
-  const unreachable = members.flatMap((member) => (member.access === 'down' ? (endpointOf(member) ?? []) : []));
+  if (hasVoters && listProxiedMemberHosts(connection, members).length === 0) return undefined;
+  const [reachable] = voters.flatMap((member) => getApiEndpoint(member) ?? []);
+  const unreachable = members.flatMap((member) => (member.access === 'down' ? (getApiEndpoint(member) ?? []) : []));
   // If all initial endpoints are down, `etcdoc env` must start from a member that was discovered later.
   const areAllDown = endpoints.length > 0 && endpoints.every((endpoint) => unreachable.includes(endpoint));
   if (reachable === undefined || !areAllDown) return `eval "$(${`etcdoc env ${envFlags}`.trimEnd()})"`;
-  const settings = [...endpointSetting(shellWord(reachable)), ...connectionFlags(connection, [reachable])];
-  return `eval "$(${asVariables(settings)} etcdoc env)"`;
+  const settings = [...toEndpointFlags(quoteShellArg(reachable)), ...toEtcdctlFlags(connection, [reachable])];
+  return `eval "$(${formatEtcdctlEnv(settings)} etcdoc env)"`;
 }
 
 /** The hosts of reachable members that etcdctl would contact through the shell's proxy. */
-export const hostsBehindProxy = ({ proxy }: ConnectionSettings, members: readonly MemberView[]): readonly string[] =>
-  proxiedHosts(
+export const listProxiedMemberHosts = (
+  { proxy }: ConnectionSettings,
+  members: readonly MemberView[],
+): readonly string[] =>
+  listProxiedHosts(
     proxy,
-    members.flatMap((member) => (member.sample.status === undefined ? [] : (endpointOf(member) ?? []))),
+    members.flatMap((member) => (member.sample.status === undefined ? [] : (getApiEndpoint(member) ?? []))),
   );
 
 /**
  * Inserts the exports command before the first step that needs it. `at` is its index, or -1 if no step
  * does. `isShown` filters out commands that do not fit where the steps are displayed.
  */
-export function withExports(
+export function insertExportsStep(
   steps: readonly Step[],
   exports: string | undefined,
   isShown: (command: string) => boolean = () => true,

@@ -1,5 +1,5 @@
-import { isLoopback } from '../basics/loopback.ts';
-import { hostIn, portOf } from './endpoint.ts';
+import { isLoopback } from '../../util/address.ts';
+import { parseUrlHost, parseUrlPort } from './endpoint.ts';
 
 /** A shell's proxy settings, as etcdctl reads them. The address is omitted because it can contain a password. */
 export type ShellProxy = {
@@ -10,20 +10,20 @@ export type ShellProxy = {
 };
 
 /** gRPC reads the HTTPS variables even for an endpoint without TLS. The uppercase one takes precedence. */
-export function proxyIn(env: Readonly<Record<string, string | undefined>>): ShellProxy | undefined {
+export function readShellProxy(env: Readonly<Record<string, string | undefined>>): ShellProxy | undefined {
   const variable = ['HTTPS_PROXY', 'https_proxy'].find((name) => env[name]);
   return variable === undefined ? undefined : { variable, exceptions: env.NO_PROXY || env.no_proxy || '' };
 }
 
 /** The hosts that etcdctl would contact through the proxy, following Go's rules. */
-export function proxiedHosts(proxy: ShellProxy | undefined, endpoints: readonly string[]): readonly string[] {
+export function listProxiedHosts(proxy: ShellProxy | undefined, endpoints: readonly string[]): readonly string[] {
   if (proxy === undefined) return [];
   const exceptions = proxy.exceptions.split(',').map((entry) => entry.trim().toLowerCase());
   const hosts = endpoints.flatMap((endpoint) => {
-    const host = /^https?:/i.test(endpoint) ? hostIn(endpoint)?.toLowerCase() : undefined;
+    const host = /^https?:/i.test(endpoint) ? parseUrlHost(endpoint)?.toLowerCase() : undefined;
     // Go does not treat the unspecified address (0.0.0.0 or ::) as local.
     if (host === undefined || (isLoopback(host) && parseIp(host)?.value !== 0n)) return [];
-    return exceptions.some((entry) => matchesNoProxy(entry, host, portOf(endpoint, 2379))) ? [] : host;
+    return exceptions.some((entry) => matchesNoProxy(entry, host, parseUrlPort(endpoint, 2379))) ? [] : host;
   });
   return [...new Set(hosts)];
 }

@@ -1,7 +1,7 @@
-import { formatInteger, joinNames } from '../basics/format.ts';
-import type { Level } from '../basics/severity.ts';
-import { type Inspected, partsOf } from './inspected.ts';
-import type { FileJudgement } from './judgement.ts';
+import { formatInteger, joinNames } from '../../util/format.ts';
+import type { Level } from '../core/severity.ts';
+import type { FileAssessment } from './assessment.ts';
+import { getReadableParts, type Inspection } from './inspection.ts';
 
 /** How recent the data under a path is. */
 type Position = {
@@ -18,12 +18,16 @@ type Position = {
   readonly members: readonly string[];
 };
 
-export type Comparison = { readonly headline: string; readonly level: Level; readonly positions: readonly Position[] };
+export type FileComparison = {
+  readonly headline: string;
+  readonly level: Level;
+  readonly positions: readonly Position[];
+};
 
-type AssessedFile = { readonly inspected: Inspected; readonly judgement: FileJudgement };
+type AssessedFile = { readonly inspected: Inspection; readonly judgement: FileAssessment };
 
 /** Decides which path has the newest data. The positions are sorted newest first. */
-export function compareFiles(files: readonly AssessedFile[]): Comparison {
+export function compareFiles(files: readonly AssessedFile[]): FileComparison {
   const positions = files.map(toPosition).toSorted(compareNewestFirst);
   const unread = files.filter(hasUnknownPosition).map(({ inspected }) => inspected.path);
   if (unread.length === 0) return { ...decideNewest(positions), positions };
@@ -36,7 +40,7 @@ export function compareFiles(files: readonly AssessedFile[]): Comparison {
 const hasUnknownPosition = ({ inspected: { kind }, judgement }: AssessedFile): boolean =>
   (kind === 'outline' || kind === 'unread') && judgement.level !== 'critical';
 
-type Verdict = Omit<Comparison, 'positions'>;
+type Verdict = Omit<FileComparison, 'positions'>;
 
 const toWarning = (headline: string): Verdict => ({ level: 'warning', headline });
 
@@ -70,7 +74,7 @@ function decideNewest(positions: readonly Position[]): Verdict {
 
 function toPosition({ inspected, judgement: { level } }: AssessedFile): Position {
   const { path } = inspected;
-  const { database, log: wal } = partsOf(inspected);
+  const { database, log: wal } = getReadableParts(inspected);
   const committed = Math.max(wal?.committed ?? 0, database?.index ?? 0);
   return {
     path,

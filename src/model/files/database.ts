@@ -1,5 +1,5 @@
 /** The database usage of one resource in one namespace. */
-export type PlaceUse = {
+export type NamespaceUsage = {
   readonly resource: string;
   readonly namespace?: string | undefined;
   /** Live keys. Undefined if there are too many to track. */
@@ -11,7 +11,7 @@ export type PlaceUse = {
   readonly newestBytes: number;
 };
 
-export type KeyFigure = { readonly key: string; readonly value: number };
+export type KeyStat = { readonly key: string; readonly value: number };
 
 /** The number of corrupt pages, and details of the first few. */
 type PageErrors = {
@@ -23,10 +23,10 @@ type PageErrors = {
 export type Checksum = 'right' | 'wrong' | 'none';
 
 /** The facts from the meta pages, length and checksum, which are all that streaming a database reveals. */
-export type Outline = Pick<Database, 'fileBytes' | 'neededBytes' | 'pageBytes' | 'checksum' | 'metas'>;
+export type DatabaseOutline = Pick<DatabaseSummary, 'fileBytes' | 'neededBytes' | 'pageBytes' | 'checksum' | 'metas'>;
 
 /** Describes a database or snapshot, without any values. The field names are part of `inspect -o json`. */
-export type Database = {
+export type DatabaseSummary = {
   readonly fileBytes: number;
   /** The expected file size. A smaller file is truncated. */
   readonly neededBytes: number;
@@ -58,13 +58,13 @@ export type Database = {
   /** The hash over the entries of all buckets (HASH in every release). */
   readonly hash: number;
   /** Usage by resource and namespace, largest first. */
-  readonly places: readonly PlaceUse[];
-  readonly mostRevised: readonly KeyFigure[];
-  readonly largest: readonly KeyFigure[];
+  readonly places: readonly NamespaceUsage[];
+  readonly mostRevised: readonly KeyStat[];
+  readonly largest: readonly KeyStat[];
 };
 
 /** A running etcd has the file open for writing. Only the database lock reveals the process id. */
 export type FileLock = { readonly process?: number | undefined };
 
-export const lockText = ({ process }: FileLock): string =>
+export const describeFileLock = ({ process }: FileLock): string =>
   `${process === undefined ? 'A process' : `Process ${process}`} has it open and can write to it.`;

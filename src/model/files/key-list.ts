@@ -27,7 +27,7 @@ export type KeyList = {
 };
 
 /** A bbolt bucket. `bytes` includes keys and values. */
-export type BucketSum = { readonly name: string; readonly entries: number; readonly bytes: number };
+export type BucketSummary = { readonly name: string; readonly entries: number; readonly bytes: number };
 
 /** `size` is the bytes of the value. In etcd's `key` bucket, each entry is a revision of the key in `key`. */
 export type BucketEntry = { readonly name: string; readonly size: number; readonly key?: string | undefined };

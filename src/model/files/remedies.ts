@@ -1,16 +1,16 @@
-import { formatInteger } from '../basics/format.ts';
-import type { Step } from '../basics/step.ts';
-import { shellWord } from '../commands/command-line.ts';
-import type { Database } from './database.ts';
-import type { Log } from './log.ts';
+import { formatInteger } from '../../util/format.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import type { Step } from '../core/step.ts';
+import type { DatabaseSummary } from './database.ts';
+import type { WalSummary } from './wal.ts';
 
 /** Returns the recovery steps for a member whose files are unusable. */
-export const recoverMember = (wal: Log | undefined, database?: Database): readonly Step[] => [
+export const adviseMemberRecovery = (wal: WalSummary | undefined, database?: DatabaseSummary): readonly Step[] => [
   'copy these files before you do anything else',
   ...(isOnlyVoter(wal, database) ? adviseRestore(database) : adviseReplacement(wal?.memberId)),
 ];
 
-export function isOnlyVoter(wal: Log | undefined, database: Database | undefined): boolean {
+export function isOnlyVoter(wal: WalSummary | undefined, database: DatabaseSummary | undefined): boolean {
   const changes = wal?.kinds.find(({ kind }) => kind === 'member change')?.entries ?? 0;
   // The first entry of a cluster adds its first member.
   const laterChanges = wal?.first === 1 ? changes - 1 : changes;
@@ -23,7 +23,7 @@ export function isOnlyVoter(wal: Log | undefined, database: Database | undefined
   return voters.length === 1 && (wal?.memberId === undefined || voters[0]?.id === wal.memberId);
 }
 
-function adviseRestore(database: Database | undefined): readonly Step[] {
+function adviseRestore(database: DatabaseSummary | undefined): readonly Step[] {
   const isIntact = database?.faults.count === 0 && database.fileBytes >= database.neededBytes;
   return [
     { where: 'these files list no other voter, so find the newest backup', command: 'etcdoc diagnose backup' },
@@ -43,13 +43,13 @@ function adviseRestore(database: Database | undefined): readonly Step[] {
 const adviseReplacement = (id = 'ID'): readonly Step[] => [
   {
     where: 'if the other members have quorum',
-    command: `etcdctl member remove ${shellWord(id)}`,
+    command: `etcdctl member remove ${quoteShellArg(id)}`,
     remark: 'then empty the data directory and add the member again',
   },
   'without quorum, start the members whose files are intact; restore a snapshot only if too few remain, and first take a new one from a member that still responds',
 ];
 
-export const otherSnapshot: readonly Step[] = [
+export const damagedSnapshotSteps: readonly Step[] = [
   'use another snapshot, or copy this one again from its source',
   { where: 'if a member is running, take a new one', command: 'etcdoc snapshot FILE' },
 ];

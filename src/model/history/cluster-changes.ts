@@ -1,13 +1,13 @@
-import { type Access, accessOf, answered, tellsNothing, unstarted, votersOf } from '../sample/access.ts';
-import { type ReportedLeader, reportedLeader, sameLeader } from '../sample/reported-leader.ts';
+import { type Access, countVoters, getAccess, hasNoData, hasResponded, isUnstarted } from '../sample/access.ts';
+import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
-import { type CordonedNode, createCordonedNodes } from './cordoned-nodes.ts';
+import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
-import { createNodeSteps, type NodeSteps } from './node-steps.ts';
+import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
 import { createResetDetector, createRestartDetector } from './restart-detector.ts';
-import { createValueChanges, type ValueChanges, type When } from './value-changes.ts';
-import { createWentBackWatch, type WentBack } from './went-back.ts';
-import { createCommitWatch, type WritesState, writesStateIn } from './writes-pause.ts';
+import { createRollbackDetector, type Rollback } from './rollback.ts';
+import { createValueChanges, type SampleTime, type ValueChanges } from './value-changes.ts';
+import { createCommitStallDetector, deriveWritesState, type WritesState } from './write-availability.ts';
 
 /** Cluster state that is derived across samples and stored as a list of changes. */
 export type ClusterValues = {
@@ -17,13 +17,13 @@ export type ClusterValues = {
   readonly commitsNothing: number | undefined;
   readonly writes: WritesState;
   /** A recent loss of data or voters. */
-  readonly wentBack: WentBack | undefined;
+  readonly wentBack: Rollback | undefined;
   /** Whether every member that was ever started responded. */
   readonly allAnswered: boolean;
   readonly anyAnswered: boolean;
   readonly cordoned: readonly CordonedNode[];
   /** Each maintenance of a member's node, oldest first. */
-  readonly nodeSteps: readonly NodeSteps[];
+  readonly nodeSteps: readonly NodeMaintenance[];
 };
 
 export type MemberValues = {
@@ -43,14 +43,14 @@ type ChangeLists<Values> = { readonly [Key in keyof Values]: ValueChanges<Values
 
 export type ClusterChanges = {
   /** If samples are missing before this one, `gapFrom` is the wall ms of the last sample before the gap. */
-  record(time: When, sample: ClusterSample, gapFrom?: number): void;
+  record(time: SampleTime, sample: ClusterSample, gapFrom?: number): void;
   readonly cluster: ChangeLists<ClusterValues>;
   member(id: string): ChangeLists<MemberValues> | undefined;
 };
 
 export function createClusterChanges(): ClusterChanges {
   const cluster: ChangeLists<ClusterValues> = {
-    leader: createValueChanges(sameLeader),
+    leader: createValueChanges(isSameLeader),
     quorumSeesLeader: createValueChanges(),
     commitsNothing: createValueChanges(),
     writes: createValueChanges(),
@@ -60,28 +60,28 @@ export function createClusterChanges(): ClusterChanges {
     cordoned: createValueChanges(),
     nodeSteps: createValueChanges(),
   };
-  const detectCommitStall = createCommitWatch();
-  const detectRollback = createWentBackWatch();
-  const trackCordons = createCordonedNodes();
+  const detectCommitStall = createCommitStallDetector();
+  const detectRollback = createRollbackDetector();
+  const trackCordons = createCordonTracker();
   const detectDivergence = createDivergenceDetector();
-  const trackMaintenance = createNodeSteps();
+  const trackMaintenance = createMaintenanceTracker();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
   return {
     cluster,
     member: (id) => members.get(id),
     record(time, sample, gapFrom) {
-      cluster.leader.record(time, reportedLeader(sample));
-      const voters = votersOf(sample);
+      cluster.leader.record(time, findReportedLeader(sample));
+      const voters = countVoters(sample);
       cluster.quorumSeesLeader.record(time, voters.healthy >= voters.needed);
       const stuckSince = detectCommitStall(sample);
       cluster.commitsNothing.record(time, stuckSince);
       if (gapFrom !== undefined)
         cluster.writes.record({ sampleNumber: time.sampleNumber, mono: time.mono, at: gapFrom }, 'unknown');
-      cluster.writes.record(time, writesStateIn(sample, stuckSince !== undefined));
+      cluster.writes.record(time, deriveWritesState(sample, stuckSince !== undefined));
       cluster.wentBack.record(time, detectRollback(sample));
-      const started = sample.members.filter((member) => !unstarted(member));
-      cluster.allAnswered.record(time, started.length > 0 && !started.some(tellsNothing));
-      cluster.anyAnswered.record(time, sample.members.some(answered));
+      const started = sample.members.filter((member) => !isUnstarted(member));
+      cluster.allAnswered.record(time, started.length > 0 && !started.some(hasNoData));
+      cluster.anyAnswered.record(time, sample.members.some(hasResponded));
       const cordoned = trackCordons(sample);
       cluster.cordoned.record(time, cordoned);
       const restarted = new Set<string>();
@@ -118,15 +118,15 @@ function createMemberChanges() {
     reset,
     divergence: createValueChanges<Divergence | undefined>(),
     /** Returns whether the member has provably restarted since its last response. */
-    record(time: When, sample: ClusterSample, member: MemberSample): boolean {
-      access.record(time, accessOf(member));
+    record(time: SampleTime, sample: ClusterSample, member: MemberSample): boolean {
+      access.record(time, getAccess(member));
       version = member.status?.version ?? version;
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
       if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset);
       const evidence = detectRestart(sample, member);
       if (evidence !== undefined) restartedAt.record(time, time.at);
       if (evidence === 'proven') run += 1;
-      if (answered(member)) runs.record(time, { run, version });
+      if (hasResponded(member)) runs.record(time, { run, version });
       return evidence === 'proven';
     },
   };

@@ -1,9 +1,9 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
+import { getOrCreate } from '../../util/collections.ts';
 
 const initialCapacity = 64;
 
 /** A ring buffer with one lazily computed number per sample. It grows to cover the oldest sample that is read. */
-export class Column {
+export class HistoryColumn {
   #values = new Float64Array(initialCapacity);
   /** The number of the sample in each slot, plus 1. */
   #owners = new Int32Array(initialCapacity);
@@ -43,11 +43,11 @@ export class Column {
 }
 
 /** The columns of one history, by the function that defines them and by member id. */
-export class Columns<Definition> {
-  readonly #byMember = new Map<string, Map<Definition, Column>>();
+export class ColumnStore<Definition> {
+  readonly #byMember = new Map<string, Map<Definition, HistoryColumn>>();
 
   /** Returns the columns of a member, or those of the cluster for the id ''. */
-  of(id: string): Map<Definition, Column> {
+  forMember(id: string): Map<Definition, HistoryColumn> {
     return this.#byMember.get(id) ?? getOrCreate(this.#byMember, id, () => new Map());
   }
 

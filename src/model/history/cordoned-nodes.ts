@@ -1,7 +1,7 @@
-import { answered, isHidden } from '../sample/access.ts';
-import { type MemberNode, nodeNamesOf } from '../sample/control-plane-sample.ts';
+import { hasResponded, isUnobservable } from '../sample/access.ts';
+import { guessNodeNames, type MemberNode } from '../sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
-import { localStartTime } from './process-start.ts';
+import { getLocalStartTime } from './process-start.ts';
 
 /** `since` is in wall ms. It is undefined if the node was already cordoned when it was first seen. */
 export type CordonedNode = { readonly name: string; readonly since?: number | undefined };
@@ -12,7 +12,7 @@ const recentCordonMs = 60_000;
 const maxTrackedNodes = 20_000;
 
 /** Tracks the cordoned nodes across samples, sorted by name. The list keeps its identity until it changes. */
-export function createCordonedNodes(): (sample: ClusterSample) => readonly CordonedNode[] {
+export function createCordonTracker(): (sample: ClusterSample) => readonly CordonedNode[] {
   const seen = new Set<string>();
   let cordoned: readonly CordonedNode[] = [];
   return ({ at, writes }) => {
@@ -31,14 +31,14 @@ export function createCordonedNodes(): (sample: ClusterSample) => readonly Cordo
 const byName = (a: CordonedNode, b: CordonedNode) => a.name.localeCompare(b.name);
 
 /** Falls back to the cordons seen in the WAL, because older recordings have no `member.node`. */
-export function nodeOf(member: MemberSample, cordoned: readonly CordonedNode[]): MemberNode | undefined {
+export function findMemberNode(member: MemberSample, cordoned: readonly CordonedNode[]): MemberNode | undefined {
   if (member.node !== undefined || cordoned.length === 0) return member.node;
-  const [found] = nodeNamesOf(member.name).flatMap((name) => cordoned.filter((node) => node.name === name));
+  const [found] = guessNodeNames(member.name).flatMap((name) => cordoned.filter((node) => node.name === name));
   return found && { name: found.name, cordoned: true, cordonedAt: found.since };
 }
 
 /** Some clusters keep their control plane cordoned permanently, so an older cordon does not count as maintenance. */
-export const standingSeconds = 12 * 3600;
+export const maxMaintenanceSeconds = 12 * 3600;
 
 /** A kubelet renews its lease every 10 seconds, and the lease expires after 40. */
 const leaseRenewalMs = 10_000;
@@ -53,7 +53,7 @@ type InferredMaintenance = Readonly<
 >;
 
 /** Infers the progress of a maintenance that predates the history. Returns undefined for a permanent cordon. */
-export function foundCordoned(
+export function inferMaintenance(
   sample: ClusterSample,
   member: MemberSample,
   node: MemberNode,
@@ -62,8 +62,8 @@ export function foundCordoned(
   const { cordonedAt } = node;
   if (cordonedAt === undefined && members.length > 1 && members.every((other) => other.node?.cordoned))
     return undefined;
-  if (answered(member) || isHidden(member)) {
-    const started = localStartTime(member.metrics);
+  if (hasResponded(member) || isUnobservable(member)) {
+    const started = getLocalStartTime(member.metrics);
     const isBack = started !== undefined && cordonedAt !== undefined && started > cordonedAt;
     return { cordonedAt, backAt: isBack ? started : undefined };
   }

@@ -1,4 +1,4 @@
-import { timings } from '../basics/timings.ts';
+import { timings } from '../core/timings.ts';
 import type { ClusterSample, StatusSample } from '../sample/sample.ts';
 
 /** The fields of a Status response are not read atomically, so one contradiction can be a race. */

@@ -1,9 +1,9 @@
-import type { Shape } from '../sample/metric-set.ts';
+import type { PageShape } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { WritesSample } from '../sample/writes-sample.ts';
 import { createClusterChanges } from './cluster-changes.ts';
-import { Columns } from './column.ts';
-import { Moment, type Timeline } from './moment.ts';
+import { ColumnStore } from './column.ts';
+import { type HistoryState, Moment } from './moment.ts';
 import { SampleStore } from './sample-store.ts';
 
 /** One hour of seven members, polled every two seconds. */
@@ -25,11 +25,11 @@ export type History = {
 
 export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes = defaultMaxBytes): History {
   const moments: Moment[] = [];
-  const state: Timeline = {
-    held: moments,
+  const state: HistoryState = {
+    moments,
     changes: createClusterChanges(),
     samples: new SampleStore(),
-    columns: new Columns(),
+    columns: new ColumnStore(),
   };
   let totalMembers = 0;
   /** Each sample's share of the two limits. The bytes are those of the unpacked sample. */
@@ -135,8 +135,8 @@ function estimateWritesSize(writes: WritesSample | undefined): number {
 
 /** Estimates the memory use of samples. Data that is shared with earlier samples is counted once. */
 function createSizeEstimator(): (sample: ClusterSample, before: ClusterSample | undefined) => number {
-  const counted = new WeakSet<Shape>();
-  const estimateShapeSize = (shape: Shape | undefined): number => {
+  const counted = new WeakSet<PageShape>();
+  const estimateShapeSize = (shape: PageShape | undefined): number => {
     if (shape === undefined || counted.has(shape)) return 0;
     counted.add(shape);
     return seriesBytes * shape.keys.length + sumLengths(shape.keys);

@@ -1,11 +1,11 @@
-import type { MetricSet, Where } from '../sample/metric-set.ts';
-import { histogramIndex, keyIndex, selectSeries } from '../sample/series-index.ts';
+import type { LabelFilter, MetricSet } from '../sample/metric-set.ts';
+import { findKeyIndex, getHistogramIndex, selectSeries } from '../sample/series-index.ts';
 
 /** Two metrics pages of one member, and whether its process restarted in between. */
 export type PagePair = { readonly from: MetricSet; readonly to: MetricSet; readonly restarted: boolean };
 
 /** Sums the increase of a counter family. As in PromQL, the new value counts as the increase after a reset. */
-export function increaseOf(pair: PagePair, family: string, where?: Where): number | undefined {
+export function computeIncrease(pair: PagePair, family: string, where?: LabelFilter): number | undefined {
   const { shape } = pair.to;
   const series = selectSeries(shape, family, where);
   if (series.length === 0 && !shape.families.has(family)) return undefined;
@@ -22,8 +22,8 @@ export function increaseOf(pair: PagePair, family: string, where?: Where): numbe
 export type BucketIncrease = { readonly bounds: readonly number[]; readonly counts: readonly number[] };
 
 /** Returns undefined if the bounds differ or a page lacks the histogram, unless it is labeled and just appeared. */
-export function bucketIncreaseOf(pair: PagePair, family: string, where?: Where): BucketIncrease | undefined {
-  const to = histogramIndex(pair.to.shape, family, where);
+export function computeBucketIncrease(pair: PagePair, family: string, where?: LabelFilter): BucketIncrease | undefined {
+  const to = getHistogramIndex(pair.to.shape, family, where);
   if (!to || !hasSameBounds(pair, to.bounds, family, where)) return undefined;
   const counts = countObservations(pair, to.buckets, pair.restarted) ?? countObservations(pair, to.buckets, true) ?? [];
   return { bounds: to.bounds, counts };
@@ -48,9 +48,14 @@ function countObservations(pair: PagePair, buckets: readonly Int32Array[], resta
   return counts;
 }
 
-function hasSameBounds(pair: PagePair, bounds: readonly number[], family: string, where: Where | undefined): boolean {
+function hasSameBounds(
+  pair: PagePair,
+  bounds: readonly number[],
+  family: string,
+  where: LabelFilter | undefined,
+): boolean {
   if (pair.from.shape === pair.to.shape) return true;
-  const before = histogramIndex(pair.from.shape, family, where);
+  const before = getHistogramIndex(pair.from.shape, family, where);
   if (before === undefined) return isLabeled(pair.to, family);
   return before.bounds.length === bounds.length && before.bounds.every((bound, position) => bound === bounds[position]);
 }
@@ -73,6 +78,6 @@ function computeSeriesIncrease(pair: PagePair, index: number): number | undefine
 /** Callers treat an absent series as 0, because etcd's labeled counters appear with their first increment. */
 function getPreviousValue(pair: PagePair, index: number): number | undefined {
   if (pair.from.shape === pair.to.shape) return pair.from.values[index];
-  const position = keyIndex(pair.from.shape, pair.to.shape.keys[index] ?? '');
+  const position = findKeyIndex(pair.from.shape, pair.to.shape.keys[index] ?? '');
   return position === undefined ? undefined : pair.from.values[position];
 }

@@ -1,24 +1,24 @@
-import { timings } from '../basics/timings.ts';
+import { timings } from '../core/timings.ts';
 import { seesLeader } from '../sample/access.ts';
-import { type MetricSet, seriesOf } from '../sample/metric-set.ts';
+import { listSeries, type MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { total } from '../sample/series-index.ts';
-import { lastRestart } from './member-history.ts';
+import { sumSeries } from '../sample/series-index.ts';
+import { findLastRestart } from './member-history.ts';
 import type { Moment } from './moment.ts';
-import { startedAt } from './process-start.ts';
+import { getStartTime } from './process-start.ts';
 
 /**
  * How often a member lost contact with a leader that stayed in office. etcd counts a leader change when it finds the
  * same leader again. Losses due to a closed connection are network problems, and are excluded.
  */
-export type Losses = { readonly count: number; readonly seconds: number };
+export type LeaderLosses = { readonly count: number; readonly seconds: number };
 
 /** Counts the losses in the last `seconds`, under the current leader and term. */
-export function lossesSeen(moment: Moment, id: string, seconds: number): Losses {
+export function countRecentLeaderLosses(moment: Moment, id: string, seconds: number): LeaderLosses {
   const leaders = moment.changes('leader');
   // A page that was read during an election may not have counted its leader yet.
   const elected = leaders.length > 1 ? (leaders.at(-1)?.mono ?? 0) + 1000 : Number.NEGATIVE_INFINITY;
-  const from = Math.max(elected, lastRestart(moment, id)?.mono ?? elected);
+  const from = Math.max(elected, findLastRestart(moment, id)?.mono ?? elected);
   const past = moment.past(Math.min(seconds, (moment.mono - from) / 1000));
   const now = moment.member(id)?.metrics?.set;
   if (now === undefined) return { count: countLeaderGaps(past, id), seconds: moment.secondsSince(past[0] ?? moment) };
@@ -29,14 +29,14 @@ export function lossesSeen(moment: Moment, id: string, seconds: number): Losses 
 }
 
 /** Returns a lower bound: how many more leaders the member has counted than can have existed. */
-export function lossesSinceStart({ sample }: Moment, member: MemberSample): number {
+export function countLeaderLossesSinceStart({ sample }: Moment, member: MemberSample): number {
   const set = member.metrics?.set;
   if (set === undefined || countLeaders(set) === 1) return 0;
   const others = sample.members.filter((other) => other !== member);
   // Each leader has a term of its own, and the first one has term 2.
   const byTerm = Math.max(0, ...others.map(({ status }) => Number(status?.term ?? 0))) - 1;
   const older = others.flatMap((other) =>
-    other.metrics && !other.learner && runsAsLong(other, member) ? countLeaders(other.metrics.set) : [],
+    other.metrics && !other.learner && hasRunAsLong(other, member) ? countLeaders(other.metrics.set) : [],
   );
   const bounds = [byTerm, Math.max(0, ...older)].filter((bound) => bound > 0);
   return Math.max(0, countLeaders(set) - Math.min(...bounds) - countDisconnects(set));
@@ -46,19 +46,20 @@ export function lossesSinceStart({ sample }: Moment, member: MemberSample): numb
 const startToleranceMs = 2000;
 
 /** Whether `member` is known to have been up at least as long as `other`. */
-export function runsAsLong(member: MemberSample, other: MemberSample): boolean {
-  const [start, otherStart] = [member, other].map(({ metrics }) => metrics && startedAt(metrics.set));
+export function hasRunAsLong(member: MemberSample, other: MemberSample): boolean {
+  const [start, otherStart] = [member, other].map(({ metrics }) => metrics && getStartTime(metrics.set));
   return start !== undefined && otherStart !== undefined && start <= otherStart + startToleranceMs;
 }
 
 /** The first leader after a start is not a loss, whether or not it has been counted yet. */
-const countLeaders = (set: MetricSet): number => Math.max(1, total(set, 'etcd_server_leader_changes_seen_total') ?? 0);
+const countLeaders = (set: MetricSet): number =>
+  Math.max(1, sumSeries(set, 'etcd_server_leader_changes_seen_total') ?? 0);
 
 /** Returns the highest count for any one peer. */
 function countDisconnects(now: MetricSet, before?: MetricSet): number {
   const family = 'etcd_network_disconnected_peers_total';
-  const counts = seriesOf(now, family).map(
-    ({ labels, value }) => value - ((before && total(before, family, labels)) ?? 0),
+  const counts = listSeries(now, family).map(
+    ({ labels, value }) => value - ((before && sumSeries(before, family, labels)) ?? 0),
   );
   return Math.max(0, ...counts);
 }

@@ -1,16 +1,16 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import { timings } from '../basics/timings.ts';
-import { answered, seesLeader, unstarted } from '../sample/access.ts';
-import { furthestStatus } from '../sample/reported-leader.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { timings } from '../core/timings.ts';
+import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
+import { findHighestStatus } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { ProcessRun } from './cluster-changes.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
-import { startedAt } from './process-start.ts';
-import type { Change, When } from './value-changes.ts';
-import { committedIndex } from './writes-pause.ts';
+import { getStartTime } from './process-start.ts';
+import type { SampleTime, ValueChange } from './value-changes.ts';
+import { getCommitIndex } from './write-availability.ts';
 
 /** Returns for how many seconds (up to about `maxSeconds`) a member has matched, or undefined if it does not now. */
-export function trueForSeconds(
+export function measureMemberStreak(
   moment: Moment,
   id: string,
   isTrue: (member: MemberSample) => boolean,
@@ -24,13 +24,13 @@ export function trueForSeconds(
 }
 
 /** The seconds for which a member has not seen the cluster's leader. Undefined during an election or a start. */
-export function secondsWithoutLeader(moment: Moment, id: string): number | undefined {
-  const unseen = trueForSeconds(moment, id, (member) => seesLeader(member) === false);
+export function measureLeaderless(moment: Moment, id: string): number | undefined {
+  const unseen = measureMemberStreak(moment, id, (member) => seesLeader(member) === false);
   const leader = moment.changes('leader').at(-1);
   if (unseen === undefined || leader?.value.state !== 'leader') return undefined;
   // Members are not polled at the same instant, so one that responded during the election lacks the new leader.
   const seconds = Math.min(unseen, moment.secondsSince(leader));
-  return seconds < timings.electionSeconds || secondsSinceRestart(moment, id) < timings.startSeconds
+  return seconds < timings.electionSeconds || getSecondsSinceRestart(moment, id) < timings.startSeconds
     ? undefined
     : seconds;
 }
@@ -43,8 +43,8 @@ export function isJoining(moment: Moment, id: string): boolean {
     past = past.before
   ) {
     const member = past.member(id);
-    if (!member || unstarted(member)) return past !== moment;
-    if (answered(member)) return false;
+    if (!member || isUnstarted(member)) return past !== moment;
+    if (hasResponded(member)) return false;
   }
   return false;
 }
@@ -53,7 +53,7 @@ export function isJoining(moment: Moment, id: string): boolean {
  * Returns the seconds for which a member has stored no entry although others had more, or undefined if it does not
  * respond. A member with a hung disk, or one that only small packets reach, stalls without lagging far behind.
  */
-export function standstillSeconds(moment: Moment, id: string): number | undefined {
+export function measureStall(moment: Moment, id: string): number | undefined {
   const indexes = moment.column(indexColumn, id);
   const furthest = moment.column(furthestIndexColumn);
   const index = indexes.at(moment.sampleNumber);
@@ -78,19 +78,19 @@ export function hasStoredEntry(moment: Moment, id: string): boolean {
     if (last !== undefined && index > last) rises += 1;
     last = index;
   }
-  return rises > 1 && standstillSeconds(moment, id) === 0;
+  return rises > 1 && measureStall(moment, id) === 0;
 }
 
 const indexColumn: ColumnDefinition = (moment, id) => {
   const member = moment.member(id);
-  return member && committedIndex(member);
+  return member && getCommitIndex(member);
 };
 
 const furthestIndexColumn: ColumnDefinition = ({ sample: { members } }) =>
-  members.reduce((furthest, member) => Math.max(furthest, committedIndex(member) ?? 0), 0);
+  members.reduce((furthest, member) => Math.max(furthest, getCommitIndex(member) ?? 0), 0);
 
 /** A restart of a member that responded both before and after it. */
-export type Restart = When & {
+export type MemberRestart = SampleTime & {
   /** The old and the new version, if they differ. */
   readonly versions?: readonly [string, string] | undefined;
   /** The last response before the restart, in wall ms. */
@@ -100,16 +100,16 @@ export type Restart = When & {
 };
 
 /** Returns a member's restarts, oldest first. */
-export function restartsOf(moment: Moment, id: string): readonly Restart[] {
+export function listRestarts(moment: Moment, id: string): readonly MemberRestart[] {
   const runs = moment.memberChanges(id, 'run');
   const last = runs[runs.length - 1];
   return last === undefined ? [] : getOrCreate(restartCache, last, () => extractRestarts(runs));
 }
 
-const restartCache = new WeakMap<Change<ProcessRun>, readonly Restart[]>();
+const restartCache = new WeakMap<ValueChange<ProcessRun>, readonly MemberRestart[]>();
 
-function extractRestarts(runs: readonly Change<ProcessRun>[]): readonly Restart[] {
-  const restarts: Restart[] = [];
+function extractRestarts(runs: readonly ValueChange<ProcessRun>[]): readonly MemberRestart[] {
+  const restarts: MemberRestart[] = [];
   let first = runs[0];
   for (let index = 1; index < runs.length; index++) {
     const [before, now] = [runs[index - 1], runs[index]];
@@ -130,10 +130,10 @@ function extractRestarts(runs: readonly Change<ProcessRun>[]): readonly Restart[
 }
 
 /** Returns the seconds of uninterrupted responses before a restart. Earlier ones may be from another process. */
-export function answeredSecondsBefore(
+export function measureUptimeBefore(
   moment: Moment,
   id: string,
-  { sampleNumber, lastAt, ranSeconds }: Restart,
+  { sampleNumber, lastAt, ranSeconds }: MemberRestart,
 ): number {
   const changes = moment.memberChanges(id, 'access');
   const recovery = changes.findLast(
@@ -143,11 +143,12 @@ export function answeredSecondsBefore(
   return recovery === undefined ? ranSeconds : Math.min(ranSeconds, (lastAt - recovery.at) / 1000);
 }
 
-export const lastRestart = (moment: Moment, id: string): Restart | undefined => restartsOf(moment, id).at(-1);
+export const findLastRestart = (moment: Moment, id: string): MemberRestart | undefined =>
+  listRestarts(moment, id).at(-1);
 
 /** Returns Infinity if no restart was observed. */
-export function secondsSinceRestart(moment: Moment, id: string): number {
-  const restart = lastRestart(moment, id);
+export function getSecondsSinceRestart(moment: Moment, id: string): number {
+  const restart = findLastRestart(moment, id);
   return restart === undefined ? Number.POSITIVE_INFINITY : (moment.at - restart.at) / 1000;
 }
 
@@ -155,22 +156,22 @@ export function secondsSinceRestart(moment: Moment, id: string): number {
 export const caughtUpEntries = 100;
 
 /** How long a learner has awaited promotion. `isLowerBound` means that the wait began at an unknown earlier time. */
-export type LearnerWait = { readonly seconds: number; readonly mayBeLonger: boolean };
+export type LearnerWait = { readonly seconds: number; readonly isLowerBound: boolean };
 
 /** Looks back about `maxSeconds`. A wait that began before the history counts from the learner's process start. */
-export function learnerWait(moment: Moment, id: string, maxSeconds: number): LearnerWait {
-  if (!hasCaughtUp(moment, id)) return { seconds: 0, mayBeLonger: false };
+export function measureLearnerWait(moment: Moment, id: string, maxSeconds: number): LearnerWait {
+  if (!hasCaughtUp(moment, id)) return { seconds: 0, isLowerBound: false };
   const seconds = moment.secondsWhile((past) => hasCaughtUp(past, id), maxSeconds);
-  if (seconds < moment.historySeconds(maxSeconds)) return { seconds, mayBeLonger: false };
+  if (seconds < moment.historySeconds(maxSeconds)) return { seconds, isLowerBound: false };
   const page = moment.member(id)?.metrics;
-  const started = page && startedAt(page.set);
-  if (started === undefined) return { seconds, mayBeLonger: true };
-  return { seconds: Math.max(seconds, (moment.at - started) / 1000), mayBeLonger: false };
+  const started = page && getStartTime(page.set);
+  if (started === undefined) return { seconds, isLowerBound: true };
+  return { seconds: Math.max(seconds, (moment.at - started) / 1000), isLowerBound: false };
 }
 
 function hasCaughtUp(moment: Moment, id: string): boolean {
   const { learner, status } = moment.member(id) ?? {};
-  const furthest = furthestStatus(moment.sample, 'raftIndex');
+  const furthest = findHighestStatus(moment.sample, 'raftIndex');
   if (learner !== true || !status || !furthest) return false;
   return furthest.raftIndex - status.raftIndex <= caughtUpEntries;
 }

@@ -1,15 +1,15 @@
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { ClusterChanges, ClusterValues, MemberValues } from './cluster-changes.ts';
-import { Column, type Columns } from './column.ts';
+import { type ColumnStore, HistoryColumn } from './column.ts';
 import type { SampleStore, StoredSample } from './sample-store.ts';
-import type { Change } from './value-changes.ts';
+import type { ValueChange } from './value-changes.ts';
 
 /** The state that all moments of a history share. `moments` is oldest first, and `changes` outlives evicted moments. */
-export type Timeline = {
-  readonly held: readonly Moment[];
+export type HistoryState = {
+  readonly moments: readonly Moment[];
   readonly changes: ClusterChanges;
   readonly samples: SampleStore;
-  readonly columns: Columns<ColumnDefinition>;
+  readonly columns: ColumnStore<ColumnDefinition>;
 };
 
 /** Computes one number per moment, for the cluster or a member. It must be a constant, because it is the cache key. */
@@ -33,9 +33,9 @@ export class Moment {
   /** Monotonic ms. */
   readonly mono: number;
   readonly #stored: StoredSample;
-  readonly #history: Timeline;
+  readonly #history: HistoryState;
 
-  constructor(history: Timeline, sample: ClusterSample, { sampleNumber, comparableFrom, forwardFrom }: Position) {
+  constructor(history: HistoryState, sample: ClusterSample, { sampleNumber, comparableFrom, forwardFrom }: Position) {
     this.sampleNumber = sampleNumber;
     this.comparableFrom = comparableFrom;
     this.forwardFrom = forwardFrom;
@@ -51,16 +51,16 @@ export class Moment {
   }
 
   /** The values of `definition` by sample number. Each is computed once and kept in a typed array. */
-  column(definition: ColumnDefinition, id = ''): Column {
-    const column = this.#history.columns.of(id).get(definition) ?? this.#addColumn(definition, id);
+  column(definition: ColumnDefinition, id = ''): HistoryColumn {
+    const column = this.#history.columns.forMember(id).get(definition) ?? this.#addColumn(definition, id);
     // The current sample is cheap to read now, and may be packed later.
     column.at(this.sampleNumber);
     return column;
   }
 
-  #addColumn(definition: ColumnDefinition, id: string): Column {
-    const column = createColumn(this.#history.held, definition, id);
-    this.#history.columns.of(id).set(definition, column);
+  #addColumn(definition: ColumnDefinition, id: string): HistoryColumn {
+    const column = createColumn(this.#history.moments, definition, id);
+    this.#history.columns.forMember(id).set(definition, column);
     return column;
   }
 
@@ -81,18 +81,18 @@ export class Moment {
 
   /** Looks up this or an earlier moment, even across a gap. Returns undefined if it was evicted. */
   earlier(sampleNumber: number): Moment | undefined {
-    const { held: moments } = this.#history;
+    const { moments } = this.#history;
     return sampleNumber > this.sampleNumber ? undefined : moments[sampleNumber - (moments[0]?.sampleNumber ?? 0)];
   }
 
   /** The oldest retained moment, even across a gap. */
   get oldest(): Moment {
-    return this.#history.held[0] ?? this;
+    return this.#history.moments[0] ?? this;
   }
 
   /** Returns the first moment of the last `seconds`, which can be this one. */
   since(seconds: number): Moment {
-    const { held: moments } = this.#history;
+    const { moments } = this.#history;
     const first = this.oldest.sampleNumber;
     const from = this.mono - seconds * 1000;
     let low = Math.max(this.comparableFrom, first);
@@ -121,7 +121,7 @@ export class Moment {
   /** Returns the moments of the last `seconds`, oldest first, including this one. */
   past(seconds: number): readonly Moment[] {
     const first = this.oldest.sampleNumber;
-    return this.#history.held.slice(this.since(seconds).sampleNumber - first, this.sampleNumber - first + 1);
+    return this.#history.moments.slice(this.since(seconds).sampleNumber - first, this.sampleNumber - first + 1);
   }
 
   /** Returns the latest moment in the last `seconds` that matches `isTrue`. */
@@ -156,17 +156,17 @@ export class Moment {
   }
 
   /** Returns the changes of a cluster value up to this moment, oldest first. */
-  changes<Key extends keyof ClusterValues>(key: Key): readonly Change<ClusterValues[Key]>[] {
+  changes<Key extends keyof ClusterValues>(key: Key): readonly ValueChange<ClusterValues[Key]>[] {
     return this.#history.changes.cluster[key].upTo(this.sampleNumber);
   }
 
-  memberChanges<Key extends keyof MemberValues>(id: string, key: Key): readonly Change<MemberValues[Key]>[] {
+  memberChanges<Key extends keyof MemberValues>(id: string, key: Key): readonly ValueChange<MemberValues[Key]>[] {
     return this.#history.changes.member(id)?.[key].upTo(this.sampleNumber) ?? [];
   }
 }
 
-const createColumn = (moments: readonly Moment[], definition: ColumnDefinition, id: string): Column =>
-  new Column((sampleNumber) => {
+const createColumn = (moments: readonly Moment[], definition: ColumnDefinition, id: string): HistoryColumn =>
+  new HistoryColumn((sampleNumber) => {
     const moment = moments[sampleNumber - (moments[0]?.sampleNumber ?? 0)];
     return moment && definition(moment, id);
   });

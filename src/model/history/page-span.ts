@@ -1,6 +1,6 @@
 import type { PagePair } from './increase.ts';
 import type { Moment } from './moment.ts';
-import { startedAt } from './process-start.ts';
+import { getStartTime } from './process-start.ts';
 
 /** A member's metrics pages over a window, as one or more pairs to compare. The window is split at each restart. */
 export type PageSpan = {
@@ -10,16 +10,16 @@ export type PageSpan = {
 };
 
 /** Covers the last `seconds`, and at least the previous page. Returns undefined without two pages since a gap. */
-export function pageSpanOf(moment: Moment, id: string, seconds: number): PageSpan | undefined {
+export function getPageSpan(moment: Moment, id: string, seconds: number): PageSpan | undefined {
   if (!moment.member(id)?.metrics) return undefined;
   const hasPage = (past: Moment) => past.member(id)?.metrics !== undefined;
   const first = moment.first(hasPage, seconds + moment.sample.intervalSeconds / 2);
   const start = first === moment ? moment.before?.last(hasPage) : first;
-  return start && pageSpanBetween(olderPage(start, moment, id), moment, id);
+  return start && getPageSpanBetween(findOlderPage(start, moment, id), moment, id);
 }
 
 /** Returns undefined unless both moments have a page and the second page is newer. */
-export function pageSpanBetween(start: Moment, end: Moment, id: string): PageSpan | undefined {
+export function getPageSpanBetween(start: Moment, end: Moment, id: string): PageSpan | undefined {
   const first = start.member(id)?.metrics;
   const last = end.member(id)?.metrics;
   if (!first || !last || last.mono <= first.mono) return undefined;
@@ -27,7 +27,7 @@ export function pageSpanBetween(start: Moment, end: Moment, id: string): PageSpa
 }
 
 /** Returns the last moment up to `start` with an older page than `end`. A relayed page appears in several samples. */
-export function olderPage(start: Moment, end: Moment, id: string): Moment {
+export function findOlderPage(start: Moment, end: Moment, id: string): Moment {
   const last = end.member(id)?.metrics;
   return (last?.relay && start.last((past) => (past.member(id)?.metrics?.mono ?? last.mono) < last.mono)) || start;
 }
@@ -46,7 +46,7 @@ function listPairs(start: Moment, end: Moment, id: string): PagePair[] {
   };
   const resets = end.memberChanges(id, 'reset');
   const first = start.member(id)?.metrics;
-  if (first && startedAt(first.set) === undefined) {
+  if (first && getStartTime(first.set) === undefined) {
     // Without a start time, only a falling counter reveals a restart, so each page is compared with the next.
     for (let number = start.sampleNumber + 1; number <= end.sampleNumber; number += 1)
       extendTo(

@@ -1,6 +1,6 @@
 import type { MetricSet } from '../sample/metric-set.ts';
 import type { ClusterSample, MetricsSample } from '../sample/sample.ts';
-import { total } from '../sample/series-index.ts';
+import { sumSeries } from '../sample/series-index.ts';
 
 /** Counters that every member exposes and that a restart resets to 0. */
 const resetCounters = [
@@ -11,25 +11,25 @@ const resetCounters = [
 ];
 
 /** When the member's process started, in wall ms on the member's clock. */
-export function startedAt(set: MetricSet): number | undefined {
-  const seconds = total(set, 'process_start_time_seconds');
+export function getStartTime(set: MetricSet): number | undefined {
+  const seconds = sumSeries(set, 'process_start_time_seconds');
   return seconds ? seconds * 1000 : undefined;
 }
 
 /** How far the member's clock is ahead of ours. An offset within the measurement error counts as 0. */
-export function clockOffsetMs({ clock }: MetricsSample): number {
+export function getClockOffsetMs({ clock }: MetricsSample): number {
   if (clock === undefined) return 0;
   return Math.sign(clock.offsetSeconds) * Math.max(0, Math.abs(clock.offsetSeconds) - clock.errorSeconds) * 1000;
 }
 
 /** When the member's process started, in wall ms on our clock. */
-export function localStartTime(page: MetricsSample | undefined): number | undefined {
-  const start = page && startedAt(page.set);
-  return page && start && start - clockOffsetMs(page);
+export function getLocalStartTime(page: MetricsSample | undefined): number | undefined {
+  const start = page && getStartTime(page.set);
+  return page && start && start - getClockOffsetMs(page);
 }
 
 /** When a page was scraped, in wall ms. A relayed page is older than its sample. */
-export function readAt(sample: ClusterSample, page: MetricsSample): number {
+export function getScrapeTime(sample: ClusterSample, page: MetricsSample): number {
   return sample.at + Math.min(0, page.mono - sample.mono);
 }
 
@@ -40,12 +40,12 @@ const startErrorMs = 1000;
  * `fromAt` is the wall ms of the first page. A changed start time alone is no proof, because the kernel derives it from
  * the wall clock, which drifts and can be set. A counter that fell, or a start after the first page, is proof.
  */
-export function restartedBetween(from: MetricSet, to: MetricSet, fromAt: number): boolean {
-  const before = startedAt(from);
-  const after = startedAt(to);
+export function hasRestartedBetween(from: MetricSet, to: MetricSet, fromAt: number): boolean {
+  const before = getStartTime(from);
+  const after = getStartTime(to);
   if (before === undefined || after === undefined || Math.abs(after - before) < 1000) return false;
   return (
     after > fromAt - startErrorMs ||
-    resetCounters.some((family) => (total(to, family) ?? 0) < (total(from, family) ?? 0))
+    resetCounters.some((family) => (sumSeries(to, family) ?? 0) < (sumSeries(from, family) ?? 0))
   );
 }

@@ -1,7 +1,7 @@
-import { formatDuration } from '../basics/format.ts';
-import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
-import { median } from '../basics/median.ts';
-import { takesWrites } from '../sample/access.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { formatDuration } from '../../util/format.ts';
+import { median } from '../../util/math.ts';
+import { canAcceptWrites } from '../sample/access.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
 
@@ -16,21 +16,21 @@ const maxBlocks = 90;
 /** The current and the baseline rate of a counter, per second. */
 export type RateOverTime = {
   readonly now: number;
-  readonly usual: number;
-  readonly usualSeconds: number;
+  readonly baseline: number;
+  readonly baselineSeconds: number;
   /** The rate of each block, newest first. */
   readonly blocks: readonly number[];
   readonly blockSeconds: number;
 };
 
 /** Returns undefined if the history is too short. The median keeps a short burst from becoming the baseline. */
-export const rateOverTime = (moment: Moment, counter: Counter): RateOverTime | undefined =>
+export const getRateOverTime = (moment: Moment, counter: Counter): RateOverTime | undefined =>
   getOrCreate(getCache(moment), counter, () => measureRate(moment, counter));
 
 type Counter = (sample: ClusterSample) => number | bigint | undefined;
 
 /** Several checks and causes request the same rate at the same moment. */
-const getCache = rememberRecent<Moment, Map<Counter, RateOverTime | undefined>>(() => new Map());
+const getCache = memoizeRecent<Moment, Map<Counter, RateOverTime | undefined>>(() => new Map());
 
 const getBlockSeconds = ({ sample }: Moment): number => Math.max(minBlockSeconds, sample.intervalSeconds);
 
@@ -39,10 +39,10 @@ const counterColumns = new WeakMap<Counter, ColumnDefinition>();
 const getCounterColumn = (counter: Counter): ColumnDefinition =>
   getOrCreate(counterColumns, counter, () => (moment) => Number(counter(moment.sample)));
 
-const writableColumn: ColumnDefinition = ({ sample }) => Number(takesWrites(sample));
+const writableColumn: ColumnDefinition = ({ sample }) => Number(canAcceptWrites(sample));
 
 /** The first moment of each block, newest first. */
-const listBlockStarts = rememberRecent((moment: Moment): readonly Moment[] => {
+const listBlockStarts = memoizeRecent((moment: Moment): readonly Moment[] => {
   const blockSeconds = getBlockSeconds(moment);
   const starts: Moment[] = [];
   for (let block = 1; block <= maxBlocks; block += 1) starts.push(moment.since(block * blockSeconds));
@@ -65,7 +65,7 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
     const rate = computeRate(counts.at(from), counts.at(to), later.secondsSince(earlier));
     if (rate === undefined) break;
     const hasPause = pauses.some(({ sampleNumber }) => sampleNumber > from && sampleNumber < to);
-    blocks.push({ rate, counts: !hasPause && writable.at(from) === 1 && writable.at(to) === 1 });
+    blocks.push({ rate, isWritable: !hasPause && writable.at(from) === 1 && writable.at(to) === 1 });
     later = earlier;
   }
   const [latest, ...others] = blocks;
@@ -74,22 +74,22 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   if (before.length < minBlocks) return undefined;
   return {
     now: latest.rate,
-    usual: median(before),
-    usualSeconds: before.length * blockSeconds,
+    baseline: median(before),
+    baselineSeconds: before.length * blockSeconds,
     blocks: blocks.map(({ rate }) => rate),
     blockSeconds,
   };
 }
 
 /** Only blocks in which the cluster accepted writes count toward the baseline. */
-type Block = { readonly rate: number; readonly counts: boolean };
+type Block = { readonly rate: number; readonly isWritable: boolean };
 
 const listWritableRates = (blocks: readonly Block[]): readonly number[] =>
-  blocks.filter(({ counts }) => counts).map(({ rate }) => rate);
+  blocks.filter(({ isWritable }) => isWritable).map(({ rate }) => rate);
 
 /** Returns the rates before the current burst, however long it has lasted. Undefined if there are too few. */
 function listRatesBeforeBurst(blocks: readonly Block[], now: number): readonly number[] | undefined {
-  const end = blocks.findIndex(({ rate, counts }) => counts && rate < now / 2);
+  const end = blocks.findIndex(({ rate, isWritable }) => isWritable && rate < now / 2);
   const before = end < 0 ? [] : listWritableRates(blocks.slice(end));
   return before.length < minBlocks ? undefined : before;
 }
@@ -100,7 +100,7 @@ function computeRate(from: number | undefined, to: number | undefined, seconds: 
 }
 
 /** Returns a function that gives a counter's rate since the previous sample, for any moment up to `now`. */
-export function ratesPerSample(now: Moment, counter: Counter): (moment: Moment) => number | undefined {
+export function createRateReader(now: Moment, counter: Counter): (moment: Moment) => number | undefined {
   const counts = now.column(getCounterColumn(counter));
   return (moment) => {
     const { before } = moment;
@@ -111,20 +111,20 @@ export function ratesPerSample(now: Moment, counter: Counter): (moment: Moment) 
 }
 
 /** Returns how much more history a baseline needs. The result is at most 0 if there is enough. */
-export function secondsToCompare(moment: Moment): number {
+export function getSecondsToBaseline(moment: Moment): number {
   const needed = (1 + minBlocks) * getBlockSeconds(moment);
-  return needed - moment.secondsWhile(({ sample }) => takesWrites(sample), needed);
+  return needed - moment.secondsWhile(({ sample }) => canAcceptWrites(sample), needed);
 }
 
 /** Returns for how many seconds the rate has continuously matched. */
-export function secondsWhile({ blocks, blockSeconds }: RateOverTime, matches: (rate: number) => boolean): number {
+export function measureRateStreak({ blocks, blockSeconds }: RateOverTime, matches: (rate: number) => boolean): number {
   const end = blocks.findIndex((rate) => !matches(rate));
   return (end < 0 ? blocks.length : end) * blockSeconds;
 }
 
 /** "48/s revisions now, 5/s in the previous 10m00s". */
-export const rateText = (rate: RateOverTime, format: (value: number) => string, suffix = ''): string =>
-  `${format(rate.now)}${suffix} now, ${format(rate.usual)} in the previous ${formatDuration(rate.usualSeconds)}`;
+export const describeRateChange = (rate: RateOverTime, format: (value: number) => string, suffix = ''): string =>
+  `${format(rate.now)}${suffix} now, ${format(rate.baseline)} in the previous ${formatDuration(rate.baselineSeconds)}`;
 
 /** `perSecond` is negative after a restore. */
 type RevisionRate = { readonly perSecond: number; readonly seconds: number };
@@ -133,7 +133,10 @@ type RevisionRate = { readonly perSecond: number; readonly seconds: number };
 const revisionWindowSeconds = 10;
 
 /** Measures over about ten seconds, or since the previous sample. Returns undefined without an earlier revision. */
-export function revisionGrowth(moment: Moment, read: (past: Moment) => bigint | undefined): RevisionRate | undefined {
+export function measureRevisionRate(
+  moment: Moment,
+  read: (past: Moment) => bigint | undefined,
+): RevisionRate | undefined {
   const first = moment.first((past) => read(past) !== undefined, revisionWindowSeconds);
   const before = first === moment ? moment.before : first;
   const [from, to] = [before && read(before), read(moment)];

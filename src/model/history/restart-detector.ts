@@ -1,7 +1,7 @@
-import { timings } from '../basics/timings.ts';
-import { answered } from '../sample/access.ts';
+import { timings } from '../core/timings.ts';
+import { hasResponded } from '../sample/access.ts';
 import type { ClusterSample, MemberSample, MetricsSample } from '../sample/sample.ts';
-import { readAt, restartedBetween } from './process-start.ts';
+import { getScrapeTime, hasRestartedBetween } from './process-start.ts';
 
 /** `likely`: no metrics prove a restart, but the port was closed or the member was down as long as a reboot takes. */
 type RestartEvidence = 'proven' | 'likely';
@@ -20,7 +20,7 @@ export function createRestartDetector(): (sample: ClusterSample, member: MemberS
   let downtime: Downtime | undefined;
 
   return (sample, member) => {
-    if (!answered(member)) {
+    if (!hasResponded(member)) {
       downtime ??= { sinceMono: sample.mono, wasPortClosed: false };
       downtime.wasPortClosed ||= member.statusError?.code === 'port-closed';
       return undefined;
@@ -31,11 +31,11 @@ export function createRestartDetector(): (sample: ClusterSample, member: MemberS
     downtime = undefined;
     version = member.status?.version ?? version;
     isCounted = page === undefined && (isCounted || hasNewVersion);
-    if (page !== undefined) lastPage = { page, at: readAt(sample, page) };
+    if (page !== undefined) lastPage = { page, at: getScrapeTime(sample, page) };
 
     if (hasNewVersion) return 'proven';
     if (page && before)
-      return !wasCounted && restartedBetween(before.page.set, page.set, before.at) ? 'proven' : undefined;
+      return !wasCounted && hasRestartedBetween(before.page.set, page.set, before.at) ? 'proven' : undefined;
     return inferRestart(lastDowntime, sample.mono, lastPage !== undefined);
   };
 }
@@ -57,7 +57,7 @@ export function createResetDetector(): (
     const before = previous;
     // A relayed page appears in several samples.
     if (page === undefined || (page.relay && page.mono === before?.page.mono)) return undefined;
-    previous = { number, page, at: readAt(sample, page) };
-    return before && restartedBetween(before.page.set, page.set, before.at) ? before.number : undefined;
+    previous = { number, page, at: getScrapeTime(sample, page) };
+    return before && hasRestartedBetween(before.page.set, page.set, before.at) ? before.number : undefined;
   };
 }

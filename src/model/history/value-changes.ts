@@ -1,18 +1,18 @@
 /** `at` is wall ms, and `mono` is monotonic ms. */
-export type When = { readonly sampleNumber: number; readonly at: number; readonly mono: number };
+export type SampleTime = { readonly sampleNumber: number; readonly at: number; readonly mono: number };
 
 /** The first sample with a new value. `previousAt` is the wall ms of the last sample with the old value. */
-export type Change<T> = When & {
+export type ValueChange<T> = SampleTime & {
   readonly previousAt?: number | undefined;
   readonly value: T;
 };
 
 /** A value over time: only its changes are kept, and it can be read at any sample. */
 export type ValueChanges<T> = {
-  record(time: When, value: T): void;
-  at(sampleNumber: number): Change<T> | undefined;
+  record(time: SampleTime, value: T): void;
+  at(sampleNumber: number): ValueChange<T> | undefined;
   /** Changes up to sample `sampleNumber`, oldest first. */
-  upTo(sampleNumber: number): readonly Change<T>[];
+  upTo(sampleNumber: number): readonly ValueChange<T>[];
   /** Drops the changes that no sample from `sampleNumber` on needs. */
   forgetBefore(sampleNumber: number): void;
 };
@@ -20,7 +20,7 @@ export type ValueChanges<T> = {
 const evictionBatch = 256;
 
 export function createValueChanges<T>(isEqual = (a: T, b: T) => a === b, maxChanges = 2000): ValueChanges<T> {
-  const changes: Change<T>[] = [];
+  const changes: ValueChange<T>[] = [];
   let previousAt: number | undefined;
   return {
     record({ sampleNumber, at, mono }, value) {

@@ -1,18 +1,16 @@
-import { formatDuration, namesOf } from '../basics/format.ts';
-import { rememberRecent } from '../basics/get-or-create.ts';
-import { listForms, type Message, withDetails } from '../basics/message.ts';
-import type { Step } from '../basics/step.ts';
-import { type Commands, commandsFor } from '../commands/commands.ts';
+import { memoizeRecent } from '../../util/collections.ts';
+import { formatDuration, joinLabels } from '../../util/format.ts';
+import { type Commands, createCommands } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
+import { listForms, type Message, withDetails } from '../core/message.ts';
+import type { Step } from '../core/step.ts';
 import type { Access } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
-import { membersNamed } from '../view/member-order.ts';
+import { selectMembersByName } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import type { Blocker } from './blocker.ts';
-import { describeVotersLeft, drainBlockers } from './drain-blockers.ts';
-import { listRejoinCaveats } from './rejoin-blockers.ts';
+import { type Blocker, describeVotersLeft, findDrainBlockers, listRejoinCaveats } from './drain-blockers.ts';
 import { pickSuccessor } from './successor.ts';
 import { isDownAlready } from './voter-problems.ts';
 
@@ -20,7 +18,7 @@ import { isDownAlready } from './voter-problems.ts';
 export type DrainAnswer = 'yes' | 'after' | Blocker['answer'];
 
 /** Whether one member can be taken down now, why, and what to do first. */
-export type Drain = {
+export type DrainAssessment = {
   readonly memberId: string;
   readonly label: string;
   /** The name of its Kubernetes node, if that is known. */
@@ -40,17 +38,24 @@ export type Drain = {
 };
 
 /** Assesses every member, in the order of the view. */
-export function canDrain(facts: Facts, distribution?: DistributionId, connection?: ConnectionSettings): Drain[] {
-  const commands = commandsFor(distribution, connection, facts);
-  return facts.members.map((member) => canDrainOne(facts, member, commands));
+export function assessDrains(
+  facts: Facts,
+  distribution?: DistributionId,
+  connection?: ConnectionSettings,
+): DrainAssessment[] {
+  const commands = createCommands(distribution, connection, facts);
+  return facts.members.map((member) => assessDrain(facts, member, commands));
 }
 
 /** `assessDrains` without a distribution. Cached, because the headline and the header need it on every frame. */
-export const listDrains: (facts: Facts) => readonly Drain[] = rememberRecent((facts: Facts) => canDrain(facts), 1);
+export const listDrains: (facts: Facts) => readonly DrainAssessment[] = memoizeRecent(
+  (facts: Facts) => assessDrains(facts),
+  1,
+);
 
-export function canDrainOne(facts: Facts, member: MemberView, commands?: Commands): Drain {
+export function assessDrain(facts: Facts, member: MemberView, commands?: Commands): DrainAssessment {
   const { id: memberId, label, role, sample } = member;
-  const blockers = drainBlockers(facts, member);
+  const blockers = findDrainBlockers(facts, member);
   const subject = { memberId, label, node: sample.node?.name, leader: role === 'leader', blockers };
   const [main] = blockers;
   if (main !== undefined) {
@@ -74,7 +79,7 @@ export function canDrainOne(facts: Facts, member: MemberView, commands?: Command
   if (!subject.leader)
     return { ...subject, answer: 'yes', reasons, brief: reasons[0] ?? '', first: [], isTransient: true };
   const successor = pickSuccessor(facts);
-  const move = successor && (commands ?? commandsFor(undefined, undefined, facts)).moveLeader(successor);
+  const move = successor && (commands ?? createCommands(undefined, undefined, facts)).moveLeader(successor);
   const brief = 'it is the leader; move the leader first to avoid an election';
   const first = [move ?? 'move the leader to another voter'];
   return { ...subject, answer: 'after', reasons: [brief, ...reasons], brief, first, isTransient: false };
@@ -83,16 +88,16 @@ export function canDrainOne(facts: Facts, member: MemberView, commands?: Command
 /**
  * Returns 0 for yes, 1 for no and 3 for unknown. With `isForAll`, a leader that only has to hand over counts as yes.
  */
-export function drainExitCode(drains: readonly Drain[], isForAll: boolean): 0 | 1 | 3 {
+export function getDrainExitCode(drains: readonly DrainAssessment[], isForAll: boolean): 0 | 1 | 3 {
   if (drains.some(({ answer }) => answer === 'no' || answer === 'wait' || (answer === 'after' && !isForAll))) return 1;
   return drains.some(({ answer }) => answer === 'unknown') ? 3 : 0;
 }
 
 /** Selects the members with this name, node, id or id prefix, or every member for `all`. */
-export function drainsNamed(drains: readonly Drain[], name: string): Drain[] {
+export function selectDrainsByName(drains: readonly DrainAssessment[], name: string): DrainAssessment[] {
   return name === 'all'
     ? [...drains]
-    : membersNamed(drains, name, ({ label, memberId, node }) => ({ label, id: memberId, node }));
+    : selectMembersByName(drains, name, ({ label, memberId, node }) => ({ label, id: memberId, node }));
 }
 
 function explainYes(facts: Facts, member: MemberView): string[] {
@@ -116,14 +121,14 @@ function explainYes(facts: Facts, member: MemberView): string[] {
 }
 
 /** "Safe to take down: cp-1 or cp-2. For cp-3, move the leader first." Cached, as each frame needs it repeatedly. */
-export const whoMayGo: (view: ClusterView) => Message = rememberRecent(buildSummary, 1);
+export const summarizeSafeToStop: (view: ClusterView) => Message = memoizeRecent(buildSummary, 1);
 
 function buildSummary(view: ClusterView): Message {
   const up = view.members.filter((member) => isVoter(member) && member.access !== 'down');
   const drains = listDrains(view).filter(({ memberId }) => up.some(({ id }) => id === memberId));
-  const formatNames = (subset: readonly Drain[]) =>
-    subset.length === drains.length ? 'one member' : namesOf(subset, 'or');
-  const formatLeaderHint = (subset: readonly Drain[]) =>
+  const formatNames = (subset: readonly DrainAssessment[]) =>
+    subset.length === drains.length ? 'one member' : joinLabels(subset, 'or');
+  const formatLeaderHint = (subset: readonly DrainAssessment[]) =>
     subset.flatMap(({ leader, label }) => (leader ? ` For ${label}, move the leader first.` : [])).join('');
   // A countdown takes priority: the only member that is safe to stop right now is the one that just restarted.
   const waiting = drains.filter(({ secondsLeft }) => secondsLeft !== undefined);
@@ -144,7 +149,7 @@ function buildSummary(view: ClusterView): Message {
   if (blocked === undefined) {
     const followers = safe.filter(({ leader }) => !leader);
     if (followers.length === 0) return buildMessage('Not verified as safe to take a member down');
-    const summary = `Safe to take down: ${namesOf(followers, 'or')}.`;
+    const summary = `Safe to take down: ${joinLabels(followers, 'or')}.`;
     return { text: summary + formatLeaderHint(safe), shorter: [summary, 'Safe to take down one follower.'] };
   }
   // The first samples cannot have seen a write yet, even on a busy cluster.

@@ -1,4 +1,4 @@
-import { isFragmented } from '../checks/database-size.ts';
+import { isFragmented } from '../checks/storage/database-size.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 type DefragSkip = {

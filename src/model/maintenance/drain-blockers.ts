@@ -1,24 +1,24 @@
-import { namesOf, plural } from '../basics/format.ts';
-import type { Step } from '../basics/step.ts';
-import { listRestartRisks } from '../checks/restart-risks.ts';
+import { joinLabels, plural } from '../../util/format.ts';
+import { listRestartRisks } from '../checks/config/restart-risks.ts';
+import type { Step } from '../core/step.ts';
 import { lacksAddress } from '../sample/access.ts';
-import { alarmName } from '../sample/alarms.ts';
-import { alarmsRefused } from '../sample/refusal.ts';
+import { getAlarmName } from '../sample/alarms.ts';
+import { findAlarmDenial } from '../sample/connection-errors.ts';
 import type { Facts } from '../view/derive-view.ts';
 import { hasIssue } from '../view/member-state.ts';
-import { describeUnasked, isVoter, listUnaskedVoters } from '../view/quorum.ts';
-import { cordonedVoters, rebootOf, stepsOf } from '../view/reboots.ts';
+import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
+import { findActiveNodeSteps, findPlannedReboot, listCordonedVoters } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
-import { describeLock, grantLockPermission, isLockSpent, lockPermission } from './lock.ts';
-import { cutOffPairs, largestGroup } from './peer-links.ts';
+import { describeLock, grantLockPermission, isLockObsolete, lockPermission } from './lock.ts';
+import { findLargestGroup, listPartitionedPairs } from './peer-links.ts';
 import {
+  describeRecentStarts,
   findVoterProblem,
+  getUptimeWaitSeconds,
   isDownAlready,
   isRecentlyStarted,
-  recentStartsBrief,
-  recentStartsText,
-  secondsUntilSound,
-  waitForUptime,
+  summarizeRecentStarts,
+  uptimeRemedy,
 } from './voter-problems.ts';
 
 /** One reason why a member cannot be taken down now. */
@@ -40,7 +40,7 @@ export type Blocker = {
  * The drain gate: returns everything that forbids taking a member down, most important first. It reads facts and never
  * findings, so alert settings cannot change a yes.
  */
-export function drainBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
+export function findDrainBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
   if (facts.freshness.state === 'stale' || facts.members.every(({ access }) => access === 'down'))
     return [unknown('no-answer', 'all members are unreachable, so the cluster state is unknown', 'run etcdoc check')];
   if (member.state.kind === 'never-started') return [];
@@ -98,8 +98,8 @@ function checkPrerequisites(facts: Facts): Blocker | undefined {
       'the member list is unknown, so the remaining voters cannot be counted',
       'pass a client endpoint with --endpoints',
     );
-  const refusal = facts.alarms.length === 0 ? alarmsRefused(facts) : undefined;
-  if (refusal !== undefined) return unknown('alarms', `alarms cannot be read: ${refusal.why}`, refusal.remedy);
+  const refusal = facts.alarms.length === 0 ? findAlarmDenial(facts) : undefined;
+  if (refusal !== undefined) return unknown('alarms', `alarms cannot be read: ${refusal.reason}`, refusal.remedy);
   if (facts.quorum.state === 'unknown' || facts.leader.id === undefined)
     return unknown(
       'no-leader',
@@ -122,7 +122,7 @@ function checkLock({ facts, member }: DrainContext): Blocker | undefined {
     const reason = `this user cannot read the maintenance lock, and needs ${lockPermission}`;
     return { ...unknown('lock-denied', reason, grantLockPermission), brief: 'this user cannot read the lock' };
   }
-  if (lock === undefined || lock.memberId === member.id || isLockSpent(lock, facts))
+  if (lock === undefined || lock.memberId === member.id || isLockObsolete(lock, facts))
     return lockProblem && unknown('lock-unreadable', 'the maintenance lock could not be read', tryAgainSoon, true);
   const { brief, reason, release } = describeLock(lock, facts);
   return { ...no('lock', reason, release, !lock.isPermanent), brief };
@@ -130,7 +130,7 @@ function checkLock({ facts, member }: DrainContext): Blocker | undefined {
 
 /** Voters of unknown health count as healthy here, because `checkUnknownVoters` blocks on them. */
 function checkVoterCount({ facts, member, others, healthy }: DrainContext): Blocker | undefined {
-  const unknownCount = others.filter(({ sample }) => lacksAddress(sample)).length + listUnaskedVoters(facts).length;
+  const unknownCount = others.filter(({ sample }) => lacksAddress(sample)).length + listUnqueriedVoters(facts).length;
   const missing = facts.quorum.needed - healthy.length - unknownCount;
   if (missing <= 0) return undefined;
   const problems = others.flatMap((other) => {
@@ -155,9 +155,9 @@ function checkVoterCount({ facts, member, others, healthy }: DrainContext): Bloc
 function checkPeerLinks({ facts, member, healthy }: DrainContext): Blocker | undefined {
   // A member that has just started may still be connecting.
   const settled = healthy.filter((other) => !isRecentlyStarted(other));
-  if (settled.length < facts.quorum.needed || largestGroup(settled, facts).length >= facts.quorum.needed)
+  if (settled.length < facts.quorum.needed || findLargestGroup(settled, facts).length >= facts.quorum.needed)
     return undefined;
-  const pairs = cutOffPairs(settled, facts).map(([member, other]) => `${member.label} and ${other.label}`);
+  const pairs = listPartitionedPairs(settled, facts).map(([member, other]) => `${member.label} and ${other.label}`);
   const reason = `${pairs.join(', ')} cannot reach each other, so there would be no quorum without ${member.label}`;
   return no('peer-links', reason, 'fix the peer network between them');
 }
@@ -166,15 +166,15 @@ function checkUnknownVoters({ facts }: DrainContext): readonly Blocker[] {
   const unreachable = facts.members.filter((voter) => isVoter(voter) && lacksAddress(voter.sample));
   const suspects = facts.members.filter((voter) => isVoter(voter) && voter.mayHaveDiverged);
   return [
-    listUnaskedVoters(facts).length > 0 && unknown('unasked', describeUnasked(facts), 'remove --no-expand'),
+    listUnqueriedVoters(facts).length > 0 && unknown('unasked', describeUnqueriedVoters(facts), 'remove --no-expand'),
     unreachable.length > 0 &&
       unknown(
         'no-address',
-        `${namesOf(unreachable)} cannot be queried from here`,
+        `${joinLabels(unreachable)} cannot be queried from here`,
         'pass one address per member with --endpoints, and try again',
       ),
     suspects.length > 0 &&
-      unknown('divergence', `the data of ${namesOf(suspects)} possibly differs`, tryAgainSoon, true),
+      unknown('divergence', `the data of ${joinLabels(suspects)} possibly differs`, tryAgainSoon, true),
   ].filter((blocker) => blocker !== false);
 }
 
@@ -186,12 +186,12 @@ function checkUptime({ facts, healthy }: DrainContext): Blocker | undefined {
   const recent = facts.members.filter(
     (voter) => isVoter(voter) && isRecentlyStarted(voter) && !findVoterProblem(voter),
   );
-  const blocker = wait('uptime', recentStartsText(recent), waitForUptime);
-  return { ...blocker, brief: recentStartsBrief(recent), secondsLeft: secondsUntilSound(healthy, needed) };
+  const blocker = wait('uptime', describeRecentStarts(recent), uptimeRemedy);
+  return { ...blocker, brief: summarizeRecentStarts(recent), secondsLeft: getUptimeWaitSeconds(healthy, needed) };
 }
 
 function checkAlarms({ facts }: DrainContext): readonly Blocker[] {
-  return [...new Set(facts.alarms.map(alarmName))].map((name) =>
+  return [...new Set(facts.alarms.map(getAlarmName))].map((name) =>
     no('alarm', `alarm ${name} is active`, 'resolve the alarm (see etcdoc check), then try again'),
   );
 }
@@ -203,22 +203,22 @@ function checkClusterActivity({ facts, others }: DrainContext): readonly Blocker
     ...defragmenting.map(({ label }) => no('defrag', `${label} is being defragmented`, waitAndRetry, true)),
     facts.isLeaderUnstable === true && no('leader-changes', 'leadership is unstable', waitAndRetry, true),
     hasSnapshotTransfer && no('snapshot', 'a snapshot is being sent to a member', waitAndRetry, true),
-    facts.commitsNothingSince !== undefined &&
+    facts.commitsStalledSince !== undefined &&
       no('no-commits', 'the leader is not committing writes', 'run etcdoc check', true),
   ].filter((blocker) => blocker !== false);
 }
 
 /** One node at a time: even a healthy voter can go down at any moment if its node is cordoned or not ready. */
 function checkNodes({ facts, member, others }: DrainContext): Blocker | undefined {
-  const rebooting = others.find((other) => rebootOf(facts, other) !== undefined);
+  const rebooting = others.find((other) => findPlannedReboot(facts, other) !== undefined);
   if (rebooting)
     return {
       ...wait('reboot', `${rebooting.label} is rebooting as planned`, waitAndRetry),
       brief: `${rebooting.label} is rebooting`,
     };
-  const cordoned = cordonedVoters(facts).find(({ id }) => id !== member.id);
+  const cordoned = listCordonedVoters(facts).find(({ id }) => id !== member.id);
   if (cordoned) {
-    const isBack = stepsOf(facts, cordoned)?.backAt !== undefined;
+    const isBack = findActiveNodeSteps(facts, cordoned)?.backAt !== undefined;
     const remedy = `finish the maintenance of ${cordoned.label} and uncordon its node`;
     return wait(
       isBack ? 'still-cordoned' : 'cordoned',
@@ -237,9 +237,9 @@ function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefin
   const { needed } = facts.quorum;
   const proven = healthy.filter((other) => !other.untested && !isRecentlyStarted(other));
   const untested = healthy.filter((other) => other.untested);
-  if (untested.length === 0 || largestGroup(proven, facts).length >= needed) return undefined;
+  if (untested.length === 0 || findLargestGroup(proven, facts).length >= needed) return undefined;
 
-  const reason = `the cluster is idle, so the ${plural(untested, 'disk')} of ${namesOf(untested)} ${plural(untested, 'is', 'are')} not verified`;
+  const reason = `the cluster is idle, so the ${plural(untested, 'disk')} of ${joinLabels(untested)} ${plural(untested, 'is', 'are')} not verified`;
   const remedy = {
     where: 'try again when clients write, or run a write test',
     command: 'etcdoc check --can-drain NAME --write-test',
@@ -248,7 +248,7 @@ function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefin
 }
 
 /** Checks whether the member would rejoin after a restart. */
-export function findRejoinBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
+function findRejoinBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
   const risks = listRestartRisks(member, facts);
   const risk =
     risks.find(({ canRejoin }) => canRejoin === 'no') ?? risks.find(({ canRejoin }) => canRejoin === 'unknown');
@@ -269,7 +269,7 @@ export function listRejoinCaveats(facts: Facts, member: MemberView): readonly st
   return [
     ...listRestartRisks(member, facts).flatMap(({ check, text }) => (check === undefined ? text : [])),
     ...(unread.length > 0
-      ? [`the peer certificates of ${namesOf(unread)} are not verified (peer port unreachable)`]
+      ? [`the peer certificates of ${joinLabels(unread)} are not verified (peer port unreachable)`]
       : []),
   ];
 }

@@ -1,15 +1,15 @@
-import type { ActionId } from '../basics/action-id.ts';
-import { clockTime } from '../basics/clock.ts';
-import { formatDuration } from '../basics/format.ts';
-import type { Step } from '../basics/step.ts';
-import { timings } from '../basics/timings.ts';
-import { shellWord } from '../commands/command-line.ts';
-import { clockOffsetMs, startedAt } from '../history/process-start.ts';
-import { labelOf } from '../sample/access.ts';
+import { formatDuration } from '../../util/format.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { formatClock } from '../../util/time.ts';
+import type { ActionId } from '../core/option-values.ts';
+import type { Step } from '../core/step.ts';
+import { timings } from '../core/timings.ts';
+import { getClockOffsetMs, getStartTime } from '../history/process-start.ts';
+import { getMemberLabel } from '../sample/access.ts';
 import type { MaintenanceLock } from '../sample/sample.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
-import { isInStep, whyUnfit } from './voter-problems.ts';
+import { explainIneligibility, isCaughtUp } from './voter-problems.ts';
 
 /** The etcd key of the maintenance lock. All releases must agree on it. */
 export const lockKeyName = 'etcdoc/reservation';
@@ -27,9 +27,9 @@ export function toPreparedLock(
   { sample: { metrics } }: MemberView,
   now: number,
 ): MaintenanceLock {
-  const start = metrics && startedAt(metrics.set);
+  const start = metrics && getStartTime(metrics.set);
   // Start times and clock offsets are each accurate to about a second.
-  const restartAfter = metrics && start && Math.round(Math.max(start + 1000, now + clockOffsetMs(metrics) - 3000));
+  const restartAfter = metrics && start && Math.round(Math.max(start + 1000, now + getClockOffsetMs(metrics) - 3000));
   return { ...lock, phase: 'prepared', since: now, expiresAt: now + timings.drainLockSeconds * 1000, restartAfter };
 }
 
@@ -37,7 +37,7 @@ export function toPreparedLock(
  * Whether a lock is obsolete although its key still exists: the member was removed, or has restarted since the approval
  * and caught up. Without metrics the restart time is unknown, so only lease expiry releases the lock.
  */
-export function isLockSpent(lock: MaintenanceLock, facts: Facts): boolean {
+export function isLockObsolete(lock: MaintenanceLock, facts: Facts): boolean {
   if (lock.memberId === undefined || lock.phase === 'running' || facts.clusterId === undefined) return false;
   const member = facts.members.find(({ id }) => id === lock.memberId);
   if (member === undefined) return findLockedName(lock, facts) === undefined;
@@ -45,8 +45,8 @@ export function isLockSpent(lock: MaintenanceLock, facts: Facts): boolean {
   const hasRestarted =
     lock.restartAfter === undefined
       ? (member.startedAt ?? 0) > lock.since
-      : ((metrics && startedAt(metrics.set)) ?? 0) > lock.restartAfter;
-  return hasRestarted && whyUnfit(member) === undefined && isInStep(member);
+      : ((metrics && getStartTime(metrics.set)) ?? 0) > lock.restartAfter;
+  return hasRestarted && explainIneligibility(member) === undefined && isCaughtUp(member);
 }
 
 const actionNouns: Readonly<Partial<Record<ActionId, string>>> = {
@@ -84,14 +84,14 @@ export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: stri
     reason: `${brief}, until it has restarted (${deadline})`,
     release: {
       where: `if ${name} stays up, release the lock`,
-      command: `etcdoc drain-ready ${shellWord(name)} --release ${facts.flags ?? ''}`.trimEnd(),
+      command: `etcdoc drain-ready ${quoteShellArg(name)} --release ${facts.flags ?? ''}`.trimEnd(),
     },
   };
 }
 
 function findLockedName({ memberId }: MaintenanceLock, { members, unasked = [] }: Facts): string | undefined {
   const listed = unasked.find(({ id }) => id === memberId);
-  return listed ? labelOf(listed) : members.find(({ id }) => id === memberId)?.label;
+  return listed ? getMemberLabel(listed) : members.find(({ id }) => id === memberId)?.label;
 }
 
-const formatMinute = (at: number): string => clockTime(at).slice(0, 5);
+const formatMinute = (at: number): string => formatClock(at).slice(0, 5);

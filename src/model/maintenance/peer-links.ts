@@ -1,20 +1,23 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import { total } from '../sample/series-index.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { sumSeries } from '../sample/series-index.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 
 /** The best-connected member and the members that it reaches, which together could elect it. */
-export function largestGroup(members: readonly MemberView[], view: Facts): readonly MemberView[] {
-  const groups = members.map((member) => reachedBy(member, members, view));
+export function findLargestGroup(members: readonly MemberView[], view: Facts): readonly MemberView[] {
+  const groups = members.map((member) => listReachableMembers(member, members, view));
   return groups.reduce((largest, group) => (group.length > largest.length ? group : largest), []);
 }
 
 /** Includes the member itself. A link counts as working unless it is known to be broken. */
-export const reachedBy = (member: MemberView, members: readonly MemberView[], view: Facts): readonly MemberView[] =>
-  members.filter((other) => other.id === member.id || !arePartitioned(member, other, view));
+export const listReachableMembers = (
+  member: MemberView,
+  members: readonly MemberView[],
+  view: Facts,
+): readonly MemberView[] => members.filter((other) => other.id === member.id || !arePartitioned(member, other, view));
 
 /** The pairs in which one member has no connection to the other, or receives nothing from it. */
-export const cutOffPairs = (
+export const listPartitionedPairs = (
   members: readonly MemberView[],
   view: Facts,
 ): readonly (readonly [MemberView, MemberView])[] =>
@@ -38,6 +41,6 @@ function hasNoConnection(member: MemberView, { id }: MemberView): boolean {
   return getOrCreate(
     byPeer,
     id,
-    () => metrics !== undefined && total(metrics.set, 'etcd_network_active_peers', { Remote: id }) === 0,
+    () => metrics !== undefined && sumSeries(metrics.set, 'etcd_network_active_peers', { Remote: id }) === 0,
   );
 }

@@ -1,14 +1,13 @@
 import type { Facts } from '../view/derive-view.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
-import { reachedBy } from './peer-links.ts';
-import { isRecentlyStarted } from './recent-starts.ts';
-import { findVoterProblem, isInStep, whyUnfit } from './voter-problems.ts';
+import { listReachableMembers } from './peer-links.ts';
+import { explainIneligibility, findVoterProblem, isCaughtUp, isRecentlyStarted } from './voter-problems.ts';
 
 /** Picks the best follower to become the leader. All actions and advice use this choice. */
 export function pickSuccessor(facts: Facts): MemberView | undefined {
   const candidates = facts.members
-    .filter((member) => member.role === 'follower' && whyUnfit(member) === undefined && isInStep(member))
+    .filter((member) => member.role === 'follower' && explainIneligibility(member) === undefined && isCaughtUp(member))
     .map((member) => ({ member, followers: countFollowers(member, facts) }))
     .filter(({ followers }) => followers >= facts.quorum.needed);
   return candidates.toSorted(
@@ -30,8 +29,8 @@ export function pickHealthySuccessor(facts: Facts): MemberView | undefined {
 
 /** Counts the voters that would follow a member if it were the leader, including itself. */
 export function countFollowers(member: MemberView, facts: Facts): number {
-  const voters = facts.members.filter((other) => isVoter(other) && whyUnfit(other) === undefined);
-  return reachedBy(member, voters, facts).length;
+  const voters = facts.members.filter((other) => isVoter(other) && explainIneligibility(other) === undefined);
+  return listReachableMembers(member, voters, facts).length;
 }
 
 const isNodeAtRisk = ({ sample: { node } }: MemberView): boolean => node?.cordoned === true || node?.ready === false;

@@ -1,25 +1,30 @@
-import { capitalised } from '../basics/did-you-mean.ts';
-import { plural } from '../basics/format.ts';
-import { advisoriesFor, advisoriesReviewed, isNewerThanAdvisories, newestPatch } from '../checks/advisories.ts';
-import { ofCluster } from '../checks/check.ts';
+import { plural } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
+import { clusterSubject } from '../checks/check.ts';
 import {
-  type Condition,
-  type Conditions,
+  findAdvisories,
+  findLatestPatch,
+  isNewerThanAdvisories,
+  lastAdvisoryReview,
+} from '../checks/config/advisories.ts';
+import { findAffectedRange, formatKnownBug, type KnownBug } from '../checks/config/bug.ts';
+import {
+  type ClusterCondition,
+  type ClusterConditions,
+  canConditionsApply,
   conditionNames,
-  conditionsOf,
-  conditionWords,
-  mayHold,
-} from '../checks/conditions.ts';
-import { type Fault, releasesWith, toldFault } from '../checks/fault.ts';
-import { type Harm, knownFaults, oldestSupported } from '../checks/known-faults/data.ts';
-import { type DistributionId, distributionOf } from '../commands/distributions.ts';
-import { compareVersions, minorOf } from '../sample/versions.ts';
+  describeCondition,
+  evaluateConditions,
+} from '../checks/config/conditions.ts';
+import { type BugCategory, findKnownBugs, oldestSupportedVersion } from '../checks/config/known-bugs.ts';
+import { type DistributionId, getDistributionProfile } from '../commands/distributions.ts';
+import { compareVersions, toMinorVersion } from '../sample/versions.ts';
 import type { Finding } from '../view/finding.ts';
-import { downgradeTarget } from '../view/version-direction.ts';
+import { findDowngradeTarget } from '../view/version-direction.ts';
 import type { ClusterView } from '../view/view.ts';
 
 /** `owner` is the name of the distribution that bundles this etcd, if any. */
-type Cluster = { readonly conditions: Conditions; readonly owner?: string | undefined };
+type Cluster = { readonly conditions: ClusterConditions; readonly owner?: string | undefined };
 
 type AdviceOptions = {
   readonly distribution?: DistributionId | undefined;
@@ -28,10 +33,10 @@ type AdviceOptions = {
 };
 
 /** Adds findings on known bugs and the next upgrade. Only for one-off reports: the screen would show them for years. */
-export function withUpgradeAdvice(view: ClusterView, { distribution, brief = false }: AdviceOptions = {}): ClusterView {
+export function addUpgradeAdvice(view: ClusterView, { distribution, brief = false }: AdviceOptions = {}): ClusterView {
   if (view.rules !== undefined) return view;
-  const { bringsEtcd = false, name } = distributionOf(distribution);
-  const cluster = { conditions: conditionsOf(view, bringsEtcd), owner: bringsEtcd ? name : undefined };
+  const { bundlesEtcd = false, name } = getDistributionProfile(distribution);
+  const cluster = { conditions: evaluateConditions(view, bundlesEtcd), owner: bundlesEtcd ? name : undefined };
   const bugs = view.versions.flatMap((version) => reportKnownBugs(version, cluster, brief));
   return { ...view, findings: [...view.findings, ...(brief ? [] : reportNextUpgrade(view, cluster)), ...bugs] };
 }
@@ -40,64 +45,71 @@ export function withUpgradeAdvice(view: ClusterView, { distribution, brief = fal
 function reportNextUpgrade(view: ClusterView, cluster: Cluster): Finding[] {
   const { versions } = view;
   const [lowest, highest] = [versions[0], versions.at(-1)];
-  const hasAdvisory = versions.some((version) => advisoriesFor(version, versions, () => cluster.conditions).length > 0);
-  if (lowest === undefined || highest === undefined || hasAdvisory || downgradeTarget(view) !== undefined) return [];
-  if (minorOf(lowest) !== minorOf(highest)) return [];
-  const upgrade = upgrades.find(({ from }) => from === minorOf(lowest));
+  const hasAdvisory = versions.some(
+    (version) => findAdvisories(version, versions, () => cluster.conditions).length > 0,
+  );
+  if (lowest === undefined || highest === undefined || hasAdvisory || findDowngradeTarget(view) !== undefined)
+    return [];
+  if (toMinorVersion(lowest) !== toMinorVersion(highest)) return [];
+  const upgrade = upgradeGuides.find(({ from }) => from === toMinorVersion(lowest));
   const steps = upgrade === undefined ? [] : listUpgradeSteps(upgrade, lowest, cluster.conditions);
   if (upgrade === undefined || steps.length === 0) return [];
   const { to, source, date } = upgrade;
   const remedy =
     cluster.owner === undefined
-      ? `Then upgrade to the latest ${to} (${newestPatch(to)} or later).`
+      ? `Then upgrade to the latest ${to} (${findLatestPatch(to)} or later).`
       : `Then upgrade ${cluster.owner}, which bundles etcd.`;
   return [toFinding({ text: `before upgrading to ${to}: ${steps.join('; ')}`, remedy, source: `${source} (${date})` })];
 }
 
-function listUpgradeSteps({ least, steps }: UpgradeSteps, lowest: string, conditions: Conditions): string[] {
-  const [required, reason] = least ?? [];
+function listUpgradeSteps(
+  { minVersion, steps }: UpgradeGuide,
+  lowest: string,
+  conditions: ClusterConditions,
+): string[] {
+  const [required, reason] = minVersion ?? [];
   const first =
     required === undefined || compareVersions(lowest, required) >= 0
       ? []
       : [`upgrade all members to ${required} or later, because ${reason}`];
   const others = steps.flatMap(({ when, text }) => {
     if (when === undefined || conditions[when] === true) return text;
-    return conditions[when] === false ? [] : `if ${conditionWords(when)}: ${text}`;
+    return conditions[when] === false ? [] : `if ${describeCondition(when)}: ${text}`;
   });
   return [...first, ...others];
 }
 
 /** Reports the known bugs of a release, or that it is newer than the advisories. */
 function reportKnownBugs(version: string, { conditions, owner }: Cluster, brief: boolean): Finding[] {
-  const source = `etcd changelogs and security advisories until ${advisoriesReviewed.date}`;
+  const source = `etcd changelogs and security advisories until ${lastAdvisoryReview.date}`;
   if (isNewerThanAdvisories(version)) {
-    const text = `${version} is newer than etcdoc's advisories (${advisoriesReviewed.date})`;
+    const text = `${version} is newer than etcdoc's advisories (${lastAdvisoryReview.date})`;
     const remedy = 'Read the etcd changelog, or upgrade etcdoc.';
     return [toFinding({ text, remedy, source })];
   }
-  const bugs = knownOf(version, conditions);
+  const bugs = summarizeKnownBugs(version, conditions);
   if (bugs === undefined) return [];
   const text = brief ? bugs.summary : bugs.text;
   return [toFinding({ text, remedy: buildUpgradeRemedy(version, bugs, owner), source })];
 }
 
-function buildUpgradeRemedy(version: string, { fixed, isPatch }: Known, owner: string | undefined): string {
-  const minor = minorOf(fixed);
+function buildUpgradeRemedy(version: string, { fixed, isPatch }: KnownBugSummary, owner: string | undefined): string {
+  const minor = toMinorVersion(fixed);
   if (owner !== undefined)
-    return `Upgrade ${owner} to a release with etcd ${isPatch ? fixed : newestPatch(minor)} or later.`;
+    return `Upgrade ${owner} to a release with etcd ${isPatch ? fixed : findLatestPatch(minor)} or later.`;
   if (isPatch) return `Upgrade to the latest ${minor} (${fixed} or later).`;
-  return `No ${minorOf(version)} release fixes all of them. Upgrade one minor release at a time, to at least the latest ${minor}.`;
+  return `No ${toMinorVersion(version)} release fixes all of them. Upgrade one minor release at a time, to at least the latest ${minor}.`;
 }
 
 const toFinding = (details: Pick<Finding, 'text' | 'remedy' | 'source'>): Finding => ({
   check: 'version-advisory',
-  ...ofCluster,
+  ...clusterSubject,
   severity: 'info',
   ...details,
 });
 
 /** The known bugs of a release that can affect this cluster. */
-export type Known = {
+export type KnownBugSummary = {
   /** Lists each bug with its impact and likelihood. */
   readonly text: string;
   /** Only the number of bugs. */
@@ -108,16 +120,16 @@ export type Known = {
 };
 
 /** Returns undefined if no bug applies. Bugs that depend on an unknown condition are grouped under that condition. */
-export function knownOf(version: string, conditions: Conditions): Known | undefined {
-  const categories = knownFaults(version).map((category) =>
-    filterBugs(category, ({ when }) => mayHold(when, conditions)),
+export function summarizeKnownBugs(version: string, conditions: ClusterConditions): KnownBugSummary | undefined {
+  const categories = findKnownBugs(version).map((category) =>
+    filterBugs(category, ({ when }) => canConditionsApply(when, conditions)),
   );
-  const possible = categories.flatMap(({ faults }) => faults);
+  const possible = categories.flatMap(({ bugs }) => bugs);
   if (possible.length === 0) return undefined;
   const conditional = conditionNames.map(
-    (condition): Harm => ({
-      words: `if ${conditionWords(condition)}`,
-      faults: possible.filter((bug) => findUnknownCondition(bug, conditions) === condition),
+    (condition): BugCategory => ({
+      label: `if ${describeCondition(condition)}`,
+      bugs: possible.filter((bug) => findUnknownCondition(bug, conditions) === condition),
     }),
   );
   const certain = categories.map((category) => filterBugs(category, (bug) => !findUnknownCondition(bug, conditions)));
@@ -125,60 +137,60 @@ export function knownOf(version: string, conditions: Conditions): Known | undefi
     ...certain.flatMap((category) => describeCategory(category, 'it ')),
     ...conditional.flatMap((category) => describeCategory(category, '')),
   ];
-  const text = groups.map((group) => capitalised(group)).join('. ');
+  const text = groups.map((group) => capitalize(group)).join('. ');
   const count = new Set(possible.map((bug) => bug.text)).size;
   const summary = `${version} has ${plural(count, '# known bug')}`;
   return { text: `${summary}. ${text}`, summary, ...findFixRelease(version, possible) };
 }
 
-function filterBugs(category: Harm, predicate: (bug: Fault) => boolean): Harm {
-  return { ...category, faults: category.faults.filter(predicate) };
+function filterBugs(category: BugCategory, predicate: (bug: KnownBug) => boolean): BugCategory {
+  return { ...category, bugs: category.bugs.filter(predicate) };
 }
 
-const findUnknownCondition = ({ when = [] }: Fault, conditions: Conditions): Condition | undefined =>
+const findUnknownCondition = ({ when = [] }: KnownBug, conditions: ClusterConditions): ClusterCondition | undefined =>
   when.find((condition) => conditions[condition] === undefined);
 
 /** Lists the bugs of one group after its title. Returns nothing for an empty group. */
-function describeCategory({ words, rareWords, faults }: Harm, subject: string): string[] {
-  if (faults.length === 0) return [];
-  const title = faults.every(({ rare }) => rare) ? (rareWords ?? words) : words;
-  const texts = new Set(faults.map((bug) => (title === words ? toldFault(bug) : bug.text)));
+function describeCategory({ label, rareLabel, bugs }: BugCategory, subject: string): string[] {
+  if (bugs.length === 0) return [];
+  const title = bugs.every(({ rare }) => rare) ? (rareLabel ?? label) : label;
+  const texts = new Set(bugs.map((bug) => (title === label ? formatKnownBug(bug) : bug.text)));
   return [`${subject}${title}: ${[...texts].join('; ')}`];
 }
 
 /** Prefers the patch with all fixes in this minor release, and otherwise the next supported release with a fix. */
-function findFixRelease(version: string, bugs: readonly Fault[]): Pick<Known, 'fixed' | 'isPatch'> {
-  if (compareVersions(version, oldestSupported) < 0) return { fixed: oldestSupported, isPatch: false };
-  const fixes = bugs.flatMap((bug) => releasesWith(bug, version)?.[1] ?? []).toSorted(compareVersions);
-  const patch = fixes.findLast((fix) => minorOf(fix) === minorOf(version));
+function findFixRelease(version: string, bugs: readonly KnownBug[]): Pick<KnownBugSummary, 'fixed' | 'isPatch'> {
+  if (compareVersions(version, oldestSupportedVersion) < 0) return { fixed: oldestSupportedVersion, isPatch: false };
+  const fixes = bugs.flatMap((bug) => findAffectedRange(bug, version)?.[1] ?? []).toSorted(compareVersions);
+  const patch = fixes.findLast((fix) => toMinorVersion(fix) === toMinorVersion(version));
   if (patch !== undefined) return { fixed: patch, isPatch: true };
-  return { fixed: fixes.find((fix) => minorOf(fix) !== minorOf(version)) ?? '', isPatch: false };
+  return { fixed: fixes.find((fix) => toMinorVersion(fix) !== toMinorVersion(version)) ?? '', isPatch: false };
 }
 
 /** The preparation for an upgrade from one minor release to the next. */
-export type UpgradeSteps = {
+type UpgradeGuide = {
   readonly date: string;
   readonly from: string;
   readonly to: string;
   /** The oldest patch release that is safe to upgrade from. */
-  readonly least?: readonly [version: string, reason: string] | undefined;
+  readonly minVersion?: readonly [version: string, reason: string] | undefined;
   readonly steps: readonly UpgradeStep[];
   readonly source: string;
 };
 
 type UpgradeStep = {
   /** The step is omitted if this condition is false, and prefixed with "if ..." if it is unknown. */
-  readonly when?: Condition | undefined;
+  readonly when?: ClusterCondition | undefined;
   readonly text: string;
 };
 
 /** Newest first, from etcd's upgrade guides and changelogs. The claims about flags were tested. */
-export const upgrades: readonly UpgradeSteps[] = [
+const upgradeGuides: readonly UpgradeGuide[] = [
   {
     date: '2026-07-08',
     from: '3.6',
     to: '3.7',
-    least: ['3.6.11', 'earlier releases are not known to work with 3.7'],
+    minVersion: ['3.6.11', 'earlier releases are not known to work with 3.7'],
     steps: [
       {
         text: 'replace all --experimental-* settings, because etcd 3.7 does not start with these flags and ignores them in variables and in its config file',
@@ -190,7 +202,7 @@ export const upgrades: readonly UpgradeSteps[] = [
     date: '2025-12-21',
     from: '3.5',
     to: '3.6',
-    least: ['3.5.26', 'upgrading from earlier releases can bring removed members back'],
+    minVersion: ['3.5.26', 'upgrading from earlier releases can bring removed members back'],
     steps: [
       {
         when: 'v2',

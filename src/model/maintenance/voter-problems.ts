@@ -1,6 +1,6 @@
-import { formatDuration, formatValue, joinNames, plural } from '../basics/format.ts';
-import { timings } from '../basics/timings.ts';
-import { currentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
+import { formatDuration, formatValue, joinNames, plural } from '../../util/format.ts';
+import { timings } from '../core/timings.ts';
+import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
@@ -41,7 +41,7 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
       return { text: 'never started', isTransient: false };
     case 'unknown':
       return {
-        text: state.reason === 'no-address' ? 'cannot be queried from here' : `is not measured: ${member.trouble}`,
+        text: state.reason === 'no-address' ? 'cannot be queried from here' : `is not measured: ${member.problem}`,
         isTransient: false,
       };
   }
@@ -73,30 +73,30 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
 };
 
 /** Returns the reason why a member is not taking part in raft, or undefined if it is. */
-export function whyUnfit(member: MemberView): string | undefined {
+export function explainIneligibility(member: MemberView): string | undefined {
   const problem = findVoterProblem(member);
   return problem === undefined || problem.isMinor ? undefined : `${member.label} ${problem.text}`;
 }
 
 /** Whether the process is gone or unresponsive, so that stopping its host does not affect quorum. */
 export const isDownAlready = (member: MemberView): boolean =>
-  member.access === 'down' && ['down', 'hung', 'stopping'].includes(currentState(member).kind);
+  member.access === 'down' && ['down', 'hung', 'stopping'].includes(getCurrentState(member).kind);
 
 /** The lag, in entries, that still counts as caught up. Members are polled at slightly different times. */
-export const inStepEntries = 1000;
+export const maxCaughtUpLag = 1000;
 
 /** The greater of the replication lag and the apply backlog, or undefined if unknown. */
-export function entriesBehind({ readings }: MemberView): number | undefined {
+export function countEntriesBehind({ readings }: MemberView): number | undefined {
   const { raftIndexLag, applyBacklog } = readings;
   if (raftIndexLag.value === undefined) return undefined;
   return Math.max(raftIndexLag.value, applyBacklog.value ?? 0);
 }
 
-export const isInStep = (member: MemberView): boolean =>
-  (entriesBehind(member) ?? Number.POSITIVE_INFINITY) <= inStepEntries;
+export const isCaughtUp = (member: MemberView): boolean =>
+  (countEntriesBehind(member) ?? Number.POSITIVE_INFINITY) <= maxCaughtUpLag;
 
 /** Whether a voter lags and has not been seen storing an entry. The next samples show whether it is stalled. */
-export const mayStandStill = ({ members }: ClusterView): boolean =>
+export const hasSuspectedStall = ({ members }: ClusterView): boolean =>
   members.some(
     (member) =>
       isVoter(member) &&
@@ -108,13 +108,13 @@ export const mayStandStill = ({ members }: ClusterView): boolean =>
 /** A lower bound for the uptime. Without metrics, it is how long the member has been responding. */
 const getMinUptime = ({ readings, seenSeconds = 0 }: MemberView): number => readings.uptimeSeconds.value ?? seenSeconds;
 export const isRecentlyStarted = (member: MemberView): boolean => getMinUptime(member) < timings.minVoterUptimeSeconds;
-export const tellsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
+export const reportsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
 
-export const waitForUptime = `wait until every other voter has been up for ${formatDuration(timings.minVoterUptimeSeconds)}`;
+export const uptimeRemedy = `wait until every other voter has been up for ${formatDuration(timings.minVoterUptimeSeconds)}`;
 
 /** "m2, m3 started 20s to 31s ago (needs 1m00s uptime)" */
-export function recentStartsText(recent: readonly MemberView[]): string {
-  const [withUptime, withoutUptime] = [recent.filter(tellsUptime), recent.filter((member) => !tellsUptime(member))];
+export function describeRecentStarts(recent: readonly MemberView[]): string {
+  const [withUptime, withoutUptime] = [recent.filter(reportsUptime), recent.filter((member) => !reportsUptime(member))];
   const parts: string[] = [];
   if (withUptime.length > 0) parts.push(`${joinLabels(withUptime)} started ${formatUptimes(withUptime)} ago`);
   if (withoutUptime.length > 0) {
@@ -133,13 +133,13 @@ function formatUptimes(members: readonly MemberView[]): string {
 }
 
 /** Seconds until `needed` of these voters have enough uptime, or undefined if they already do. */
-export function secondsUntilSound(running: readonly MemberView[], needed: number): number | undefined {
+export function getUptimeWaitSeconds(running: readonly MemberView[], needed: number): number | undefined {
   const uptime = running.map(getMinUptime).toSorted((a, b) => b - a)[needed - 1] ?? 0;
   return uptime < timings.minVoterUptimeSeconds ? Math.ceil(timings.minVoterUptimeSeconds - uptime) : undefined;
 }
 
-export function recentStartsBrief(recent: readonly MemberView[]): string {
+export function summarizeRecentStarts(recent: readonly MemberView[]): string {
   const names = recent.length > 2 ? `${recent.length} voters` : joinNames(recent.map(({ label }) => label));
-  if (!recent.every(tellsUptime)) return `the uptime of ${names} is unknown`;
+  if (!recent.every(reportsUptime)) return `the uptime of ${names} is unknown`;
   return `${names} ${plural(recent, 'just restarted', 'just started')}`;
 }

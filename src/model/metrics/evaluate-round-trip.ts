@@ -1,13 +1,13 @@
-import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
-import { timings } from '../basics/timings.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { timings } from '../core/timings.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { startedAt } from '../history/process-start.ts';
-import { answered, seesLeader, unstarted } from '../sample/access.ts';
-import type { MetricSet, Where } from '../sample/metric-set.ts';
+import { getStartTime } from '../history/process-start.ts';
+import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
+import type { LabelFilter, MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { sumFamily, total } from '../sample/series-index.ts';
-import { collecting, type Evaluation, type MetricContext, unknown, withoutPage } from './evaluation.ts';
-import { silentPairs } from './silent-links.ts';
+import { sumSeries, toSumFamily } from '../sample/series-index.ts';
+import { type Evaluation, explainNoPage, type MetricContext, stillCollecting, unknownValue } from './evaluation.ts';
+import { findSilentPairs } from './silent-links.ts';
 
 /** etcd smooths this RTT: each new probe has a weight of 1/8 (rafthttp/probing_status.go, xiang90/probing). */
 export const roundTripFamily = 'etcd_network_peer_round_trip_time_seconds';
@@ -15,7 +15,7 @@ export const roundTripFamily = 'etcd_network_peer_round_trip_time_seconds';
 const periodSeconds = 30;
 const sameRecordMs = 15_000;
 /** Each half of this time is certain to contain a record, so one sample in the middle is enough to assess the RTT. */
-export const judgedWithinSeconds = 2 * periodSeconds + 5;
+export const rttAssessmentSeconds = 2 * periodSeconds + 5;
 /** A prober that gets no response records its last value, or 0, every 5 seconds. */
 const probersPerPeer = 2;
 const countFamily = `${roundTripFamily}_count`;
@@ -29,31 +29,31 @@ type ProbeRecord = { readonly seconds: number; readonly observations: number; re
 /** Returns the RTT to one peer, or else the highest RTT. The level uses the part that two records in a row confirm. */
 export function evaluateRoundTrip(to: string | undefined, context: MetricContext): Evaluation {
   const { member, moment } = context;
-  if (!member.metrics) return withoutPage(member);
+  if (!member.metrics) return explainNoPage(member);
   const { clusterId, members } = moment.sample;
-  if (clusterId !== undefined && members.length === 1) return unknown('no-peers');
-  if (total(member.metrics.set, countFamily) === undefined) return explainNoRecord(member.metrics.set, moment);
+  if (clusterId !== undefined && members.length === 1) return unknownValue('no-peers');
+  if (sumSeries(member.metrics.set, countFamily) === undefined) return explainNoRecord(member.metrics.set, moment);
   if (to !== undefined) return getPeerRtt(to, context);
   const results = moment.sample.members.filter(({ id }) => id !== member.id).map(({ id }) => getPeerRtt(id, context));
   const measured = results.filter(({ value }) => value !== undefined);
   return (
     measured.toSorted(compareSlowestFirst)[0] ??
     results.find(({ unknown: missing }) => missing?.reason === 'collecting') ??
-    unknown('no-observations')
+    unknownValue('no-observations')
   );
 }
 
 /** Every release has the family, but it appears only with the first record. */
 function explainNoRecord(page: MetricSet, { at }: Moment): Evaluation {
-  const secondsLeft = periodSeconds - (at - (startedAt(page) ?? Number.NEGATIVE_INFINITY)) / 1000;
-  return secondsLeft > 0 ? collecting(Math.min(secondsLeft, periodSeconds)) : unknown('no-observations');
+  const secondsLeft = periodSeconds - (at - (getStartTime(page) ?? Number.NEGATIVE_INFINITY)) / 1000;
+  return secondsLeft > 0 ? stillCollecting(Math.min(secondsLeft, periodSeconds)) : unknownValue('no-observations');
 }
 
 const compareSlowestFirst = (a: Evaluation, b: Evaluation): number =>
   (b.confirmedValue ?? 0) - (a.confirmedValue ?? 0) || (b.value ?? 0) - (a.value ?? 0);
 
 /** The member table and the RTT pane request the same values. */
-const getRttCache = rememberRecent<Moment, Map<string, Evaluation>>(() => new Map());
+const getRttCache = memoizeRecent<Moment, Map<string, Evaluation>>(() => new Map());
 
 const getPeerRtt = (id: string, context: MetricContext): Evaluation =>
   getOrCreate(getRttCache(context.moment), toLinkKey(context.member, id), () => computePeerRtt(id, context));
@@ -61,16 +61,16 @@ const getPeerRtt = (id: string, context: MetricContext): Evaluation =>
 const toLinkKey = ({ id }: MemberSample, to: string): string => `${id} ${to}`;
 
 function computePeerRtt(id: string, context: MetricContext): Evaluation {
-  if (isRoundTripOutdated(context.moment, context.member.id, id)) return unknown('no-observations');
+  if (isRoundTripOutdated(context.moment, context.member.id, id)) return unknownValue('no-observations');
   const [last, before] = getLastRecords(id, context);
-  if (!last || last.unanswered || before?.unanswered) return collecting(periodSeconds);
+  if (!last || last.unanswered || before?.unanswered) return stillCollecting(periodSeconds);
   const { seconds: value, observations } = last;
-  if (!before) return { value, confirmedValue: 0, observations, ...collecting(periodSeconds) };
+  if (!before) return { value, confirmedValue: 0, observations, ...stillCollecting(periodSeconds) };
   // After one slow probe, each record is less than half of the previous one and says nothing about the network now.
-  if (value <= before.seconds / 2) return collecting(periodSeconds);
+  if (value <= before.seconds / 2) return stillCollecting(periodSeconds);
   const unsmoothed = (value - carriedOver * before.seconds) / (1 - carriedOver);
   const confirmedValue = Math.min(value, before.seconds, unsmoothed);
-  return { value, confirmedValue, observations: observations + before.observations, ...collecting(periodSeconds) };
+  return { value, confirmedValue, observations: observations + before.observations, ...stillCollecting(periodSeconds) };
 }
 
 /** Returns up to two records for a peer since the member started, newest first. */
@@ -93,18 +93,20 @@ function getLastRecords(id: string, { moment, member }: MetricContext): readonly
 /** `from` is the number of the earliest sample that the search read. */
 type RecordSearch = { readonly records: readonly ProbeRecord[]; readonly from: number };
 
-const getSearchCache = rememberRecent<Moment, Map<string, RecordSearch>>(() => new Map());
+const getSearchCache = memoizeRecent<Moment, Map<string, RecordSearch>>(() => new Map());
 
-function readCount(member: MemberSample | undefined, where: Where): number | undefined {
-  return member?.metrics && total(member.metrics.set, countFamily, where);
+function readCount(member: MemberSample | undefined, where: LabelFilter): number | undefined {
+  return member?.metrics && sumSeries(member.metrics.set, countFamily, where);
 }
 
-function findRecords(moment: Moment, id: string, where: Where, first: number): RecordSearch {
+function findRecords(moment: Moment, id: string, where: LabelFilter, first: number): RecordSearch {
   const records: { seconds: number; observations: number; unanswered: boolean; mono: number }[] = [];
   const read = (past: Moment) => {
     const page = past.member(id)?.metrics;
-    const count = page && total(page.set, countFamily, where);
-    return page && { mono: page.mono, count: count ?? 0, sum: total(page.set, sumFamily(roundTripFamily), where) ?? 0 };
+    const count = page && sumSeries(page.set, countFamily, where);
+    return (
+      page && { mono: page.mono, count: count ?? 0, sum: sumSeries(page.set, toSumFamily(roundTripFamily), where) ?? 0 }
+    );
   };
   let later = read(moment);
   let past = moment.before;
@@ -165,14 +167,14 @@ export function isRoundTripOutdated(moment: Moment, from: string, to: string): b
   );
 }
 
-const getRecentOutages = rememberRecent(findOutages);
+const getRecentOutages = memoizeRecent(findOutages);
 
 const toPairKey = (one: string, other: string): string => (one < other ? `${one} ${other}` : `${other} ${one}`);
 
 /** 1 if a sample shows no sign of an outage. */
 const healthyColumn: ColumnDefinition = (moment) => {
-  const isHealthy = (member: MemberSample) => answered(member) && seesLeader(member) !== false;
-  return Number(moment.sample.members.every(isHealthy) && silentPairs(moment).length === 0);
+  const isHealthy = (member: MemberSample) => hasResponded(member) && seesLeader(member) !== false;
+  return Number(moment.sample.members.every(isHealthy) && findSilentPairs(moment).length === 0);
 };
 
 function findOutages(moment: Moment): Outages {
@@ -188,10 +190,11 @@ function findOutages(moment: Moment): Outages {
     const { members, intervalSeconds } = past.sample;
     for (const member of members) {
       const { id } = member;
-      if (!answered(member) && !unstarted(member)) unanswered.set(id, (unanswered.get(id) ?? 0) + intervalSeconds);
+      if (!hasResponded(member) && !isUnstarted(member))
+        unanswered.set(id, (unanswered.get(id) ?? 0) + intervalSeconds);
     }
     trackLeaderLoss(past, leaderLostAt, withoutLeader);
-    for (const { from, to } of silentPairs(past)) silent.add(toPairKey(from, to));
+    for (const { from, to } of findSilentPairs(past)) silent.add(toPairKey(from, to));
   }
   const down = new Set([...unanswered].flatMap(([id, seconds]) => (seconds >= downSeconds ? [id] : [])));
   return { down, withoutLeader, silent };

@@ -1,13 +1,13 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import type { Reading, Unknown } from '../basics/reading.ts';
-import { type BucketIncrease, bucketIncreaseOf, increaseOf, type PagePair } from '../history/increase.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import type { Reading, UnknownValue } from '../core/reading.ts';
+import { type BucketIncrease, computeBucketIncrease, computeIncrease, type PagePair } from '../history/increase.ts';
 import type { Moment } from '../history/moment.ts';
-import { type PageSpan, pageSpanOf } from '../history/page-span.ts';
-import { metricsNotAsked, refusesStatus } from '../sample/access.ts';
+import { getPageSpan, type PageSpan } from '../history/page-span.ts';
+import { isScrapeSkipped, isStatusDenied } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { bucketFamily, histogramIndex, sumFamily, total } from '../sample/series-index.ts';
-import { addBuckets, quantileOf } from './quantile.ts';
-import type { RecipeOf, Window } from './recipe.ts';
+import { getHistogramIndex, sumSeries, toBucketFamily, toSumFamily } from '../sample/series-index.ts';
+import { addBuckets, computeQuantile } from './quantile.ts';
+import type { QueryOfKind, QueryWindow } from './query.ts';
 
 /** The result of a query: a reading without its level, plus the data from which the level is derived. */
 export type Evaluation = Omit<Reading, 'level'> & {
@@ -20,18 +20,22 @@ export type Evaluation = Omit<Reading, 'level'> & {
   readonly confirmedValue?: number | undefined;
 };
 
-export const known = (value: number): Evaluation => ({ value });
+export const knownValue = (value: number): Evaluation => ({ value });
 
-export const unknown = (reason: Exclude<Unknown['reason'], 'collecting'>): Evaluation => ({ unknown: { reason } });
+export const unknownValue = (reason: Exclude<UnknownValue['reason'], 'collecting'>): Evaluation => ({
+  unknown: { reason },
+});
 
-export const collecting = (secondsLeft: number): Evaluation => ({ unknown: { reason: 'collecting', secondsLeft } });
+export const stillCollecting = (secondsLeft: number): Evaluation => ({
+  unknown: { reason: 'collecting', secondsLeft },
+});
 
-export const withoutStatus = (member: MemberSample): Evaluation =>
-  unknown(refusesStatus(member) ? 'not-allowed' : 'down');
+export const explainNoStatus = (member: MemberSample): Evaluation =>
+  unknownValue(isStatusDenied(member) ? 'not-allowed' : 'down');
 
-export const withoutPage = (member: MemberSample): Evaluation => {
-  if (!member.status && !refusesStatus(member)) return unknown('down');
-  return unknown(metricsNotAsked(member) ? 'not-asked' : 'no-metrics');
+export const explainNoPage = (member: MemberSample): Evaluation => {
+  if (!member.status && !isStatusDenied(member)) return unknownValue('down');
+  return unknownValue(isScrapeSkipped(member) ? 'not-asked' : 'no-metrics');
 };
 
 /** The input of a query: a member at a moment, and its metrics pages over a window that ends there. */
@@ -40,11 +44,11 @@ export type MetricContext = {
   readonly member: MemberSample;
   /** The configured window, for host metrics. Defaults to the time since the previous host sample. */
   readonly windowSeconds?: number | undefined;
-  pageSpan(window: Window | undefined): PageSpan | undefined;
+  pageSpan(window: QueryWindow | undefined): PageSpan | undefined;
 };
 
 /** The context caches the pages of each window. */
-export function metricContextAt(moment: Moment, member: MemberSample, defaultSeconds: number): MetricContext {
+export function createMetricContext(moment: Moment, member: MemberSample, defaultSeconds: number): MetricContext {
   let spans: Map<number, PageSpan | undefined> | undefined;
   return {
     moment,
@@ -53,43 +57,43 @@ export function metricContextAt(moment: Moment, member: MemberSample, defaultSec
     pageSpan(window) {
       const seconds = resolveWindow(window, defaultSeconds);
       spans ??= new Map();
-      return spans.get(seconds) ?? getOrCreate(spans, seconds, () => pageSpanOf(moment, member.id, seconds));
+      return spans.get(seconds) ?? getOrCreate(spans, seconds, () => getPageSpan(moment, member.id, seconds));
     },
   };
 }
 
-function resolveWindow(window: Window | undefined, defaultSeconds: number): number {
+function resolveWindow(window: QueryWindow | undefined, defaultSeconds: number): number {
   if (!window) return defaultSeconds;
   return 'exactly' in window ? window.exactly : Math.max(window.atLeast, defaultSeconds);
 }
 
-export function evaluateCounter(query: RecipeOf<'increase' | 'rate'>, context: MetricContext): Evaluation {
+export function evaluateCounter(query: QueryOfKind<'increase' | 'rate'>, context: MetricContext): Evaluation {
   return evaluateWindow(query.family, query.window, context, ({ pairs, seconds }) => {
     const isRate = query.kind === 'rate';
     const increase =
       isRate && query.persists
         ? computeIndexIncrease(pairs, query.family)
-        : sumPairs(pairs, (pair) => increaseOf(pair, query.family, query.where));
+        : sumPairs(pairs, (pair) => computeIncrease(pair, query.family, query.where));
     if (increase === undefined) return undefined;
     return { value: isRate ? increase / seconds : increase, events: increase, windowSeconds: seconds };
   });
 }
 
-export function evaluateQuantile(query: RecipeOf<'quantile'>, context: MetricContext): Evaluation {
-  return evaluateWindow(bucketFamily(query.family), query.window, context, ({ pairs, seconds }) => {
+export function evaluateQuantile(query: QueryOfKind<'quantile'>, context: MetricContext): Evaluation {
+  return evaluateWindow(toBucketFamily(query.family), query.window, context, ({ pairs, seconds }) => {
     let buckets: BucketIncrease | undefined;
     for (const pair of pairs) {
-      const increase = bucketIncreaseOf(pair, query.family, query.where);
+      const increase = computeBucketIncrease(pair, query.family, query.where);
       if (increase) buckets = buckets ? (addBuckets(buckets, increase) ?? increase) : increase;
     }
     if (!buckets) {
       // A histogram with labels has no series before its first observation.
-      const exposed = pairs.some(({ to }) => histogramIndex(to.shape, query.family, query.where) !== undefined);
-      return exposed ? undefined : unknown('no-observations');
+      const exposed = pairs.some(({ to }) => getHistogramIndex(to.shape, query.family, query.where) !== undefined);
+      return exposed ? undefined : unknownValue('no-observations');
     }
-    const quantile = quantileOf(buckets, query.q);
-    if (!quantile) return unknown('no-observations');
-    const sum = sumPairs(pairs, (pair) => increaseOf(pair, sumFamily(query.family), query.where));
+    const quantile = computeQuantile(buckets, query.q);
+    if (!quantile) return unknownValue('no-observations');
+    const sum = sumPairs(pairs, (pair) => computeIncrease(pair, toSumFamily(query.family), query.where));
     return {
       value: quantile.value,
       observations: quantile.observations,
@@ -103,15 +107,15 @@ export function evaluateQuantile(query: RecipeOf<'quantile'>, context: MetricCon
 
 function evaluateWindow(
   family: string,
-  window: Window | undefined,
+  window: QueryWindow | undefined,
   context: MetricContext,
   read: (span: PageSpan) => Evaluation | undefined,
 ): Evaluation {
   const { member, moment } = context;
-  if (!member.metrics) return withoutPage(member);
-  if (!member.metrics.set.shape.families.has(family)) return unknown('not-exposed');
+  if (!member.metrics) return explainNoPage(member);
+  if (!member.metrics.set.shape.families.has(family)) return unknownValue('not-exposed');
   const span = context.pageSpan(window);
-  return (span && read(span)) ?? collecting(moment.sample.intervalSeconds);
+  return (span && read(span)) ?? stillCollecting(moment.sample.intervalSeconds);
 }
 
 function sumPairs(pairs: readonly PagePair[], compute: (pair: PagePair) => number | undefined): number | undefined {
@@ -125,8 +129,8 @@ function sumPairs(pairs: readonly PagePair[], compute: (pair: PagePair) => numbe
 
 /** A raft index survives restarts, but reads 0 until the WAL is loaded. Such zeros are ignored. */
 function computeIndexIncrease(pairs: readonly PagePair[], family: string): number | undefined {
-  const first = pairs.map((pair) => total(pair.from, family)).find((index) => index !== undefined && index > 0);
+  const first = pairs.map((pair) => sumSeries(pair.from, family)).find((index) => index !== undefined && index > 0);
   const end = pairs.at(-1)?.to;
-  const last = end && total(end, family);
+  const last = end && sumSeries(end, family);
   return first === undefined || !last ? undefined : Math.max(0, last - first);
 }

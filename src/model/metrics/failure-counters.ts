@@ -1,7 +1,7 @@
-import type { Where } from '../sample/metric-set.ts';
+import type { LabelFilter } from '../sample/metric-set.ts';
 export type FailureCounter = {
   readonly family: string;
-  readonly where?: Where;
+  readonly where?: LabelFilter;
   /** A plural noun that follows the count. */
   readonly noun: string;
   /** The label that names the peer or the reason. */

@@ -1,29 +1,29 @@
-import type { Unit } from '../basics/format.ts';
-import { getOrCreate } from '../basics/get-or-create.ts';
-import type { Reading } from '../basics/reading.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import type { Unit } from '../../util/format.ts';
+import type { Reading } from '../core/reading.ts';
 import { createHistory } from '../history/history.ts';
-import type { Labels, Shape } from '../sample/metric-set.ts';
+import type { Labels, PageShape } from '../sample/metric-set.ts';
 import type { ClusterSample } from '../sample/sample.ts';
-import { evaluate } from './evaluate-recipe.ts';
-import { metricContextAt } from './evaluation.ts';
-import { usualUnit } from './own-metrics.ts';
+import { inferUnit } from './custom-metrics.ts';
+import { evaluateQuery } from './evaluate-query.ts';
+import { createMetricContext } from './evaluation.ts';
+import { gauge, type MetricQuery, quantile, rate, ratio } from './query.ts';
 import { withLevel } from './read-metric.ts';
-import { gauge, quantile, type Recipe, rate, ratio } from './recipe.ts';
 
 /** The TYPE and HELP lines of a metrics page, by family name. */
-export type Declarations = ReadonlyMap<string, { readonly type?: string; readonly help?: string }>;
+export type FamilyDeclarations = ReadonlyMap<string, { readonly type?: string; readonly help?: string }>;
 
 /** All families on the members' metrics pages, for browsing. */
 export type MetricPages = {
   /** Sorted by name. */
-  readonly families: readonly Family[];
+  readonly families: readonly MetricFamily[];
   /** The members for which only the families that etcdoc normally collects are available. */
-  readonly partly: readonly string[];
+  readonly partialMemberIds: readonly string[];
   /** Evaluates a query for one member over the last `familyWindowSeconds`. */
-  readonly read: (query: Recipe, memberId: string) => Reading;
+  readonly read: (query: MetricQuery, memberId: string) => Reading;
 };
 
-export type Family = {
+export type MetricFamily = {
   readonly name: string;
   readonly type: keyof typeof queriesByType;
   readonly help: string | undefined;
@@ -31,46 +31,49 @@ export type Family = {
   readonly series: readonly Labels[];
 };
 
-export const familySeconds = 30;
+export const familyWindowSeconds = 30;
 
 const queriesByType = {
-  gauge: { word: 'now', recipe: gauge },
-  counter: { word: 'rate', recipe: (name, where) => rate(name, where) },
-  histogram: { word: 'p99', recipe: (name, where) => quantile(0.99, name, undefined, where) },
-  summary: { word: 'mean', recipe: (name, where) => ratio(rate(`${name}_sum`, where), rate(`${name}_count`, where)) },
-} as const satisfies Record<string, { word: string; recipe: (name: string, where?: Labels) => Recipe }>;
+  gauge: { label: 'now', query: gauge },
+  counter: { label: 'rate', query: (name, where) => rate(name, where) },
+  histogram: { label: 'p99', query: (name, where) => quantile(0.99, name, undefined, where) },
+  summary: { label: 'mean', query: (name, where) => ratio(rate(`${name}_sum`, where), rate(`${name}_count`, where)) },
+} as const satisfies Record<string, { label: string; query: (name: string, where?: Labels) => MetricQuery }>;
 
 /** Returns the query that reduces a family, or one of its series, to a single value. */
-export function numberOf({ name, type }: Family, labels?: Labels): { word: string; recipe: Recipe; unit: Unit } {
-  const query = queriesByType[type].recipe(name, labels);
-  return { word: queriesByType[type].word, recipe: query, unit: usualUnit(query) };
+export function getFamilyQuery(
+  { name, type }: MetricFamily,
+  labels?: Labels,
+): { label: string; query: MetricQuery; unit: Unit } {
+  const query = queriesByType[type].query(name, labels);
+  return { label: queriesByType[type].label, query, unit: inferUnit(query) };
 }
 
 /** Lists the families in the last sample. Without declarations, as in a recording, types are inferred from names. */
-export function metricPagesOf(
+export function buildMetricPages(
   samples: readonly ClusterSample[],
-  declared: Declarations,
+  declared: FamilyDeclarations,
   partialMemberIds: readonly string[],
 ): MetricPages {
   const history = createHistory();
   const moment = samples.map((sample) => history.push(sample)).at(-1);
   const members = moment?.sample.members ?? [];
   const contexts = new Map(
-    members.map((member) => [member.id, moment && metricContextAt(moment, member, familySeconds)]),
+    members.map((member) => [member.id, moment && createMetricContext(moment, member, familyWindowSeconds)]),
   );
   const shapes = members.flatMap(({ metrics }) => metrics?.set.shape ?? []);
   return {
     families: listFamilies(shapes, declared),
-    partly: partialMemberIds,
+    partialMemberIds,
     read(query, memberId) {
       const context = contexts.get(memberId);
-      return withLevel(context ? evaluate(query, context) : { unknown: { reason: 'down' } }, undefined);
+      return withLevel(context ? evaluateQuery(query, context) : { unknown: { reason: 'down' } }, undefined);
     },
   };
 }
 
-function listFamilies(shapes: readonly Shape[], declared: Declarations): readonly Family[] {
-  const byName = new Map<string, { readonly type: Family['type']; readonly series: Map<string, Labels> }>();
+function listFamilies(shapes: readonly PageShape[], declared: FamilyDeclarations): readonly MetricFamily[] {
+  const byName = new Map<string, { readonly type: MetricFamily['type']; readonly series: Map<string, Labels> }>();
   for (const shape of shapes) {
     for (const [seriesName, series] of shape.families) {
       // Only the sum of some histograms is collected, and it is meaningless by itself.
@@ -90,9 +93,9 @@ function listFamilies(shapes: readonly Shape[], declared: Declarations): readonl
 
 function identifyFamily(
   seriesName: string,
-  { families }: Shape,
-  declared: Declarations,
-): Pick<Family, 'name' | 'type'> {
+  { families }: PageShape,
+  declared: FamilyDeclarations,
+): Pick<MetricFamily, 'name' | 'type'> {
   const base = seriesName.replace(/_(?:bucket|sum|count)$/, '');
   if (families.has(`${base}_bucket`)) return { name: base, type: 'histogram' };
   if (declared.get(base)?.type === 'summary') return { name: base, type: 'summary' };

@@ -1,6 +1,6 @@
-import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { total } from '../sample/series-index.ts';
+import { sumSeries } from '../sample/series-index.ts';
 
 const minHistorySeconds = 600;
 /** As in the etcd mixin's etcdExcessiveDatabaseGrowth. */
@@ -14,11 +14,11 @@ const recentSeconds = 180;
 const recentPoints = 12;
 
 /** `perSecond` is in bytes, and undefined while the history is too short. */
-export type Growth = {
+export type DataGrowth = {
   readonly historySeconds: number;
   readonly perSecond?: number | undefined;
   /** The error margin of `perSecond`. */
-  readonly unsure?: number | undefined;
+  readonly margin?: number | undefined;
   /** Seconds until there is enough history; 0 when there is. */
   readonly secondsLeft: number;
 };
@@ -30,13 +30,13 @@ type Forecast = { readonly seconds: number; readonly soonest: number; readonly l
 type Point = { readonly seconds: number; readonly bytes: number };
 
 /** Measures the bytes in use, because a file with free pages takes new data without growing. */
-export const growthOf = (moment: Moment, id: string): Growth =>
+export const getDataGrowth = (moment: Moment, id: string): DataGrowth =>
   getOrCreate(getCache(moment), id, () => measureGrowth(moment, id));
 
 /** Two metrics and a check request the same growth. */
-const getCache = rememberRecent<Moment, Map<string, Growth>>(() => new Map());
+const getCache = memoizeRecent<Moment, Map<string, DataGrowth>>(() => new Map());
 
-function measureGrowth(moment: Moment, id: string): Growth {
+function measureGrowth(moment: Moment, id: string): DataGrowth {
   const allPoints = samplePoints(moment, id, maxHistorySeconds, maxPoints);
   const historySeconds = getSpanSeconds(allPoints);
   const secondsLeft = Math.max(
@@ -51,12 +51,12 @@ function measureGrowth(moment: Moment, id: string): Growth {
   const highestStep = points.reduce((highest, _, i) => Math.max(highest, Math.abs(getRiseAfter(points, i))), 0);
   const margin = 2 * error + (1.5 * highestStep) / getSpanSeconds(points);
   const recentRate = measureGrossRate(samplePoints(moment, id, recentSeconds, recentPoints));
-  return { historySeconds, secondsLeft, perSecond: Math.min(slope, recentRate), unsure: margin };
+  return { historySeconds, secondsLeft, perSecond: Math.min(slope, recentRate), margin };
 }
 
 /** Returns undefined if the growth is within its error margin, or if the quota is beyond the forecast horizon. */
-export function forecastOf(growth: Growth, inUse: number, quota: number): Forecast | undefined {
-  const { perSecond = 0, unsure: margin = 0, historySeconds } = growth;
+export function forecastQuota(growth: DataGrowth, inUse: number, quota: number): Forecast | undefined {
+  const { perSecond = 0, margin = 0, historySeconds } = growth;
   if (perSecond <= margin) return undefined;
   const free = Math.max(0, quota - inUse);
   if (free / perSecond >= horizonFactor * historySeconds) return undefined;
@@ -79,7 +79,7 @@ function samplePoints(moment: Moment, id: string, seconds: number, count: number
 
 const inUseColumn: ColumnDefinition = (moment, id) => {
   const member = moment.member(id);
-  const gauge = (family: string) => member?.metrics && total(member.metrics.set, family);
+  const gauge = (family: string) => member?.metrics && sumSeries(member.metrics.set, family);
   return (
     member?.status?.dbInUseBytes ||
     gauge('etcd_mvcc_db_total_size_in_use_in_bytes') ||

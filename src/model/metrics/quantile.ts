@@ -8,7 +8,7 @@ export type Quantile = {
 };
 
 /** Interpolates linearly within the bucket, like histogram_quantile. The result is capped at the last finite bound. */
-export function quantileOf({ bounds, counts }: BucketIncrease, q: number): Quantile | undefined {
+export function computeQuantile({ bounds, counts }: BucketIncrease, q: number): Quantile | undefined {
   const observations = counts.reduce((sum, count) => sum + count, 0);
   if (observations <= 0) return undefined;
   const rank = q * observations;
@@ -27,7 +27,7 @@ export function quantileOf({ bounds, counts }: BucketIncrease, q: number): Quant
 }
 
 /** Counts the observations that are certainly above `bound`, which excludes the bucket that contains it. */
-export const surelyAbove = ({ bounds, counts }: BucketIncrease, bound: number): number =>
+export const countAbove = ({ bounds, counts }: BucketIncrease, bound: number): number =>
   counts.reduce((above, count, i) => ((i === 0 ? 0 : (bounds[i - 1] ?? 0)) >= bound ? above + count : above), 0);
 
 /** Returns undefined if the bucket bounds differ. */

@@ -1,19 +1,19 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import { hasNoQuota, type Reading, type Unknown } from '../basics/reading.ts';
-import type { Level } from '../basics/severity.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { hasNoQuota, type Reading, type UnknownValue } from '../core/reading.ts';
+import type { Level } from '../core/severity.ts';
 import type { BucketIncrease } from '../history/increase.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { total } from '../sample/series-index.ts';
-import { evaluate } from './evaluate-recipe.ts';
-import { type Evaluation, type MetricContext, metricContextAt } from './evaluation.ts';
-import { surelyAbove } from './quantile.ts';
-import type { Recipe } from './recipe.ts';
-import { type Levels, type MetricId, registry } from './registry.ts';
-import { exceededBound } from './thresholds.ts';
+import { sumSeries } from '../sample/series-index.ts';
+import { evaluateQuery } from './evaluate-query.ts';
+import { createMetricContext, type Evaluation, type MetricContext } from './evaluation.ts';
+import { countAbove } from './quantile.ts';
+import type { MetricQuery } from './query.ts';
+import { type Levels, type MetricId, metricRegistry } from './registry.ts';
+import { findBreachedLevel } from './thresholds.ts';
 
 /** Evaluates a query and assigns its level. A problem that ended within the window no longer counts. */
-export function readMetric(query: Recipe, context: MetricContext, levels: Levels | undefined): Reading {
-  const evaluation = evaluate(query, context);
+export function readMetric(query: MetricQuery, context: MetricContext, levels: Levels | undefined): Reading {
+  const evaluation = evaluateQuery(query, context);
   const reading = withLevel(evaluation, levels);
   if (levels === undefined) return reading;
   const level = reading.value === undefined ? 'unknown' : getLevel(evaluation.confirmedValue ?? reading.value, levels);
@@ -37,14 +37,16 @@ export function withLevel(evaluation: Evaluation, levels: Levels | undefined): R
   const { value, buckets, events, confirmedValue, unknown } = evaluation;
   if (value === undefined) return toReading(evaluation, hasNoQuota(evaluation) ? 'ok' : 'unknown', unknown);
   if (levels === undefined) return toReading(evaluation, 'ok');
-  const hasFewEvents = events !== undefined && events < (levels.least ?? 0);
+  const hasFewEvents = events !== undefined && events < (levels.minEvents ?? 0);
   const level = hasFewEvents ? 'ok' : getLevel(confirmedValue ?? value, levels);
   // One slow value is unconfirmed.
   if (confirmedValue !== undefined && level === 'ok' && getLevel(value, levels) !== 'ok')
     return toReading(evaluation, 'unknown', unknown);
   if (!buckets || level === 'ok' || levels.below) return toReading(evaluation, level);
   const bounds = level === 'critical' ? [levels.critical, levels.warning] : [levels.warning];
-  const confirmed = bounds.findIndex((bound) => bound !== undefined && isConfirmed(evaluation, bound, levels.least));
+  const confirmed = bounds.findIndex(
+    (bound) => bound !== undefined && isConfirmed(evaluation, bound, levels.minEvents),
+  );
   if (confirmed < 0) return { ...toReading(evaluation, 'unknown'), slow: countSlow(buckets, levels) };
   return toReading(evaluation, level === 'critical' && confirmed === 0 ? 'critical' : 'warning');
 }
@@ -52,7 +54,7 @@ export function withLevel(evaluation: Evaluation, levels: Levels | undefined): R
 const toReading = (
   { value, observations, bucket, windowSeconds }: Evaluation,
   level: Level,
-  unknown?: Unknown,
+  unknown?: UnknownValue,
 ): Reading => ({
   value,
   observations,
@@ -67,12 +69,12 @@ const defaultMinSlow = 5;
 const minSlowIfSparse = 2;
 
 const countNeeded = (buckets: BucketIncrease, minEvents = defaultMinSlow): number =>
-  Math.min(minEvents, Math.max(minSlowIfSparse, surelyAbove(buckets, 0) / 2));
+  Math.min(minEvents, Math.max(minSlowIfSparse, countAbove(buckets, 0) / 2));
 
-function countSlow(buckets: BucketIncrease, { warning, critical = 0, least: minEvents }: Levels = {}): Reading['slow'] {
+function countSlow(buckets: BucketIncrease, { warning, critical = 0, minEvents }: Levels = {}): Reading['slow'] {
   const bound = warning ?? critical;
-  const count = surelyAbove(buckets, bound);
-  const possible = surelyAbove(buckets, buckets.bounds.findLast((edge) => edge <= bound) ?? 0);
+  const count = countAbove(buckets, bound);
+  const possible = countAbove(buckets, buckets.bounds.findLast((edge) => edge <= bound) ?? 0);
   return { count, needed: Math.ceil(countNeeded(buckets, minEvents)), isExact: count === possible };
 }
 
@@ -83,10 +85,10 @@ function countSlow(buckets: BucketIncrease, { warning, critical = 0, least: minE
 function isConfirmed({ buckets, bucket, sum }: Evaluation, bound: number, minEvents?: number): boolean {
   if (!buckets || !bucket) return false;
   const [low, high] = bucket;
-  const above = surelyAbove(buckets, bound);
+  const above = countAbove(buckets, bound);
   const isEnough = (slow: number) => slow >= countNeeded(buckets, minEvents);
   if (low >= bound) return isEnough(above);
-  const inside = surelyAbove(buckets, low) - surelyAbove(buckets, high);
+  const inside = countAbove(buckets, low) - countAbove(buckets, high);
   return sum !== undefined && computeMinMean(buckets, bucket, sum) > bound && isEnough(above + inside);
 }
 
@@ -114,7 +116,7 @@ const longPauseSeconds = 10;
  */
 function evaluateSinceRecovery(
   bound: number,
-  query: Recipe,
+  query: MetricQuery,
   context: MetricContext,
   fullWindow: Evaluation,
 ): Evaluation | undefined {
@@ -125,7 +127,7 @@ function evaluateSinceRecovery(
   for (const { expected, tolerated } of recoveryRules) {
     const quiet = spans.findLast(({ count }) => count <= tolerated);
     if (!quiet) continue;
-    const { read: evaluation } = quiet;
+    const { evaluation } = quiet;
     const seconds = evaluation.windowSeconds ?? quiet.seconds;
     const missed = ((breaches - tolerated) * seconds) / (windowSeconds - seconds);
     if (seconds < longPauseSeconds ? !isSurelyOver(spans, quiet, expected) : missed < expected) continue;
@@ -145,12 +147,12 @@ function isSurelyOver(spans: readonly Span[], quiet: Span, expected: number): bo
 }
 
 /** The last `seconds` of a window, and the number of events above the threshold in them. */
-type Span = { readonly seconds: number; readonly count: number; readonly read: Evaluation };
+type Span = { readonly seconds: number; readonly count: number; readonly evaluation: Evaluation };
 
 /** Returns ever longer spans that end now, up to the first that contains all events above the threshold. */
 function listTrailingSpans(
   bound: number,
-  query: Recipe,
+  query: MetricQuery,
   context: MetricContext,
   windowSeconds: number,
   breaches: number,
@@ -158,10 +160,10 @@ function listTrailingSpans(
   const step = Math.max(context.moment.sample.intervalSeconds, windowSeconds / 30);
   const spans: Span[] = [];
   for (let seconds = step; seconds < windowSeconds; seconds += step) {
-    const evaluation = evaluate(query, { ...context, pageSpan: () => context.pageSpan({ exactly: seconds }) });
+    const evaluation = evaluateQuery(query, { ...context, pageSpan: () => context.pageSpan({ exactly: seconds }) });
     const count = evaluation.unknown?.reason === 'no-observations' ? 0 : countBreaches(evaluation, bound);
     if (count === undefined) continue;
-    spans.push({ seconds, count, read: evaluation });
+    spans.push({ seconds, count, evaluation });
     // If the newest span has events, there is no pause to find.
     if (count >= breaches || (spans.length === 1 && count > maxTolerated)) break;
   }
@@ -179,16 +181,16 @@ function findLongestPause(spans: readonly Span[]): number {
 }
 
 const countBreaches = ({ buckets, events }: Evaluation, bound: number): number | undefined =>
-  buckets ? surelyAbove(buckets, bound) : events;
+  buckets ? countAbove(buckets, bound) : events;
 
 const hasPendingProposals = ({ member: { metrics } }: MetricContext): boolean =>
-  metrics !== undefined && (total(metrics.set, 'etcd_server_proposals_pending') ?? 0) > 0;
+  metrics !== undefined && (sumSeries(metrics.set, 'etcd_server_proposals_pending') ?? 0) > 0;
 
-const getLevel = (value: number, levels: Levels): Level => exceededBound(value, levels)?.severity ?? 'ok';
+const getLevel = (value: number, levels: Levels): Level => findBreachedLevel(value, levels)?.severity ?? 'ok';
 
 /** Returns the latest value within `seconds`. The metric must not need a window. */
-export function lastReading(moment: Moment, id: string, metric: MetricId, seconds: number): number | undefined {
-  const values = moment.column(readingColumn(metric), id);
+export function findLastReading(moment: Moment, id: string, metric: MetricId, seconds: number): number | undefined {
+  const values = moment.column(getReadingColumn(metric), id);
   const last = moment.last(({ sampleNumber }) => values.at(sampleNumber) !== undefined, seconds);
   return last && values.at(last.sampleNumber);
 }
@@ -196,8 +198,8 @@ export function lastReading(moment: Moment, id: string, metric: MetricId, second
 const readingColumns = new Map<MetricId, ColumnDefinition>();
 
 /** Returns the history column of a metric, which must not need a window. */
-export const readingColumn = (metric: MetricId): ColumnDefinition =>
+export const getReadingColumn = (metric: MetricId): ColumnDefinition =>
   getOrCreate(readingColumns, metric, () => (moment, id) => {
     const member = moment.member(id);
-    return member && evaluate(registry[metric].recipe, metricContextAt(moment, member, 0)).value;
+    return member && evaluateQuery(metricRegistry[metric].query, createMetricContext(moment, member, 0)).value;
   });

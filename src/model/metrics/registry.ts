@@ -1,12 +1,12 @@
 import { failureCounters } from './failure-counters.ts';
-import { familiesOf } from './recipe.ts';
-import { databaseMetrics, diskMetrics } from './registry/database.ts';
+import { listQueryFamilies } from './query.ts';
 import type { MetricEntry } from './registry/entry.ts';
 import { hostMetrics } from './registry/host.ts';
 import { networkMetrics } from './registry/network.ts';
 import { processMetrics, resourceMetrics } from './registry/process.ts';
 import { raftMetrics } from './registry/raft.ts';
 import { probeMetrics, requestMetrics } from './registry/requests.ts';
+import { databaseMetrics, diskMetrics } from './registry/storage.ts';
 
 export type { CheckTraits, LevelCheck, Levels, MetricEntry } from './registry/entry.ts';
 
@@ -25,7 +25,7 @@ const entries = {
 export type MetricId = keyof typeof entries;
 
 /** All built-in metrics, in display order. */
-export const registry: Readonly<Record<MetricId, MetricEntry>> = entries;
+export const metricRegistry: Readonly<Record<MetricId, MetricEntry>> = entries;
 
 export const metricIds = Object.keys(entries) as readonly MetricId[];
 
@@ -71,10 +71,10 @@ export const singleSeries: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The families (histograms by base name) and single series that the parser keeps. It skips all others. */
-export const wantedFamilies: ReadonlySet<string> = new Set([
+export const collectedFamilies: ReadonlySet<string> = new Set([
   ...identityFamilies,
   ...clientFamilies,
   ...failureCounters.map(({ family }) => family),
   ...singleSeries.values(),
-  ...metricIds.flatMap((id) => familiesOf(registry[id].recipe)),
+  ...metricIds.flatMap((id) => listQueryFamilies(metricRegistry[id].query)),
 ]);

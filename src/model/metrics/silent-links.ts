@@ -1,17 +1,17 @@
-import { rememberRecent } from '../basics/get-or-create.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { answered, isLearner, seesLeader, unstarted } from '../sample/access.ts';
+import { hasResponded, isLearner, isUnstarted, seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { minorOf, versionsOf } from '../sample/versions.ts';
-import { evaluateCounter, type MetricContext, metricContextAt } from './evaluation.ts';
-import type { RecipeOf } from './recipe.ts';
+import { listVersions, toMinorVersion } from '../sample/versions.ts';
+import { createMetricContext, evaluateCounter, type MetricContext } from './evaluation.ts';
+import type { QueryOfKind } from './query.ts';
 
 /** Long enough for nine link heartbeats on each of two connections. */
 const window = { exactly: 15 };
 /** The window needs this long per peer to tell missing heartbeats from delayed ones. */
 const secondsPerPeer = 2;
 /** Returns how long members must be observed before silent links can be detected. */
-export const secondsToHear = (members: number): number => secondsPerPeer * Math.max(0, members - 1);
+export const getLinkDetectionSeconds = (members: number): number => secondsPerPeer * Math.max(0, members - 1);
 /** If this share of one peer's heartbeats is missing, they are not merely delayed. */
 const missingShare = 0.7;
 /** Every pair is compared, which would take too long with more members. */
@@ -26,20 +26,20 @@ export type SilentPair = { readonly from: string; readonly to: string };
  * receiver counts them all as From="0" (rafthttp/stream.go). If it counts fewer than were sent, the peers from which it
  * receives nothing else are silent.
  */
-export const silentPairs = (moment: Moment): readonly SilentPair[] => getCachedPairs(moment);
+export const findSilentPairs = (moment: Moment): readonly SilentPair[] => getCachedPairs(moment);
 
 /** Like `findSilentPairs`, but returns a view's members, in their order. Both ends respond and see a leader. */
-export function silentLinks<Member extends { readonly id: string }>(
+export function findSilentLinks<Member extends { readonly id: string }>(
   moment: Moment,
   { members }: { readonly members: readonly Member[] },
 ): readonly { readonly from: Member; readonly to: Member }[] {
-  const pairs = silentPairs(moment);
+  const pairs = findSilentPairs(moment);
   const isSilent = (from: Member, to: Member) => pairs.some((pair) => pair.from === from.id && pair.to === to.id);
   return members.flatMap((to) => members.flatMap((from) => (isSilent(from, to) ? [{ from, to }] : [])));
 }
 
 /** Each poll rereads the last 90 seconds, which is 180 samples at the shortest interval. */
-const getCachedPairs = rememberRecent(detectPairs, 200);
+const getCachedPairs = memoizeRecent(detectPairs, 200);
 
 type InboundTraffic = {
   readonly context: MetricContext;
@@ -54,10 +54,10 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
   const connected = members.filter((member) => member.metrics && seesLeader(member) === true);
   if (connected.length < 3 || members.length > maxMembers) return [];
   // The size of a heartbeat differs between minor releases.
-  if (new Set(versionsOf(moment.sample).map(minorOf)).size !== 1) return [];
+  if (new Set(listVersions(moment.sample).map(toMinorVersion)).size !== 1) return [];
   if (!haveAllResponded(moment, 2 * window.exactly)) return [];
-  const contexts = connected.map((member) => metricContextAt(moment, member, 0));
-  const peers = members.filter((member) => !unstarted(member)).length - 1;
+  const contexts = connected.map((member) => createMetricContext(moment, member, 0));
+  const peers = members.filter((member) => !isUnstarted(member)).length - 1;
   const received = contexts.flatMap((context) => measureInbound(context, contexts, peers) ?? []);
   const lacking = new Set(
     received.filter(({ missing }) => missing >= missingShare).map(({ context }) => context.member),
@@ -80,7 +80,7 @@ function haveAllResponded(moment: Moment, seconds: number): boolean {
 
 /** The number of members, if all that were ever started responded. */
 const completeSizeColumn: ColumnDefinition = ({ sample: { members } }) =>
-  members.every((member) => answered(member) || unstarted(member)) ? members.length : undefined;
+  members.every((member) => hasResponded(member) || isUnstarted(member)) ? members.length : undefined;
 
 function measureInbound(
   to: MetricContext,
@@ -88,7 +88,7 @@ function measureInbound(
   peers: number,
 ): InboundTraffic | undefined {
   const { value, windowSeconds = 0 } = evaluateCounter(toRateQuery('received', 'From', '0'), to);
-  if (value === undefined || windowSeconds < secondsToHear(peers + 1)) return undefined;
+  if (value === undefined || windowSeconds < getLinkDetectionSeconds(peers + 1)) return undefined;
   const quiet = contexts.filter(
     (peer) => peer !== to && evaluateCounter(toRateQuery('received', 'From', peer.member.id), to).value === 0,
   );
@@ -107,6 +107,6 @@ const bytesFamilies = {
   received: 'etcd_network_peer_received_bytes_total',
 };
 
-function toRateQuery(direction: 'sent' | 'received', label: 'To' | 'From', id: string): RecipeOf<'rate'> {
+function toRateQuery(direction: 'sent' | 'received', label: 'To' | 'From', id: string): QueryOfKind<'rate'> {
   return { kind: 'rate', family: bytesFamilies[direction], where: { [label]: id }, window };
 }

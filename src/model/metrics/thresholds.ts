@@ -1,54 +1,54 @@
-import type { CheckId } from '../basics/check-id.ts';
-import { type AnyMetricId, metricOf, type OwnMetrics, ownMetricIds } from './own-metrics.ts';
+import type { CheckId } from '../core/check-id.ts';
+import { type AnyMetricId, type CustomMetrics, getMetric, listCustomMetricIds } from './custom-metrics.ts';
 import { type Levels, metricIds } from './registry.ts';
 
 /** The thresholds of a check, in the unit of its value. */
-export type CheckBounds = Pick<Levels, 'warning' | 'critical'> & {
+export type CheckThresholds = Pick<Levels, 'warning' | 'critical'> & {
   /** For checks that count over time: a shorter window that applies only to `critical`. */
   readonly criticalWithinSeconds?: number | undefined;
 };
 
 /** Overrides from the config for the thresholds of metrics and checks. A check set to false is disabled. */
 export type Thresholds = {
-  readonly metrics?: ChangedBounds | undefined;
-  readonly checks?: Readonly<Partial<Record<CheckId, false | CheckBounds>>> | undefined;
-  readonly waits?: Waits | undefined;
-  readonly ownMetrics?: OwnMetrics | undefined;
+  readonly metrics?: LevelOverrides | undefined;
+  readonly checks?: Readonly<Partial<Record<CheckId, false | CheckThresholds>>> | undefined;
+  readonly waits?: AlertDelays | undefined;
+  readonly customMetrics?: CustomMetrics | undefined;
 };
 
 /** How many seconds a finding must last before it becomes an alert. */
-export type Waits = Readonly<Partial<Record<CheckId, number>>>;
+export type AlertDelays = Readonly<Partial<Record<CheckId, number>>>;
 
-export type LevelsOf = (metric: AnyMetricId) => Levels | undefined;
+export type LevelsLookup = (metric: AnyMetricId) => Levels | undefined;
 
 /** Returns a lookup for the effective thresholds: those of the registry, with the config's overrides. */
-export function levelsWith(thresholds: Thresholds | undefined): LevelsOf {
+export function createLevelsLookup(thresholds: Thresholds | undefined): LevelsLookup {
   return (metric) => {
-    const { levels, check, judgedBy, below } = metricOf(thresholds, metric);
+    const { levels, check, checkedBy, below } = getMetric(thresholds, metric);
     const byMetric = thresholds?.metrics?.[metric];
-    const id = check?.id ?? judgedBy;
+    const id = check?.id ?? checkedBy;
     const byCheck = id && thresholds?.checks?.[id];
     return byMetric || byCheck ? { ...(below && { below }), ...levels, ...byCheck, ...byMetric } : levels;
   };
 }
 
-export type ChangedBounds = Readonly<Partial<Record<AnyMetricId, Levels>>>;
+export type LevelOverrides = Readonly<Partial<Record<AnyMetricId, Levels>>>;
 
 /** Returns the thresholds that the config overrides, or undefined if there are none. */
-export function changedBounds(thresholds: Thresholds | undefined): ChangedBounds | undefined {
-  const getLevels = levelsWith(thresholds);
-  const changed = [...metricIds, ...ownMetricIds(thresholds)].filter(
-    (metric) => getLevels(metric) !== metricOf(thresholds, metric).levels,
+export function getLevelOverrides(thresholds: Thresholds | undefined): LevelOverrides | undefined {
+  const getLevels = createLevelsLookup(thresholds);
+  const changed = [...metricIds, ...listCustomMetricIds(thresholds)].filter(
+    (metric) => getLevels(metric) !== getMetric(thresholds, metric).levels,
   );
   if (changed.length === 0) return undefined;
   return Object.fromEntries(changed.map((metric) => [metric, getLevels(metric)]));
 }
 
-export const hasBounds = (levels: Levels | undefined): boolean =>
+export const hasThresholds = (levels: Levels | undefined): boolean =>
   levels?.warning !== undefined || levels?.critical !== undefined;
 
 /** Returns the worst threshold that a value breaches, if any. A value equal to a threshold does not breach it. */
-export function exceededBound(value: number, { warning, critical, below = false }: Levels) {
+export function findBreachedLevel(value: number, { warning, critical, below = false }: Levels) {
   if (isBeyond(value, critical, below)) return { severity: 'critical', threshold: critical } as const;
   return isBeyond(value, warning, below) ? ({ severity: 'warning', threshold: warning } as const) : undefined;
 }
@@ -57,9 +57,9 @@ const isBeyond = (value: number, bound: number | undefined, below: boolean): bou
   bound !== undefined && (below ? value < bound : value > bound);
 
 /** Returns the thresholds that applied to a view: those of the config, or else the registry's. */
-export function boundsOf(
-  view: Pick<Thresholds, 'ownMetrics'> & { readonly bounds?: ChangedBounds | undefined },
+export function getMetricLevels(
+  view: Pick<Thresholds, 'customMetrics'> & { readonly bounds?: LevelOverrides | undefined },
   metric: AnyMetricId,
 ): Levels | undefined {
-  return view.bounds?.[metric] ?? metricOf(view, metric).levels;
+  return view.bounds?.[metric] ?? getMetric(view, metric).levels;
 }

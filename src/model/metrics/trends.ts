@@ -1,10 +1,10 @@
 import type { Moment } from '../history/moment.ts';
-import { olderPage, pageSpanBetween } from '../history/page-span.ts';
-import { answered, refusesStatus } from '../sample/access.ts';
-import { evaluate } from './evaluate-recipe.ts';
-import { metricContextAt } from './evaluation.ts';
-import { type AnyMetricId, metricOf, type OwnMetrics } from './own-metrics.ts';
-import { partsOf, type Recipe } from './recipe.ts';
+import { findOlderPage, getPageSpanBetween } from '../history/page-span.ts';
+import { hasResponded, isStatusDenied } from '../sample/access.ts';
+import { type AnyMetricId, type CustomMetrics, getMetric } from './custom-metrics.ts';
+import { evaluateQuery } from './evaluate-query.ts';
+import { createMetricContext } from './evaluation.ts';
+import { listSubqueries, type MetricQuery } from './query.ts';
 
 /** One value per chart column of `secondsPerColumn`, oldest first; undefined is drawn as a gap. */
 export type Trend = {
@@ -32,7 +32,7 @@ type Column = { readonly value?: number | undefined; readonly failed: boolean };
 type FinalColumn = Column & { readonly start: number };
 
 /** A closed trend stays the same object until the next column is complete, so that it is cheap to compare. */
-type TrendCache = { readonly known: Map<number, FinalColumn>; closed?: Trend };
+type TrendCache = { readonly finalColumns: Map<number, FinalColumn>; closed?: Trend };
 
 /** The moments of one column, oldest first. `windowSeconds` applies to queries without a window of their own. */
 type ColumnSpan = {
@@ -45,31 +45,31 @@ type ColumnSpan = {
 const maxTrendsPerMember = 16;
 
 /** Returns a function that computes a trend up to a moment, and caches the columns that can no longer change. */
-export function createTrends(customMetrics?: OwnMetrics) {
+export function createTrends(customMetrics?: CustomMetrics) {
   const caches = new Map<string, TrendCache>();
 
   function getCache({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, moment: Moment | undefined) {
     const key = `${moment?.forwardFrom} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
-    const cache = caches.get(key) ?? { known: new Map<number, FinalColumn>() };
+    const cache = caches.get(key) ?? { finalColumns: new Map<number, FinalColumn>() };
     caches.delete(key);
     caches.set(key, cache);
     dropOldest(caches, maxTrendsPerMember * Math.max(4, moment?.sample.members.length ?? 0));
-    dropOldest(cache.known, 4 * columns);
+    dropOldest(cache.finalColumns, 4 * columns);
     return cache;
   }
 
   return (request: TrendRequest, moment: Moment | undefined, windowSeconds: number): Trend => {
     const { metric, peerId, columns, secondsPerColumn } = request;
-    const baseQuery = metricOf({ ownMetrics: customMetrics }, metric).recipe;
+    const baseQuery = getMetric({ customMetrics }, metric).query;
     const query = baseQuery.kind === 'roundTrip' ? { ...baseQuery, to: peerId } : baseQuery;
     const width = secondsPerColumn * 1000;
     const current = Math.floor((moment?.at ?? 0) / width);
     const newest = request.isClosed ? current - 1 : current;
     const startAt = (newest - columns + 1) * width;
     const cache = getCache(request, moment);
-    const { known, closed } = cache;
+    const { finalColumns, closed } = cache;
     if (request.isClosed && closed?.startAt === startAt && closed.values.length === columns) return closed;
-    const drawn = computeColumns(request, query, moment, windowSeconds, known);
+    const drawn = computeColumns(request, query, moment, windowSeconds, finalColumns);
     const trend = { startAt, values: drawn.map(({ value }) => value), failed: drawn.map(({ failed }) => failed) };
     if (request.isClosed) cache.closed = trend;
     return trend;
@@ -78,7 +78,7 @@ export function createTrends(customMetrics?: OwnMetrics) {
 
 function computeColumns(
   { memberId, columns, secondsPerColumn, isClosed }: TrendRequest,
-  query: Recipe,
+  query: MetricQuery,
   moment: Moment | undefined,
   windowSeconds: number,
   cache: Map<number, FinalColumn>,
@@ -119,11 +119,13 @@ function listMoments(at: number, end: number, now: Moment | undefined): readonly
   }
 }
 
-function computeColumn(query: Recipe, span: ColumnSpan): Column {
+function computeColumn(query: MetricQuery, span: ColumnSpan): Column {
   const failed = span.moments.some((moment) => {
     const member = moment.member(span.memberId);
     // An authentication error is a response, not a failed poll.
-    return member !== undefined && !refusesStatus(member) && (member.statusError !== undefined || !answered(member));
+    return (
+      member !== undefined && !isStatusDenied(member) && (member.statusError !== undefined || !hasResponded(member))
+    );
   });
   const value = isWindowed(query)
     ? (evaluateColumn(query, span) ?? evaluateByStatus(query, span))
@@ -132,33 +134,33 @@ function computeColumn(query: Recipe, span: ColumnSpan): Column {
 }
 
 /** Evaluates a counter or histogram from the last page before the column (or its first page) to its last page. */
-function evaluateColumn(query: Recipe, { memberId, moments }: ColumnSpan): number | undefined {
+function evaluateColumn(query: MetricQuery, { memberId, moments }: ColumnSpan): number | undefined {
   const hasPage = (moment: Moment) => moment.member(memberId)?.metrics !== undefined;
   const last = moments.findLast(hasPage);
   const member = last?.member(memberId);
   if (!last || !member) return undefined;
   const isUsable = (moment: Moment | undefined) => moment?.comparableFrom === last.comparableFrom && hasPage(moment);
-  const first = olderPage([moments[0]?.before, ...moments].find(isUsable) ?? last, last, memberId);
+  const first = findOlderPage([moments[0]?.before, ...moments].find(isUsable) ?? last, last, memberId);
   if (first === last) return undefined;
-  const span = pageSpanBetween(first, last, memberId);
-  return evaluate(query, { moment: last, member, pageSpan: () => span }).value;
+  const span = getPageSpanBetween(first, last, memberId);
+  return evaluateQuery(query, { moment: last, member, pageSpan: () => span }).value;
 }
 
 /** The fallback for members without metrics. */
-function evaluateByStatus(query: Recipe, span: ColumnSpan): number | undefined {
-  const byStatus = partsOf(query).find(({ kind }) => kind === 'revisionRate');
+function evaluateByStatus(query: MetricQuery, span: ColumnSpan): number | undefined {
+  const byStatus = listSubqueries(query).find(({ kind }) => kind === 'revisionRate');
   return byStatus && evaluateMax(byStatus, span);
 }
 
-function evaluateMax(query: Recipe, { memberId, moments, windowSeconds }: ColumnSpan): number | undefined {
+function evaluateMax(query: MetricQuery, { memberId, moments, windowSeconds }: ColumnSpan): number | undefined {
   let max: number | undefined;
   for (const moment of moments) {
     const member = moment.member(memberId);
-    const value = member && evaluate(query, metricContextAt(moment, member, windowSeconds)).value;
+    const value = member && evaluateQuery(query, createMetricContext(moment, member, windowSeconds)).value;
     if (value !== undefined && (max === undefined || value > max)) max = value;
   }
   return max;
 }
 
-const isWindowed = (query: Recipe): boolean =>
-  ['rate', 'increase', 'quantile'].includes(query.kind) || partsOf(query).some(isWindowed);
+const isWindowed = (query: MetricQuery): boolean =>
+  ['rate', 'increase', 'quantile'].includes(query.kind) || listSubqueries(query).some(isWindowed);

@@ -1,7 +1,7 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { hasLabels, type Labels } from '../sample/metric-set.ts';
 import { type Comparison, type Expression, lookbackSeconds, type Operator, type Selector } from './expression.ts';
-import { labelsKey, type SeriesStore, type StoredSeries } from './series-store.ts';
+import { type SeriesStore, type StoredSeries, toLabelsKey } from './series-store.ts';
 
 /** A PromQL instant vector: one value per label set. */
 export type Vector = readonly { readonly labels: Labels; readonly value: number }[];
@@ -18,33 +18,33 @@ export function evaluateExpression(expression: Expression, store: SeriesStore, a
     case 'increaseOf':
       return evaluateSubquery(expression, store, at);
     case 'predict':
-      return selectEach(expression.of, store, (series) => {
-        const end = at - getOffsetMs(expression.of);
+      return selectEach(expression.operand, store, (series) => {
+        const end = at - getOffsetMs(expression.operand);
         return predictLinear(slicePoints(series, end - expression.seconds * 1000, end), at, expression.ahead);
       });
     case 'aggregate':
-      return aggregate(expression, read(expression.of));
+      return aggregate(expression, read(expression.operand));
     case 'quantile':
-      return computeQuantiles(expression.q, read(expression.of));
+      return computeQuantiles(expression.q, read(expression.operand));
     case 'compare': {
-      const matches = comparisons[expression.how];
+      const matches = comparisons[expression.op];
       return combine(read(expression.left), readSide(expression.right), (left, right) =>
         expression.bool ? Number(matches(left, right)) : matches(left, right) ? left : undefined,
       );
     }
     case 'calculate':
-      return combine(read(expression.left), readSide(expression.right), operators[expression.how]);
+      return combine(read(expression.left), readSide(expression.right), operators[expression.op]);
     case 'or': {
       const left = read(expression.left);
-      const keys = new Set(left.map(({ labels }) => labelsKey(labels)));
-      return [...left, ...read(expression.right).filter(({ labels }) => !keys.has(labelsKey(labels)))];
+      const keys = new Set(left.map(({ labels }) => toLabelsKey(labels)));
+      return [...left, ...read(expression.right).filter(({ labels }) => !keys.has(toLabelsKey(labels)))];
     }
     case 'and': {
-      const keys = new Set(read(expression.right).map(({ labels }) => labelsKey(labels)));
-      return read(expression.left).filter(({ labels }) => keys.has(labelsKey(labels)));
+      const keys = new Set(read(expression.right).map(({ labels }) => toLabelsKey(labels)));
+      return read(expression.left).filter(({ labels }) => keys.has(toLabelsKey(labels)));
     }
     case 'absent':
-      return read(expression.of).length === 0 ? [{ labels: noLabels, value: 1 }] : [];
+      return read(expression.operand).length === 0 ? [{ labels: noLabels, value: 1 }] : [];
   }
 }
 
@@ -72,9 +72,9 @@ const getOffsetMs = ({ offset = 0 }: Selector) => offset * 1000;
 /** Combines the series of both sides that have equal labels; series without a partner are left out. */
 function combine(left: Vector, right: Vector | number, apply: (a: number, b: number) => number | undefined): Vector {
   const partners =
-    typeof right === 'number' ? undefined : new Map(right.map((series) => [labelsKey(series.labels), series.value]));
+    typeof right === 'number' ? undefined : new Map(right.map((series) => [toLabelsKey(series.labels), series.value]));
   return left.flatMap(({ labels, value }) => {
-    const other = partners ? partners.get(labelsKey(labels)) : (right as number);
+    const other = partners ? partners.get(toLabelsKey(labels)) : (right as number);
     const result = other === undefined ? undefined : apply(value, other);
     return result === undefined ? [] : [{ labels, value: result }];
   });
@@ -85,7 +85,7 @@ function selectEach(
   store: SeriesStore,
   read: (series: StoredSeries) => number | undefined,
 ): Vector {
-  return store.of(name).flatMap((series) => {
+  return store.getSeries(name).flatMap((series) => {
     const value = hasLabels(series.labels, where) ? read(series) : undefined;
     return value === undefined ? [] : [{ labels: series.labels, value }];
   });
@@ -112,23 +112,23 @@ function slicePoints({ times, values }: StoredSeries, start: number, end: number
 
 type Node<Kind extends Expression['kind']> = Extract<Expression, { kind: Kind }>;
 
-function evaluateRange({ how, of, seconds }: Node<'over'>, store: SeriesStore, at: number): Vector {
-  const end = at - getOffsetMs(of);
+function evaluateRange({ op, operand, seconds }: Node<'over'>, store: SeriesStore, at: number): Vector {
+  const end = at - getOffsetMs(operand);
   const start = end - seconds * 1000;
-  return selectEach(of, store, (series) => {
+  return selectEach(operand, store, (series) => {
     const points = slicePoints(series, start, end);
-    if (how === 'last') return points.values.at(-1);
-    return computeIncrease(points, start, end, how === 'rate' ? seconds : 1);
+    if (op === 'last') return points.values.at(-1);
+    return computeIncrease(points, start, end, op === 'rate' ? seconds : 1);
   });
 }
 
 /** Evaluates the operand at each multiple of `step` in the range, then takes the increase of each series. */
-function evaluateSubquery({ of, seconds, step }: Node<'increaseOf'>, store: SeriesStore, at: number): Vector {
+function evaluateSubquery({ operand, seconds, step }: Node<'increaseOf'>, store: SeriesStore, at: number): Vector {
   const start = at - seconds * 1000;
   const byLabels = new Map<string, { labels: Labels; times: number[]; values: number[] }>();
   for (let time = Math.ceil(start / (step * 1000)) * step * 1000; time <= at; time += step * 1000) {
-    for (const { labels, value } of evaluateExpression(of, store, time)) {
-      const points = getOrCreate(byLabels, labelsKey(labels), () => ({ labels, times: [], values: [] }));
+    for (const { labels, value } of evaluateExpression(operand, store, time)) {
+      const points = getOrCreate(byLabels, toLabelsKey(labels), () => ({ labels, times: [], values: [] }));
       points.times.push(time);
       points.values.push(value);
     }
@@ -139,17 +139,17 @@ function evaluateSubquery({ of, seconds, step }: Node<'increaseOf'>, store: Seri
   });
 }
 
-function aggregate({ how, by, without }: Node<'aggregate'>, vector: Vector): Vector {
+function aggregate({ op, by, without }: Node<'aggregate'>, vector: Vector): Vector {
   const groups = new Map<string, { labels: Labels; value: number }>();
   for (const { labels, value } of vector) {
     const groupLabels = Object.fromEntries(
       Object.entries(labels).filter(([label]) => (by ? by.includes(label) : !without?.includes(label))),
     );
-    const key = labelsKey(groupLabels);
-    const amount = how === 'count' ? 1 : value;
+    const key = toLabelsKey(groupLabels);
+    const amount = op === 'count' ? 1 : value;
     const group = groups.get(key);
     if (!group) groups.set(key, { labels: groupLabels, value: amount });
-    else group.value = how === 'max' ? Math.max(group.value, amount) : group.value + amount;
+    else group.value = op === 'max' ? Math.max(group.value, amount) : group.value + amount;
   }
   return [...groups.values()];
 }
@@ -159,7 +159,7 @@ function computeQuantiles(q: number, vector: Vector): Vector {
   for (const { labels, value } of vector) {
     const { le, ...rest } = labels;
     if (le === undefined) continue;
-    const group = getOrCreate(groups, labelsKey(rest), () => ({ labels: rest, buckets: [] }));
+    const group = getOrCreate(groups, toLabelsKey(rest), () => ({ labels: rest, buckets: [] }));
     group.buckets.push([le === '+Inf' ? Number.POSITIVE_INFINITY : Number(le), value]);
   }
   return [...groups.values()].flatMap(({ labels, buckets }) => {

@@ -1,4 +1,4 @@
-import type { Where } from '../sample/metric-set.ts';
+import type { LabelFilter } from '../sample/metric-set.ts';
 
 /** A syntax tree for the subset of PromQL that the rule sets use. Times are in seconds. */
 export type Expression =
@@ -6,26 +6,26 @@ export type Expression =
   /** rate, increase or last_over_time of a range, with counter resets and extrapolation as in Prometheus. */
   | {
       readonly kind: 'over';
-      readonly how: 'rate' | 'increase' | 'last';
-      readonly of: Selector;
+      readonly op: 'rate' | 'increase' | 'last';
+      readonly operand: Selector;
       readonly seconds: number;
     }
   /** increase of a subquery: `increase(EXPRESSION[seconds:step])`. */
-  | { readonly kind: 'increaseOf'; readonly of: Expression; readonly seconds: number; readonly step: number }
+  | { readonly kind: 'increaseOf'; readonly operand: Expression; readonly seconds: number; readonly step: number }
   /** predict_linear. */
-  | { readonly kind: 'predict'; readonly of: Selector; readonly seconds: number; readonly ahead: number }
+  | { readonly kind: 'predict'; readonly operand: Selector; readonly seconds: number; readonly ahead: number }
   | {
       readonly kind: 'aggregate';
-      readonly how: 'sum' | 'max' | 'count';
-      readonly of: Expression;
+      readonly op: 'sum' | 'max' | 'count';
+      readonly operand: Expression;
       readonly by?: readonly string[] | undefined;
       readonly without?: readonly string[] | undefined;
     }
   /** histogram_quantile. */
-  | { readonly kind: 'quantile'; readonly q: number; readonly of: Expression }
+  | { readonly kind: 'quantile'; readonly q: number; readonly operand: Expression }
   | {
       readonly kind: 'compare';
-      readonly how: Comparison;
+      readonly op: Comparison;
       readonly left: Expression;
       readonly right: Expression | number;
       /** Returns 0 or 1 instead of filtering, like PromQL's `bool` modifier. */
@@ -33,18 +33,18 @@ export type Expression =
     }
   | {
       readonly kind: 'calculate';
-      readonly how: Operator;
+      readonly op: Operator;
       readonly left: Expression;
       readonly right: Expression | number;
     }
   | { readonly kind: 'or' | 'and'; readonly left: Expression; readonly right: Expression }
-  | { readonly kind: 'absent'; readonly of: Selector };
+  | { readonly kind: 'absent'; readonly operand: Selector };
 
 /** The series with this name, as they were `offset` seconds ago. */
 export type Selector = {
   readonly kind: 'select';
   readonly name: string;
-  readonly where?: Where | undefined;
+  readonly where?: LabelFilter | undefined;
   readonly offset?: number | undefined;
 };
 
@@ -55,7 +55,7 @@ export type Operator = '+' | '-' | '*' | '/' | '%';
 /** Values older than this are ignored (the lookback delta of Prometheus). */
 export const lookbackSeconds = 300;
 
-export const select = (name: string, where?: Where, offset?: number): Selector => ({
+export const select = (name: string, where?: LabelFilter, offset?: number): Selector => ({
   kind: 'select',
   name,
   where,
@@ -64,72 +64,75 @@ export const select = (name: string, where?: Where, offset?: number): Selector =
 
 const overRange =
   (op: 'rate' | 'increase' | 'last') =>
-  (operand: Selector, seconds: number): Expression => ({ kind: 'over', how: op, of: operand, seconds });
+  (operand: Selector, seconds: number): Expression => ({ kind: 'over', op, operand, seconds });
 
-export const rateOf = overRange('rate');
+export const rateOver = overRange('rate');
 export const increaseOver = overRange('increase');
-export const lastOf = overRange('last');
+export const lastOver = overRange('last');
 
 const aggregate =
   (op: 'sum' | 'max' | 'count', clause: 'by' | 'without') =>
   (operand: Expression, ...labels: string[]): Expression => ({
     kind: 'aggregate',
-    how: op,
-    of: operand,
+    op,
+    operand,
     [clause]: labels,
   });
 
-export const sumBy = aggregate('sum', 'by');
+export const sumByLabels = aggregate('sum', 'by');
 export const countBy = aggregate('count', 'by');
 export const sumWithout = aggregate('sum', 'without');
 export const countWithout = aggregate('count', 'without');
 export const maxWithout = aggregate('max', 'without');
 
-export const histogramQuantile = (q: number, operand: Expression): Expression => ({ kind: 'quantile', q, of: operand });
+export const histogramQuantile = (q: number, operand: Expression): Expression => ({ kind: 'quantile', q, operand });
 
 export const p99 = (family: string, seconds: number, offset?: number): Expression =>
-  histogramQuantile(0.99, rateOf(select(`${family}_bucket`, undefined, offset), seconds));
+  histogramQuantile(0.99, rateOver(select(`${family}_bucket`, undefined, offset), seconds));
 
 type CompareNode = Extract<Expression, { kind: 'compare' }>;
 
 export const compare = (left: Expression, op: Comparison, right: Expression | number): CompareNode => ({
   kind: 'compare',
-  how: op,
+  op,
   left,
   right,
 });
 
-export const isTrue = (...sides: Parameters<typeof compare>): CompareNode => ({ ...compare(...sides), bool: true });
+export const compareBool = (...sides: Parameters<typeof compare>): CompareNode => ({
+  ...compare(...sides),
+  bool: true,
+});
 
 export const calculate = (left: Expression, op: Operator, right: Expression | number): Expression => ({
   kind: 'calculate',
-  how: op,
+  op,
   left,
   right,
 });
 
 function listOperands(expression: Expression): readonly Expression[] {
   if (expression.kind === 'select') return [];
-  if (!('left' in expression)) return [expression.of];
+  if (!('left' in expression)) return [expression.operand];
   const { left, right } = expression;
   return typeof right === 'number' ? [left] : [left, right];
 }
 
 /** For each series name, how many seconds of history the expression needs. */
-export function lookbackOf(expression: Expression, outerSeconds = 0, byName = new Map<string, number>()) {
+export function collectLookbacks(expression: Expression, outerSeconds = 0, byName = new Map<string, number>()) {
   if (expression.kind === 'select') {
     const seconds = outerSeconds + (expression.offset ?? 0) + lookbackSeconds;
     byName.set(expression.name, Math.max(byName.get(expression.name) ?? 0, seconds));
   }
   const range = 'seconds' in expression ? expression.seconds : 0;
-  for (const part of listOperands(expression)) lookbackOf(part, outerSeconds + range, byName);
+  for (const part of listOperands(expression)) collectLookbacks(part, outerSeconds + range, byName);
   return byName;
 }
 
 /** Whether all series that the expression needs exist; for `or` one side is enough. */
-export function isReadable(expression: Expression, hasSeries: (name: string) => boolean): boolean {
+export function canEvaluate(expression: Expression, hasSeries: (name: string) => boolean): boolean {
   if (expression.kind === 'select') return hasSeries(expression.name);
   if (expression.kind === 'absent') return true;
-  const parts = listOperands(expression).map((part) => isReadable(part, hasSeries));
+  const parts = listOperands(expression).map((part) => canEvaluate(part, hasSeries));
   return expression.kind === 'or' ? parts.includes(true) : !parts.includes(false);
 }

@@ -7,7 +7,7 @@ import {
   increaseOver,
   p99,
   select,
-  sumBy,
+  sumByLabels,
 } from './expression.ts';
 import type { Rule } from './rule.ts';
 
@@ -20,7 +20,7 @@ const commit = p99('etcd_disk_backend_commit_duration_seconds', 5 * minute);
 const pending = select('etcd_server_proposals_pending');
 const defrags = select('etcd_disk_defrag_inflight');
 const leaderChanges = increaseOver(select('etcd_server_leader_changes_seen_total'), 5 * minute);
-const hasMissingPeer = compare(sumBy(peers, 'instance'), '<', countBy(peers, 'instance'));
+const hasMissingPeer = compare(sumByLabels(peers, 'instance'), '<', countBy(peers, 'instance'));
 const members = countWithout(select('up'), 'instance');
 
 /** The ten checks of the Go etcdoc, with its thresholds. Latencies are true p99 values over five minutes. */

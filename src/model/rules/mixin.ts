@@ -2,14 +2,14 @@ import { failedCodes } from '../metrics/registry/requests.ts';
 import {
   calculate,
   compare,
+  compareBool,
   countWithout,
   type Expression,
   histogramQuantile,
-  isTrue,
-  lastOf,
+  lastOver,
   maxWithout,
   p99,
-  rateOf,
+  rateOver,
   select,
   sumWithout,
 } from './expression.ts';
@@ -26,16 +26,16 @@ const quota = select('etcd_server_quota_backend_bytes');
 const changes = select('etcd_server_leader_changes_seen_total');
 
 const failedPercent = calculate(
-  calculate(sumWithout(rateOf(failed, 5 * minute), 'grpc_type', 'grpc_code'), '*', 100),
+  calculate(sumWithout(rateOver(failed, 5 * minute), 'grpc_type', 'grpc_code'), '*', 100),
   '/',
-  sumWithout(rateOf(handled, 5 * minute), 'grpc_type', 'grpc_code'),
+  sumWithout(rateOver(handled, 5 * minute), 'grpc_type', 'grpc_code'),
 );
 
 const membersDown: Expression = {
   kind: 'or',
-  left: sumWithout(isTrue(up, '==', 0), 'instance'),
+  left: sumWithout(compareBool(up, '==', 0), 'instance'),
   right: countWithout(
-    compare(sumWithout(rateOf(select('etcd_network_peer_sent_failures_total'), 120), 'instance'), '>', 0.01),
+    compare(sumWithout(rateOver(select('etcd_network_peer_sent_failures_total'), 120), 'instance'), '>', 0.01),
     'To',
   ),
 };
@@ -44,7 +44,7 @@ const membersDown: Expression = {
 const changesSeen: Expression = {
   kind: 'or',
   left: maxWithout(changes, 'instance'),
-  right: calculate({ kind: 'absent', of: changes }, '*', 0),
+  right: calculate({ kind: 'absent', operand: changes }, '*', 0),
 };
 
 const unaryLatency = select('grpc_server_handling_seconds_bucket', {
@@ -85,7 +85,7 @@ export const mixinRules: readonly Rule[] = [
     severity: 'critical',
     forSeconds: 3 * minute,
     when: compare(
-      sumWithout(isTrue(up, '==', 1), 'instance'),
+      sumWithout(compareBool(up, '==', 1), 'instance'),
       '<',
       calculate(calculate(countWithout(up, 'instance'), '+', 1), '/', 2),
     ),
@@ -104,7 +104,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'leader-changes',
     severity: 'warning',
     forSeconds: 5 * minute,
-    when: compare({ kind: 'increaseOf', of: changesSeen, seconds: 15 * minute, step: minute }, '>=', 4),
+    when: compare({ kind: 'increaseOf', operand: changesSeen, seconds: 15 * minute, step: minute }, '>=', 4),
     valueText: 'leader changes in 15 min',
   },
   failedRequestsRule('warning', 1, 10 * minute),
@@ -114,7 +114,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'grpc-slow',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(histogramQuantile(0.99, sumWithout(rateOf(unaryLatency, 5 * minute), 'grpc_type')), '>', 0.15),
+    when: compare(histogramQuantile(0.99, sumWithout(rateOver(unaryLatency, 5 * minute), 'grpc_type')), '>', 0.15),
   },
   {
     alert: 'etcdMemberCommunicationSlow',
@@ -130,7 +130,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'proposals-failed',
     severity: 'warning',
     forSeconds: 15 * minute,
-    when: compare(rateOf(select('etcd_server_proposals_failed_total'), 15 * minute), '>', 5),
+    when: compare(rateOver(select('etcd_server_proposals_failed_total'), 15 * minute), '>', 5),
   },
   slowFsyncRule('warning', 0.5),
   slowFsyncRule('critical', 1),
@@ -146,7 +146,11 @@ export const mixinRules: readonly Rule[] = [
     check: 'quota-used',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(calculate(calculate(lastOf(size, 5 * minute), '/', lastOf(quota, 5 * minute)), '*', 100), '>', 95),
+    when: compare(
+      calculate(calculate(lastOver(size, 5 * minute), '/', lastOver(quota, 5 * minute)), '*', 100),
+      '>',
+      95,
+    ),
     valueText: 'percent of the quota used',
   },
   {
@@ -155,7 +159,7 @@ export const mixinRules: readonly Rule[] = [
     severity: 'warning',
     forSeconds: 10 * minute,
     // A quota of -1 means no quota. The upstream rule would always fire in that case.
-    when: compare({ kind: 'predict', of: size, seconds: 4 * hour, ahead: 4 * hour }, '>', compare(quota, '>', 0)),
+    when: compare({ kind: 'predict', operand: size, seconds: 4 * hour, ahead: 4 * hour }, '>', compare(quota, '>', 0)),
     valueText: 'database size in four hours',
     unit: 'bytes',
   },
@@ -166,7 +170,7 @@ export const mixinRules: readonly Rule[] = [
     forSeconds: 10 * minute,
     when: {
       kind: 'and',
-      left: compare(calculate(lastOf(used, 5 * minute), '/', lastOf(size, 5 * minute)), '<', 0.5),
+      left: compare(calculate(lastOver(used, 5 * minute), '/', lastOver(size, 5 * minute)), '<', 0.5),
       right: compare(used, '>', 104857600),
     },
     valueText: 'database in use',

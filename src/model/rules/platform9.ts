@@ -1,4 +1,14 @@
-import { calculate, compare, countBy, increaseOver, p99, rateOf, type Selector, select, sumBy } from './expression.ts';
+import {
+  calculate,
+  compare,
+  countBy,
+  increaseOver,
+  p99,
+  rateOver,
+  type Selector,
+  select,
+  sumByLabels,
+} from './expression.ts';
 import type { Rule } from './rule.ts';
 
 const minute = 60;
@@ -6,7 +16,7 @@ const minute = 60;
 const delayed = (name: string, where?: Selector['where']): Selector => select(name, where, 5 * minute);
 
 const callRate = (where?: Selector['where']) =>
-  sumBy(rateOf(delayed('grpc_server_handled_total', where), minute), 'grpc_service', 'grpc_method');
+  sumByLabels(rateOver(delayed('grpc_server_handled_total', where), minute), 'grpc_service', 'grpc_method');
 const failedShare = calculate(callRate({ grpc_code: { not: ['OK'] } }), '/', callRate());
 
 /** The rules that Platform9 publishes for etcd. */

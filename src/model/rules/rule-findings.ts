@@ -1,18 +1,17 @@
-import { formatDuration, formatValue } from '../basics/format.ts';
-import { compareSeverity } from '../basics/severity.ts';
-import { needsHistory } from '../checks/check.ts';
-import { labelAmong } from '../sample/labels.ts';
+import { formatDuration, formatValue } from '../../util/format.ts';
+import { describeMissingHistory } from '../checks/check.ts';
+import { compareSeverity } from '../core/severity.ts';
+import { getUniqueLabel } from '../sample/access.ts';
 import type { Labels } from '../sample/metric-set.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
 import { evaluateExpression } from './evaluate-expression.ts';
-import { type Expression, isReadable, lookbackOf, lookbackSeconds } from './expression.ts';
-import { type Rule, type RuleSet, remedyOf, titleAndUnitOf } from './rule.ts';
-import { toScrape } from './sample-as-scrape.ts';
-import { createSeriesStore, labelsKey, type SeriesStore } from './series-store.ts';
+import { canEvaluate, collectLookbacks, type Expression, lookbackSeconds } from './expression.ts';
+import { describeRuleValue, getRuleRemedy, type Rule, type RuleSet } from './rule.ts';
+import { createSeriesStore, type SeriesStore, toLabelsKey, toScrape } from './series-store.ts';
 
 /** The findings of a rule set at one moment, and the rules that lack data. */
-export type RuleJudgement = { readonly findings: readonly Finding[]; readonly unmeasured: readonly UnmeasuredCheck[] };
+export type RuleResults = { readonly findings: readonly Finding[]; readonly unmeasured: readonly UnmeasuredCheck[] };
 
 /** A typical Prometheus scrape and evaluation interval. */
 const defaultStepSeconds = 30;
@@ -20,12 +19,12 @@ const defaultStepSeconds = 30;
 /** Returns a function that takes each sample. It evaluates the rules once per step and caches the result. */
 export function createRuleEvaluator(set: RuleSet, stepSeconds = defaultStepSeconds) {
   const lookbacks = new Map<string, number>();
-  for (const rule of set.rules) lookbackOf(rule.when, 0, lookbacks);
+  for (const rule of set.rules) collectLookbacks(rule.when, 0, lookbacks);
   let store = createSeriesStore(lookbacks);
   let evaluateRules = createRuleAlerts(set.rules);
   let lastAt = Number.NEGATIVE_INFINITY;
-  let latest: RuleJudgement = { findings: [], unmeasured: [] };
-  return (sample: ClusterSample): RuleJudgement => {
+  let latest: RuleResults = { findings: [], unmeasured: [] };
+  return (sample: ClusterSample): RuleResults => {
     if (sample.at < lastAt) {
       store = createSeriesStore(lookbacks);
       evaluateRules = createRuleAlerts(set.rules);
@@ -35,7 +34,9 @@ export function createRuleEvaluator(set: RuleSet, stepSeconds = defaultStepSecon
     const seconds = (sample.at - (store.since ?? sample.at)) / 1000;
     latest = {
       findings: keepWorst(evaluateRules(store, sample.at).map((alert) => toFinding(set, alert, sample))),
-      unmeasured: set.rules.flatMap((rule) => findUnmeasured(rule, seconds, (name) => store.of(name).length > 0)),
+      unmeasured: set.rules.flatMap((rule) =>
+        findUnmeasured(rule, seconds, (name) => store.getSeries(name).length > 0),
+      ),
     };
     return latest;
   };
@@ -48,14 +49,14 @@ function toFinding(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
   const labelTexts = Object.entries(labels)
     .filter(([label]) => label !== 'instance' && label !== 'job')
     .map(([label, text]) => `${label} ${text}`);
-  const { title, unit } = titleAndUnitOf(rule);
+  const { title, unit } = describeRuleValue(rule);
   const threshold = getThreshold(rule.when);
   return {
     check: rule.check,
     severity: state === 'pending' ? 'info' : rule.severity === 'critical' ? 'critical' : 'warning',
     subjectType: member ? 'member' : 'cluster',
     subject: member?.id ?? 'cluster',
-    subjectName: member ? labelAmong(sample.members, member) : 'cluster',
+    subjectName: member ? getUniqueLabel(sample.members, member) : 'cluster',
     value,
     threshold,
     unit,
@@ -67,7 +68,7 @@ function toFinding(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
         ? ` for ${formatDuration(activeSeconds)}`
         : `; pending for ${formatDuration(activeSeconds)} of ${formatDuration(rule.forSeconds)}`,
     ].join(''),
-    remedy: remedyOf(rule),
+    remedy: getRuleRemedy(rule),
     source: `${set.title} ${rule.alert}`,
   };
 }
@@ -75,8 +76,7 @@ function toFinding(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
 /** Returns undefined if the rule compares two series, tests for equality or compares with zero. */
 function getThreshold(when: Expression): number | undefined {
   if (when.kind === 'and') return getThreshold(when.left);
-  const isThreshold =
-    when.kind === 'compare' && when.how !== '==' && when.right !== 0 && typeof when.right === 'number';
+  const isThreshold = when.kind === 'compare' && when.op !== '==' && when.right !== 0 && typeof when.right === 'number';
   return isThreshold ? when.right : undefined;
 }
 
@@ -94,14 +94,14 @@ function keepWorst(findings: readonly Finding[]): readonly Finding[] {
 
 /** A rule that lacks series or history produces no finding, but it has not passed. */
 function findUnmeasured(rule: Rule, seconds: number, hasSeries: (name: string) => boolean): UnmeasuredCheck[] {
-  const lookbacks = lookbackOf(rule.when);
+  const lookbacks = collectLookbacks(rule.when);
   const base = { check: rule.check, subject: 'cluster', subjectName: 'cluster' };
-  if (!isReadable(rule.when, hasSeries)) {
+  if (!canEvaluate(rule.when, hasSeries)) {
     const missing = [...lookbacks.keys()].filter((name) => !hasSeries(name));
     return [{ ...base, text: `${rule.alert}: no member exposes ${missing.join(', ')}` }];
   }
   const secondsLeft = Math.max(...lookbacks.values()) - lookbackSeconds + rule.forSeconds - seconds;
-  return secondsLeft > 0 ? [{ ...base, text: `${rule.alert}: ${needsHistory(secondsLeft).text}` }] : [];
+  return secondsLeft > 0 ? [{ ...base, text: `${rule.alert}: ${describeMissingHistory(secondsLeft).text}` }] : [];
 }
 
 /** A rule that matches one label set. It is pending for `forSeconds`, then firing. */
@@ -121,7 +121,7 @@ export function createRuleAlerts(rules: readonly Rule[]) {
     const next = new Map<string, number>();
     const alerts = rules.flatMap((rule, index) =>
       evaluateExpression(rule.when, store, at).map(({ labels, value }): RuleAlert => {
-        const key = `${index} ${labelsKey(labels)}`;
+        const key = `${index} ${toLabelsKey(labels)}`;
         const activeAt = active.get(key) ?? at;
         next.set(key, activeAt);
         const state = at - activeAt >= rule.forSeconds * 1000 ? 'firing' : 'pending';

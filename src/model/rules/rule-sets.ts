@@ -1,6 +1,6 @@
-import type { CheckId } from '../basics/check-id.ts';
-import type { RuleSetId, RulesOption } from '../basics/rules-option.ts';
-import { checksWith } from '../checks/own-limits.ts';
+import { listChecks } from '../checks/custom-thresholds.ts';
+import type { CheckId } from '../core/check-id.ts';
+import type { RuleSetId, RulesOption } from '../core/option-values.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
 import { legacyRules } from './legacy.ts';
 import { mixinRules } from './mixin.ts';
@@ -14,16 +14,19 @@ export const ruleSets: readonly RuleSet[] = [
   { id: 'legacy', title: 'Go etcdoc', rules: legacyRules },
 ];
 
-export const ruleSetOf = (id: RuleSetId): RuleSet => {
+export const getRuleSet = (id: RuleSetId): RuleSet => {
   const ruleSet = ruleSets.find((set) => set.id === id);
   if (!ruleSet) throw new Error(`no rule set ${id}`);
   return ruleSet;
 };
 
 /** Maps each check that does not run to the reason. */
-export function checksOff(thresholds: Thresholds | undefined, rules: RulesOption): ReadonlyMap<CheckId, string> {
-  const allIds = checksWith(thresholds?.metrics).map(({ id }) => id);
-  const selected = rules === 'etcdoc' ? allIds : ruleSetOf(rules).rules.map(({ check }) => check);
+export function listDisabledChecks(
+  thresholds: Thresholds | undefined,
+  rules: RulesOption,
+): ReadonlyMap<CheckId, string> {
+  const allIds = listChecks(thresholds?.metrics).map(({ id }) => id);
+  const selected = rules === 'etcdoc' ? allIds : getRuleSet(rules).rules.map(({ check }) => check);
   const disabled = new Map<CheckId, string>();
   for (const id of allIds) {
     if (!selected.includes(id)) disabled.set(id, `the rule set ${rules} has no such rule`);

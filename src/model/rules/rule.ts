@@ -1,8 +1,8 @@
-import type { CheckId } from '../basics/check-id.ts';
-import type { Unit } from '../basics/format.ts';
-import type { RuleSetId } from '../basics/rules-option.ts';
-import { remedies } from '../checks/check.ts';
-import { type MetricEntry, metricIds, registry } from '../metrics/registry.ts';
+import type { Unit } from '../../util/format.ts';
+import { sharedRemedies } from '../checks/check.ts';
+import type { CheckId } from '../core/check-id.ts';
+import type { RuleSetId } from '../core/option-values.ts';
+import { type MetricEntry, metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { Expression } from './expression.ts';
 
 export type Rule = {
@@ -29,24 +29,24 @@ export type RuleSet = {
 
 /** The overrides replace remedies that name members or durations, which a rule does not know. */
 const ruleRemedies: Readonly<Partial<Record<CheckId, string>>> = {
-  ...remedies,
+  ...sharedRemedies,
   'no-leader': 'If it lasts longer than an election, check the peer network and the voters that are down.',
   'peer-disconnected': 'Check the peer port between the members in both directions.',
   // For Platform9's rule on failed backup jobs.
   'metrics-unavailable': 'Check the log of the job.',
 };
 
-export const remedyFor = (check: CheckId): string =>
+export const getDefaultRuleRemedy = (check: CheckId): string =>
   ruleRemedies[check] ?? findMetric(check)?.check?.remedy ?? 'Check the members that it names.';
 
-export const remedyOf = ({ remedy, check }: Rule): string => remedy ?? remedyFor(check);
+export const getRuleRemedy = ({ remedy, check }: Rule): string => remedy ?? getDefaultRuleRemedy(check);
 
-export function titleAndUnitOf({ check, valueText, unit }: Rule): { readonly title: string; readonly unit: Unit } {
+export function describeRuleValue({ check, valueText, unit }: Rule): { readonly title: string; readonly unit: Unit } {
   const metric = valueText === undefined ? findMetric(check) : undefined;
   return { title: valueText ?? metric?.title ?? check, unit: unit ?? metric?.unit ?? 'count' };
 }
 
 function findMetric(check: CheckId): MetricEntry | undefined {
-  const metric = metricIds.find((id) => registry[id].check?.id === check);
-  return metric && registry[metric];
+  const metric = metricIds.find((id) => metricRegistry[id].check?.id === check);
+  return metric && metricRegistry[metric];
 }

@@ -1,17 +1,17 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import { answered, seesLeader, unstarted } from '../sample/access.ts';
-import { type Labels, type MetricSet, seriesOf } from '../sample/metric-set.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
+import { type Labels, listSeries, type MetricSet } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 
 /** One scraped target: its labels, its metrics page, and values from other sources. */
-export type Target = {
+type ScrapeTarget = {
   readonly labels: Labels;
   readonly set?: MetricSet | undefined;
   readonly values: readonly { readonly name: string; readonly labels?: Labels | undefined; readonly value: number }[];
 };
 
 /** One scrape of all targets; `at` is wall time in ms. */
-export type Scrape = { readonly at: number; readonly targets: readonly Target[] };
+export type Scrape = { readonly at: number; readonly targets: readonly ScrapeTarget[] };
 
 /** The history of a series. The value `undefined` marks its end (the staleness marker of Prometheus). */
 export type StoredSeries = {
@@ -23,12 +23,12 @@ export type StoredSeries = {
 /** The history of all series that the rules read. */
 export type SeriesStore = {
   push(scrape: Scrape): void;
-  of(name: string): readonly StoredSeries[];
+  getSeries(name: string): readonly StoredSeries[];
   /** Wall time (ms) of the first scrape; undefined before it. */
   readonly since: number | undefined;
 };
 
-type MutableSeries = { labels: Labels; times: number[]; values: (number | undefined)[]; seen: number };
+type MutableSeries = { labels: Labels; times: number[]; values: (number | undefined)[]; lastScrape: number };
 
 /** `retention` maps each series name to the seconds of history to keep. */
 export function createSeriesStore(retention: ReadonlyMap<string, number>): SeriesStore {
@@ -39,17 +39,17 @@ export function createSeriesStore(retention: ReadonlyMap<string, number>): Serie
   function add(name: string, labels: Labels, at: number, value: number) {
     const series = byName.get(name);
     if (!series) return;
-    const stored = getOrCreate(series, labelsKey(labels), () => ({ labels, times: [], values: [], seen: 0 }));
+    const stored = getOrCreate(series, toLabelsKey(labels), () => ({ labels, times: [], values: [], lastScrape: 0 }));
     stored.times.push(at);
     stored.values.push(value);
-    stored.seen = scrapes;
+    stored.lastScrape = scrapes;
   }
 
   function markStaleAndPrune(at: number) {
     for (const [name, series] of byName) {
       const oldest = at - ((retention.get(name) ?? 0) + 60) * 1000;
       for (const [key, stored] of series) {
-        if (stored.seen !== scrapes && stored.values.at(-1) !== undefined) {
+        if (stored.lastScrape !== scrapes && stored.values.at(-1) !== undefined) {
           stored.times.push(at);
           stored.values.push(undefined);
         }
@@ -71,13 +71,13 @@ export function createSeriesStore(retention: ReadonlyMap<string, number>): Serie
         for (const { name, labels, value } of target.values) add(name, { ...labels, ...target.labels }, at, value);
         if (!target.set) continue;
         for (const name of byName.keys()) {
-          for (const { labels, value } of seriesOf(target.set, name))
+          for (const { labels, value } of listSeries(target.set, name))
             add(name, withTargetLabels(labels, target.labels), at, value);
         }
       }
       markStaleAndPrune(at);
     },
-    of: (name) => [...(byName.get(name)?.values() ?? [])],
+    getSeries: (name) => [...(byName.get(name)?.values() ?? [])],
     get since() {
       return since;
     },
@@ -85,7 +85,7 @@ export function createSeriesStore(retention: ReadonlyMap<string, number>): Serie
 }
 
 /** Equal label sets have equal keys. */
-export function labelsKey(labels: Labels): string {
+export function toLabelsKey(labels: Labels): string {
   const key = () =>
     Object.keys(labels)
       .sort()
@@ -97,7 +97,7 @@ export function labelsKey(labels: Labels): string {
 /** Cached, because metrics pages reuse their label objects for hours. */
 function withTargetLabels(labels: Labels, target: Labels): Labels {
   const perTarget = getOrCreate(joinedLabels, labels, () => new Map());
-  return getOrCreate(perTarget, labelsKey(target), () => ({ ...labels, ...target }));
+  return getOrCreate(perTarget, toLabelsKey(target), () => ({ ...labels, ...target }));
 }
 
 const labelKeys = new WeakMap<Labels, string>();
@@ -105,12 +105,12 @@ const joinedLabels = new WeakMap<Labels, Map<string, Labels>>();
 
 /** Mimics a Prometheus scrape: one target per started member, with the member id as `instance`. */
 export function toScrape(sample: ClusterSample): Scrape {
-  return { at: sample.at, targets: sample.members.filter((member) => !unstarted(member)).map(toTarget) };
+  return { at: sample.at, targets: sample.members.filter((member) => !isUnstarted(member)).map(toTarget) };
 }
 
 /** Any response counts as up, because on RKE2 and K3s a healthy member's metrics can be unreachable. */
-function toTarget(member: MemberSample): Target {
-  const up = { name: 'up', value: Number(answered(member)) };
+function toTarget(member: MemberSample): ScrapeTarget {
+  const up = { name: 'up', value: Number(hasResponded(member)) };
   return {
     labels: { instance: member.id, job: 'etcd' },
     set: member.metrics?.set,
@@ -119,7 +119,7 @@ function toTarget(member: MemberSample): Target {
 }
 
 /** Values from Status that stand in for series of a metrics page that cannot be read. */
-function listStatusValues(member: MemberSample): Target['values'] {
+function listStatusValues(member: MemberSample): ScrapeTarget['values'] {
   const { status } = member;
   if (!status) return [];
   return [

@@ -1,27 +1,26 @@
 import { hasAlarm } from './alarms.ts';
 import type { ClusterSample, MemberSample, SampleError } from './sample.ts';
-import { total } from './series-index.ts';
+import { sumSeries } from './series-index.ts';
 
 /** Which of gRPC and /metrics respond. An authentication error counts as a response. */
 export type Access = 'full' | 'api-only' | 'metrics-only' | 'down';
 
-export function accessOf(member: MemberSample): Access {
+export function getAccess(member: MemberSample): Access {
   if (member.status) return member.metrics ? 'full' : 'api-only';
   if (member.metrics) return 'metrics-only';
-  return refusesStatus(member) ? 'api-only' : 'down';
+  return isStatusDenied(member) ? 'api-only' : 'down';
 }
 
-export const answered = (member: MemberSample): boolean => accessOf(member) !== 'down';
+export const hasResponded = (member: MemberSample): boolean => getAccess(member) !== 'down';
 
 /** Whether etcd rejects Status, because authentication is enabled and we have no user or lack the root role. */
-export const refusesStatus = ({ status, statusError }: MemberSample): boolean =>
+export const isStatusDenied = ({ status, statusError }: MemberSample): boolean =>
   status === undefined && statusError?.kind === 'auth';
 
 /** The member can still be healthy. */
-export const tellsNothing = ({ status, metrics }: MemberSample): boolean =>
-  status === undefined && metrics === undefined;
+export const hasNoData = ({ status, metrics }: MemberSample): boolean => status === undefined && metrics === undefined;
 
-export const refusesAll = (member: MemberSample): boolean => refusesStatus(member) && tellsNothing(member);
+export const isFullyDenied = (member: MemberSample): boolean => isStatusDenied(member) && hasNoData(member);
 
 /** Whether the host itself did not respond, because it is powered off or unreachable from here. */
 export const isHostUnreachable = (error: SampleError | undefined): boolean =>
@@ -29,37 +28,38 @@ export const isHostUnreachable = (error: SampleError | undefined): boolean =>
 
 export const hasConnectedPeer = (members: readonly MemberSample[], id: string): boolean =>
   members.some(
-    (peer) => peer.id !== id && peer.metrics && total(peer.metrics.set, 'etcd_network_active_peers', { Remote: id }),
+    (peer) =>
+      peer.id !== id && peer.metrics && sumSeries(peer.metrics.set, 'etcd_network_active_peers', { Remote: id }),
   );
 
 /** Whether the scrape was skipped on purpose, as by `check --quick`. A failed scrape has an error. */
-export const metricsNotAsked = ({ metrics, metricsError }: MemberSample): boolean =>
+export const isScrapeSkipped = ({ metrics, metricsError }: MemberSample): boolean =>
   metrics === undefined && metricsError === undefined;
 
 /** Whether etcdoc could not send its request, which says nothing about the member. */
-export const notAsked = (member: MemberSample): boolean => member.statusError?.kind === 'local';
+export const hasLocalError = (member: MemberSample): boolean => member.statusError?.kind === 'local';
 
 /** Whether etcdoc knows no usable address for the member, which says nothing about its health. */
 export const lacksAddress = (member: MemberSample): boolean => member.statusError?.kind === 'address';
 
 /** Whether there is no data for a reason on etcdoc's side, which says nothing about the member's health. */
-export const isHidden = (member: MemberSample): boolean =>
-  tellsNothing(member) && (notAsked(member) || refusesStatus(member) || lacksAddress(member));
+export const isUnobservable = (member: MemberSample): boolean =>
+  hasNoData(member) && (hasLocalError(member) || isStatusDenied(member) || lacksAddress(member));
 
 /** Whether authentication hides the alarms. The Status of any one member would list all of them. */
-export const hidesAlarms = (members: readonly MemberSample[]): boolean =>
-  members.some(refusesStatus) && members.every(({ status }) => status === undefined);
+export const areAlarmsHidden = (members: readonly MemberSample[]): boolean =>
+  members.some(isStatusDenied) && members.every(({ status }) => status === undefined);
 
 /** A member that was added but never started has a peer URL, but no name or client URL. */
-export const unstarted = (member: MemberSample): boolean =>
-  member.name === '' && member.clientUrls.length === 0 && member.peerUrls.length > 0 && !answered(member);
+export const isUnstarted = (member: MemberSample): boolean =>
+  member.name === '' && member.clientUrls.length === 0 && member.peerUrls.length > 0 && !hasResponded(member);
 
 /** Returns undefined if the member did not respond. */
 export function seesLeader(member: MemberSample): boolean | undefined {
   if (member.status) {
     return member.status.leaderId !== undefined && !member.status.errors.some((error) => error.includes('no leader'));
   }
-  const seen = member.metrics && total(member.metrics.set, 'etcd_server_has_leader');
+  const seen = member.metrics && sumSeries(member.metrics.set, 'etcd_server_has_leader');
   return seen === undefined ? undefined : seen > 0;
 }
 
@@ -70,14 +70,17 @@ export function anySeesLeader(members: readonly { readonly sample: MemberSample 
 }
 
 /** The display name of a member: its name, or the first digits of its id until it has one. */
-export const labelOf = (member: Pick<MemberSample, 'id' | 'name'>): string => member.name || member.id.slice(0, 8);
+export const getMemberLabel = (member: Pick<MemberSample, 'id' | 'name'>): string =>
+  member.name || member.id.slice(0, 8);
 
 /** Falls back to the id if there is no such member. */
-export const labelById = (members: readonly { readonly id: string; readonly label: string }[], id: string): string =>
-  members.find((member) => member.id === id)?.label ?? id;
+export const findLabelById = (
+  members: readonly { readonly id: string; readonly label: string }[],
+  id: string,
+): string => members.find((member) => member.id === id)?.label ?? id;
 
 /** The voters of one sample. Learners have no vote; members that were added but never started have one. */
-export type Voters = {
+export type VoterCounts = {
   readonly all: readonly MemberSample[];
   /** Voters that returned Status or metrics. */
   readonly answered: number;
@@ -92,21 +95,21 @@ export type Voters = {
   readonly hasLeader: boolean;
 };
 
-export function votersOf(sample: ClusterSample): Voters {
+export function countVoters(sample: ClusterSample): VoterCounts {
   const all = sample.members.filter((member) => !isLearner(member));
   const unasked = sample.unasked?.filter(({ learner }) => !learner).length ?? 0;
   return {
     all,
     unasked,
-    answered: all.filter((member) => !tellsNothing(member)).length,
-    hidden: all.filter(isHidden).length + unasked,
+    answered: all.filter((member) => !hasNoData(member)).length,
+    hidden: all.filter(isUnobservable).length + unasked,
     healthy: all.filter((member) => seesLeader(member) === true).length,
     hasLeader: sample.members.some((member) => seesLeader(member) === true),
     needed: Math.floor((all.length + unasked) / 2) + 1,
   };
 }
 
-export const takesWrites = (sample: ClusterSample): boolean => votersOf(sample).hasLeader && !hasAlarm(sample);
+export const canAcceptWrites = (sample: ClusterSample): boolean => countVoters(sample).hasLeader && !hasAlarm(sample);
 
 /** The member's own Status is more recent than the member list. */
 export const isLearner = (member: MemberSample): boolean => member.status?.learner ?? member.learner;
@@ -114,20 +117,20 @@ export const isLearner = (member: MemberSample): boolean => member.status?.learn
 type MemberIdentity = Pick<MemberSample, 'id' | 'name'>;
 
 /** Adds the first digits of the id if several members have the same name: `default:8e9e`. */
-export function labelAmong(members: readonly MemberIdentity[], member: MemberIdentity): string {
+export function getUniqueLabel(members: readonly MemberIdentity[], member: MemberIdentity): string {
   const others = members.filter(({ id, name }) => name === member.name && id !== member.id);
-  if (member.name === '' || others.length === 0) return labelOf(member);
+  if (member.name === '' || others.length === 0) return getMemberLabel(member);
   const digits = member.id.slice(0, 4);
   return `${member.name}:${others.some(({ id }) => id.startsWith(digits)) ? member.id : digits}`;
 }
 
 /** Whether Status or the scrape was slow or timed out. */
-export const isLate = (member: MemberSample): boolean => hasLateStatus(member) || hasLatePage(member);
+export const hasSlowResponse = (member: MemberSample): boolean => hasSlowStatus(member) || hasSlowScrape(member);
 
-export const hasLateStatus = ({ status, statusError }: MemberSample): boolean =>
+export const hasSlowStatus = ({ status, statusError }: MemberSample): boolean =>
   status === undefined ? statusError?.kind === 'timeout' : status.rttSeconds >= slowStatusSeconds;
 
-export const hasLatePage = ({ metrics, metricsError }: MemberSample): boolean =>
+export const hasSlowScrape = ({ metrics, metricsError }: MemberSample): boolean =>
   metrics === undefined ? metricsError?.kind === 'timeout' : !metrics.relay && metrics.seconds >= slowScrapeSeconds;
 
 const slowStatusSeconds = 0.1;

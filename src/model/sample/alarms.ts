@@ -1,5 +1,5 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import { seriesOf } from './metric-set.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { listSeries } from './metric-set.ts';
 import type { ClusterSample, MemberSample } from './sample.ts';
 
 /** In the order of etcd's AlarmType enum, starting at 1. */
@@ -15,43 +15,43 @@ export type RaisedAlarm = {
   readonly calledByEtcd?: string | undefined;
 };
 
-export const noMember = '0';
+export const noMemberId = '0';
 
 type WithMembers = Pick<ClusterSample, 'members'>;
 
 /** Any Status lists all alarms. Metrics are only a fallback, because they lack alarms from before the last start. */
-export const alarmsIn = ({ members }: WithMembers): readonly RaisedAlarm[] =>
+export const listActiveAlarms = ({ members }: WithMembers): readonly RaisedAlarm[] =>
   getOrCreate(cache, members, () => {
     const hasStatus = members.some(({ status }) => status !== undefined);
     const alarms = members.flatMap((member) => (hasStatus ? readStatusAlarms(member) : readMetricAlarms(member)));
-    return [...new Map(alarms.map((alarm) => [`${alarm.memberId} ${alarmName(alarm)}`, alarm])).values()];
+    return [...new Map(alarms.map((alarm) => [`${alarm.memberId} ${getAlarmName(alarm)}`, alarm])).values()];
   });
 
 /** Each refresh reads the alarms of many past samples. */
 const cache = new WeakMap<WithMembers['members'], readonly RaisedAlarm[]>();
 
-export const alarmName = ({ type, calledByEtcd }: Pick<RaisedAlarm, 'type' | 'calledByEtcd'>): string =>
+export const getAlarmName = ({ type, calledByEtcd }: Pick<RaisedAlarm, 'type' | 'calledByEtcd'>): string =>
   calledByEtcd ?? type;
 
 /** Every known alarm makes etcd reject writes, and an unknown one might. */
-export const hasAlarm = (sample: WithMembers): boolean => alarmsIn(sample).length > 0;
+export const hasAlarm = (sample: WithMembers): boolean => listActiveAlarms(sample).length > 0;
 
 const readStatusAlarms = ({ status }: MemberSample): readonly RaisedAlarm[] =>
-  status?.errors.flatMap(alarmsInText) ?? [];
+  status?.errors.flatMap(parseAlarms) ?? [];
 
 /** Parses "memberID:<decimal> alarm:NOSPACE " in Status.errors. The member is optional; spacing varies by release. */
-export function alarmsInText(text: string): readonly RaisedAlarm[] {
+export function parseAlarms(text: string): readonly RaisedAlarm[] {
   const matches = [...text.matchAll(/(?:\bmemberID:\s*(\d{1,20})\s+)?\balarm:\s*(\w{1,40})/g)];
-  if (matches.length === 0) return /\balarm/i.test(text) ? [{ memberId: noMember, type: 'UNKNOWN' }] : [];
+  if (matches.length === 0) return /\balarm/i.test(text) ? [{ memberId: noMemberId, type: 'UNKNOWN' }] : [];
   return matches.flatMap(([, decimal = '0', name = '']) => toAlarm(BigInt(decimal).toString(16), name) ?? []);
 }
 
 function readMetricAlarms({ metrics }: MemberSample): readonly RaisedAlarm[] {
   if (metrics === undefined) return [];
-  return seriesOf(metrics.set, 'etcd_debugging_server_alarms').flatMap(({ labels, value }) => {
+  return listSeries(metrics.set, 'etcd_debugging_server_alarms').flatMap(({ labels, value }) => {
     const { server_id: id = '', alarm_type: name = '' } = labels;
     if (value === 0) return [];
-    return toAlarm(/^[0-9a-f]{1,16}$/.test(id) ? id : noMember, /^\w{1,40}$/.test(name) ? name : undefined) ?? [];
+    return toAlarm(/^[0-9a-f]{1,16}$/.test(id) ? id : noMemberId, /^\w{1,40}$/.test(name) ? name : undefined) ?? [];
   });
 }
 

@@ -4,7 +4,7 @@ type ClientError = {
   /** Only this gRPC method returns the error. */
   readonly method?: string;
   /** The error occurs only with authentication enabled. */
-  readonly needsUsers?: true;
+  readonly needsAuth?: true;
 };
 
 const errors = {
@@ -21,7 +21,7 @@ const errors = {
   noKey: { message: 'etcdserver: key is not provided', short: 'missing key' },
   keyNotFound: { message: 'etcdserver: key not found', short: 'key not found', method: 'Put' },
   invalidSort: { message: 'etcdserver: invalid sort option', short: 'invalid sort option', method: 'Range' },
-  noUser: { message: 'etcdserver: user name is empty', short: 'missing user', needsUsers: true },
+  noUser: { message: 'etcdserver: user name is empty', short: 'missing user', needsAuth: true },
   wrongPassword: {
     message: 'etcdserver: authentication failed, invalid user ID or password',
     short: 'wrong user or password',
@@ -29,10 +29,10 @@ const errors = {
   invalidToken: {
     message: 'etcdserver: invalid auth token',
     short: 'invalid auth token',
-    needsUsers: true,
+    needsAuth: true,
   },
-  outdatedToken: { message: 'etcdserver: revision of auth store is old', short: 'outdated JWT', needsUsers: true },
-  denied: { message: 'etcdserver: permission denied', short: 'permission denied', needsUsers: true },
+  outdatedToken: { message: 'etcdserver: revision of auth store is old', short: 'outdated JWT', needsAuth: true },
+  denied: { message: 'etcdserver: permission denied', short: 'permission denied', needsAuth: true },
   leaseNotFound: { message: 'etcdserver: requested lease not found', short: 'lease not found' },
   longLease: { message: 'etcdserver: too large lease TTL', short: 'lease TTL too large' },
   compacted: {
@@ -48,7 +48,7 @@ export type ClientErrorId = keyof typeof errors;
 export const clientErrors: Readonly<Record<ClientErrorId, ClientError>> = errors;
 
 /** etcd counts rejected calls only by method and gRPC code, so most groups have several possible errors. */
-export type RefusalKind = {
+export type RejectionKind = {
   /** A plural noun for the calls. */
   readonly calls: string;
   readonly where: { readonly grpc_code: string; readonly grpc_method: readonly string[] };
@@ -57,7 +57,7 @@ export type RefusalKind = {
   /** Errors that are possible but rare. */
   readonly seldom?: readonly ClientErrorId[];
   /** Whether healthy clients get it too: `sometimes` (a wrong user) or `in bursts` (after a compaction or restart). */
-  readonly usual: 'never' | 'sometimes' | 'in bursts';
+  readonly expected: 'never' | 'sometimes' | 'in bursts';
 };
 
 const writeMethods = ['Put', 'Txn'];
@@ -71,67 +71,72 @@ const kinds = {
     where: toFilter('InvalidArgument', writeMethods),
     errors: ['noUser', 'outdatedToken', 'tooLarge', 'tooManyOperations'],
     seldom: ['duplicateKey', 'noKey', 'keyNotFound'],
-    usual: 'never',
+    expected: 'never',
   },
   invalidRequests: {
     calls: 'requests',
     where: toFilter('InvalidArgument', otherMethods),
     errors: ['noUser', 'outdatedToken'],
     seldom: ['noKey', 'invalidSort'],
-    usual: 'sometimes',
+    expected: 'sometimes',
   },
   logins: {
     calls: 'logins',
     where: toFilter('InvalidArgument', ['Authenticate']),
     errors: ['wrongPassword'],
-    usual: 'sometimes',
+    expected: 'sometimes',
   },
   denied: {
     calls: 'requests',
     where: toFilter('PermissionDenied', [...writeMethods, ...otherMethods]),
     errors: ['denied'],
-    usual: 'sometimes',
+    expected: 'sometimes',
   },
   tokens: {
     calls: 'requests',
     where: toFilter('Unauthenticated', [...writeMethods, ...otherMethods]),
     errors: ['invalidToken'],
-    usual: 'in bursts',
+    expected: 'in bursts',
   },
   lostLeases: {
     calls: 'requests',
     where: toFilter('NotFound', [...writeMethods, 'LeaseRevoke']),
     errors: ['leaseNotFound'],
-    usual: 'in bursts',
+    expected: 'in bursts',
   },
-  longLeases: { calls: 'leases', where: toFilter('OutOfRange', ['LeaseGrant']), errors: ['longLease'], usual: 'never' },
+  longLeases: {
+    calls: 'leases',
+    where: toFilter('OutOfRange', ['LeaseGrant']),
+    errors: ['longLease'],
+    expected: 'never',
+  },
   revisions: {
     calls: 'reads',
     where: toFilter('OutOfRange', ['Range', 'Txn']),
     errors: ['compacted', 'futureRevision'],
-    usual: 'in bursts',
+    expected: 'in bursts',
   },
-} as const satisfies Record<string, RefusalKind>;
+} as const satisfies Record<string, RejectionKind>;
 
-export const refusalKinds: Readonly<Record<keyof typeof kinds, RefusalKind>> = kinds;
+export const rejectionKinds: Readonly<Record<keyof typeof kinds, RejectionKind>> = kinds;
 
-export const handledCalls = 'grpc_server_handled_total';
+export const handledCallsFamily = 'grpc_server_handled_total';
 
 /** Matches the series of all kinds. */
-export const refusedCalls = {
+export const rejectedCallsFilter = {
   grpc_code: [...new Set(Object.values(kinds).map(({ where }) => where.grpc_code))],
   grpc_method: [...new Set(Object.values(kinds).flatMap(({ where }) => where.grpc_method))],
 };
 
 /** Narrows the errors to those that these methods can return. `hasAuth` is undefined if that is unknown. */
-export function errorsOf(
-  kind: Pick<RefusalKind, 'errors' | 'seldom'>,
+export function listPossibleErrors(
+  kind: Pick<RejectionKind, 'errors' | 'seldom'>,
   methods: readonly string[],
   hasAuth: boolean | undefined,
-): Required<Pick<RefusalKind, 'errors' | 'seldom'>> {
+): Required<Pick<RejectionKind, 'errors' | 'seldom'>> {
   const isPossible = (id: ClientErrorId) => {
-    const { method, needsUsers } = clientErrors[id];
-    return (method === undefined || methods.includes(method)) && !(needsUsers && hasAuth === false);
+    const { method, needsAuth } = clientErrors[id];
+    return (method === undefined || methods.includes(method)) && !(needsAuth && hasAuth === false);
   };
   const [likely, seldom] = [kind.errors.filter(isPossible), (kind.seldom ?? []).filter(isPossible)];
   if (likely.length > 0) return { errors: likely, seldom };

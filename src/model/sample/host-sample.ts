@@ -38,9 +38,9 @@ export type HostCounter = (typeof hostCounters)[number];
 export type HostGauge = (typeof hostGauges)[number];
 
 /** Unreadable values are omitted. */
-export type HostNumbers = { readonly [Name in HostCounter | HostGauge]?: number | undefined };
+export type HostStats = { readonly [Name in HostCounter | HostGauge]?: number | undefined };
 
-export type HostSample = HostNumbers & {
+export type HostSample = HostStats & {
   /** The host's uptime, which is the clock for the counters. */
   readonly upSeconds: number;
   /** The host's uptime when the etcd process started, if the process is visible. */
@@ -59,7 +59,7 @@ export type HungFileSystem = {
 };
 
 /** Returns the free space on the fuller of a member's two disks. */
-export function freeBytesOf(host: HostNumbers | undefined): number | undefined {
+export function getFreeDiskBytes(host: HostStats | undefined): number | undefined {
   const { diskBytes, diskUsedBytes, logDiskFreeBytes } = host ?? {};
   // Some file systems have no size.
   if (!diskBytes || diskUsedBytes === undefined) return undefined;

@@ -1,7 +1,7 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
+import { getOrCreate } from '../../util/collections.ts';
 
 /** The series keys (`name{a="b"}`) of a metrics page, in order. They rarely change, so samples share one shape. */
-export type Shape = {
+export type PageShape = {
   readonly keys: readonly string[];
   readonly families: ReadonlyMap<string, readonly SeriesKey[]>;
 };
@@ -14,16 +14,16 @@ export type SeriesKey = {
 export type Labels = Readonly<Record<string, string>>;
 
 /** Larger values are invalid, because etcd's counters have 64 bits. */
-export const largestValue = 1e30;
+export const maxMetricValue = 1e30;
 
 /** The values of a metrics page, one per key of its shape. NaN stands for any non-finite value. */
 export type MetricSet = {
-  readonly shape: Shape;
+  readonly shape: PageShape;
   readonly values: Float64Array;
 };
 
 /** Throws on a key that is not `name` or `name{label="value",...}`. */
-export function shapeOf(keys: readonly string[]): Shape {
+export function createShape(keys: readonly string[]): PageShape {
   const families = new Map<string, SeriesKey[]>();
   keys.forEach((key, index) => {
     const { name, labels } = parseSeriesKey(key);
@@ -33,7 +33,7 @@ export function shapeOf(keys: readonly string[]): Shape {
 }
 
 /** Omits series whose value is NaN. */
-export function seriesOf(set: MetricSet, name: string): { labels: Labels; value: number }[] {
+export function listSeries(set: MetricSet, name: string): { labels: Labels; value: number }[] {
   const series: { labels: Labels; value: number }[] = [];
   for (const { index, labels } of set.shape.families.get(name) ?? []) {
     const value = set.values[index];
@@ -43,15 +43,15 @@ export function seriesOf(set: MetricSet, name: string): { labels: Labels; value:
 }
 
 /** Requires each label to have a value, one of several, or none of several. An absent label counts as ''. */
-export type Where = Readonly<Record<string, string | readonly string[] | { readonly not: readonly string[] }>>;
+export type LabelFilter = Readonly<Record<string, string | readonly string[] | { readonly not: readonly string[] }>>;
 
-export function hasLabels(labels: Labels, where: Where | undefined): boolean {
+export function hasLabels(labels: Labels, where: LabelFilter | undefined): boolean {
   if (!where) return true;
   for (const label in where) if (!matches(labels[label] ?? '', where[label] ?? '')) return false;
   return true;
 }
 
-function matches(value: string, matcher: Where[string]): boolean {
+function matches(value: string, matcher: LabelFilter[string]): boolean {
   if (typeof matcher === 'string') return value === matcher;
   return 'not' in matcher ? !matcher.not.includes(value) : matcher.includes(value);
 }

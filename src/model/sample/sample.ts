@@ -1,12 +1,11 @@
 import type { AutoDiagnostics } from './auto-diagnostics.ts';
-import type { ControlPlaneSample, MemberNode } from './control-plane-sample.ts';
 import type { HostSample, HungFileSystem } from './host-sample.ts';
+import type { ControlPlaneSample, MemberNode } from './kubernetes-sample.ts';
 import type { MetricSet } from './metric-set.ts';
-import type { PeerPortSample } from './peer-port-sample.ts';
-import { type PeerTlsSample, tlsErrorCodes } from './peer-port-sample.ts';
+import { type PeerPortSample, type PeerTlsSample, tlsErrorCodes } from './peer-port-sample.ts';
 import type { WritesSample } from './writes-sample.ts';
 
-export const mostMembers = 100;
+export const maxPolledMembers = 100;
 
 /** Why something could not be read. Logic reads `kind` and `code`. `text` is output only. */
 export type SampleError = {
@@ -169,7 +168,7 @@ export type OtherCluster = {
 };
 
 /** A member of the cluster that `--no-expand` leaves out. */
-export type UnaskedMember = Pick<MemberSample, 'id' | 'name' | 'learner'>;
+export type UnpolledMember = Pick<MemberSample, 'id' | 'name' | 'learner'>;
 
 /** The value of the key that serializes maintenance actions. Times are wall ms. */
 export type MaintenanceLock = {
@@ -199,7 +198,7 @@ export type ClusterSample = {
   readonly clusterId?: string | undefined;
   readonly members: readonly MemberSample[];
   readonly endpoints: readonly EndpointSample[];
-  readonly unasked?: readonly UnaskedMember[] | undefined;
+  readonly unasked?: readonly UnpolledMember[] | undefined;
   /** The maintenance lock. Recordings store it under this name. */
   readonly reservation?: MaintenanceLock | undefined;
   readonly lockProblem?: LockProblem | undefined;

@@ -1,5 +1,5 @@
-import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
-import { hasLabels, type MetricSet, type SeriesKey, type Shape, type Where } from './metric-set.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { hasLabels, type LabelFilter, type MetricSet, type PageShape, type SeriesKey } from './metric-set.ts';
 
 /** The positions of a histogram's buckets in a set. */
 type HistogramIndex = {
@@ -14,19 +14,19 @@ const noSeries: readonly SeriesKey[] = [];
 /** Filtering a family with fewer series is cheaper than looking up the result. */
 const minCachedSeries = 8;
 
-export function selectSeries(shape: Shape, family: string, where?: Where): readonly SeriesKey[] {
+export function selectSeries(shape: PageShape, family: string, where?: LabelFilter): readonly SeriesKey[] {
   const series = shape.families.get(family) ?? noSeries;
   return where === undefined ? series : filterSeries(series, where);
 }
 
-function filterSeries(series: readonly SeriesKey[], where: Where): readonly SeriesKey[] {
+function filterSeries(series: readonly SeriesKey[], where: LabelFilter): readonly SeriesKey[] {
   const select = () => series.filter(({ labels }) => hasLabels(labels, where));
   return series.length < minCachedSeries ? select() : getCached(selections, series, toFilterKey(where), select);
 }
 
 /** Returns undefined if the page has no matching buckets. */
-export function histogramIndex(shape: Shape, family: string, where?: Where): HistogramIndex | undefined {
-  const series = selectSeries(shape, bucketFamily(family));
+export function getHistogramIndex(shape: PageShape, family: string, where?: LabelFilter): HistogramIndex | undefined {
+  const series = selectSeries(shape, toBucketFamily(family));
   return getCached(histograms, series, toFilterKey(where), () => {
     const perBound = new Map<number, number[]>();
     for (const { index, labels } of series) {
@@ -41,7 +41,7 @@ export function histogramIndex(shape: Shape, family: string, where?: Where): His
 }
 
 /** Returns undefined if no matching series has a value. */
-export function total(set: MetricSet, family: string, where?: Where): number | undefined {
+export function sumSeries(set: MetricSet, family: string, where?: LabelFilter): number | undefined {
   const series = selectSeries(set.shape, family, where);
   let sum: number | undefined;
   // No for...of here: an iterator creates an object per step.
@@ -52,26 +52,26 @@ export function total(set: MetricSet, family: string, where?: Where): number | u
   return sum;
 }
 
-export function keyIndex(shape: Shape, key: string): number | undefined {
+export function findKeyIndex(shape: PageShape, key: string): number | undefined {
   return getOrCreate(keys, shape, () => new Map(shape.keys.map((name, index) => [name, index]))).get(key);
 }
 
 /** The name of a histogram's bucket series. It is cached, because a new string must be hashed for each lookup. */
-export const bucketFamily = rememberRecent((family: string) => `${family}_bucket`, 256);
-export const sumFamily = rememberRecent((family: string) => `${family}_sum`, 256);
+export const toBucketFamily = memoizeRecent((family: string) => `${family}_bucket`, 256);
+export const toSumFamily = memoizeRecent((family: string) => `${family}_sum`, 256);
 
 /** Keyed by a family's series and the filter. Entries live as long as the shape, which stays the same for hours. */
 type Cache<T> = WeakMap<readonly SeriesKey[], Map<string, T>>;
 
 const selections: Cache<readonly SeriesKey[]> = new WeakMap();
 const histograms: Cache<HistogramIndex | undefined> = new WeakMap();
-const keys = new WeakMap<Shape, Map<string, number>>();
-const filterKeys = new WeakMap<Where, string>();
+const keys = new WeakMap<PageShape, Map<string, number>>();
+const filterKeys = new WeakMap<LabelFilter, string>();
 
 function getCached<T>(cache: Cache<T>, series: readonly SeriesKey[], key: string, compute: () => T): T {
   const byFilter = getOrCreate(cache, series, () => new Map<string, T>());
   return getOrCreate(byFilter, key, compute);
 }
 
-const toFilterKey = (where: Where | undefined): string =>
+const toFilterKey = (where: LabelFilter | undefined): string =>
   where === undefined ? '' : getOrCreate(filterKeys, where, () => JSON.stringify(where));

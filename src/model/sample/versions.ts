@@ -1,17 +1,17 @@
-import { rememberRecent } from '../basics/get-or-create.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import type { ClusterSample, MemberSample } from './sample.ts';
 
-export function versionOf(member: MemberSample): string | undefined {
+export function getMemberVersion(member: MemberSample): string | undefined {
   return member.status?.version || readLabel(member, 'etcd_server_version', 'server_version');
 }
 
 /** Returns the distinct versions of the members that responded, lowest first. */
-export function versionsOf(sample: ClusterSample): string[] {
-  return [...new Set(sample.members.flatMap((member) => versionOf(member) ?? []))].sort(compareVersions);
+export function listVersions(sample: ClusterSample): string[] {
+  return [...new Set(sample.members.flatMap((member) => getMemberVersion(member) ?? []))].sort(compareVersions);
 }
 
 /** The version that the members have agreed on, from any metrics page. */
-export function clusterVersionOf(sample: ClusterSample): string | undefined {
+export function getClusterVersion(sample: ClusterSample): string | undefined {
   for (const member of sample.members) {
     const version = readLabel(member, 'etcd_cluster_version', 'cluster_version');
     if (version) return version;
@@ -30,17 +30,17 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /** Returns undefined if the major versions differ or either version is invalid. */
-export function minorsApart(a: string, b: string): number | undefined {
+export function countMinorsApart(a: string, b: string): number | undefined {
   const [left, right] = [parseVersion(a), parseVersion(b)];
   if (left.length < 2 || right.length < 2 || left[0] !== right[0]) return undefined;
   return Math.abs((left[1] ?? 0) - (right[1] ?? 0));
 }
 
 /** Returns "3.5" for "3.5.16". An invalid version is returned unchanged. */
-export const minorOf = (version: string): string => parseVersion(version).slice(0, 2).join('.') || version;
+export const toMinorVersion = (version: string): string => parseVersion(version).slice(0, 2).join('.') || version;
 
 /** Memoized, because each poll compares every member's version with all advisories. */
-const parseVersion = rememberRecent(
+const parseVersion = memoizeRecent(
   (version: string): readonly number[] =>
     (/^v?(\d+(?:\.\d+)*)/.exec(version)?.[1] ?? '').split('.').filter(Boolean).map(Number),
   256,

@@ -27,7 +27,7 @@ export type NodeSample = {
 
 export const nodeStates = ['open', 'cordoned', 'deleted'] as const;
 
-export const mostObjects = 200;
+export const maxKeysPerWriter = 200;
 
 /**
  * The writes since the previous sample, from one member's WAL. It contains names and counts, never values. The WAL
@@ -53,11 +53,11 @@ export type WritesSample = {
 };
 
 /** Returns the owner if both are equal, their kind if only that is equal, and otherwise undefined. */
-export function commonOwner(one: string | undefined, other: string | undefined): string | undefined {
+export function findCommonOwner(one: string | undefined, other: string | undefined): string | undefined {
   if (one === other || one === undefined || other === undefined) return one === other ? one : undefined;
   const [kind] = one.split(' ');
   return other.split(' ')[0] === kind ? kind : undefined;
 }
 
 /** Counts a write's fsync as 4 KiB, so that a few large writes can weigh as much as many small ones. */
-export const writeWeight = (writes: number, bytes: number): number => writes + bytes / 4096;
+export const weighWrites = (writes: number, bytes: number): number => writes + bytes / 4096;

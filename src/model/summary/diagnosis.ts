@@ -1,20 +1,20 @@
-import { clockTime } from '../basics/clock.ts';
-import { formatDuration, joinNames, plural } from '../basics/format.ts';
-import { rememberRecent } from '../basics/get-or-create.ts';
-import type { Step } from '../basics/step.ts';
-import { findCauseRow } from '../causes/cause-words.ts';
-import { isUnusedCluster } from '../causes/unusual-load.ts';
+import { memoizeRecent } from '../../util/collections.ts';
+import { formatDuration, joinNames, plural } from '../../util/format.ts';
+import { formatClock } from '../../util/time.ts';
+import { findCauseDefinition } from '../causes/causes.ts';
+import { isUnusedCluster } from '../causes/load/unusual-load.ts';
+import type { Step } from '../core/step.ts';
 import { listDrains } from '../maintenance/can-drain.ts';
-import { type GoOn, stageOf } from '../maintenance/go-on.ts';
-import { endedText } from '../maintenance/progress.ts';
-import { labelById } from '../sample/access.ts';
+import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
+import { deriveMaintenanceStage, type MaintenanceSignal } from '../maintenance/stage.ts';
+import { findLabelById } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
 import type { Alert } from '../view/finding.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { healthy, rowFor } from './badge.ts';
-import type { Badge, BadgeRow } from './badge-row.ts';
 import { type Problem, rankProblems } from './problems.ts';
+import type { Badge, StateDefinition } from './state-definition.ts';
+import { findClusterState, healthyBadge } from './states.ts';
 
 /** The summary at the top of the screen and of reports: state, problem, impact, evidence and advice. */
 export type Diagnosis = {
@@ -39,24 +39,24 @@ export type Diagnosis = {
   /** One sentence for each harmless activity, such as a write burst or an upgrade. */
   readonly notes: readonly string[];
   /** During node maintenance, whether it is safe to continue. */
-  readonly goOn?: GoOn | undefined;
+  readonly goOn?: MaintenanceSignal | undefined;
 };
 
 /** The badge never understates a problem, and the headline always explains the badge. */
-export const diagnosisOf: (view: ClusterView) => Diagnosis = rememberRecent(diagnose);
+export const getDiagnosis: (view: ClusterView) => Diagnosis = memoizeRecent(diagnose);
 
 function diagnose(view: ClusterView): Diagnosis {
-  const state = rowFor(view);
-  const stage = stageOf(view);
+  const state = findClusterState(view);
+  const stage = deriveMaintenanceStage(view);
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
-    severity === 'info' && findCauseRow({ cause })?.isNote ? [headline] : [],
+    severity === 'info' && findCauseDefinition({ cause })?.isNote ? [headline] : [],
   );
   const base = { ...noProblem, notes };
   if (state === undefined) {
     const unused = view.causes.find(isUnusedCluster)?.headline;
-    const override = unused ?? endedText(view);
+    const override = unused ?? summarizeEndedMaintenance(view);
     const heading = override === undefined ? describeHealthy(view) : { headline: override };
-    return { ...base, badge: healthy, ...heading, effect: '', notes: notes.filter((note) => note !== unused) };
+    return { ...base, badge: healthyBadge, ...heading, effect: '', notes: notes.filter((note) => note !== unused) };
   }
   if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
@@ -71,7 +71,7 @@ function diagnose(view: ClusterView): Diagnosis {
   };
 }
 
-function diagnoseProblems(view: ClusterView, state: BadgeRow, notes: readonly string[]): Diagnosis {
+function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {
   const badge: Badge = { word: state.word, level: state.level, why: state.why };
   const problems = rankProblems(view, state.id);
   const [first] = problems;
@@ -85,9 +85,9 @@ function diagnoseProblems(view: ClusterView, state: BadgeRow, notes: readonly st
   const others = problems.filter((other) => other !== first && !down.includes(other) && other.severity !== 'info');
   const { why, do: steps, exports, dont, chart, subject, headline, brief, short } = first;
   const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, others, notes };
-  if (state.tellsItself && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
+  if (state.keepsHeadline && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
   if (down.length < 2) return { ...diagnosis, headline, brief, short };
-  const names = joinNames(down.map((other) => labelById(view.members, other.subject)));
+  const names = joinNames(down.map((other) => findLabelById(view.members, other.subject)));
   return { ...diagnosis, headline: `${names} are unreachable.` };
 }
 
@@ -122,7 +122,7 @@ const formatMembers = (members: readonly MemberView[]): string =>
   members.length > 3 ? `${members.length} members` : members.map(({ label }) => label).join(', ');
 
 /** "No writes since 14:01:20 (51s). Reads and deletes still work." */
-function describeEffect(state: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterView): string {
+function describeEffect(state: Pick<StateDefinition, 'works' | 'fails'>, view: ClusterView): string {
   const { fails } = state;
   const works = typeof state.works === 'string' ? state.works : state.works(view);
   if (fails === undefined) return works;
@@ -131,8 +131,8 @@ function describeEffect(state: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterV
 }
 
 /** A problem that predates etcdoc's start could be hours old. */
-function formatSince({ raisedAt, wasFound }: Alert, at: number): string {
+function formatSince({ raisedAt, preexisting }: Alert, at: number): string {
   const seconds = Math.round((at - raisedAt) / 1000);
-  if (!wasFound) return ` since ${clockTime(raisedAt)} (${formatDuration(seconds)})`;
+  if (!preexisting) return ` since ${formatClock(raisedAt)} (${formatDuration(seconds)})`;
   return seconds === 0 ? '' : ` for at least ${formatDuration(seconds)}`;
 }

@@ -1,20 +1,20 @@
-import { type CheckId, isLimitId, limitedMetric } from '../basics/check-id.ts';
-import type { DiagnosticId } from '../basics/diagnostic.ts';
-import { capitalised } from '../basics/did-you-mean.ts';
-import { formatDuration, formatValue } from '../basics/format.ts';
-import { trimPeriod } from '../basics/message.ts';
-import { worstFirst } from '../basics/severity.ts';
-import { isGiven } from '../basics/step.ts';
-import type { ClusterStateId, ProblemTraits } from '../basics/traits.ts';
-import { slowRequests } from '../causes/cause-row.ts';
-import { causeOf, causeTitle, findCauseRow } from '../causes/causes.ts';
-import { checkById } from '../checks/own-limits.ts';
-import type { AnyMetricId } from '../metrics/own-metrics.ts';
+import { formatDuration, formatValue } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
+import { slowRequestChecks } from '../causes/cause-definition.ts';
+import { findCause, findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
+import { findCheck } from '../checks/custom-thresholds.ts';
+import { type CheckId, getThresholdMetric, isThresholdId } from '../core/check-id.ts';
+import type { DiagnosticId } from '../core/diagnostic.ts';
+import { trimPeriod } from '../core/message.ts';
+import { sortBySeverity } from '../core/severity.ts';
+import { isPresent } from '../core/step.ts';
+import type { ClusterStateId, ProblemTraits } from '../core/traits.ts';
+import type { AnyMetricId } from '../metrics/custom-metrics.ts';
 import type { AnyChart, Cause, CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
-import type { Happening } from '../view/happening.ts';
+import type { TimelineEntry } from '../view/timeline-entry.ts';
 import type { ClusterView } from '../view/view.ts';
-import { rowFor } from './states.ts';
+import { findClusterState } from './states.ts';
 
 /** A cause, or a finding that no cause explains, prepared for display. */
 export type Problem = Pick<
@@ -38,16 +38,16 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
   const causes = view.causes
     .map((cause) => ({
       ...cause,
-      ...pickTraits(findCauseRow(cause), state),
+      ...pickTraits(findCauseDefinition(cause), state),
       id: cause.cause,
       severity: cause.effectiveSeverity ?? cause.severity,
-      short: nameProblem(cause, causeTitle(cause)),
+      short: nameProblem(cause, formatCauseTitle(cause)),
     }))
     .filter(({ severity, explainsState }) => severity !== 'info' || explainsState);
   const unexplained = view.findings.filter(
     (finding) => finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding)),
   );
-  const problems = worstFirst([...causes, ...unexplained.map((finding) => toProblem(finding, view, state))]);
+  const problems = sortBySeverity([...causes, ...unexplained.map((finding) => toProblem(finding, view, state))]);
   const specific = problems.filter(({ id }) => !symptoms.has(id));
   const critical = problems.filter(({ id, severity }) => symptoms.has(id) && severity === 'critical');
   const ranked = specific.some(({ severity }) => severity !== 'info') ? [...specific, ...critical] : problems;
@@ -62,15 +62,15 @@ const pickTraits = (traits: ProblemTraits | undefined, state: ClusterStateId | u
 });
 
 /** Almost any problem makes requests slow down or fail for a while. */
-const symptoms: ReadonlySet<string> = new Set([...slowRequests, 'linearizable-read', 'heartbeat-failures']);
+const symptoms: ReadonlySet<string> = new Set([...slowRequestChecks, 'linearizable-read', 'heartbeat-failures']);
 
 function toProblem(finding: Finding, { members, waits }: ClusterView, state: ClusterStateId | undefined): Problem {
   const { check, severity, subject, subjectName, text, remedy, value, threshold, unit } = finding;
   const delay = waits?.[check];
-  const traits = checkById(check);
+  const traits = findCheck(check);
   const names = members.map(({ label }) => label);
   const addSubject = (message: string) =>
-    subject === 'cluster' ? capitalised(message, names) : `${subjectName}: ${message}`;
+    subject === 'cluster' ? capitalize(message, names) : `${subjectName}: ${message}`;
   return {
     ...pickTraits(traits, state),
     id: check,
@@ -85,19 +85,19 @@ function toProblem(finding: Finding, { members, waits }: ClusterView, state: Clu
         ? []
         : [`measured ${formatValue(value, unit)}, threshold ${formatValue(threshold, unit)}`]),
       ...(finding.unexplained?.evidence ?? []),
-      ...(delay ? [waitText(delay)] : []),
+      ...(delay ? [describeAlertDelay(delay)] : []),
     ],
-    do: [finding.unexplained?.step, remedy !== '' && remedy].filter(isGiven),
-    chart: isLimitId(check) ? (limitedMetric(check) as AnyMetricId) : (traits?.chart ?? 'load'),
+    do: [finding.unexplained?.step, remedy !== '' && remedy].filter(isPresent),
+    chart: isThresholdId(check) ? (getThresholdMetric(check) as AnyMetricId) : (traits?.chart ?? 'load'),
   };
 }
 
 const nameProblem = ({ subject, subjectName }: Pick<Finding, 'subject' | 'subjectName'>, title: string): string =>
-  subject === 'cluster' ? capitalised(title) : `${subjectName}: ${title}`;
+  subject === 'cluster' ? capitalize(title) : `${subjectName}: ${title}`;
 
-export const waitText = (seconds: number): string => `alerts after ${formatDuration(seconds)}`;
+export const describeAlertDelay = (seconds: number): string => `alerts after ${formatDuration(seconds)}`;
 
-export type FittingDiagnostic = {
+export type SuggestedDiagnostic = {
   readonly id: DiagnosticId;
   /** The affected member's id, or 'cluster'. */
   readonly subject: string;
@@ -108,29 +108,32 @@ export type FittingDiagnostic = {
 export const isCostlyDiagnostic = (id: string | undefined): boolean => id === 'hashkv' || id === 'keyspace';
 
 /** Uses the highest-ranked problem that has a diagnostic, or else an ongoing burst. */
-export function diagnosticForView(view: ClusterView): FittingDiagnostic | undefined {
-  const notes = view.causes.filter((cause) => findCauseRow(cause)?.isNote).map(withDiagnostic);
-  return pickFirst([...rankProblems(view, rowFor(view)?.id), ...notes]);
+export function suggestDiagnostic(view: ClusterView): SuggestedDiagnostic | undefined {
+  const notes = view.causes.filter((cause) => findCauseDefinition(cause)?.isNote).map(withDiagnostic);
+  return pickFirst([...rankProblems(view, findClusterState(view)?.id), ...notes]);
 }
 
 /** Uses the entry's cause, or else the checks of its alerts. A resolved problem can no longer be diagnosed. */
-export function diagnosticForHappening(entry: Happening, view: ClusterView): FittingDiagnostic | undefined {
+export function suggestEntryDiagnostic(entry: TimelineEntry, view: ClusterView): SuggestedDiagnostic | undefined {
   if (entry.endedAt !== undefined || entry.severity === 'info') return undefined;
   const alerts = view.alerts.filter(({ key, clearedAt }) => clearedAt === undefined && entry.alertKeys?.includes(key));
   const causes = [
-    ...alerts.flatMap((alert) => causeOf(alert, view.causes) ?? []),
+    ...alerts.flatMap((alert) => findCause(alert, view.causes) ?? []),
     // A cause based only on readings has no alert, so the entry names it directly.
     ...view.causes.filter(({ cause }) => cause === entry.cause),
   ];
   return pickFirst([
     ...causes.map(withDiagnostic),
-    ...alerts.map(({ check, subject }) => ({ diagnostic: checkById(check)?.diagnostic, subject })),
+    ...alerts.map(({ check, subject }) => ({ diagnostic: findCheck(check)?.diagnostic, subject })),
   ]);
 }
 
-const withDiagnostic = (cause: Cause) => ({ diagnostic: findCauseRow(cause)?.diagnostic, subject: cause.subject });
+const withDiagnostic = (cause: Cause) => ({
+  diagnostic: findCauseDefinition(cause)?.diagnostic,
+  subject: cause.subject,
+});
 
-function pickFirst(problems: readonly Pick<Problem, 'diagnostic' | 'subject'>[]): FittingDiagnostic | undefined {
+function pickFirst(problems: readonly Pick<Problem, 'diagnostic' | 'subject'>[]): SuggestedDiagnostic | undefined {
   for (const { diagnostic: id, subject } of problems) if (id) return { id, subject, isCostly: isCostlyDiagnostic(id) };
   return undefined;
 }

@@ -1,14 +1,14 @@
-import { capitalised } from '../basics/did-you-mean.ts';
-import { plural } from '../basics/format.ts';
-import { findCauseRow } from '../causes/causes.ts';
-import { worksWhileFull } from '../checks/alarms.ts';
-import { runningMaintenance } from '../maintenance/progress.ts';
-import { isHidden } from '../sample/access.ts';
-import { whyRefused } from '../sample/refusal.ts';
-import { describeUnasked, hasNoLeader, listUnaskedVoters } from '../view/quorum.ts';
+import { plural } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
+import { findCauseDefinition } from '../causes/causes.ts';
+import { describeNospaceImpact } from '../checks/storage/alarms.ts';
+import { findActiveMaintenance } from '../maintenance/progress.ts';
+import { isUnobservable } from '../sample/access.ts';
+import { findDenialReason } from '../sample/connection-errors.ts';
+import { describeUnqueriedVoters, hasNoLeader, listUnqueriedVoters } from '../view/quorum.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
-import type { Badge, BadgeRow } from './badge-row.ts';
-import { judge } from './verdict.ts';
+import type { Badge, StateDefinition } from './state-definition.ts';
+import { assessCluster } from './verdict.ts';
 
 const withoutLeader = {
   works: 'Only stale reads work.',
@@ -19,12 +19,12 @@ const withoutLeader = {
  * The states, worst first. Reasons for rejected writes are in the order in which they must be fixed: disarming an alarm
  * needs quorum, and free space does not repair inconsistent data.
  */
-export const badges: readonly BadgeRow[] = [
+const clusterStates: readonly StateDefinition[] = [
   {
     word: 'NO ANSWER',
     level: 'critical',
     // A member that rejects our credentials has responded.
-    holds: (view) => view.members.every(({ access }) => access === 'down') && whyRefused(view) === undefined,
+    applies: (view) => view.members.every(({ access }) => access === 'down') && findDenialReason(view) === undefined,
     id: 'unreachable',
     headline: () => 'All members are unreachable.',
     works: 'The state of etcd is unknown.',
@@ -33,7 +33,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'NO WRITES',
     level: 'critical',
     why: 'no quorum',
-    holds: ({ quorum }) => quorum.state === 'lost',
+    applies: ({ quorum }) => quorum.state === 'lost',
     id: 'no-quorum',
     headline: ({ quorum: { healthy, needed } }) =>
       `Quorum is lost: ${plural(healthy, '# voter is', '# voters are')} healthy, ${needed} needed.`,
@@ -45,7 +45,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'critical',
     why: 'no leader',
     // A member queried on its own can be cut off from a leader that the others still see.
-    holds: (view) => view.clusterId !== undefined && hasNoLeader(view),
+    applies: (view) => view.clusterId !== undefined && hasNoLeader(view),
     id: 'no-leader',
     headline: () => 'The cluster has no leader. An election is running.',
     ...withoutLeader,
@@ -54,7 +54,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'NO WRITES',
     level: 'critical',
     why: 'nothing committed',
-    holds: ({ commitsNothingSince }) => commitsNothingSince !== undefined,
+    applies: ({ commitsStalledSince }) => commitsStalledSince !== undefined,
     id: 'no-commits',
     headline: () => 'The leader is not committing writes.',
     works: 'Reads work.',
@@ -64,7 +64,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'NO WRITES',
     level: 'critical',
     why: 'members disagree on data',
-    holds: hasAlarm('CORRUPT'),
+    applies: hasAlarm('CORRUPT'),
     id: 'corrupt',
     headline: () => 'The members disagree on data.',
     works: 'Reads work, but results can differ between members.',
@@ -74,17 +74,17 @@ export const badges: readonly BadgeRow[] = [
     word: 'NO WRITES',
     level: 'critical',
     why: 'database full',
-    holds: hasAlarm('NOSPACE'),
+    applies: hasAlarm('NOSPACE'),
     id: 'nospace',
     headline: () => 'The database is full: etcd rejects all writes.',
-    works: (view) => `${capitalised(worksWhileFull(view))}.`,
+    works: (view) => `${capitalize(describeNospaceImpact(view))}.`,
     fails: { what: 'No writes', since: 'alarm-nospace' },
   },
   {
     word: 'AT RISK',
     level: 'critical',
     why: 'unknown alarm',
-    holds: hasAlarm('UNKNOWN'),
+    applies: hasAlarm('UNKNOWN'),
     id: 'unknown-alarm',
     headline: () => 'An unknown alarm is active.',
     works: 'Whether writes work is unknown.',
@@ -93,13 +93,13 @@ export const badges: readonly BadgeRow[] = [
     word: 'AT RISK',
     level: 'critical',
     // Transient: the next samples show whether quorum is lost, or whether a leader exists that etcdoc cannot reach.
-    holds: ({ clusterId, members, quorum: { healthy, unknown = 0, needed } }) =>
+    applies: ({ clusterId, members, quorum: { healthy, unknown = 0, needed } }) =>
       clusterId !== undefined &&
       members.length > 0 &&
       healthy + unknown < needed &&
-      !members.some(({ sample }) => isHidden(sample)),
+      !members.some(({ sample }) => isUnobservable(sample)),
     id: 'too-few-voters',
-    tellsItself: true,
+    keepsHeadline: true,
     headline: ({ quorum: { healthy, voters, needed } }) =>
       `Only ${healthy} of ${voters} voters ${plural(healthy, 'is', 'are')} healthy, ${needed} needed.`,
     works: 'Whether writes work is unknown.',
@@ -108,7 +108,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'MAINTENANCE',
     level: 'ok',
     // Listed before the states that a planned reboot alone would trigger.
-    holds: (view) => runningMaintenance(view) !== undefined && isHealthyExceptReboot(view),
+    applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(view),
     headline: () => 'Nodes are in maintenance.',
     works: ({ quorum: { canLose, healthy, voters } }) =>
       `Reads and writes work.${canLose === 0 && healthy < voters ? ' If one more node fails, writes stop.' : ''}`,
@@ -117,7 +117,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'AT RISK',
     level: 'warning',
     // Excludes clusters that are too small to ever tolerate a failure.
-    holds: (view) => {
+    applies: (view) => {
       const { healthy, unknown = 0, voters, needed } = view.quorum;
       return healthy + unknown <= needed && healthy + unknown >= needed && needed < voters;
     },
@@ -128,7 +128,7 @@ export const badges: readonly BadgeRow[] = [
   {
     word: 'AT RISK',
     level: 'warning',
-    holds: ({ findings }) =>
+    applies: ({ findings }) =>
       findings.some(({ check, severity }) => check === 'nodes-cordoned' && severity === 'critical'),
     id: 'cordons',
     headline: () => 'More nodes are cordoned than etcd can lose.',
@@ -138,7 +138,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'UNHEALTHY',
     // Red is reserved for problems that affect clients.
     level: 'warning',
-    holds: (view) => judge(view).verdict === 'unhealthy',
+    applies: (view) => assessCluster(view).verdict === 'unhealthy',
     id: 'unhealthy',
     headline: () => 'A check has failed.',
     works: 'Reads and writes work.',
@@ -146,22 +146,22 @@ export const badges: readonly BadgeRow[] = [
   {
     word: 'DEGRADED',
     level: 'warning',
-    holds: (view) => judge(view).verdict === 'degraded',
+    applies: (view) => assessCluster(view).verdict === 'degraded',
     headline: () => 'A check has failed.',
     works: 'Reads and writes work.',
   },
   {
     word: 'UNKNOWN',
     level: 'unknown',
-    holds: (view) => listUnaskedVoters(view).length > 0,
-    tellsItself: true,
-    headline: (view) => `${describeUnasked(view)}.`,
+    applies: (view) => listUnqueriedVoters(view).length > 0,
+    keepsHeadline: true,
+    headline: (view) => `${describeUnqueriedVoters(view)}.`,
     works: 'Fault tolerance is unknown.',
   },
   {
     word: 'UNKNOWN',
     level: 'unknown',
-    holds: (view) => judge(view).verdict === 'unknown' && view.quorum.state === 'ok',
+    applies: (view) => assessCluster(view).verdict === 'unknown' && view.quorum.state === 'ok',
     id: 'denied',
     headline: () => 'Alarms cannot be read.',
     works: 'The cluster has quorum. An alarm could still block writes.',
@@ -169,7 +169,7 @@ export const badges: readonly BadgeRow[] = [
   {
     word: 'UNKNOWN',
     level: 'unknown',
-    holds: (view) => judge(view).verdict === 'unknown',
+    applies: (view) => assessCluster(view).verdict === 'unknown',
     id: 'denied',
     headline: () => 'Quorum is unknown: too few voters could be queried.',
     works: '',
@@ -177,7 +177,7 @@ export const badges: readonly BadgeRow[] = [
   {
     word: 'NOTICE',
     level: 'unknown',
-    holds: ({ causes }) => causes.some((cause) => findCauseRow(cause)?.states?.includes('notice')),
+    applies: ({ causes }) => causes.some((cause) => findCauseDefinition(cause)?.states?.includes('notice')),
     id: 'notice',
     headline: () => 'The cluster is healthy, but needs attention.',
     works: 'The cluster itself is healthy.',
@@ -189,19 +189,20 @@ function isHealthyExceptReboot(view: ClusterView): boolean {
   const causes = view.causes.filter(({ cause }) => cause !== 'planned-reboot');
   const rebooting = view.findings.length - findings.length;
   const { healthy, voters } = view.quorum;
-  return healthy + rebooting >= voters && judge({ ...view, findings, causes }).verdict === 'healthy';
+  return healthy + rebooting >= voters && assessCluster({ ...view, findings, causes }).verdict === 'healthy';
 }
 
 function hasAlarm(type: Alarm['type']) {
   return ({ alarms }: ClusterView): boolean => alarms.some((alarm) => alarm.type === type);
 }
 
-export function badgeOf(view: ClusterView): Badge {
-  const { word, level, why } = rowFor(view) ?? healthy;
+export function getBadge(view: ClusterView): Badge {
+  const { word, level, why } = findClusterState(view) ?? healthyBadge;
   return { word, level, why };
 }
 
 /** The worst state that applies. Returns undefined for a healthy cluster. */
-export const rowFor = (view: ClusterView): BadgeRow | undefined => badges.find(({ holds }) => holds(view));
+export const findClusterState = (view: ClusterView): StateDefinition | undefined =>
+  clusterStates.find(({ applies }) => applies(view));
 
-export const healthy: Badge = { word: 'HEALTHY', level: 'ok' };
+export const healthyBadge: Badge = { word: 'HEALTHY', level: 'ok' };

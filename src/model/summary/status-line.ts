@@ -1,15 +1,15 @@
-import { formatRatio } from '../basics/format.ts';
-import type { Unknown } from '../basics/reading.ts';
-import { causeTitle, findCauseRow } from '../causes/cause-words.ts';
-import { highestReading } from '../causes/evidence.ts';
+import { formatRatio } from '../../util/format.ts';
+import { findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
+import { findMaxReading } from '../causes/evidence.ts';
+import type { UnknownValue } from '../core/reading.ts';
 import type { MetricId } from '../metrics/registry.ts';
-import { alarmName } from '../sample/alarms.ts';
+import { getAlarmName } from '../sample/alarms.ts';
 import { hasNoLeader, isQuorumHidden } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
-import { badgeOf } from './badge.ts';
+import { getBadge } from './states.ts';
 
 /** The cluster in one line, for status bars. Scripts read fields by position, so never move the first five. */
-export function statusLine(view: ClusterView): string {
+export function formatStatusLine(view: ClusterView): string {
   const { quorum, leader, freshness } = view;
   const state = { ok: 'OK', lost: 'LOST', unknown: '?' }[quorum.state];
   const countFindings = (severity: string) => view.findings.filter((finding) => finding.severity === severity).length;
@@ -22,8 +22,8 @@ export function statusLine(view: ClusterView): string {
     freshness.state === 'stale' && 'STALE',
     leader.id === undefined ? formatNoLeader(view) : `L=${leader.name ?? leader.id}`,
     view.term !== undefined && `t${view.term}`,
-    badgeOf(view).word === 'NO WRITES' && 'NO-WRITES',
-    ...new Set(view.alarms.map((alarm) => (alarm.type === 'UNKNOWN' ? `ALARM-${alarmName(alarm)}` : alarm.type))),
+    getBadge(view).word === 'NO WRITES' && 'NO-WRITES',
+    ...new Set(view.alarms.map((alarm) => (alarm.type === 'UNKNOWN' ? `ALARM-${getAlarmName(alarm)}` : alarm.type))),
     formatMax(view, 'walFsyncP99', 'fsync', (value) => (value * 1000).toFixed(1)),
     formatMax(view, 'quotaUsedRatio', 'quota', formatRatio),
     critical > 0 && `${critical} crit`,
@@ -40,13 +40,13 @@ const formatNoLeader = (view: ClusterView): string => (hasNoLeader(view) ? 'no-l
 /** For example, "slow disk cp-3". Omitted if another field shows that cause, since a lesser one would mislead. */
 function formatWorstCause({ causes }: ClusterView): string | undefined {
   const [cause] = causes;
-  if (!cause || cause.severity === 'info' || findCauseRow(cause)?.isInStatusLine) return undefined;
-  return `${causeTitle(cause)}${cause.subject === 'cluster' ? '' : ` ${cause.subjectName}`}`;
+  if (!cause || cause.severity === 'info' || findCauseDefinition(cause)?.isInStatusLine) return undefined;
+  return `${formatCauseTitle(cause)}${cause.subject === 'cluster' ? '' : ` ${cause.subjectName}`}`;
 }
 
 /** Names the member if the value exceeds a threshold. Prints `?` if the metric has not been measured yet. */
 function formatMax(view: ClusterView, id: MetricId, name: string, format: (value: number) => string) {
-  const highest = highestReading(view.members, id);
+  const highest = findMaxReading(view.members, id);
   if (!highest) {
     const isPending = view.members.some(({ readings }) => pendingReasons.has(readings[id].unknown?.reason));
     return isPending ? `${name} ?` : undefined;
@@ -57,4 +57,4 @@ function formatMax(view: ClusterView, id: MetricId, name: string, format: (value
 }
 
 /** Reasons that go away with more samples. */
-const pendingReasons = new Set<Unknown['reason'] | undefined>(['not-asked', 'collecting']);
+const pendingReasons = new Set<UnknownValue['reason'] | undefined>(['not-asked', 'collecting']);

@@ -1,10 +1,10 @@
-import { type Level, type Severity, worseSeverity } from '../basics/severity.ts';
-import { hidesAlarms, isHidden, seesLeader } from '../sample/access.ts';
+import { type Level, maxSeverity, type Severity } from '../core/severity.ts';
+import { areAlarmsHidden, isUnobservable, seesLeader } from '../sample/access.ts';
 import { hasIssue } from '../view/member-state.ts';
-import { listUnaskedVoters } from '../view/quorum.ts';
+import { listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
-export type Verdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
+export type ClusterVerdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
 /** The lowest severity that leads to exit code 1. */
 export type FailOn = 'warning' | 'critical';
@@ -12,10 +12,10 @@ export type FailOn = 'warning' | 'critical';
 /** Exit codes of the commands that assess a cluster. Code 2 (usage error) is set elsewhere. */
 export type ExitCode = 0 | 1 | 3;
 
-export type Judgement = { readonly verdict: Verdict; readonly exitCode: ExitCode };
+export type ClusterAssessment = { readonly verdict: ClusterVerdict; readonly exitCode: ExitCode };
 
 /** An alarm or a critical problem means unhealthy, a warning degraded, and too little data unknown. */
-export function judge(view: ClusterView | undefined, failOn: FailOn = 'critical'): Judgement {
+export function assessCluster(view: ClusterView | undefined, failOn: FailOn = 'critical'): ClusterAssessment {
   if (view === undefined || !view.members.some(wasMeasured)) return { verdict: 'unknown', exitCode: 3 };
   const worst = findWorstSeverity(view);
   if (worst !== 'critical' && !(hasEnoughVoters(view) && canReadAlarms(view)))
@@ -25,7 +25,7 @@ export function judge(view: ClusterView | undefined, failOn: FailOn = 'critical'
 }
 
 /** More samples distinguish a partition from an election, divergence from a race, and slow reads from noise. */
-export const isTooSoon = ({ members, leader }: ClusterView): boolean =>
+export const needsMoreSamples = ({ members, leader }: ClusterView): boolean =>
   members.some(
     (member) =>
       member.mayHaveDiverged ||
@@ -41,23 +41,27 @@ const wasMeasured = ({ sample }: MemberView): boolean => seesLeader(sample) !== 
 
 /** Whether enough voters were queried, or the missing ones really failed rather than being hidden from etcdoc. */
 const hasEnoughVoters = ({ quorum, members, unasked }: ClusterView): boolean =>
-  listUnaskedVoters({ unasked }).length === 0 &&
+  listUnqueriedVoters({ unasked }).length === 0 &&
   ((quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
-    !members.some(({ sample }) => isHidden(sample)));
+    !members.some(({ sample }) => isUnobservable(sample)));
 
 /** Alarms must be readable, because an alarm blocks all writes in a cluster that otherwise looks healthy. */
-const canReadAlarms = ({ members }: ClusterView): boolean => !hidesAlarms(members.map(({ sample }) => sample));
+const canReadAlarms = ({ members }: ClusterView): boolean => !areAlarmsHidden(members.map(({ sample }) => sample));
 
 /** Causes count because they can outrank their findings. Alarms and divergence count under every rule set. */
 const findWorstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
   alarms.length > 0 || members.some((member) => hasIssue(member, 'diverged'))
     ? 'critical'
-    : [...findings, ...causes].map(({ severity }) => severity).reduce(worseSeverity, 'info');
+    : [...findings, ...causes].map(({ severity }) => severity).reduce(maxSeverity, 'info');
 
-const verdicts: Readonly<Record<Severity, Verdict>> = { critical: 'unhealthy', warning: 'degraded', info: 'healthy' };
+const verdicts: Readonly<Record<Severity, ClusterVerdict>> = {
+  critical: 'unhealthy',
+  warning: 'degraded',
+  info: 'healthy',
+};
 
 /** The exit code for several diagnostics: 1 if any reaches `failOn`, 3 if all are unknown. */
-export function judgeLevels(levels: readonly Level[], failOn: FailOn = 'critical'): ExitCode {
+export function levelsToExitCode(levels: readonly Level[], failOn: FailOn = 'critical'): ExitCode {
   if (levels.includes('critical') || (failOn === 'warning' && levels.includes('warning'))) return 1;
   return levels.every((level) => level === 'unknown') ? 3 : 0;
 }

@@ -1,55 +1,59 @@
-import { plural } from '../basics/format.ts';
-import { labelById } from '../sample/access.ts';
-import { alarmName, alarmsIn, alarmsInText, type KnownAlarm, noMember } from '../sample/alarms.ts';
-import { labelAmong } from '../sample/labels.ts';
+import { plural } from '../../util/format.ts';
+import { findLabelById, getUniqueLabel } from '../sample/access.ts';
+import { getAlarmName, type KnownAlarm, listActiveAlarms, noMemberId, parseAlarms } from '../sample/alarms.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import { compareVersions } from '../sample/versions.ts';
-import { compareNames } from './member-order.ts';
+import { compareNames } from './members.ts';
 import type { Alarm, ClusterView, MemberView } from './view.ts';
 
 /** Rewrites an entry of Status.errors as "alarm NOSPACE of cp-2". etcd's decimal member id is shown nowhere else. */
-export function alarmWords(error: string, members: readonly { readonly id: string; readonly label: string }[]): string {
-  const alarms = alarmsInText(error);
+export function formatStatusError(
+  error: string,
+  members: readonly { readonly id: string; readonly label: string }[],
+): string {
+  const alarms = parseAlarms(error);
   if (alarms.length === 0) return error.trim();
-  const getName = (id: string) => (id === noMember ? '' : labelById(members, id));
-  return alarms.map((alarm) => alarmText({ ...alarm, memberName: getName(alarm.memberId) })).join(', ');
+  const getName = (id: string) => (id === noMemberId ? '' : findLabelById(members, id));
+  return alarms.map((alarm) => formatAlarm({ ...alarm, memberName: getName(alarm.memberId) })).join(', ');
 }
 
 /** "alarm NOSPACE of cp-2", or "alarm CORRUPT" if the alarm has no member. */
-export const alarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
-  `alarm ${alarmName(alarm)}${alarm.memberName === '' ? '' : ` of ${alarm.memberName}`}`;
+export const formatAlarm = (alarm: Omit<Alarm, 'memberId'>): string =>
+  `alarm ${getAlarmName(alarm)}${alarm.memberName === '' ? '' : ` of ${alarm.memberName}`}`;
 
-export const unknownAlarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
-  `${alarmText(alarm)} is active and unknown to etcdoc`;
+export const describeUnknownAlarm = (alarm: Omit<Alarm, 'memberId'>): string =>
+  `${formatAlarm(alarm)} is active and unknown to etcdoc`;
 
 /** "the alarm NOSPACE", "the alarms CORRUPT and NOSPACE". */
-export const alarmsNamed = (types: readonly KnownAlarm[]): string =>
+export const formatAlarmTypes = (types: readonly KnownAlarm[]): string =>
   `the ${plural(types, 'alarm')} ${types.join(' and ')}`;
 
-export const isOn = ({ alarms }: Pick<ClusterView, 'alarms'>, alarmType: KnownAlarm): boolean =>
+export const isAlarmActive = ({ alarms }: Pick<ClusterView, 'alarms'>, alarmType: KnownAlarm): boolean =>
   alarms.some(({ type }) => type === alarmType);
 
 /**
  * Whether a member keeps enforcing one alarm after the other is disarmed. Before 3.6, it accepts writes until its next
  * restart and then rejects them while its peers continue, so their data diverges.
  */
-export const keepsAlarmsApart = ({ version }: MemberView): boolean =>
+export const canDisarmSeparately = ({ version }: MemberView): boolean =>
   version !== undefined && compareVersions(version, '3.6.0') >= 0;
 
 /** The etcdoc arguments that safely disarm CORRUPT on this cluster. */
-export const disarmCorruptWords = (view: Pick<ClusterView, 'alarms' | 'members'>): string =>
-  isOn(view, 'NOSPACE') && !view.members.every(keepsAlarmsApart) ? 'disarm corrupt nospace' : 'disarm corrupt';
+export const getDisarmCorruptArgs = (view: Pick<ClusterView, 'alarms' | 'members'>): string =>
+  isAlarmActive(view, 'NOSPACE') && !view.members.every(canDisarmSeparately)
+    ? 'disarm corrupt nospace'
+    : 'disarm corrupt';
 
 /** CORRUPT sorts first. */
-export const otherAlarms = ({ alarms }: { readonly alarms: readonly Alarm[] }): readonly Alarm[] =>
+export const listAlarmsExceptNospace = ({ alarms }: { readonly alarms: readonly Alarm[] }): readonly Alarm[] =>
   alarms.filter(({ type }) => type !== 'NOSPACE').toSorted((a, b) => compareNames(a.type, b.type));
 
 /** The active alarms, sorted by member name. Includes alarms of removed members and alarms without a member. */
-export const alarmsOf = (sample: ClusterSample): Alarm[] =>
-  alarmsIn(sample)
+export const deriveAlarms = (sample: ClusterSample): Alarm[] =>
+  listActiveAlarms(sample)
     .map((alarm) => {
       const { memberId } = alarm;
       const member = sample.members.find(({ id }) => id === memberId) ?? { id: memberId, name: '' };
-      return { ...alarm, memberName: memberId === noMember ? '' : labelAmong(sample.members, member) };
+      return { ...alarm, memberName: memberId === noMemberId ? '' : getUniqueLabel(sample.members, member) };
     })
     .sort((a, b) => compareNames(a.memberName, b.memberName));

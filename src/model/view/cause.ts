@@ -1,9 +1,9 @@
-import type { CheckId } from '../basics/check-id.ts';
-import { trimPeriod } from '../basics/message.ts';
-import { compareSeverity, type Severity } from '../basics/severity.ts';
-import type { Step } from '../basics/step.ts';
-import type { ChartId } from '../basics/traits.ts';
-import type { AnyMetricId } from '../metrics/own-metrics.ts';
+import type { CheckId } from '../core/check-id.ts';
+import { trimPeriod } from '../core/message.ts';
+import { compareSeverity, type Severity } from '../core/severity.ts';
+import type { Step } from '../core/step.ts';
+import type { ChartId } from '../core/traits.ts';
+import type { AnyMetricId } from '../metrics/custom-metrics.ts';
 import type { Finding } from './finding.ts';
 
 /** External tools depend on these ids, so they never change. */
@@ -115,7 +115,7 @@ export type Cause = {
   readonly since?: number | undefined;
 };
 
-export const causeText = ({ headline, effect }: Cause): string =>
+export const formatCause = ({ headline, effect }: Cause): string =>
   trimPeriod([headline, effect].filter(Boolean).join(' '));
 
 /** Whether a cause of at least equal severity explains the finding, which then need not be listed separately. */

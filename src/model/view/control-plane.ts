@@ -1,11 +1,11 @@
-import { dayTime } from '../basics/clock.ts';
-import { formatDuration } from '../basics/format.ts';
+import { formatDuration } from '../../util/format.ts';
+import { formatDayTime } from '../../util/time.ts';
 import {
   type ComponentKind,
   type ComponentLease,
   type ControlPlaneSample,
   componentKinds,
-} from '../sample/control-plane-sample.ts';
+} from '../sample/kubernetes-sample.ts';
 
 /** An API server, or the leading scheduler or controller manager. Standbys write nothing, so they are invisible. */
 type Component = Omit<ComponentLease, 'seconds'> & {
@@ -18,7 +18,7 @@ export type ControlPlaneView = Omit<ControlPlaneSample, 'leases'> & { readonly c
 /** Until a renewal is observed, its time comes from the holder's clock, which can be slightly behind. */
 const toleranceSeconds = 5;
 
-export function controlPlaneOf({ leases, ...rest }: ControlPlaneSample): ControlPlaneView {
+export function deriveControlPlane({ leases, ...rest }: ControlPlaneSample): ControlPlaneView {
   const components = leases.map(({ seconds, ...lease }) => ({
     ...lease,
     lives: lease.host !== undefined && (rest.readAt - lease.renewedAt) / 1000 <= seconds + toleranceSeconds,
@@ -33,7 +33,7 @@ const titles: Readonly<Record<ComponentKind, string>> = {
 };
 
 /** One line per component kind as of `at` (epoch ms), or none if etcd has no such leases. The text is unsanitized. */
-export function controlPlaneLines(
+export function describeControlPlane(
   plane: ControlPlaneView | undefined,
   at: number,
 ): readonly (readonly [title: string, text: string])[] {
@@ -52,5 +52,5 @@ function describeComponent({ kind, host, since, renewedAt, lives }: Component, a
   if (kind === 'apiserver') return lives ? `${host} is alive` : `${host} last renewed its lease ${ago}`;
   if (host === undefined) return `no leader: the lease was released ${ago}`;
   if (!lives) return `no leader: ${host} last renewed the lease ${ago}`;
-  return since === undefined ? `${host} is the leader` : `${host} has been the leader since ${dayTime(since)}`;
+  return since === undefined ? `${host} is the leader` : `${host} has been the leader since ${formatDayTime(since)}`;
 }

@@ -1,27 +1,27 @@
-import type { Reading } from '../basics/reading.ts';
-import { isBeyondBound } from '../basics/severity.ts';
-import { timings } from '../basics/timings.ts';
-import { keepsRestarting } from '../history/member-ends.ts';
-import { isJoining, secondsWithoutLeader } from '../history/member-history.ts';
+import type { Reading } from '../core/reading.ts';
+import { isBreached } from '../core/severity.ts';
+import { timings } from '../core/timings.ts';
+import { isInCrashLoop } from '../history/member-exits.ts';
+import { isJoining, measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { type MetricId, registry } from '../metrics/registry.ts';
+import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import {
-  answered,
   hasConnectedPeer,
+  hasLocalError,
+  hasResponded,
+  isFullyDenied,
   isHostUnreachable,
   isLearner,
+  isStatusDenied,
+  isUnstarted,
   lacksAddress,
-  notAsked,
-  refusesAll,
-  refusesStatus,
   seesLeader,
-  unstarted,
 } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { total } from '../sample/series-index.ts';
-import { isOn } from './alarms.ts';
-import { type CurrentState, type MemberIssue, type MemberState, memberIssues } from './member-state.ts';
-import { isWaitingForPeers, waitsForPeers } from './starting.ts';
+import { sumSeries } from '../sample/series-index.ts';
+import { isAlarmActive } from './alarms.ts';
+import { type CurrentMemberState, type MemberIssue, type MemberState, memberIssues } from './member-state.ts';
+import { isPeerPortWaiting, isWaitingForPeers } from './starting.ts';
 import type { Alarm, ClusterView } from './view.ts';
 
 /** The evidence about one member. */
@@ -35,7 +35,7 @@ export type StateEvidence = {
 /** The evidence about the whole cluster. */
 export type StateContext = Pick<ClusterView, 'leader' | 'rtt'> & {
   readonly moment: Moment;
-  readonly all: readonly StateEvidence[];
+  readonly allEvidence: readonly StateEvidence[];
 };
 
 export function deriveMemberState(evidence: StateEvidence, context: StateContext): MemberState {
@@ -44,10 +44,10 @@ export function deriveMemberState(evidence: StateEvidence, context: StateContext
   const errorKind = member.statusError?.kind;
   // A bad certificate or another cluster at its address explains the failures better than restarts do.
   const isMisconfigured = errorKind === 'tls' || errorKind === 'cluster-mismatch';
-  return !isMisconfigured && keepsRestarting(context.moment, member.id) ? { kind: 'crash-looping', current } : current;
+  return !isMisconfigured && isInCrashLoop(context.moment, member.id) ? { kind: 'crash-looping', current } : current;
 }
 
-function deriveCurrentState(evidence: StateEvidence, context: StateContext): CurrentState {
+function deriveCurrentState(evidence: StateEvidence, context: StateContext): CurrentMemberState {
   const { member } = evidence;
   // A member that is being defragmented may not respond to Status.
   const isDefragmenting = issueRules.defragmenting(evidence, context);
@@ -57,17 +57,17 @@ function deriveCurrentState(evidence: StateEvidence, context: StateContext): Cur
   return issues.length === 0 ? up : { kind: 'degraded', issues };
 }
 
-const up: CurrentState = { kind: 'up' };
+const up: CurrentMemberState = { kind: 'up' };
 
 /** The state of a member that returned no Status. Undefined if its metrics show that it runs normally. */
-function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentState | undefined {
-  if (unstarted(member)) return { kind: 'never-started' };
-  if (refusesAll(member)) return { kind: 'unknown', reason: 'denied' };
+function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentMemberState | undefined {
+  if (isUnstarted(member)) return { kind: 'never-started' };
+  if (isFullyDenied(member)) return { kind: 'unknown', reason: 'denied' };
   if (lacksAddress(member)) return { kind: 'unknown', reason: 'no-address' };
-  if (!answered(member) && notAsked(member)) return { kind: 'unknown', reason: 'local-error' };
+  if (!hasResponded(member) && hasLocalError(member)) return { kind: 'unknown', reason: 'local-error' };
   if (isWaitingForPeers(moment, member)) return { kind: 'starting', phase: 'waiting-for-peers' };
   const { statusError } = member;
-  const isSilent = statusError?.kind === 'timeout' && (answered(member) || !isHostUnreachable(statusError));
+  const isSilent = statusError?.kind === 'timeout' && (hasResponded(member) || !isHostUnreachable(statusError));
   if (isSilent && isJoining(moment, member.id)) return { kind: 'starting', phase: 'joining' };
   const isClosed = statusError?.code === 'port-closed' || statusError?.kind === 'reset';
   const transition =
@@ -75,7 +75,7 @@ function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentSt
   if (transition === 'starting') return { kind: 'starting', phase: 'loading' };
   if (isSilent) return isCatchingUp(moment, member) ? { kind: 'starting', phase: 'catching-up' } : { kind: 'hung' };
   if (transition === 'stopping') return { kind: 'stopping' };
-  return answered(member) ? undefined : { kind: 'down' };
+  return hasResponded(member) ? undefined : { kind: 'down' };
 }
 
 /** A process without a client API is starting if it was just gone, and stopping if it just served clients. */
@@ -88,7 +88,7 @@ function findTransition(moment: Moment, id: string): 'starting' | 'stopping' | u
 
 /** A frozen process does not respond on its peer port either. */
 const isCatchingUp = (moment: Moment, { id, peerPort }: MemberSample): boolean =>
-  waitsForPeers(peerPort) && findLastUpOrGone(moment, id)?.member(id)?.status === undefined;
+  isPeerPortWaiting(peerPort) && findLastUpOrGone(moment, id)?.member(id)?.status === undefined;
 
 const findLastUpOrGone = (moment: Moment, id: string, seconds?: number): Moment | undefined =>
   moment.last((past) => {
@@ -101,10 +101,10 @@ const isAlive = (moment: Moment, id: string): boolean =>
 
 const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context: StateContext) => boolean>> = {
   defragmenting: ({ read }) => (read('defragInFlight').value ?? 0) > 0,
-  corrupt: (evidence) => isOn(evidence, 'CORRUPT'),
+  corrupt: (evidence) => isAlarmActive(evidence, 'CORRUPT'),
   diverged: ({ member }, { moment }) => moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'confirmed',
-  stalled: ({ member, read }) => !isLearner(member) && isBeyondBound(read('standstillSeconds').level),
-  'cut-off': ({ member }, { moment }) => secondsWithoutLeader(moment, member.id) !== undefined,
+  stalled: ({ member, read }) => !isLearner(member) && isBreached(read('standstillSeconds').level),
+  'cut-off': ({ member }, { moment }) => measureLeaderless(moment, member.id) !== undefined,
   'no-leader': ({ member }) => seesLeader(member) === false,
   'old-term': ({ member: { status } }, { leader }) => {
     if (status?.leaderId === undefined || leader.id === undefined) return false;
@@ -114,16 +114,16 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
     hasSlowDisk(evidence, 'walFsyncP99', context) ||
     hasSlowDisk(evidence, 'backendCommitP99', context) ||
     hasSlowNetwork(evidence, context),
-  lagging: ({ read }) => isBeyondBound(read('raftIndexLag').level) || isBeyondBound(read('applyBacklog').level),
+  lagging: ({ read }) => isBreached(read('raftIndexLag').level) || isBreached(read('applyBacklog').level),
   'snapshot-transfer': ({ member, read }) =>
     (read('snapshotsInFlight').value ?? 0) > 0 || findSnapshotPhase(member) !== undefined,
-  'api-unreachable': ({ member }) => member.statusError !== undefined && !refusesStatus(member),
+  'api-unreachable': ({ member }) => member.statusError !== undefined && !isStatusDenied(member),
 };
 
 export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'installing' | undefined {
   if (metrics === undefined) return undefined;
-  if (total(metrics.set, 'etcd_server_snapshot_apply_in_progress_total')) return 'installing';
-  return total(metrics.set, 'etcd_network_snapshot_receive_inflights_total') ? 'receiving' : undefined;
+  if (sumSeries(metrics.set, 'etcd_server_snapshot_apply_in_progress_total')) return 'installing';
+  return sumSeries(metrics.set, 'etcd_network_snapshot_receive_inflights_total') ? 'receiving' : undefined;
 }
 
 /**
@@ -132,10 +132,10 @@ export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'ins
  */
 const slowFactor = 2;
 
-function hasSlowDisk({ member, read }: StateEvidence, metric: MetricId, { all }: StateContext): boolean {
+function hasSlowDisk({ member, read }: StateEvidence, metric: MetricId, { allEvidence }: StateContext): boolean {
   const { level, value = 0 } = read(metric);
   if (level !== 'warning') return level === 'critical';
-  const others = all.filter((other) => other.member !== member && !isLearner(other.member));
+  const others = allEvidence.filter((other) => other.member !== member && !isLearner(other.member));
   const values = others.flatMap((other) => other.read(metric).value ?? []);
   return values.length === 0 || value > slowFactor * Math.min(...values);
 }
@@ -143,10 +143,10 @@ function hasSlowDisk({ member, read }: StateEvidence, metric: MetricId, { all }:
 /** One distant peer raises the round-trip time of every member, so the member's fastest link decides. */
 function hasSlowNetwork({ member, read }: StateEvidence, { rtt }: StateContext): boolean {
   const { level } = read('peerRttP99');
-  if (!isBeyondBound(level)) return false;
+  if (!isBreached(level)) return false;
   const findFastest = (id: string) => Math.min(...Object.values(rtt[id] ?? {}).flatMap(({ value }) => value ?? []));
   const fastest = findFastest(member.id);
-  const { warning = 0, critical = Number.POSITIVE_INFINITY } = registry.peerRttP99.levels ?? {};
+  const { warning = 0, critical = Number.POSITIVE_INFINITY } = metricRegistry.peerRttP99.levels ?? {};
   return (
     fastest > critical || (fastest > warning && fastest > slowFactor * Math.min(...Object.keys(rtt).map(findFastest)))
   );

@@ -1,79 +1,78 @@
-import { rememberRecent } from '../basics/get-or-create.ts';
-import type { Reading } from '../basics/reading.ts';
-import { isBeyondBound } from '../basics/severity.ts';
-import { hasStoredEntry, secondsSinceRestart } from '../history/member-history.ts';
+import { memoizeRecent } from '../../util/collections.ts';
+import type { Reading } from '../core/reading.ts';
+import { isBreached } from '../core/severity.ts';
+import { getSecondsSinceRestart, hasStoredEntry } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { localStartTime } from '../history/process-start.ts';
-import { rateOverTime } from '../history/rate-over-time.ts';
-import { evaluate } from '../metrics/evaluate-recipe.ts';
-import { type MetricContext, metricContextAt } from '../metrics/evaluation.ts';
-import { metricOf, type OwnMetrics, ownMetricIds, type Readings } from '../metrics/own-metrics.ts';
+import { getLocalStartTime } from '../history/process-start.ts';
+import { getRateOverTime } from '../history/rate-over-time.ts';
+import { type CustomMetrics, getMetric, listCustomMetricIds, type Readings } from '../metrics/custom-metrics.ts';
+import { evaluateQuery } from '../metrics/evaluate-query.ts';
+import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
 import { readMetric, withLevel } from '../metrics/read-metric.ts';
-import { type MetricId, metricIds, registry } from '../metrics/registry.ts';
-import { silentPairs } from '../metrics/silent-links.ts';
-import type { LevelsOf } from '../metrics/thresholds.ts';
-import { accessOf, answered, isLearner, labelAmong, tellsNothing, unstarted } from '../sample/access.ts';
+import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
+import { findSilentPairs } from '../metrics/silent-links.ts';
+import type { LevelsLookup } from '../metrics/thresholds.ts';
+import { getAccess, getUniqueLabel, hasNoData, hasResponded, isLearner, isUnstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
-import { total } from '../sample/series-index.ts';
-import { clusterVersionOf, versionOf, versionsOf } from '../sample/versions.ts';
-import { alarmsOf } from './alarms.ts';
-import { controlPlaneOf } from './control-plane.ts';
+import { sumSeries } from '../sample/series-index.ts';
+import { getClusterVersion, getMemberVersion, listVersions } from '../sample/versions.ts';
+import { deriveAlarms } from './alarms.ts';
+import { deriveControlPlane } from './control-plane.ts';
 import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
-import { healthOf } from './health.ts';
-import { isLeaderUnstable } from './leader-stability.ts';
-import { leadershipOf } from './leadership.ts';
-import { sortMembers } from './member-order.ts';
+import { deriveHealth } from './health.ts';
+import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import type { MemberState } from './member-state.ts';
-import { describeEndedOutage, waitedForElection } from './outage.ts';
-import { quorumOf } from './quorum.ts';
-import { revisionOf, revisionPerSecond, termOf } from './revision.ts';
-import type { Alarm, ClusterView, Freshness, MemberView, Role } from './view.ts';
-import { writesOver, writesSeconds } from './writes.ts';
+import { sortMembers } from './members.ts';
+import { describeEndedOutage, hasRecentPlannedElection } from './outage.ts';
+import { deriveQuorum } from './quorum.ts';
+import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
+import type { Alarm, ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
+import { deriveWrites, getWritesWindow } from './writes.ts';
 
 /** The input of the checks: the view without findings or anything derived from them. */
-export type Facts = Omit<ClusterView, 'findings' | 'causes' | 'unmeasured' | 'alerts' | 'events' | 'happenings'>;
+export type Facts = Omit<ClusterView, 'findings' | 'causes' | 'unmeasured' | 'alerts' | 'events' | 'timeline'>;
 
 /** Rates and percentiles cover the `windowSeconds` before the moment. */
 export function deriveFacts(
   moment: Moment,
-  getLevels: LevelsOf,
+  getLevels: LevelsLookup,
   windowSeconds: number,
-  customMetrics?: OwnMetrics,
+  customMetrics?: CustomMetrics,
 ): Facts {
   const { sample } = moment;
-  const alarms = alarmsOf(sample);
-  const leader = leadershipOf(moment);
-  const contexts = sample.members.map((member) => metricContextAt(moment, member, windowSeconds));
+  const alarms = deriveAlarms(sample);
+  const leader = deriveLeadership(moment);
+  const contexts = sample.members.map((member) => createMetricContext(moment, member, windowSeconds));
   const rtt = Object.fromEntries(
     contexts
-      .filter(({ member }) => answered(member))
+      .filter(({ member }) => hasResponded(member))
       .map((context) => [context.member.id, readRtt(context, getLevels)]),
   );
   const allEvidence = contexts.map((context) => collectEvidence(context, alarms, getLevels, customMetrics));
   const members = sortMembers(
     allEvidence.map((evidence) =>
-      deriveMemberView(evidence, deriveMemberState(evidence, { moment, all: allEvidence, leader, rtt }), leader.id),
+      deriveMemberView(evidence, deriveMemberState(evidence, { moment, allEvidence, leader, rtt }), leader.id),
     ),
   );
   return {
     at: sample.at,
     intervalSeconds: sample.intervalSeconds,
     windowSeconds,
-    ownMetrics: customMetrics,
+    customMetrics,
     historySeconds: moment.historySeconds(windowSeconds),
     clusterId: sample.clusterId,
     freshness: deriveFreshness(moment),
-    quorum: quorumOf(moment, members),
+    quorum: deriveQuorum(moment, members),
     leader,
     isLeaderUnstable: isLeaderUnstable(moment),
-    commitsNothingSince: moment.changes('commitsNothing').at(-1)?.value,
-    term: termOf(sample),
-    revision: revisionOf(sample),
-    revisionPerSecond: revisionPerSecond(moment),
-    usualWritesPerSecond: rateOverTime(moment, revisionOf)?.usual,
+    commitsStalledSince: moment.changes('commitsNothing').at(-1)?.value,
+    term: getMaxTerm(sample),
+    revision: getMaxRevision(sample),
+    revisionPerSecond: measureClusterRevisionRate(moment),
+    baselineWritesPerSecond: getRateOverTime(moment, getMaxRevision)?.baseline,
     compactRevision: findCompactRevision(sample),
-    versions: versionsOf(sample),
-    clusterVersion: clusterVersionOf(sample),
+    versions: listVersions(sample),
+    clusterVersion: getClusterVersion(sample),
     storageVersion: sample.members.find(({ status }) => status?.storageVersion)?.status?.storageVersion,
     totals: sumTotals(members),
     alarms,
@@ -82,28 +81,28 @@ export function deriveFacts(
     unasked: sample.unasked,
     lock: sample.reservation,
     lockProblem: sample.lockProblem,
-    given: sample.given,
-    writes: writesOver(moment, writesSeconds(windowSeconds)),
-    controlPlane: sample.controlPlane && controlPlaneOf(sample.controlPlane),
+    explicitEndpoints: sample.given,
+    writes: deriveWrites(moment, getWritesWindow(windowSeconds)),
+    controlPlane: sample.controlPlane && deriveControlPlane(sample.controlPlane),
     nodeSteps: moment.changes('nodeSteps').at(-1)?.value,
     writesStates: [...moment.changes('writes')],
     notices: sample.notices,
     rtt,
-    silentPairs: silentPairs(moment),
+    silentPairs: findSilentPairs(moment),
   };
 }
 
 /** The metric is -1 when nothing was ever compacted. */
 function findCompactRevision(sample: ClusterSample): number | undefined {
   const revisions = sample.members.flatMap(({ metrics }) =>
-    metrics ? (total(metrics.set, 'etcd_debugging_mvcc_compact_revision') ?? []) : [],
+    metrics ? (sumSeries(metrics.set, 'etcd_debugging_mvcc_compact_revision') ?? []) : [],
   );
   const highest = Math.max(...revisions);
   return highest >= 0 ? highest : undefined;
 }
 
 /** Members that never started do not affect freshness. */
-function deriveFreshness(moment: Moment): Freshness {
+function deriveFreshness(moment: Moment): ViewFreshness {
   const complete = moment.changes('allAnswered').at(-1);
   if (complete?.value) return { state: 'complete', completeAt: moment.at };
   const answered = moment.changes('anyAnswered').at(-1);
@@ -112,11 +111,11 @@ function deriveFreshness(moment: Moment): Freshness {
 }
 
 /** The RTT from a member to each peer, as the member itself measures it. */
-function readRtt(context: MetricContext, getLevels: LevelsOf): Readonly<Record<string, Reading>> {
+function readRtt(context: MetricContext, getLevels: LevelsLookup): Readonly<Record<string, Reading>> {
   const row: Record<string, Reading> = {};
   for (const { id } of context.moment.sample.members) {
     if (id === context.member.id) continue;
-    row[id] = withLevel(evaluate({ kind: 'roundTrip', to: id }, context), getLevels('peerRttP99'));
+    row[id] = withLevel(evaluateQuery({ kind: 'roundTrip', to: id }, context), getLevels('peerRttP99'));
   }
   return row;
 }
@@ -126,14 +125,14 @@ type MemberEvidence = StateEvidence & { readonly context: MetricContext; readonl
 function collectEvidence(
   context: MetricContext,
   alarms: readonly Alarm[],
-  getLevels: LevelsOf,
-  customMetrics?: OwnMetrics,
+  getLevels: LevelsLookup,
+  customMetrics?: CustomMetrics,
 ): MemberEvidence {
   const { member } = context;
   const readings = readAllMetrics(context, getLevels, customMetrics);
   const read = (metric: MetricId): Reading => {
-    const { recipe, levels } = registry[metric];
-    return getLevels(metric) === levels ? readings[metric] : readMetric(recipe, context, levels);
+    const { query, levels } = metricRegistry[metric];
+    return getLevels(metric) === levels ? readings[metric] : readMetric(query, context, levels);
   };
   return { context, member, readings, read, alarms: alarms.filter(({ memberId }) => memberId === member.id) };
 }
@@ -142,26 +141,27 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
   const { context, alarms } = evidence;
   const { member, moment } = context;
   const readings = dropStaleDiskLatency(evidence.readings);
-  const health = healthOf({
+  const health = deriveHealth({
     member,
     readings,
     alarms,
-    secondsSinceRestart: secondsSinceRestart(moment, member.id),
+    secondsSinceRestart: getSecondsSinceRestart(moment, member.id),
     state,
-    apiAnswers: moment.sample.clusterId !== undefined,
-    isPast: (tags) => describeEndedOutage(moment, tags, member.id) !== undefined || waitedForElection(moment, tags),
+    isApiReachable: moment.sample.clusterId !== undefined,
+    isFromPastOutage: (tags) =>
+      describeEndedOutage(moment, tags, member.id) !== undefined || hasRecentPlannedElection(moment, tags),
   });
   return {
     id: member.id,
-    label: labelAmong(moment.sample.members, member),
+    label: getUniqueLabel(moment.sample.members, member),
     role: deriveRole(member, leaderId),
     state,
     ...health,
-    access: accessOf(member),
-    version: versionOf(member),
+    access: getAccess(member),
+    version: getMemberVersion(member),
     ageSeconds: measureResponseAge(context),
     seenSeconds: measureObservedUptime(context),
-    startedAt: localStartTime(member.metrics),
+    startedAt: getLocalStartTime(member.metrics),
     restartedAt: moment.memberChanges(member.id, 'restartedAt').at(-1)?.value,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     untested: !hasStoredEntry(moment, member.id),
@@ -172,11 +172,11 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
   };
 }
 
-function deriveRole(member: MemberSample, leaderId: string | undefined): Role {
-  if (unstarted(member)) return 'unstarted';
+function deriveRole(member: MemberSample, leaderId: string | undefined): MemberRole {
+  if (isUnstarted(member)) return 'unstarted';
   if (isLearner(member)) return 'learner';
   if (member.id === leaderId) return 'leader';
-  return tellsNothing(member) ? 'unknown' : 'follower';
+  return hasNoData(member) ? 'unknown' : 'follower';
 }
 
 function measureRelayAge({ member: { metrics }, moment }: MetricContext): number | undefined {
@@ -184,14 +184,14 @@ function measureRelayAge({ member: { metrics }, moment }: MetricContext): number
 }
 
 function measureResponseAge({ member, moment }: MetricContext): number | undefined {
-  if (answered(member)) return 0;
+  if (hasResponded(member)) return 0;
   const lastResponseAt = moment.memberChanges(member.id, 'access').at(-1)?.previousAt;
   return lastResponseAt === undefined ? undefined : Math.max(0, (moment.at - lastResponseAt) / 1000);
 }
 
 /** A lower bound for the uptime. A restart between two polls shows only as a new connection. */
 function measureObservedUptime({ member, moment }: MetricContext): number | undefined {
-  if (!answered(member)) return undefined;
+  if (!hasResponded(member)) return undefined;
   const changes = moment.memberChanges(member.id, 'access');
   const first = changes[changes.findLastIndex(({ value }) => value === 'down') + 1];
   const connected = member.status?.connectedMono ?? Number.NEGATIVE_INFINITY;
@@ -200,25 +200,29 @@ function measureObservedUptime({ member, moment }: MetricContext): number | unde
 
 /** While a member's replication is stalled, the latency of its earlier disk writes is misleading. */
 function dropStaleDiskLatency(readings: Readings): Readings {
-  if (!isBeyondBound(readings.standstillSeconds.level)) return readings;
+  if (!isBreached(readings.standstillSeconds.level)) return readings;
   const none: Reading = { level: 'unknown', unknown: { reason: 'no-observations' } };
   return { ...readings, walFsyncP99: none, backendCommitP99: none };
 }
 
-const listMetricQueries = rememberRecent((getLevels: LevelsOf) =>
-  metricIds.map((metric) => ({ metric, query: registry[metric].recipe, levels: getLevels(metric) })),
+const listMetricQueries = memoizeRecent((getLevels: LevelsLookup) =>
+  metricIds.map((metric) => ({ metric, query: metricRegistry[metric].query, levels: getLevels(metric) })),
 );
 
 /** Copying an object is faster than adding its properties one by one. */
 const blankReadings = Object.fromEntries(metricIds.map((metric) => [metric, { level: 'unknown' } as const]));
 
 /** Reads all built-in and custom metrics of one member. */
-function readAllMetrics(context: MetricContext, getLevels: LevelsOf, customMetrics: OwnMetrics | undefined): Readings {
+function readAllMetrics(
+  context: MetricContext,
+  getLevels: LevelsLookup,
+  customMetrics: CustomMetrics | undefined,
+): Readings {
   const readings: Record<string, Reading> = { ...blankReadings };
   for (const { metric, query, levels } of listMetricQueries(getLevels))
     readings[metric] = readMetric(query, context, levels);
-  for (const metric of ownMetricIds({ ownMetrics: customMetrics })) {
-    const reading = readMetric(metricOf({ ownMetrics: customMetrics }, metric).recipe, context, getLevels(metric));
+  for (const metric of listCustomMetricIds({ customMetrics })) {
+    const reading = readMetric(getMetric({ customMetrics }, metric).query, context, getLevels(metric));
     // A recording or a peer daemon could have dropped the family, so do not blame the etcd version.
     readings[metric] =
       reading.unknown?.reason === 'not-exposed' ? { ...reading, unknown: { reason: 'not-read' } } : reading;
@@ -253,7 +257,7 @@ const replicatedMetrics: readonly MetricId[] = [
 ];
 
 /** A total is omitted if a member with metrics lacks the value, because it would be too low. */
-export function sumTotals(members: readonly MemberView[]): Readonly<Partial<Record<MetricId, number>>> {
+function sumTotals(members: readonly MemberView[]): Readonly<Partial<Record<MetricId, number>>> {
   const withMetrics = members.filter(({ access }) => access === 'full' || access === 'metrics-only');
   const totals: Partial<Record<MetricId, number>> = {};
   const add = (metrics: readonly MetricId[], aggregate: (values: readonly number[]) => number) => {

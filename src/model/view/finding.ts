@@ -1,8 +1,8 @@
-import type { CheckId } from '../basics/check-id.ts';
-import type { Unit } from '../basics/format.ts';
-import type { Unknown } from '../basics/reading.ts';
-import type { Severity } from '../basics/severity.ts';
-import type { Step } from '../basics/step.ts';
+import type { Unit } from '../../util/format.ts';
+import type { CheckId } from '../core/check-id.ts';
+import type { UnknownValue } from '../core/reading.ts';
+import type { Severity } from '../core/severity.ts';
+import type { Step } from '../core/step.ts';
 
 /** A problem that a check has found. */
 export type Finding = {
@@ -16,9 +16,9 @@ export type Finding = {
   readonly value?: number | undefined;
   readonly threshold?: number | undefined;
   /** Whether the threshold comes from the config file. */
-  readonly isOwnLimit?: true | undefined;
+  readonly isCustomThreshold?: true | undefined;
   /** Carried over from an earlier sample, because this sample cannot measure it. */
-  readonly isHeld?: true | undefined;
+  readonly isCarriedOver?: true | undefined;
   /** The inhibit rule that lowered its severity to info. */
   readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | 'defragmentation' | undefined;
   /** Set on a symptom that no cause explains: the evidence at hand, and the diagnostic to run. */
@@ -41,7 +41,7 @@ export type UnmeasuredCheck = {
   /** The reason, without the subject's name: "needs 4m12s more of history". */
   readonly text: string;
   /** The reason as a code, if it is one of the common ones. */
-  readonly reason?: Unknown['reason'] | 'no-api' | undefined;
+  readonly reason?: UnknownValue['reason'] | 'no-api' | undefined;
   /** Seconds until the check can run, if it only lacks history. */
   readonly secondsLeft?: number | undefined;
 };
@@ -57,7 +57,7 @@ export type Alert = {
   readonly severity: Severity;
   readonly raisedAt: number;
   /** Whether the problem could predate monitoring, in which case its duration is a lower bound. */
-  readonly wasFound?: boolean | undefined;
+  readonly preexisting?: boolean | undefined;
   /** When its finding was last measured. */
   readonly foundAt?: number | undefined;
   /** How long its finding had to last before it became an alert. */
@@ -66,7 +66,7 @@ export type Alert = {
   /** When the finding disappeared. Set while the alert waits to clear. */
   readonly goneAt?: number | undefined;
   /** The alert cleared because its member was removed. */
-  readonly hasLeft?: boolean | undefined;
+  readonly isMemberRemoved?: boolean | undefined;
   /** How often the finding returned within the merge window. */
   readonly flaps: number;
   readonly min?: number | undefined;

@@ -1,26 +1,26 @@
-import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
-import { secondsSinceRestart } from '../history/member-history.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { getSecondsSinceRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import type { Change } from '../history/value-changes.ts';
-import { evaluate } from '../metrics/evaluate-recipe.ts';
-import { metricContextAt } from '../metrics/evaluation.ts';
-import type { Recipe } from '../metrics/recipe.ts';
-import { lacksAddress, votersOf } from '../sample/access.ts';
-import type { ReportedLeader } from '../sample/reported-leader.ts';
-import { termOf } from './revision.ts';
+import type { ValueChange } from '../history/value-changes.ts';
+import { evaluateQuery } from '../metrics/evaluate-query.ts';
+import { createMetricContext } from '../metrics/evaluation.ts';
+import type { MetricQuery } from '../metrics/query.ts';
+import { countVoters, lacksAddress } from '../sample/access.ts';
+import type { ReportedLeader } from '../sample/raft-status.ts';
+import { getMaxTerm } from './revision.ts';
 import type { LeaderSpan, Leadership } from './view.ts';
 
 const hourMs = 3_600_000;
 
 /** The point at which a member became the leader. */
-type KnownLeader = Change<Extract<ReportedLeader, { state: 'leader' }>>;
+type KnownLeader = ValueChange<Extract<ReportedLeader, { state: 'leader' }>>;
 
-export function leadershipOf(moment: Moment): Leadership {
+export function deriveLeadership(moment: Moment): Leadership {
   const { at: now, oldest } = moment;
   const changes = moment.changes('leader');
   const current = changes.at(-1)?.value;
   const leader = current?.state === 'leader' ? current : undefined;
-  const elections = leaderChanges(changes);
+  const elections = listLeaderChanges(changes);
   const last = elections.at(-1);
   return {
     id: leader?.id,
@@ -34,7 +34,7 @@ export function leadershipOf(moment: Moment): Leadership {
 }
 
 /** The elections after the first observed leader, oldest first. Includes re-elections of the same leader. */
-export function leaderChanges(changes: readonly Change<ReportedLeader>[]): LeaderChange[] {
+export function listLeaderChanges(changes: readonly ValueChange<ReportedLeader>[]): LeaderChange[] {
   const leaders = listKnownLeaders(changes);
   return leaders.slice(1).flatMap((to, index) => {
     const from = leaders[index];
@@ -48,9 +48,9 @@ export function leaderChanges(changes: readonly Change<ReportedLeader>[]): Leade
 const downtimeMs = 60_000;
 
 /** Whether a leader change was caused by downtime of the former leader or by a loss of quorum. */
-export function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
+function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const before = moment.earlier(to.sampleNumber - 1);
-  const voters = before && votersOf(before.sample);
+  const voters = before && countVoters(before.sample);
   if (voters && voters.answered + voters.all.filter(lacksAddress).length < voters.needed) return true;
   const former = moment.earlier(to.sampleNumber)?.member(from.value.id);
   if (former && lacksAddress(former)) return false;
@@ -63,7 +63,7 @@ export function followsDowntime(moment: Moment, { from, to }: LeaderChange): boo
 
 type LeaderChange = { readonly from: KnownLeader; readonly to: KnownLeader };
 
-function listKnownLeaders(changes: readonly Change<ReportedLeader>[]): KnownLeader[] {
+function listKnownLeaders(changes: readonly ValueChange<ReportedLeader>[]): KnownLeader[] {
   return changes.filter((change): change is KnownLeader => change.value.state === 'leader');
 }
 
@@ -77,7 +77,7 @@ function hasFormerTerm(former: KnownLeader | undefined, { value }: KnownLeader):
 }
 
 /** Periods in which no member was reachable have no span. */
-function toLeaderSpans(changes: readonly Change<ReportedLeader>[], oldestAt: number, now: number): LeaderSpan[] {
+function toLeaderSpans(changes: readonly ValueChange<ReportedLeader>[], oldestAt: number, now: number): LeaderSpan[] {
   return changes.flatMap((change, index) => {
     const toAt = changes[index + 1]?.at ?? now;
     if (change.value.state === 'unknown' || toAt < oldestAt) return [];
@@ -87,12 +87,12 @@ function toLeaderSpans(changes: readonly Change<ReportedLeader>[], oldestAt: num
 }
 
 /** From etcdHighNumberOfLeaderChanges in the etcd mixin. */
-export const leaderChangeLimit = { count: 4, seconds: 900 } as const;
+export const leaderChangeThreshold = { count: 4, seconds: 900 } as const;
 
 export const leaderChangeFamily = 'etcd_server_leader_changes_seen_total';
 
 export const isLeaderUnstable = (moment: Moment): boolean =>
-  countLeaderChanges(moment, leaderChangeLimit.seconds) >= leaderChangeLimit.count &&
+  countLeaderChanges(moment, leaderChangeThreshold.seconds) >= leaderChangeThreshold.count &&
   measureStableSeconds(moment) === undefined;
 
 /**
@@ -103,25 +103,25 @@ export function countLeaderChanges(moment: Moment, seconds: number): number {
   return getOrCreate(cachedCounts(moment), seconds, () => {
     const observed = listObservedChanges(moment, seconds);
     const forced = observed.filter((change) => followsDowntime(moment, change)).length;
-    const term = termOf(moment.sample);
+    const term = getMaxTerm(moment.sample);
     // A member also counts a change when it alone loses the leader and finds it again, in the same term.
-    if (term !== undefined && term === termOf(moment.since(seconds).sample)) return observed.length - forced;
-    const query: Recipe = { kind: 'increase', family: leaderChangeFamily, window: { exactly: seconds } };
+    if (term !== undefined && term === getMaxTerm(moment.since(seconds).sample)) return observed.length - forced;
+    const query: MetricQuery = { kind: 'increase', family: leaderChangeFamily, window: { exactly: seconds } };
     const counted = moment.sample.members
-      .filter(({ id }) => secondsSinceRestart(moment, id) >= seconds)
-      .map((member) => Math.round(evaluate(query, metricContextAt(moment, member, seconds)).value ?? 0));
+      .filter(({ id }) => getSecondsSinceRestart(moment, id) >= seconds)
+      .map((member) => Math.round(evaluateQuery(query, createMetricContext(moment, member, seconds)).value ?? 0));
     return Math.max(observed.length, ...counted) - forced;
   });
 }
 
-const cachedCounts = rememberRecent<Moment, Map<number, number>>(() => new Map());
+const cachedCounts = memoizeRecent<Moment, Map<number, number>>(() => new Map());
 
 /** Leadership is stable again after a pause of `factor` times the mean interval between changes. */
 const stablePause = { factor: 3, minSeconds: 60 };
 
 /** Seconds since the last of several leader changes, or undefined until leadership is stable again. */
 export function measureStableSeconds(moment: Moment): number | undefined {
-  const times = listObservedChanges(moment, leaderChangeLimit.seconds).map(({ to }) => to.at);
+  const times = listObservedChanges(moment, leaderChangeThreshold.seconds).map(({ to }) => to.at);
   const [first, last] = [times[0], times.at(-1)];
   if (first === undefined || last === undefined || times.length < 2) return undefined;
   const meanInterval = (last - first) / (times.length - 1) / 1000;
@@ -130,4 +130,4 @@ export function measureStableSeconds(moment: Moment): number | undefined {
 }
 
 const listObservedChanges = (moment: Moment, seconds: number) =>
-  leaderChanges(moment.changes('leader')).filter(({ to }) => to.at > moment.at - seconds * 1000);
+  listLeaderChanges(moment.changes('leader')).filter(({ to }) => to.at > moment.at - seconds * 1000);

@@ -1,7 +1,5 @@
-import type { Unit } from '../basics/format.ts';
-import { formatValue } from '../basics/format.ts';
-import type { MetricId } from '../metrics/registry.ts';
-import { metricIds, registry } from '../metrics/registry.ts';
+import { formatValue, type Unit } from '../../util/format.ts';
+import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { MemberView } from './view.ts';
 
 /** A way in which one member differs from all others. */
@@ -27,15 +25,17 @@ export function findDifferences(
   for (const metric of withLoad ? comparedMetrics : sizeMetrics) {
     const baseline = findOutlierBaseline(member, others, metric);
     if (baseline === undefined) continue;
-    const { title, unit } = registry[metric];
+    const { title, unit } = metricRegistry[metric];
     const text = `${title} ${formatValue(member.readings[metric].value ?? 0, unit)} (other members: ${formatValue(baseline, unit)} at most)`;
     differences.push({ kind: sizeMetrics.includes(metric) ? 'size' : 'load', metric, text });
   }
   return differences;
 }
 
-const comparedMetrics = metricIds.filter((metric) => !registry[metric].isIncomparable && !registry[metric].below);
-const sizeMetrics = comparedMetrics.filter((metric) => ['bytes', 'count'].includes(registry[metric].unit));
+const comparedMetrics = metricIds.filter(
+  (metric) => !metricRegistry[metric].isIncomparable && !metricRegistry[metric].below,
+);
+const sizeMetrics = comparedMetrics.filter((metric) => ['bytes', 'count'].includes(metricRegistry[metric].unit));
 
 /** A factor of four spans two buckets of etcd's histograms, so it is not noise. */
 export const outlierFactor = 4;
@@ -59,7 +59,7 @@ export function findOutlierBaseline(
   metric: MetricId,
 ): number | undefined {
   const { value = 0 } = member.readings[metric];
-  if (value === 0 || value < minOutlier[registry[metric].unit]) return undefined;
+  if (value === 0 || value < minOutlier[metricRegistry[metric].unit]) return undefined;
   const values = others.flatMap((other) => (other === member ? [] : (other.readings[metric].value ?? [])));
   return values.length > 0 && value >= outlierFactor * Math.max(...values) ? Math.max(...values) : undefined;
 }

@@ -2,10 +2,10 @@
  * `deriveMemberState` decides the state from samples alone, regardless of alert thresholds, muted checks and rule sets.
  * Checks, causes, actions, the drain gate and the screen all read it.
  */
-export type MemberState = CurrentState | { readonly kind: 'crash-looping'; readonly current: CurrentState };
+export type MemberState = CurrentMemberState | { readonly kind: 'crash-looping'; readonly current: CurrentMemberState };
 
 /** The state in the latest sample. A crash-looping member alternates between several of these. */
-export type CurrentState =
+export type CurrentMemberState =
   | { readonly kind: 'up' }
   | { readonly kind: 'degraded'; readonly issues: readonly MemberIssue[] }
   | { readonly kind: 'starting'; readonly phase: StartPhase }
@@ -37,26 +37,26 @@ export type MemberIssue = (typeof memberIssues)[number];
 
 type WithState = { readonly state: MemberState };
 
-export const currentState = ({ state }: WithState): CurrentState =>
+export const getCurrentState = ({ state }: WithState): CurrentMemberState =>
   state.kind === 'crash-looping' ? state.current : state;
 
 export function hasIssue(member: WithState, issue: MemberIssue): boolean {
-  const state = currentState(member);
+  const state = getCurrentState(member);
   return state.kind === 'degraded' && state.issues.includes(issue);
 }
 
 export function isStarting(member: WithState, phase: StartPhase): boolean {
-  const state = currentState(member);
+  const state = getCurrentState(member);
   return state.kind === 'starting' && state.phase === phase;
 }
 
 /** Whether the member serves none of our requests. One that is degraded or rejects our user is still available. */
 export function isUnavailable(member: WithState): boolean {
-  const state = currentState(member);
+  const state = getCurrentState(member);
   return state.kind === 'unknown' ? state.reason !== 'denied' : state.kind !== 'up' && state.kind !== 'degraded';
 }
 
-export function withoutIssue(state: MemberState, issue: MemberIssue): MemberState {
+export function removeIssue(state: MemberState, issue: MemberIssue): MemberState {
   if (state.kind !== 'degraded') return state;
   const issues = state.issues.filter((other) => other !== issue);
   return issues.length === 0 ? { kind: 'up' } : { kind: 'degraded', issues };

@@ -1,10 +1,18 @@
-import { joinNames, plural } from '../basics/format.ts';
-import { timings } from '../basics/timings.ts';
+import { joinNames, plural } from '../../util/format.ts';
+import { timings } from '../core/timings.ts';
 import type { Moment } from '../history/moment.ts';
-import { anySeesLeader, isHidden, isLearner, labelOf, lacksAddress, seesLeader, votersOf } from '../sample/access.ts';
-import type { MemberSample, UnaskedMember } from '../sample/sample.ts';
+import {
+  anySeesLeader,
+  countVoters,
+  getMemberLabel,
+  isLearner,
+  isUnobservable,
+  lacksAddress,
+  seesLeader,
+} from '../sample/access.ts';
+import type { MemberSample, UnpolledMember } from '../sample/sample.ts';
 import { hasIssue, isUnavailable } from './member-state.ts';
-import { termOf } from './revision.ts';
+import { getMaxTerm } from './revision.ts';
 import type { ClusterView, MemberView, Quorum } from './view.ts';
 
 /**
@@ -12,8 +20,8 @@ import type { ClusterView, MemberView, Quorum } from './view.ts';
  * proves that there is a quorum. Quorum is lost if members respond but see no leader for longer than an election takes.
  * Without the member list that is unknown, as they could be partitioned from a healthy majority.
  */
-export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum {
-  const { all, unasked, answered, hidden, healthy: seeingLeader, needed, hasLeader } = votersOf(moment.sample);
+export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Quorum {
+  const { all, unasked, answered, hidden, healthy: seeingLeader, needed, hasLeader } = countVoters(moment.sample);
   // If a quorum sees the leader, a voter that does not could be partitioned rather than electing.
   const electing = hasLeader && seeingLeader < needed ? all.filter((voter) => isElecting(moment, voter)).length : 0;
   const healthy = members.filter(countsTowardsQuorum).length + electing;
@@ -46,36 +54,38 @@ function isElecting({ before, sample }: Moment, member: MemberSample): boolean {
   if (before === undefined || seesLeader(member) !== false) return false;
   const earlier = before.member(member.id);
   return (
-    earlier !== undefined && seesLeader(earlier) === true && (termOf(sample) ?? 0n) > (termOf(before.sample) ?? 0n)
+    earlier !== undefined &&
+    seesLeader(earlier) === true &&
+    (getMaxTerm(sample) ?? 0n) > (getMaxTerm(before.sample) ?? 0n)
   );
 }
 
 /** Whether a problem on our side hides every voter, so that none counts as healthy or lost. */
 export const isQuorumHidden = ({ members }: Pick<ClusterView, 'members'>): boolean => {
   const voters = members.filter(({ sample }) => !isLearner(sample));
-  return voters.length > 0 && voters.every(({ sample }) => isHidden(sample));
+  return voters.length > 0 && voters.every(({ sample }) => isUnobservable(sample));
 };
 
 /** Returns false if no member responds, because the leader is then unknown rather than absent. */
 export const hasNoLeader = ({ quorum, members }: Pick<ClusterView, 'quorum' | 'members'>): boolean =>
   quorum.state === 'lost' || anySeesLeader(members) === false;
 
-export const awayVoters = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
+export const listUnavailableVoters = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
   members.filter((member) => isVoter(member) && isUnavailable(member));
 
 /** How many more voter failures the cluster tolerates. Negative if there is no quorum. */
-export const mayStillFail = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): number =>
+export const countToleratedFailures = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): number =>
   members.filter((member) => isVoter(member) && !isUnavailable(member)).length - quorum.needed;
 
 /** The other voters that are available. */
-export const otherVoters = (members: readonly MemberView[], member: MemberView): readonly MemberView[] =>
+export const listOtherVoters = (members: readonly MemberView[], member: MemberView): readonly MemberView[] =>
   members.filter((other) => other.id !== member.id && isVoter(other) && !isUnavailable(other));
 
-export const listUnaskedVoters = ({ unasked = [] }: Pick<ClusterView, 'unasked'>): readonly UnaskedMember[] =>
+export const listUnqueriedVoters = ({ unasked = [] }: Pick<ClusterView, 'unasked'>): readonly UnpolledMember[] =>
   unasked.filter(({ learner }) => !learner);
 
 /** "m4 and m5 were not queried (--no-expand)" */
-export function describeUnasked(view: Pick<ClusterView, 'unasked'>): string {
-  const names = listUnaskedVoters(view).map(labelOf);
+export function describeUnqueriedVoters(view: Pick<ClusterView, 'unasked'>): string {
+  const names = listUnqueriedVoters(view).map(getMemberLabel);
   return `${joinNames(names)} ${plural(names, 'was', 'were')} not queried (--no-expand)`;
 }

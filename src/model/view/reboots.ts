@@ -1,51 +1,57 @@
-import { formatDuration } from '../basics/format.ts';
-import { timings } from '../basics/timings.ts';
-import { awaySeconds, goesOn, isDown, type NodeSteps } from '../history/node-steps.ts';
-import { isLearner, labelById } from '../sample/access.ts';
+import { formatDuration } from '../../util/format.ts';
+import { timings } from '../core/timings.ts';
+import {
+  getDowntimeSeconds,
+  isMaintenanceOpen,
+  isStillDown,
+  type NodeMaintenance,
+} from '../history/node-maintenance.ts';
+import { findLabelById, isLearner } from '../sample/access.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 type WithSteps = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
 
 /** Returns undefined unless the member's node is in maintenance now. */
-export const stepsOf = ({ nodeSteps }: WithSteps, { id }: MemberView): NodeSteps | undefined =>
-  nodeSteps?.findLast((steps) => steps.memberId === id && goesOn(steps));
+export const findActiveNodeSteps = ({ nodeSteps }: WithSteps, { id }: MemberView): NodeMaintenance | undefined =>
+  nodeSteps?.findLast((steps) => steps.memberId === id && isMaintenanceOpen(steps));
 
 /** The voters whose nodes are cordoned for maintenance, the earliest cordon first. */
-export const cordonedVoters = ({ members, nodeSteps = [] }: WithSteps): readonly MemberView[] =>
+export const listCordonedVoters = ({ members, nodeSteps = [] }: WithSteps): readonly MemberView[] =>
   nodeSteps
     .filter(({ uncordonedAt }) => uncordonedAt === undefined)
     .toSorted((a, b) => (a.cordonedAt ?? a.seenAt) - (b.cordonedAt ?? b.seenAt) || a.node.localeCompare(b.node))
     .flatMap(({ memberId }) => members.filter(({ id, sample }) => id === memberId && !isLearner(sample)));
 
 /** Returns the steps of a member that went down after its node was cordoned, while it is still down and cordoned. */
-export function rebootOf(view: WithSteps, member: MemberView): NodeSteps | undefined {
-  const steps = stepsOf(view, member);
-  return steps && isDown(steps) && !steps.unplanned && steps.uncordonedAt === undefined ? steps : undefined;
+export function findPlannedReboot(view: WithSteps, member: MemberView): NodeMaintenance | undefined {
+  const steps = findActiveNodeSteps(view, member);
+  return steps && isStillDown(steps) && !steps.unplanned && steps.uncordonedAt === undefined ? steps : undefined;
 }
 
 /** Whether the planned-reboot check considers the member's reboot on track. */
 export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }: MemberView): boolean =>
   findings.some(({ check, subject }) => check === 'planned-reboot' && subject === id);
 
-export const downSeconds = ({ at }: WithSteps, { downAt = at }: NodeSteps): number => Math.max(0, at - downAt) / 1000;
+export const measureRebootSeconds = ({ at }: WithSteps, { downAt = at }: NodeMaintenance): number =>
+  Math.max(0, at - downAt) / 1000;
 
 /** "for 40s" */
-export const downSinceText = (view: WithSteps, steps: NodeSteps): string =>
-  `for ${steps.foundDown ? 'at least ' : ''}${formatDuration(Math.round(downSeconds(view, steps)))}`;
+export const formatRebootDowntime = (view: WithSteps, steps: NodeMaintenance): string =>
+  `for ${steps.foundDown ? 'at least ' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
 
 /** "for 40s; cp-3 took 50s" */
-export function downForText(view: WithSteps, steps: NodeSteps): string {
-  const downtime = downSinceText(view, steps);
-  const last = pastReboots(view).at(-1);
+export function formatRebootProgress(view: WithSteps, steps: NodeMaintenance): string {
+  const downtime = formatRebootDowntime(view, steps);
+  const last = listPastReboots(view).at(-1);
   if (last === undefined) return downtime;
-  const subject = last.memberId === steps.memberId ? 'last time it' : labelById(view.members, last.memberId);
+  const subject = last.memberId === steps.memberId ? 'last time it' : findLabelById(view.members, last.memberId);
   return `${downtime}; ${subject} took ${formatDuration(Math.round(last.seconds))}`;
 }
 
 /** The planned reboots that were observed from start to finish, oldest first. */
-export const pastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId: string; seconds: number }[] =>
+export const listPastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId: string; seconds: number }[] =>
   nodeSteps.flatMap((steps) => {
-    const seconds = awaySeconds(steps);
+    const seconds = getDowntimeSeconds(steps);
     return seconds === undefined || steps.unplanned ? [] : [{ memberId: steps.memberId, seconds }];
   });
 
@@ -55,7 +61,7 @@ type Timing = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
  * Whether the member's latest linearizable read began during the failover of a planned reboot. That result is retained
  * until the next read.
  */
-export function readDuringElection({ intervalSeconds, nodeSteps = [] }: Timing, { sample }: MemberView): boolean {
+export function wasReadDuringElection({ intervalSeconds, nodeSteps = [] }: Timing, { sample }: MemberView): boolean {
   const readAt = sample.linearizable?.at;
   if (readAt === undefined) return false;
   // The loss of a leader is noticed up to one interval late.

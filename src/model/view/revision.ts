@@ -1,14 +1,15 @@
 import type { Moment } from '../history/moment.ts';
-import { revisionGrowth } from '../history/rate-over-time.ts';
-import { furthestStatus } from '../sample/furthest-status.ts';
+import { measureRevisionRate } from '../history/rate-over-time.ts';
+import { findHighestStatus } from '../sample/raft-status.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 
-export const revisionOf = (sample: ClusterSample): bigint | undefined => furthestStatus(sample, 'revision')?.revision;
+export const getMaxRevision = (sample: ClusterSample): bigint | undefined =>
+  findHighestStatus(sample, 'revision')?.revision;
 
-export const termOf = (sample: ClusterSample): bigint | undefined => furthestStatus(sample, 'term')?.term;
+export const getMaxTerm = (sample: ClusterSample): bigint | undefined => findHighestStatus(sample, 'term')?.term;
 
 /** Revisions per second over about ten seconds. Undefined without a second sample, and after a restore. */
-export function revisionPerSecond(moment: Moment): number | undefined {
-  const growth = revisionGrowth(moment, ({ sample }) => revisionOf(sample));
+export function measureClusterRevisionRate(moment: Moment): number | undefined {
+  const growth = measureRevisionRate(moment, ({ sample }) => getMaxRevision(sample));
   return growth && growth.perSecond >= 0 ? growth.perSecond : undefined;
 }

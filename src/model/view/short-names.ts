@@ -1,9 +1,9 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import type { Message } from '../basics/message.ts';
-import { changedStep } from '../basics/step.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import type { Message } from '../core/message.ts';
+import { mapStep } from '../core/step.ts';
 import type { Cause } from './cause.ts';
 import type { Alert, EventEntry, Finding } from './finding.ts';
-import type { Happening } from './happening.ts';
+import type { TimelineEntry } from './timeline-entry.ts';
 import type { ClusterView } from './view.ts';
 
 /** The columns available for a name on an 80-column screen. */
@@ -25,7 +25,7 @@ const shorteningSteps: readonly ((names: readonly string[]) => readonly string[]
  * Maps member names to unique short names. Unless all names fit, the parts that they share are removed:
  * `ip-10-0-11-23.eu-west-1.compute.internal` becomes `11-23`, and `k8s-control-plane-1` becomes `plane-1`.
  */
-export function shortNames(names: readonly string[]): ReadonlyMap<string, string> {
+export function shortenNames(names: readonly string[]): ReadonlyMap<string, string> {
   const fullNames = [...new Set(names)];
   let short: readonly string[] = fullNames;
   for (const step of shorteningSteps) {
@@ -103,7 +103,7 @@ function takeColumns(characters: readonly string[], columns: number): string {
 }
 
 /** Shortens the member names in all tables, charts and messages. Commands and samples keep the full names. */
-export function withShortNames(view: ClusterView): ClusterView {
+export function shortenViewNames(view: ClusterView): ClusterView {
   return getOrCreate(shortViews, view, () => {
     const rename = createRenamer(view);
     return rename ? renameMembers(view, rename) : view;
@@ -113,7 +113,7 @@ export function withShortNames(view: ClusterView): ClusterView {
 /** Cached, because the same view is rendered several times. */
 const shortViews = new WeakMap<ClusterView, ClusterView>();
 
-export function inShortNames(text: string, view: Pick<ClusterView, 'members'>): string {
+export function shortenNamesInText(text: string, view: Pick<ClusterView, 'members'>): string {
   return createRenamer(view)?.(text) ?? text;
 }
 
@@ -121,7 +121,7 @@ type Renamer = (text: string) => string;
 
 /** Returns undefined if all names are already short. A name inside an address or a longer word is not replaced. */
 function createRenamer({ members }: Pick<ClusterView, 'members'>): Renamer | undefined {
-  const names = shortNames(members.flatMap(({ sample: { name } }) => (name === '' ? [] : [name])));
+  const names = shortenNames(members.flatMap(({ sample: { name } }) => (name === '' ? [] : [name])));
   const long = [...names.keys()].filter((name) => names.get(name) !== name).toSorted((a, b) => b.length - a.length);
   if (long.length === 0) return undefined;
   const alternatives = long.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
@@ -146,11 +146,11 @@ function renameMembers(view: ClusterView, rename: Renamer): ClusterView {
     brief: renameOptional(item.brief),
     effect: renameOptional(item.effect),
     why: item.why.map(rename),
-    do: item.do.map((step) => changedStep(step, rename)),
+    do: item.do.map((step) => mapStep(step, rename)),
     dont: renameOptional(item.dont),
     evidence: item.evidence.map(rename),
     against: renameOptional(item.against),
-    next: item.next.map((step) => changedStep(step, rename)),
+    next: item.next.map((step) => mapStep(step, rename)),
     explains: item.explains.map((finding) => findings.get(finding) ?? finding),
   });
   const mapAlert = (item: Alert): Alert => ({
@@ -165,7 +165,7 @@ function renameMembers(view: ClusterView, rename: Renamer): ClusterView {
     shorter: item.shorter?.map(rename),
     cause: renameOptional(item.cause),
   });
-  const mapEntry = (item: Happening): Happening => ({
+  const mapEntry = (item: TimelineEntry): TimelineEntry => ({
     ...item,
     text: rename(item.text),
     shorter: item.shorter?.map(rename),
@@ -192,6 +192,6 @@ function renameMembers(view: ClusterView, rename: Renamer): ClusterView {
     unmeasured: view.unmeasured?.map(mapMessage),
     alerts: view.alerts.map(mapAlert),
     events: view.events.map(mapEvent),
-    happenings: view.happenings?.map(mapEntry),
+    timeline: view.timeline?.map(mapEntry),
   };
 }

@@ -1,7 +1,7 @@
-import { colorChoices, glyphChoices, usualInterval, usualWindow } from '../basics/screen-options.ts';
-import { chartIds } from '../basics/traits.ts';
-import type { AnyMetricId } from '../metrics/own-metrics.ts';
-import { metricIds, registry } from '../metrics/registry.ts';
+import { colorChoices, defaultIntervalSeconds, defaultWindowSeconds, glyphChoices } from '../core/option-values.ts';
+import { chartIds } from '../core/traits.ts';
+import type { AnyMetricId } from '../metrics/custom-metrics.ts';
+import { metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { AnyChart } from './cause.ts';
 
 /** The pane names that the config file accepts. `may` shows which members are safe to stop. */
@@ -22,7 +22,7 @@ export type ColumnId = AnyMetricId | 'version' | 'id' | 'age';
 
 /** The optional columns of the member table. */
 export const columnIds: readonly ColumnId[] = [
-  ...metricIds.filter((id) => registry[id].column !== undefined),
+  ...metricIds.filter((id) => metricRegistry[id].column !== undefined),
   'version',
   'id',
   'age',
@@ -32,48 +32,58 @@ export const columnIds: readonly ColumnId[] = [
 type OptionType = 'seconds' | 'switch' | readonly string[] | { readonly each: readonly string[] };
 
 type ViewOption = {
-  readonly holds: OptionType;
-  readonly usual: number | boolean | string | Readonly<Record<string, boolean>>;
-  readonly least?: number;
+  readonly type: OptionType;
+  readonly defaultValue: number | boolean | string | Readonly<Record<string, boolean>>;
+  readonly minSeconds?: number;
   /** Whether the names of custom metrics (under `metrics:`) are also valid choices. */
-  readonly takesOwnMetrics?: true;
+  readonly acceptsCustomMetrics?: true;
   readonly help: string;
 };
 
 /** The options for `etcdoc top`, by their key under `view:` in the config file. */
 const options = {
-  interval: { holds: 'seconds', least: 0.5, usual: usualInterval, help: 'seconds between samples, at least 0.5' },
-  window: { holds: 'seconds', least: 1, usual: usualWindow, help: 'window for rates and p99, in seconds' },
+  interval: {
+    type: 'seconds',
+    minSeconds: 0.5,
+    defaultValue: defaultIntervalSeconds,
+    help: 'seconds between samples, at least 0.5',
+  },
+  window: {
+    type: 'seconds',
+    minSeconds: 1,
+    defaultValue: defaultWindowSeconds,
+    help: 'window for rates and p99, in seconds',
+  },
   sort: {
-    holds: ['name', 'health', 'role', ...columnIds],
-    usual: 'name',
-    takesOwnMetrics: true,
+    type: ['name', 'health', 'role', ...columnIds],
+    defaultValue: 'name',
+    acceptsCustomMetrics: true,
     help: 'sort members by name, health, role or a column',
   },
-  reverse: { holds: 'switch', usual: false, help: 'true reverses the sort order' },
+  reverse: { type: 'switch', defaultValue: false, help: 'true reverses the sort order' },
   columns: {
-    holds: { each: columnIds },
-    usual: {},
-    takesOwnMetrics: true,
+    type: { each: columnIds },
+    defaultValue: {},
+    acceptsCustomMetrics: true,
     help: 'true shows, false hides; default by width',
   },
   chart: {
-    holds: ['auto', ...chartIds, ...metricIds] as readonly ('auto' | AnyChart)[],
-    usual: 'auto',
-    takesOwnMetrics: true,
+    type: ['auto', ...chartIds, ...metricIds] as readonly ('auto' | AnyChart)[],
+    defaultValue: 'auto',
+    acceptsCustomMetrics: true,
     help: 'a chart or any metric; auto follows the current problem',
   },
-  scale: { holds: ['fixed', 'visible'], usual: 'fixed', help: 'visible scales charts to the visible values' },
+  scale: { type: ['fixed', 'visible'], defaultValue: 'fixed', help: 'visible scales charts to the visible values' },
   layout: {
-    holds: ['normal', 'wide', 'compact'],
-    usual: 'normal',
+    type: ['normal', 'wide', 'compact'],
+    defaultValue: 'normal',
     help: 'wide gives charts more room; compact hides them',
   },
-  panes: { holds: { each: paneIds }, usual: {}, help: 'false hides a pane' },
-  header: { holds: 'switch', usual: true, help: 'false shows one header line instead of two' },
-  events: { holds: ['all', 'ongoing'], usual: 'all', help: 'ongoing hides resolved events' },
-  color: { holds: colorChoices, usual: 'auto', help: colorChoices.join(', ') },
-  glyphs: { holds: glyphChoices, usual: 'auto', help: glyphChoices.join(', ') },
+  panes: { type: { each: paneIds }, defaultValue: {}, help: 'false hides a pane' },
+  header: { type: 'switch', defaultValue: true, help: 'false shows one header line instead of two' },
+  events: { type: ['all', 'ongoing'], defaultValue: 'all', help: 'ongoing hides resolved events' },
+  color: { type: colorChoices, defaultValue: 'auto', help: colorChoices.join(', ') },
+  glyphs: { type: glyphChoices, defaultValue: 'auto', help: glyphChoices.join(', ') },
 } as const satisfies Record<string, ViewOption>;
 
 type Options = typeof options;
@@ -89,12 +99,14 @@ type OptionValue<Type> = Type extends 'seconds'
         ? Choice
         : never;
 
-export type WholeView = { readonly [Key in ViewKey]: OptionValue<Options[Key]['holds']> };
+export type ViewSettings = { readonly [Key in ViewKey]: OptionValue<Options[Key]['type']> };
 
 /** The `view:` section of the config file. */
-export type SavedView = { readonly [Key in ViewKey]?: WholeView[Key] | undefined };
+export type SavedViewSettings = { readonly [Key in ViewKey]?: ViewSettings[Key] | undefined };
 
 export const viewOptions: Readonly<Record<ViewKey, ViewOption>> = options;
 export const viewKeys = Object.keys(options) as readonly ViewKey[];
 
-export const usualView = Object.fromEntries(viewKeys.map((key) => [key, options[key].usual])) as WholeView;
+export const defaultViewSettings = Object.fromEntries(
+  viewKeys.map((key) => [key, options[key].defaultValue]),
+) as ViewSettings;

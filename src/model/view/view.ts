@@ -1,21 +1,21 @@
-import type { Reading } from '../basics/reading.ts';
-import type { RuleSetId } from '../basics/screen-options.ts';
-import type { Level } from '../basics/severity.ts';
-import type { NodeSteps } from '../history/node-steps.ts';
-import type { Change } from '../history/value-changes.ts';
-import type { WritesState } from '../history/writes-pause.ts';
-import type { OwnMetrics, Readings } from '../metrics/own-metrics.ts';
+import type { RuleSetId } from '../core/option-values.ts';
+import type { Reading } from '../core/reading.ts';
+import type { Level } from '../core/severity.ts';
+import type { NodeMaintenance } from '../history/node-maintenance.ts';
+import type { ValueChange } from '../history/value-changes.ts';
+import type { WritesState } from '../history/write-availability.ts';
+import type { CustomMetrics, Readings } from '../metrics/custom-metrics.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import type { SilentPair } from '../metrics/silent-links.ts';
-import type { ChangedBounds, Waits } from '../metrics/thresholds.ts';
+import type { AlertDelays, LevelOverrides } from '../metrics/thresholds.ts';
 import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
-import type { EndpointSample, LockProblem, MaintenanceLock, MemberSample, UnaskedMember } from '../sample/sample.ts';
+import type { EndpointSample, LockProblem, MaintenanceLock, MemberSample, UnpolledMember } from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
-import type { Happening } from './happening.ts';
 import type { MemberState } from './member-state.ts';
+import type { TimelineEntry } from './timeline-entry.ts';
 import type { WritesView } from './writes-view.ts';
 
 /** Everything that the screen, reports and /metrics show of one moment. Derived from samples and never stored. */
@@ -27,25 +27,25 @@ export type ClusterView = {
   /** The rule set that produced the findings, if one replaces the built-in checks. */
   readonly rules?: RuleSetId | undefined;
   /** Threshold overrides from the config file. */
-  readonly bounds?: ChangedBounds | undefined;
-  readonly waits?: Waits | undefined;
+  readonly bounds?: LevelOverrides | undefined;
+  readonly waits?: AlertDelays | undefined;
   /** The metrics that the config file defines. Each member has readings for them. */
-  readonly ownMetrics?: OwnMetrics | undefined;
+  readonly customMetrics?: CustomMetrics | undefined;
   /** How much of the window the history covers, in seconds. */
   readonly historySeconds: number;
   readonly clusterId?: string | undefined;
-  readonly freshness: Freshness;
+  readonly freshness: ViewFreshness;
   readonly quorum: Quorum;
   readonly leader: Leadership;
   /** Whether the leader keeps changing, by the default threshold. */
   readonly isLeaderUnstable?: boolean | undefined;
   /** Since when the leader has had pending proposals without committing any, in epoch ms. */
-  readonly commitsNothingSince?: number | undefined;
+  readonly commitsStalledSince?: number | undefined;
   readonly term?: bigint | undefined;
   readonly revision?: bigint | undefined;
   readonly revisionPerSecond?: number | undefined;
   /** The median write rate before now, or before the current burst. */
-  readonly usualWritesPerSecond?: number | undefined;
+  readonly baselineWritesPerSecond?: number | undefined;
   readonly compactRevision?: number | undefined;
   /** etcd versions of the reachable members, lowest first; more than one during an upgrade. */
   readonly versions: readonly string[];
@@ -58,21 +58,21 @@ export type ClusterView = {
   readonly members: readonly MemberView[];
   readonly endpoints: readonly EndpointSample[];
   /** Members of the cluster that `--no-expand` leaves out of `members`. */
-  readonly unasked?: readonly UnaskedMember[] | undefined;
+  readonly unasked?: readonly UnpolledMember[] | undefined;
   readonly lock?: MaintenanceLock | undefined;
   readonly lockProblem?: LockProblem | undefined;
   /** The endpoints that the user passed explicitly. */
-  readonly given?: readonly string[] | undefined;
+  readonly explicitEndpoints?: readonly string[] | undefined;
   /** Undefined if no member's WAL can be read. */
   readonly writes?: WritesView | undefined;
   /** Undefined if etcd holds no Kubernetes data, or that data is not read. */
   readonly controlPlane?: ControlPlaneView | undefined;
   /** Every observed maintenance of a member's node, oldest first. */
-  readonly nodeSteps?: readonly NodeSteps[] | undefined;
+  readonly nodeSteps?: readonly NodeMaintenance[] | undefined;
   /** The flags, if any, that another etcdoc command needs to reach this cluster. */
   readonly flags?: string | undefined;
   /** Changes in write availability, oldest first. */
-  readonly writesStates?: readonly Change<WritesState>[] | undefined;
+  readonly writesStates?: readonly ValueChange<WritesState>[] | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
   /** RTT in seconds, keyed by the id of the measuring member and then by the id of its peer. */
@@ -89,11 +89,14 @@ export type ClusterView = {
   /** Newest first. */
   readonly events: readonly EventEntry[];
   /** Newest first. */
-  readonly happenings?: readonly Happening[] | undefined;
+  readonly timeline?: readonly TimelineEntry[] | undefined;
 };
 
 /** `partial`: some members missed this poll. `stale`: no member has responded for more than three intervals. */
-export type Freshness = { readonly state: 'complete' | 'partial' | 'stale'; readonly completeAt?: number | undefined };
+export type ViewFreshness = {
+  readonly state: 'complete' | 'partial' | 'stale';
+  readonly completeAt?: number | undefined;
+};
 
 export type Quorum = {
   readonly state: 'ok' | 'lost' | 'unknown';
@@ -131,10 +134,10 @@ export type LeaderSpan = {
 /** `memberName` is '' if the alarm has no member. */
 export type Alarm = RaisedAlarm & { readonly memberName: string };
 
-export type Role = 'leader' | 'follower' | 'learner' | 'unstarted' | 'unknown';
+export type MemberRole = 'leader' | 'follower' | 'learner' | 'unstarted' | 'unknown';
 
 /** The values of the HEALTH column. See health.ts. */
-export type HealthWord =
+export type HealthLabel =
   | 'DOWN'
   | 'HUNG'
   | 'STARTING'
@@ -157,14 +160,14 @@ export type MemberView = {
   readonly id: string;
   /** The member's name, or the first 8 digits of its id until it has one. */
   readonly label: string;
-  readonly role: Role;
+  readonly role: MemberRole;
   readonly state: MemberState;
   /** The state in one word. Unlike `state`, it reflects the configured thresholds. */
-  readonly health: HealthWord;
+  readonly health: HealthLabel;
   readonly level: Level;
   readonly access: Access;
   /** One sentence on the member's problem or missing data. */
-  readonly trouble?: string | undefined;
+  readonly problem?: string | undefined;
   readonly version?: string | undefined;
   /** Seconds since the member last responded. Undefined if it never has. */
   readonly ageSeconds?: number | undefined;

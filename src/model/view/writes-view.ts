@@ -42,7 +42,7 @@ export type WriterView = WriteRates & {
 export type KeyRates = { readonly key: string; readonly writesPerSecond: number; readonly bytesPerSecond: number };
 
 /** "configmaps in ci", "configmaps in ci and web", "pods in 8 namespaces", "pods, deleted" */
-export function whatIsWritten({ resource, namespaces, ...rates }: WriterView): string {
+export function describeWriteTarget({ resource, namespaces, ...rates }: WriterView): string {
   const isDeleted = rates.deletesPerSecond > rates.writesPerSecond / 2;
   if (namespaces.length === 0) return isDeleted ? `${resource}, deleted` : resource;
   const label = isDeleted ? `${resource}, deleted,` : resource;

@@ -1,29 +1,35 @@
-import { formatBytes, formatPerSecond, formatRatio } from '../basics/format.ts';
-import { getOrCreate } from '../basics/get-or-create.ts';
-import { usualWindow } from '../basics/screen-options.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
+import { defaultWindowSeconds } from '../core/option-values.ts';
 import type { Moment } from '../history/moment.ts';
-import { answered } from '../sample/access.ts';
-import { alarmsIn } from '../sample/alarms.ts';
-import { furthestStatus } from '../sample/reported-leader.ts';
+import { hasResponded } from '../sample/access.ts';
+import { listActiveAlarms } from '../sample/alarms.ts';
+import { findHighestStatus } from '../sample/raft-status.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import {
-  commonOwner,
+  findCommonOwner,
   type WriteCount,
   type WriterSample,
   type WritesSample,
-  writeWeight,
+  weighWrites,
 } from '../sample/writes-sample.ts';
-import { type KeyRates, type WriteRates, type WriterView, type WritesView, whatIsWritten } from './writes-view.ts';
+import {
+  describeWriteTarget,
+  type KeyRates,
+  type WriteRates,
+  type WriterView,
+  type WritesView,
+} from './writes-view.ts';
 
 /** Twice the Kubernetes lease renewal interval, so an idle cluster looks steady and changes still show quickly. */
-export const recentSeconds = 20;
+const recentWritesSeconds = 20;
 
 /** Writer statistics use a short window, unless the user chose one longer than the default. */
-export const writesSeconds = (windowSeconds: number): number =>
-  windowSeconds > usualWindow ? windowSeconds : Math.min(windowSeconds, recentSeconds);
+export const getWritesWindow = (windowSeconds: number): number =>
+  windowSeconds > defaultWindowSeconds ? windowSeconds : Math.min(windowSeconds, recentWritesSeconds);
 
 /** Returns undefined if no WAL is read. */
-export function writesOver(moment: Moment, seconds: number): WritesView | undefined {
+export function deriveWrites(moment: Moment, seconds: number): WritesView | undefined {
   const { sample } = moment;
   if (sample.writes === undefined) return undefined;
   // A sample covers the writes before it, so exclude the one that is exactly `seconds` old.
@@ -39,19 +45,19 @@ function findWalProblem(sample: ClusterSample, samples: readonly ClusterSample[]
   const { writes } = sample;
   if (writes?.problem !== undefined) return writes.problem;
   // The WAL holds proposals. NOSPACE rejects writes before they are proposed, but CORRUPT only afterwards.
-  if (alarmsIn(sample).some(({ type }) => type === 'CORRUPT'))
+  if (listActiveAlarms(sample).some(({ type }) => type === 'CORRUPT'))
     return 'these are only attempts: etcd rejects all writes while the CORRUPT alarm is active';
   const lag = getMaxRaftIndex(sample) - (writes?.index ?? getMaxRaftIndex(sample));
   if (lag > maxWalLagEntries) return `the local WAL lags the cluster by ${lag} entries`;
   // A member that responds could just be pausing, so its WAL must be stalled for the whole window.
   const owner = sample.members.find(({ id }) => id === writes?.memberId);
-  const isDown = owner !== undefined && !answered(owner);
+  const isDown = owner !== undefined && !hasResponded(owner);
   if (isWalStalled(isDown ? samples.slice(-2) : samples))
     return 'the local WAL has no new entries: its member is down or cut off';
   return unread > 0 ? `${unread} more entries were counted but not decoded, because they arrived too fast` : undefined;
 }
 
-const getMaxRaftIndex = (sample: ClusterSample) => Number(furthestStatus(sample, 'raftIndex')?.raftIndex ?? 0n);
+const getMaxRaftIndex = (sample: ClusterSample) => Number(findHighestStatus(sample, 'raftIndex')?.raftIndex ?? 0n);
 
 /** Whether the WAL index is the same in all samples, although the cluster was already ahead in the previous one. */
 function isWalStalled(samples: readonly ClusterSample[]): boolean {
@@ -66,15 +72,15 @@ const maxTracked = { writers: 300, namespaces: 200, keys: 100 };
 
 type Count = { writes: number; deletes: number; bytes: number };
 type WriterRow = Count & {
-  readonly of: WriterSample;
+  readonly sample: WriterSample;
   owner: string | undefined;
   readonly namespaces: Map<string, Count>;
   readonly keys: Map<string, Count>;
-  now: number;
+  nowPerSecond: number;
   /** The highest object count in any one sample, and the count in the sample being added. */
   objects: number;
   objectsNow: number;
-  known: number;
+  knownKeyWrites: number;
 };
 
 const createCount = (): Count => ({ writes: 0, deletes: 0, bytes: 0 });
@@ -109,11 +115,11 @@ export function sumWrites(
       addCount(row ?? others, writer);
       if (row !== undefined) addDetails(row, writer);
       if (row !== undefined && sample === last)
-        row.now += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
+        row.nowPerSecond += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
     }
   }
   const writers = [...rows.values()]
-    .sort((a, b) => writeWeight(b.writes, b.bytes) - writeWeight(a.writes, a.bytes))
+    .sort((a, b) => weighWrites(b.writes, b.bytes) - weighWrites(a.writes, a.bytes))
     .map((row) => toWriterView(row, seconds, total.writes));
   return { seconds, writers, others: toRates(others, seconds), total: toRates(total, seconds), unread };
 }
@@ -123,25 +129,25 @@ function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): Writer
   const id = `${writer.resource}\n${writer.writer ?? ''}`;
   if (!rows.has(id) && rows.size >= maxTracked.writers) return undefined;
   return getOrCreate(rows, id, () => ({
-    of: writer,
+    sample: writer,
     owner: writer.owner,
     ...createCount(),
     namespaces: new Map(),
     keys: new Map(),
-    now: 0,
+    nowPerSecond: 0,
     objects: 0,
     objectsNow: 0,
-    known: 0,
+    knownKeyWrites: 0,
   }));
 }
 
 function addDetails(row: WriterRow, writer: WriterSample) {
   const { namespaces, keys } = row;
   const { namespace } = writer;
-  row.owner = commonOwner(row.owner, writer.owner);
+  row.owner = findCommonOwner(row.owner, writer.owner);
   row.objectsNow += writer.objects;
   row.objects = Math.max(row.objects, row.objectsNow);
-  row.known += writer.keys.reduce((sum, { writes }) => sum + writes, 0);
+  row.knownKeyWrites += writer.keys.reduce((sum, { writes }) => sum + writes, 0);
   if (namespace !== undefined) addToMap(namespaces, namespace, writer, maxTracked.namespaces);
   for (const { key, writes, bytes } of writer.keys)
     addToMap(keys, key, { puts: writes, deletes: 0, bytes }, maxTracked.keys);
@@ -152,21 +158,21 @@ function addToMap(counts: Map<string, Count>, name: string, count: WriteCount, l
 }
 
 function toWriterView(
-  { of, owner, namespaces, keys, now, objects, known, ...count }: WriterRow,
+  { sample, owner, namespaces, keys, nowPerSecond, objects, knownKeyWrites, ...count }: WriterRow,
   seconds: number,
   totalWrites: number,
 ): WriterView {
   return {
-    resource: of.resource,
+    resource: sample.resource,
     // These records have no field manager, and only API servers write them.
-    writer: of.writer ?? (of.resource === 'masterleases' ? 'kube-apiserver' : undefined),
+    writer: sample.writer ?? (sample.resource === 'masterleases' ? 'kube-apiserver' : undefined),
     owner,
     ...toRates(count, seconds),
     namespaces: sortByWrites(namespaces).map(([name]) => name),
     share: totalWrites === 0 ? 0 : count.writes / totalWrites,
-    nowPerSecond: now,
+    nowPerSecond,
     objects,
-    exact: known === count.writes,
+    exact: knownKeyWrites === count.writes,
     keys: sortByWrites(keys).map(([key, keyCount]): KeyRates => {
       const { writesPerSecond, bytesPerSecond } = toRates(keyCount, seconds);
       return { key, writesPerSecond, bytesPerSecond };
@@ -187,30 +193,30 @@ function toRates({ writes, deletes, bytes }: Count, seconds: number): WriteRates
 }
 
 /** Ignores the configured window. Returns undefined if no WAL is read. */
-export function recentWrites(moment: Moment): WritesView | undefined {
-  const writes = writesOver(moment, recentSeconds);
+export function deriveRecentWrites(moment: Moment): WritesView | undefined {
+  const writes = deriveWrites(moment, recentWritesSeconds);
   return writes !== undefined && writes.seconds > 0 ? writes : undefined;
 }
 
 /** A writer is named only if it accounts for this share of the writes or bytes. */
-export const leastShare = 0.4;
+export const minWriterShare = 0.4;
 /** Below this write weight, even a sole writer does not make a cluster busy. */
 const minWriterWeight = 10;
 
 /** Returns the writer that dominates by writes or bytes, or undefined if none does or the load is low. */
-export function mainWriter(moment: Moment): WriterView | undefined {
-  const writes = recentWrites(moment);
+export function findMainWriter(moment: Moment): WriterView | undefined {
+  const writes = deriveRecentWrites(moment);
   const [first] = writes?.writers ?? [];
   if (writes === undefined || first === undefined) return undefined;
-  if (writeWeight(first.writesPerSecond, first.bytesPerSecond) < minWriterWeight) return undefined;
+  if (weighWrites(first.writesPerSecond, first.bytesPerSecond) < minWriterWeight) return undefined;
   const byteShare = first.bytesPerSecond / Math.max(1, writes.total.bytesPerSecond);
-  return Math.max(first.share, byteShare) >= leastShare ? first : undefined;
+  return Math.max(first.share, byteShare) >= minWriterShare ? first : undefined;
 }
 
 /** "label-sync writes configmaps in ci at 40/s" */
-export const writerText = (writer: WriterView): string =>
-  `${writer.writer ?? 'an unknown client'} writes ${whatIsWritten(writer)} at ${formatPerSecond(writer.writesPerSecond)}`;
+export const describeWriter = (writer: WriterView): string =>
+  `${writer.writer ?? 'an unknown client'} writes ${describeWriteTarget(writer)} at ${formatPerSecond(writer.writesPerSecond)}`;
 
 /** "81% of all writes, 13M/min" */
-export const writerShare = ({ share, bytesPerSecond }: WriterView): string =>
+export const formatWriterShare = ({ share, bytesPerSecond }: WriterView): string =>
   `${formatRatio(share)} of all writes, ${formatBytes(bytesPerSecond * 60)}/min`;

@@ -1,15 +1,21 @@
-import { formatBytes, formatInteger, formatRatio, plural } from '../../model/basics/format.ts';
-import type { Level } from '../../model/basics/severity.ts';
-import type { Step } from '../../model/basics/step.ts';
-import type { Comparison } from '../../model/files/compare.ts';
-import type { Checksum, Database, KeyFigure, Outline, PlaceUse } from '../../model/files/database.ts';
-import { type Inspected, partsOf, type StoredMember } from '../../model/files/inspected.ts';
-import type { FileJudgement } from '../../model/files/judgement.ts';
-import type { Log, LogSpan } from '../../model/files/log.ts';
-import type { Packed } from '../../model/files/packed.ts';
+import type { Level } from '../../model/core/severity.ts';
+import type { Step } from '../../model/core/step.ts';
+import type { ArchiveInfo } from '../../model/files/archive.ts';
+import type { FileAssessment } from '../../model/files/assessment.ts';
+import type { FileComparison } from '../../model/files/compare.ts';
+import type {
+  Checksum,
+  DatabaseOutline,
+  DatabaseSummary,
+  KeyStat,
+  NamespaceUsage,
+} from '../../model/files/database.ts';
+import { type DataDirSummary, getReadableParts, type Inspection } from '../../model/files/inspection.ts';
+import type { WalSpan, WalSummary } from '../../model/files/wal.ts';
 import type { ExitCode } from '../../model/summary/verdict.ts';
-import { cleanLines, jsonText, type PrintableText } from '../../text/clean.ts';
-import { alignedRows, factsParagraph, paragraph, stepParagraph } from '../paragraph.ts';
+import { cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
+import { formatBytes, formatInteger, formatRatio, plural } from '../../util/format.ts';
+import { formatAlignedTable, wrapFacts, wrapParagraph, wrapStep } from '../text-layout.ts';
 
 const levelLabels: Readonly<Record<Level, string>> = {
   ok: 'OK',
@@ -18,30 +24,34 @@ const levelLabels: Readonly<Record<Level, string>> = {
   unknown: 'UNKNOWN',
 };
 
-export function inspectText(inspected: Inspected, assessment: FileJudgement, detail: Extent): PrintableText {
+export function formatInspectReport(
+  inspected: Inspection,
+  assessment: FileAssessment,
+  detail: TableDetail,
+): PrintableText {
   return cleanLines(
-    [formatAssessment(assessment), '\n', figuresText(inspected), formatUsageTables(inspected, detail)].join(''),
+    [formatAssessment(assessment), '\n', formatFileStats(inspected), formatUsageTables(inspected, detail)].join(''),
   );
 }
 
-function formatAssessment({ level, headline, notes, steps: first = [] }: FileJudgement): string {
+function formatAssessment({ level, headline, notes, steps: first = [] }: FileAssessment): string {
   const steps = [...new Set([...first, ...notes.flatMap((note) => note.steps ?? [])])];
   const formatLabeled = (label: string, texts: readonly Step[]) =>
-    texts.map((text, i) => stepParagraph(text, (i === 0 ? label : '').padEnd(6))).join('');
+    texts.map((text, i) => wrapStep(text, (i === 0 ? label : '').padEnd(6))).join('');
   const reasons = notes.map(({ text }) => text);
   const explanation = formatLabeled('why', reasons) + formatLabeled('do', steps);
-  return paragraph(headline, `${levelLabels[level]}  `) + (explanation === '' ? '' : `\n${explanation}`);
+  return wrapParagraph(headline, `${levelLabels[level]}  `) + (explanation === '' ? '' : `\n${explanation}`);
 }
 
-function formatUsageTables(inspected: Inspected, detail: Extent): string {
-  const { database, log } = partsOf(inspected);
+function formatUsageTables(inspected: Inspection, detail: TableDetail): string {
+  const { database, log } = getReadableParts(inspected);
   // Shorten the tables if there are both, because the WAL already shows the most written keys.
   const options = { ...detail, brief: database !== undefined && log !== undefined };
-  return (database ? databaseText(database, options) : '') + (log ? logText(log, options) : '');
+  return (database ? formatDatabaseUsage(database, options) : '') + (log ? formatWalUsage(log, options) : '');
 }
 
 /** Reports which of several files has the newest data, with one row per file. */
-export function comparisonText({ level, headline, positions }: Comparison): PrintableText {
+export function formatFileComparison({ level, headline, positions }: FileComparison): PrintableText {
   const formatOptional = (value: number | undefined) => (value === undefined ? '-' : formatInteger(value));
   const hasSeveralClusters = new Set(positions.flatMap(({ clusterId }) => clusterId ?? [])).size > 1;
   const rows = positions.map((position) => [
@@ -53,30 +63,30 @@ export function comparisonText({ level, headline, positions }: Comparison): Prin
     position.path,
   ]);
   const columns = ['STATE', 'COMMITTED', 'TERM', 'REVISION', ...(hasSeveralClusters ? ['CLUSTER'] : []), 'PATH'];
-  return cleanLines(`${paragraph(headline, `${levelLabels[level]}  `)}\n${alignedRows({ columns, rows })}`);
+  return cleanLines(`${wrapParagraph(headline, `${levelLabels[level]}  `)}\n${formatAlignedTable({ columns, rows })}`);
 }
 
-export type InspectedFile = { readonly inspected: Inspected; readonly judgement: FileJudgement };
+export type InspectedFile = { readonly inspected: Inspection; readonly judgement: FileAssessment };
 
-export function inspectJson(
+export function formatInspectJson(
   results: readonly InspectedFile[],
-  comparison: Comparison | undefined,
+  comparison: FileComparison | undefined,
   at: number,
   exitCode: ExitCode,
 ): PrintableText {
   const files = results.map(({ inspected, judgement }) => ({ ...inspected, judgement }));
-  return jsonText({ schema: 'etcdoc.inspect/v1', at: new Date(at).toISOString(), exitCode, comparison, files }, 2);
+  return formatJson({ schema: 'etcdoc.inspect/v1', at: new Date(at).toISOString(), exitCode, comparison, files }, 2);
 }
 
 type StatRow = readonly [label: string, ...facts: string[]];
 
-export function figuresText(inspected: Inspected): string {
+function formatFileStats(inspected: Inspection): string {
   const rows: readonly StatRow[] = [['path', inspected.path], ...toStatRows(inspected)];
-  return rows.map(([label, ...facts]) => factsParagraph(facts, label.padEnd(10))).join('');
+  return rows.map(([label, ...facts]) => wrapFacts(facts, label.padEnd(10))).join('');
 }
 
-function toStatRows(inspected: Inspected): readonly StatRow[] {
-  const { database, log } = partsOf(inspected);
+function toStatRows(inspected: Inspection): readonly StatRow[] {
+  const { database, log } = getReadableParts(inspected);
   return [
     ...(inspected.packed ? toArchiveRows(inspected.packed) : []),
     ...(inspected.kind === 'outline' ? toOutlineRows(inspected.outline) : []),
@@ -87,17 +97,17 @@ function toStatRows(inspected: Inspected): readonly StatRow[] {
   ];
 }
 
-const toArchiveRows = ({ packing, entry }: Packed): StatRow[] => [
+const toArchiveRows = ({ packing, entry }: ArchiveInfo): StatRow[] => [
   ...(packing.length === 0 ? [] : [['packed', ...packing.toReversed()] as const]),
   ...(entry === undefined ? [] : [['read', entry] as const]),
 ];
 
-const toOutlineRows = ({ fileBytes, neededBytes, checksum }: Outline): StatRow[] => [
+const toOutlineRows = ({ fileBytes, neededBytes, checksum }: DatabaseOutline): StatRow[] => [
   ['database', formatBytes(fileBytes)],
   ['checksum', ...(checksum === 'none' && fileBytes < neededBytes ? ['none'] : checksumTexts[checksum])],
 ];
 
-function toSnapshotRow({ snapshots }: StoredMember): StatRow {
+function toSnapshotRow({ snapshots }: DataDirSummary): StatRow {
   if (snapshots.length === 0) return ['snapshots', 'no raft snapshot'];
   const newest = Math.max(...snapshots.map(({ index }) => index));
   return [
@@ -107,7 +117,7 @@ function toSnapshotRow({ snapshots }: StoredMember): StatRow {
   ];
 }
 
-function toDatabaseRows(database: Database): StatRow[] {
+function toDatabaseRows(database: DatabaseSummary): StatRow[] {
   const { usedBytes, revision, compacted, revisions, members, index, term, alarms } = database;
   if (isUnreadable(database)) return [['database', formatBytes(database.fileBytes), 'its content cannot be read']];
   return [
@@ -130,22 +140,22 @@ function toDatabaseRows(database: Database): StatRow[] {
 }
 
 /** The counts of such a database are zero only because nothing could be read. */
-const isUnreadable = ({ faults, entries }: Database): boolean => faults.count > 0 && entries === 0;
+const isUnreadable = ({ faults, entries }: DatabaseSummary): boolean => faults.count > 0 && entries === 0;
 
 /** Rounds down to whole pages, so that a snapshot's checksum does not count. */
-const countFreeBytes = ({ fileBytes, usedBytes, pageBytes }: Database): number =>
+const countFreeBytes = ({ fileBytes, usedBytes, pageBytes }: DatabaseSummary): number =>
   Math.max(0, Math.floor((fileBytes - usedBytes) / pageBytes) * pageBytes);
 
-const formatMember = ({ id, name, learner }: Database['members'][number]): string =>
+const formatMember = ({ id, name, learner }: DatabaseSummary['members'][number]): string =>
   `${name === '' ? id : name}${learner ? ' (learner)' : ''}`;
 
-function formatVersion({ clusterVersion, storageVersion }: Database): string[] {
+function formatVersion({ clusterVersion, storageVersion }: DatabaseSummary): string[] {
   const version = storageVersion ?? clusterVersion;
   return version === undefined ? [] : [`etcd ${version.split('.', 2).join('.')}`];
 }
 
 /** The rows that matter for a restore. */
-function toRestoreRows(database: Database): StatRow[] {
+function toRestoreRows(database: DatabaseSummary): StatRow[] {
   return [
     // A truncated file has lost its checksum too, so do not suggest --skip-hash-check for it.
     [
@@ -159,7 +169,7 @@ function toRestoreRows(database: Database): StatRow[] {
 }
 
 /** The count of `etcdutl snapshot status` depends on etcdutl's version, not on the version that wrote the file. */
-function formatTotalKeys({ keys, entries }: Database): string[] {
+function formatTotalKeys({ keys, entries }: DatabaseSummary): string[] {
   const legacyCount = `${formatInteger(entries)} (before etcdutl 3.6)`;
   if (keys === undefined) return [`total keys ${legacyCount}`];
   return [`total keys ${formatInteger(keys)} (etcdutl snapshot status)`, ...(keys === entries ? [] : [legacyCount])];
@@ -171,7 +181,7 @@ const checksumTexts: Readonly<Record<Checksum, readonly string[]>> = {
   none: ['none, as in any copy from disk', 'a restore needs --skip-hash-check'],
 };
 
-function toWalRows(wal: Log): StatRow[] {
+function toWalRows(wal: WalSummary): StatRow[] {
   const { files, bytes, first, last, committed, elections, clusterId, memberId, replaced, kinds } = wal;
   const newest = elections.at(-1);
   return [
@@ -189,7 +199,7 @@ function toWalRows(wal: Log): StatRow[] {
   ];
 }
 
-const toTermRow = ({ term, index }: Log['elections'][number], terms: number): StatRow => [
+const toTermRow = ({ term, index }: WalSummary['elections'][number], terms: number): StatRow => [
   'term',
   `${term}`,
   `since entry ${formatInteger(index)}`,
@@ -197,12 +207,12 @@ const toTermRow = ({ term, index }: Log['elections'][number], terms: number): St
 ];
 
 /** `all` shows every row. `brief` shows fewer than usual, for a report with several tables. */
-export type Extent = { readonly all: boolean; readonly brief?: boolean | undefined };
+export type TableDetail = { readonly all: boolean; readonly brief?: boolean | undefined };
 
 /** Shows the space used by resource, namespace and key. */
-export function databaseText(
-  { places, mostRevised, largest, faults }: Database,
-  { all, brief = false }: Extent,
+function formatDatabaseUsage(
+  { places, mostRevised, largest, faults }: DatabaseSummary,
+  { all, brief = false }: TableDetail,
 ): string {
   if (places.length === 0) return faults.count === 0 ? '\nIt contains no keys.\n' : '\nNo keys can be read.\n';
   const keys = all ? 10 : brief ? 0 : 5;
@@ -216,34 +226,34 @@ export function databaseText(
 
 type Grouping = {
   readonly header: string;
-  readonly of: (usage: PlaceUse) => string;
-  readonly other: (usage: PlaceUse) => string | undefined;
+  readonly getGroup: (usage: NamespaceUsage) => string;
+  readonly getContributor: (usage: NamespaceUsage) => string | undefined;
 };
 
 const byResource: Grouping = {
   header: 'RESOURCE',
-  of: ({ resource }) => resource,
-  other: ({ namespace }) => namespace,
+  getGroup: ({ resource }) => resource,
+  getContributor: ({ namespace }) => namespace,
 };
 const byNamespace: Grouping = {
   header: 'NAMESPACE',
-  of: ({ namespace = '(none)' }) => namespace,
-  other: ({ resource }) => resource,
+  getGroup: ({ namespace = '(none)' }) => namespace,
+  getContributor: ({ resource }) => resource,
 };
 
 /** Shows the totals of each group, and its largest contributor. */
 function formatUsageTable(
-  usages: readonly PlaceUse[],
-  { header, of, other }: Grouping,
+  usages: readonly NamespaceUsage[],
+  { header, getGroup, getContributor }: Grouping,
   maxRows = Number.POSITIVE_INFINITY,
 ): string {
   const total = sumUsage(usages).bytes;
-  const groups = [...Map.groupBy(usages, of)]
-    .map(([name, members]) => ({ name, largest: members[0], isOne: members.length === 1, ...sumUsage(members) }))
+  const groups = [...Map.groupBy(usages, getGroup)]
+    .map(([name, members]) => ({ name, largest: members[0], isSingle: members.length === 1, ...sumUsage(members) }))
     .toSorted((a, b) => b.bytes - a.bytes);
-  const rows = groups.slice(0, maxRows).map(({ name, largest, isOne, keys, revisions, bytes }) => {
-    const contributor = largest && other(largest);
-    const share = isOne || largest === undefined ? '' : ` (${formatRatio(largest.bytes / bytes)})`;
+  const rows = groups.slice(0, maxRows).map(({ name, largest, isSingle, keys, revisions, bytes }) => {
+    const contributor = largest && getContributor(largest);
+    const share = isSingle || largest === undefined ? '' : ` (${formatRatio(largest.bytes / bytes)})`;
     return [
       name,
       keys === undefined ? '?' : formatInteger(keys),
@@ -255,12 +265,12 @@ function formatUsageTable(
   });
   const omitted = groups.length - rows.length;
   const columns = [header, 'KEYS', 'REVISIONS', 'SIZE', 'SHARE', 'MOST OF IT IN'];
-  const table = alignedRows({ columns, rows, cut: maxRows === Number.POSITIVE_INFINITY ? undefined : 0 });
+  const table = formatAlignedTable({ columns, rows, cut: maxRows === Number.POSITIVE_INFINITY ? undefined : 0 });
   return `\n${table}${omitted > 0 ? `and ${formatInteger(omitted)} more (use -v to list all)\n` : ''}`;
 }
 
-function sumUsage(usages: readonly PlaceUse[]) {
-  const sum = (value: (usage: PlaceUse) => number) => usages.reduce((total, usage) => total + value(usage), 0);
+function sumUsage(usages: readonly NamespaceUsage[]) {
+  const sum = (value: (usage: NamespaceUsage) => number) => usages.reduce((total, usage) => total + value(usage), 0);
   return {
     keys: usages.some(({ keys }) => keys === undefined) ? undefined : sum(({ keys }) => keys ?? 0),
     revisions: sum(({ revisions }) => revisions),
@@ -271,17 +281,20 @@ function sumUsage(usages: readonly PlaceUse[]) {
 function formatKeyTable(
   header: string,
   title: string,
-  stats: readonly KeyFigure[],
+  stats: readonly KeyStat[],
   format: (value: number) => string,
   showFullKeys: boolean,
 ): string {
   if (stats.length === 0) return '';
   const rows = stats.map(({ key, value }) => [format(value), key]);
-  return `\n${alignedRows({ columns: [header, title], rows, cut: showFullKeys ? undefined : 1 })}`;
+  return `\n${formatAlignedTable({ columns: [header, title], rows, cut: showFullKeys ? undefined : 1 })}`;
 }
 
 /** Shows the WAL's writes by resource and writer, by time, and by entry kind. */
-export function logText({ uses, kinds, spans, bytes: walBytes }: Log, { all, brief = false }: Extent): string {
+function formatWalUsage(
+  { uses, kinds, spans, bytes: walBytes }: WalSummary,
+  { all, brief = false }: TableDetail,
+): string {
   const shown = all ? uses : uses.slice(0, brief ? 6 : 10);
   const omitted = uses.length - shown.length;
   const rows = shown.map(({ resource, writer = '-', writes, bytes }) => [
@@ -291,7 +304,7 @@ export function logText({ uses, kinds, spans, bytes: walBytes }: Log, { all, bri
     formatBytes(bytes),
     formatRatio(bytes / walBytes),
   ]);
-  const table = alignedRows({
+  const table = formatAlignedTable({
     columns: ['WRITTEN TO', 'BY', 'WRITES', 'SIZE', 'SHARE'],
     rows,
     cut: all ? undefined : 0,
@@ -302,11 +315,11 @@ export function logText({ uses, kinds, spans, bytes: walBytes }: Log, { all, bri
       ? ''
       : `\n${table}${omitted > 0 ? `and ${formatInteger(omitted)} more (use -v to list all)\n` : ''}`,
     brief || spans.length < 2 ? '' : `\n${formatSpanTable(spans)}`,
-    all ? `\n${alignedRows({ columns: ['KIND OF ENTRY', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
+    all ? `\n${formatAlignedTable({ columns: ['KIND OF ENTRY', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
   ].join('');
 }
 
-function formatSpanTable(spans: readonly LogSpan[]): string {
+function formatSpanTable(spans: readonly WalSpan[]): string {
   const formatMinute = (at: number) => new Date(at).toISOString().slice(0, 16).replace('T', ' ');
   const rows = spans.map(({ from, entries, bytes, mostly }) => [
     formatMinute(from),
@@ -314,5 +327,5 @@ function formatSpanTable(spans: readonly LogSpan[]): string {
     formatBytes(bytes),
     mostly === undefined ? '-' : `${mostly.resource}${mostly.writer === undefined ? '' : ` by ${mostly.writer}`}`,
   ]);
-  return alignedRows({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'MOSTLY'], rows, cut: 3 });
+  return formatAlignedTable({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'MOSTLY'], rows, cut: 3 });
 }

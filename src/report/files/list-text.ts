@@ -1,6 +1,6 @@
-import { formatBytes } from '../../model/basics/format.ts';
-import type { BucketEntry, BucketSum, ListedKey } from '../../model/files/key-list.ts';
+import type { BucketEntry, BucketSummary, ListedKey } from '../../model/files/key-list.ts';
 import { clean, cleanJson, cleanLines, type PrintableText } from '../../text/clean.ts';
+import { formatBytes } from '../../util/format.ts';
 
 type ListSummary = {
   readonly count: number;
@@ -35,7 +35,7 @@ const versionColumns: readonly Column<ListedKey>[] = [
   ['TOTAL', 5, ({ total }) => formatSize(total)],
 ];
 
-export const listColumns = {
+export const keyListColumns = {
   names: [keyColumn],
   cluster: [...newestColumns, keyColumn],
   file: [...newestColumns, ...versionColumns, keyColumn],
@@ -43,7 +43,7 @@ export const listColumns = {
     ['ENTRIES', 9, ({ entries }) => `${entries}`],
     ['SIZE', 5, (bucket) => formatSize(bucket.bytes)],
     ['BUCKET', 0, ({ name }) => name],
-  ] satisfies readonly Column<BucketSum>[],
+  ] satisfies readonly Column<BucketSummary>[],
   bucket: [
     ['SIZE', 5, ({ size }) => formatSize(size)],
     ['NAME', 0, ({ name, key }) => (key === undefined ? name : `${name} ${key}`)],
@@ -53,7 +53,7 @@ export const listColumns = {
 const emptyText = clean('');
 
 /** Prints a header only if there are several columns. */
-export function listAsText<Row>(columns: readonly Column<Row>[]): ListFormat<Row> {
+export function createTextListFormat<Row>(columns: readonly Column<Row>[]): ListFormat<Row> {
   const formatLine = (text: (column: Column<Row>) => string) =>
     `${columns.map((column) => clean(text(column)).padStart(column[1])).join('  ')}\n`;
   const header = columns.length > 1 ? formatLine(([name]) => name) : '';
@@ -66,7 +66,7 @@ export function listAsText<Row>(columns: readonly Column<Row>[]): ListFormat<Row
 }
 
 /** Streams one JSON document with the `header` fields, the rows under `name`, and the summary. */
-export function listAsJson<Row>(header: Readonly<Record<string, unknown>>, name: string): ListFormat<Row> {
+export function createJsonListFormat<Row>(header: Readonly<Record<string, unknown>>, name: string): ListFormat<Row> {
   const formatFields = (fields: object) => JSON.stringify(fields).slice(1, -1);
   return {
     head: cleanJson(`{${formatFields(header)},"${name}":[`),

@@ -6,7 +6,7 @@ export const expositionTypes: Readonly<Record<ExpositionFormat, string>> = {
 };
 
 /** Returns plain text unless the Accept header lists OpenMetrics 1.0 with at least the same weight. */
-export function wantedFormat(accept: string | undefined): ExpositionFormat {
+export function negotiateFormat(accept: string | undefined): ExpositionFormat {
   let openMetricsWeight = 0;
   let textWeight = 0;
   for (const range of (accept ?? '').slice(0, 1000).toLowerCase().split(',')) {

@@ -1,9 +1,9 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import type { Family } from './exposition-family.ts';
 import { type ExpositionFormat, expositionTypes } from './exposition-format.ts';
+import type { ExportedFamily } from './metric-family.ts';
 
 /** Uses a new registry for each call, so that the series of removed members disappear. */
-export function writeExposition(families: readonly Family[], format: ExpositionFormat): Promise<string> {
+export function writeExposition(families: readonly ExportedFamily[], format: ExpositionFormat): Promise<string> {
   const registry = new Registry();
   registry.setContentType(expositionTypes[format] as never);
   for (const { name, type, help, series } of families) {

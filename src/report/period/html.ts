@@ -1,17 +1,25 @@
-import { capitalised } from '../../model/basics/did-you-mean.ts';
-import { formatValue, type Unit } from '../../model/basics/format.ts';
-import type { NodeSteps } from '../../model/history/node-steps.ts';
-import { type MetricId, registry } from '../../model/metrics/registry.ts';
-import type { Column } from '../../model/summary/period/columns.ts';
-import { chartMetrics, memberStates, seriesKey } from '../../model/summary/period/member-period.ts';
-import { type Period, writesKey } from '../../model/summary/period/period.ts';
-import { shortNames } from '../../model/view/short-names.ts';
-import { barOf, figureOf, labelsOf, legendOf, markLine, marksOf, plot, xOf } from './figure.ts';
+import type { NodeMaintenance } from '../../model/history/node-maintenance.ts';
+import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
+import { chartMetrics, periodStateValues, toMemberSeriesKey } from '../../model/summary/period/member-period.ts';
+import { type Period, type PeriodColumn, writesKey } from '../../model/summary/period/period.ts';
+import { shortenNames } from '../../model/view/short-names.ts';
+import { formatValue, type Unit } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
+import {
+  layoutMarkLabels,
+  listFigureMarks,
+  plotArea,
+  renderFigure,
+  renderLegendItem,
+  renderMarkLine,
+  renderTimeBar,
+  scaleTime,
+} from './figure.ts';
 import { html, type Markup } from './markup.ts';
-import type { Content, Row, Section, Table } from './sections.ts';
+import type { PeriodContent, PeriodSection, SectionRow, SectionTable } from './sections.ts';
 
 /** Renders a self-contained page without scripts. */
-export const periodHtml = ({ title, answer, severity, sections }: Content, period: Period): string =>
+export const renderPeriodHtml = ({ title, summary, severity, sections }: PeriodContent, period: Period): string =>
   html`<!doctype html>
 <html lang="en">
 <head>
@@ -19,23 +27,23 @@ export const periodHtml = ({ title, answer, severity, sections }: Content, perio
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title}</title>
-<style>${style}</style>
+<style>${pageStylesheet}</style>
 </head>
 <body>
 <h1>${title}</h1>
-<p class="answer ${severity}">${answer}</p>
-${period.to > period.from ? [timelineOf(period), ...chartsOf(period)] : []}
+<p class="answer ${severity}">${summary}</p>
+${period.to > period.from ? [renderMemberLanes(period), ...renderMetricCharts(period)] : []}
 ${sections.map(renderSection)}</body>
 </html>
 `.markup;
 
-const renderSection = ({ title, table, sentences }: Section): Markup =>
+const renderSection = ({ title, table, sentences }: PeriodSection): Markup =>
   html`<section><h2>${title}</h2>\n${table && renderTable(table)}${sentences.map((sentence) => html`<p>${sentence}</p>\n`)}</section>\n`;
 
-const renderTable = ({ columns, rows }: Table): Markup =>
+const renderTable = ({ columns, rows }: SectionTable): Markup =>
   html`<table><thead><tr>${columns.map((name) => html`<th>${name}</th>`)}</tr></thead>\n${rows.map(renderRow)}</table>\n`;
 
-const renderRow = ({ cells, severity }: Row): Markup =>
+const renderRow = ({ cells, severity }: SectionRow): Markup =>
   html`<tr>${cells.map((cell) => (cell === severity ? html`<td><b class="${severity}">${cell}</b></td>` : html`<td>${cell}</td>`))}</tr>\n`;
 
 /** Legend labels by CSS class, in drawing order, so that short outages end up on top. */
@@ -51,45 +59,47 @@ const barLabels = {
 } as const;
 
 type BarStyle = keyof typeof barLabels;
-type Segment = { readonly look: BarStyle; readonly at: number; endedAt: number };
+type Segment = { readonly style: BarStyle; readonly at: number; endedAt: number };
 
 const laneHeight = 24;
 
 const hatching = html`<defs><pattern id="gap" width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M1 0v5" stroke="#aab3bd"/></pattern></defs>`;
 
 /** Renders one lane per member and one for writes. Unknown periods stay empty. */
-export function timelineOf(period: Period): Markup {
-  const short = shortNames(period.members.map(({ label }) => label));
+function renderMemberLanes(period: Period): Markup {
+  const short = shortenNames(period.members.map(({ label }) => label));
   const lanes = [
-    ...period.members.map(({ id, label }) => ({ label: short.get(label), runs: toMemberSegments(period, id) })),
+    ...period.members.map(({ id, label }) => ({ label: short.get(label), segments: toMemberSegments(period, id) })),
     {
       label: 'writes',
-      runs: toSegments(period, ({ values }) => (['work', 'fail'] as const)[values.get(writesKey) ?? -1]),
+      segments: toSegments(period, ({ values }) => (['work', 'fail'] as const)[values.get(writesKey) ?? -1]),
     },
   ];
-  const labels = labelsOf(marksOf(period));
+  const labels = layoutMarkLabels(listFigureMarks(period));
   const [top, bottom] = [labels.height, labels.height + lanes.length * laneHeight];
   const usedStyles = (Object.keys(barLabels) as BarStyle[]).filter((style) =>
     style === 'gap'
       ? period.gaps.count > 0
-      : lanes.some(({ runs: segments }) => segments.some((segment) => segment.look === style)),
+      : lanes.some(({ segments }) => segments.some((segment) => segment.style === style)),
   );
-  const drawn = lanes.map(({ label, runs: segments }, lane) => {
+  const drawn = lanes.map(({ label, segments }, lane) => {
     const y = top + lane * laneHeight;
     const bars = segments
-      .toSorted((a, b) => usedStyles.indexOf(a.look) - usedStyles.indexOf(b.look))
+      .toSorted((a, b) => usedStyles.indexOf(a.style) - usedStyles.indexOf(b.style))
       .map((segment) =>
-        segment.look === 'cordon' ? barOf(period, segment, y + 16, 4) : barOf(period, segment, y + 2, 14),
+        segment.style === 'cordon'
+          ? renderTimeBar(period, segment, y + 16, 4)
+          : renderTimeBar(period, segment, y + 2, 14),
       );
-    return html`<text class="name" x="${plot.left - 8}" y="${y + 13}" text-anchor="end">${label}</text>${bars}`;
+    return html`<text class="name" x="${plotArea.left - 8}" y="${y + 13}" text-anchor="end">${label}</text>${bars}`;
   });
   const legend = usedStyles.map((style) =>
-    legendOf(
+    renderLegendItem(
       html`<rect class="${style}" x="7" y="1" width="16" height="${style === 'cordon' ? 4 : 8}"/>`,
       barLabels[style],
     ),
   );
-  return figureOf(period, {
+  return renderFigure(period, {
     title: 'Members',
     legend,
     top,
@@ -98,8 +108,8 @@ export function timelineOf(period: Period): Markup {
   });
 }
 
-export const cordonOf = ({ to }: Period, { seenAt, uncordonedAt }: NodeSteps): Segment => ({
-  look: 'cordon',
+const toCordonSegment = ({ to }: Period, { seenAt, uncordonedAt }: NodeMaintenance): Segment => ({
+  style: 'cordon',
   at: seenAt,
   endedAt: uncordonedAt ?? to,
 });
@@ -107,31 +117,31 @@ export const cordonOf = ({ to }: Period, { seenAt, uncordonedAt }: NodeSteps): S
 function toMemberSegments(period: Period, id: string): Segment[] {
   const steps = period.nodeSteps.filter(({ memberId }) => memberId === id);
   const segments = toSegments(period, ({ at, lastAt, values }) => {
-    const state = values.get(seriesKey(id, 'state'));
+    const state = values.get(toMemberSeriesKey(id, 'state'));
     if (state === undefined) return undefined;
-    if (state !== memberStates.away) return state === memberStates.leads ? 'leads' : 'answers';
+    if (state !== periodStateValues.away) return state === periodStateValues.leads ? 'leads' : 'answers';
     const isPlanned = steps.some(
       ({ unplanned, downAt, backAt = at }) => !unplanned && downAt !== undefined && downAt <= lastAt && at <= backAt,
     );
     return isPlanned ? 'planned' : 'away';
   });
-  return [...segments, ...steps.map((node) => cordonOf(period, node))];
+  return [...segments, ...steps.map((node) => toCordonSegment(period, node))];
 }
 
 /** Merges consecutive columns of the same style into one segment. */
-function toSegments({ columns }: Period, pickStyle: (column: Column) => BarStyle | undefined): Segment[] {
+function toSegments({ columns }: Period, pickStyle: (column: PeriodColumn) => BarStyle | undefined): Segment[] {
   const segments: Segment[] = [];
   for (const [index, column] of columns.entries()) {
     const [style, next, last] = [pickStyle(column), columns[index + 1], segments.at(-1)];
     const endedAt = next && !next.followsGap ? next.at : column.lastAt;
-    if (last && last.look === style && last.endedAt === column.at) last.endedAt = endedAt;
-    else if (style) segments.push({ look: style, at: column.at, endedAt });
+    if (last && last.style === style && last.endedAt === column.at) last.endedAt = endedAt;
+    else if (style) segments.push({ style, at: column.at, endedAt });
   }
   return segments;
 }
 
 /** Renders one chart per measured metric, with one line per member. */
-export const chartsOf = (period: Period): Markup[] =>
+const renderMetricCharts = (period: Period): Markup[] =>
   chartMetrics
     .filter((metric) => period.members.some(({ worst }) => worst.has(metric)))
     .map((metric) => renderChart(period, metric));
@@ -139,27 +149,29 @@ export const chartsOf = (period: Period): Markup[] =>
 const [chartTop, chartBottom] = [10, 80];
 
 function renderChart(period: Period, metric: MetricId): Markup {
-  const { title, unit } = registry[metric];
+  const { title, unit } = metricRegistry[metric];
   const max = roundAxisMax(Math.max(...period.members.map(({ worst }) => worst.get(metric)?.value ?? 0)), unit);
   const scaleY = (value: number): number => chartBottom - ((chartBottom - chartTop) * value) / max;
   const scale = [0, max / 2, max].map(
     (value) =>
-      html`<path class="grid" d="M${plot.left} ${scaleY(value)}H${plot.right}"/><text x="${plot.left - 8}" y="${scaleY(value) + 4}" text-anchor="end">${formatValue(value, unit)}</text>`,
+      html`<path class="grid" d="M${plotArea.left} ${scaleY(value)}H${plotArea.right}"/><text x="${plotArea.left - 8}" y="${scaleY(value) + 4}" text-anchor="end">${formatValue(value, unit)}</text>`,
   );
   const renderLine = (index: number, path: Markup): Markup =>
-    html`<path class="line line${index % lineLooks}" d="${path}"/>`;
-  return figureOf(period, {
-    title: capitalised(title),
-    legend: period.members.map(({ label }, index) => legendOf(renderLine(index, html`M1 5H23`), label)),
+    html`<path class="line line${index % lineStyleCount}" d="${path}"/>`;
+  return renderFigure(period, {
+    title: capitalize(title),
+    legend: period.members.map(({ label }, index) => renderLegendItem(renderLine(index, html`M1 5H23`), label)),
     top: chartTop,
     bottom: chartBottom,
     drawing: [
       ...period.nodeSteps.map((steps) =>
-        barOf(period, { ...cordonOf(period, steps), look: 'shade' }, chartTop, chartBottom - chartTop),
+        renderTimeBar(period, { ...toCordonSegment(period, steps), style: 'shade' }, chartTop, chartBottom - chartTop),
       ),
       ...scale,
-      ...marksOf(period).map((mark) => markLine(mark, chartTop, chartBottom)),
-      ...period.members.map(({ id }, index) => renderLine(index, buildLinePath(period, seriesKey(id, metric), scaleY))),
+      ...listFigureMarks(period).map((mark) => renderMarkLine(mark, chartTop, chartBottom)),
+      ...period.members.map(({ id }, index) =>
+        renderLine(index, buildLinePath(period, toMemberSeriesKey(id, metric), scaleY)),
+      ),
     ],
   });
 }
@@ -169,7 +181,7 @@ function buildLinePath(period: Period, key: string, scaleY: (value: number) => n
   const points = period.columns.flatMap(({ at, followsGap, values }, index) => {
     const value = values.get(key);
     if (value === undefined) return [];
-    const point = html`${xOf(period, at)} ${scaleY(value)}`;
+    const point = html`${scaleTime(period, at)} ${scaleY(value)}`;
     return [!followsGap && period.columns[index - 1]?.values.has(key) ? html`L${point}` : html`M${point}h0`];
   });
   return html`${points}`;
@@ -184,10 +196,10 @@ function roundAxisMax(value: number, unit: Unit): number {
 }
 
 /** The number of `.lineN` classes below. */
-export const lineLooks = 7;
+const lineStyleCount = 7;
 
 /** Colors also differ in lightness or dash pattern, so that the page works in grayscale print. */
-export const style: Markup = html`
+const pageStylesheet: Markup = html`
 body { max-width: 860px; margin: 40px auto; padding: 0 20px; background: #fff; color: #1c2530; font: 15px/1.45 system-ui, sans-serif;
   font-variant-numeric: tabular-nums; overflow-wrap: anywhere; print-color-adjust: exact }
 h1 { margin: 0; font-size: 1em; font-weight: 500; color: #566270 }

@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { checkIds } from '../../model/basics/check-id.ts';
-import { unknownReasons } from '../../model/basics/reading.ts';
-import { rulesOptions } from '../../model/basics/rules-option.ts';
-import { registry } from '../../model/metrics/registry.ts';
-import { componentKinds } from '../../model/sample/control-plane-sample.ts';
-import { badgeWords } from '../../model/summary/badge-row.ts';
+import { checkIds } from '../../model/core/check-id.ts';
+import { rulesOptions } from '../../model/core/option-values.ts';
+import { unknownReasons } from '../../model/core/reading.ts';
+import { metricRegistry } from '../../model/metrics/registry.ts';
+import { componentKinds } from '../../model/sample/kubernetes-sample.ts';
+import { badgeWords } from '../../model/summary/state-definition.ts';
 import { causeNames, formerCauseNames } from '../../model/view/cause.ts';
 
 const id = z.string().regex(/^[0-9a-f]{1,16}$/);
@@ -67,7 +67,7 @@ const cluster = z.strictObject({
 
 const reading = z.strictObject({
   value: number.describe('null if unknown; unknown is never 0'),
-  unit: openEnum([...new Set(Object.values(registry).map(({ unit }) => unit))]),
+  unit: openEnum([...new Set(Object.values(metricRegistry).map(({ unit }) => unit))]),
   level: z.enum(['ok', 'warning', 'critical', 'unknown']),
   unknown: z
     .enum(['down', 'no-metrics', 'not-exposed', 'collecting', 'no-observations', 'not-asked'])
@@ -228,7 +228,7 @@ type DeepReadonly<T> = T extends readonly (infer E)[]
     : T;
 
 /** Unlike the strict zod schema, the JSON Schema allows additional properties, which a later release can add. */
-export function checkV1JsonSchema(): Record<string, unknown> {
+export function buildCheckJsonSchema(): Record<string, unknown> {
   const { $schema, ...rest } = z.toJSONSchema(checkV1, {
     override: ({ jsonSchema }) => {
       if (jsonSchema.additionalProperties === false) delete jsonSchema.additionalProperties;

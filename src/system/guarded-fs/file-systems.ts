@@ -1,6 +1,6 @@
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Mount, mountAt, parseMounts } from '../mount-table.ts';
+import { findMountForPath, type MountInfo, parseMounts } from '../mount-table.ts';
 import { type CallQueue, createCallQueue } from './call-queue.ts';
 
 export type FileSystem = {
@@ -13,7 +13,7 @@ export type FileSystem = {
 
 /** By device number, so that bind mounts and containers share a queue. */
 const fileSystems = new Map<string, FileSystem>();
-const cache = { paths: new Map<string, FileSystem>(), tables: new Map<string, readonly Mount[]>(), expiresMono: 0 };
+const cache = { paths: new Map<string, FileSystem>(), tables: new Map<string, readonly MountInfo[]>(), expiresMono: 0 };
 const cacheMs = 60_000;
 const maxLinks = 40;
 
@@ -45,7 +45,7 @@ function lookUp(path: string, linksLeft: number): FileSystem {
   const parts = inside.split('/');
   for (let count = 2; count <= parts.length && linksLeft > 0; count += 1) {
     const prefix = parts.slice(0, count).join('/');
-    const current = toFileSystem(mountAt(mounts, prefix));
+    const current = toFileSystem(findMountForPath(mounts, prefix));
     if (current.isRemote) return current;
     // Reading a link blocks too. On a data disk that risk is taken only if the link can lead to a remote file system.
     if (current.queue.hang() !== undefined || (current.mountPoint !== '/' && !hasRemote)) break;
@@ -53,10 +53,10 @@ function lookUp(path: string, linksLeft: number): FileSystem {
     const target = readLink(link);
     if (target !== undefined) return lookUp(resolve(link, '..', target, ...parts.slice(count)), linksLeft - 1);
   }
-  return toFileSystem(mountAt(mounts, inside));
+  return toFileSystem(findMountForPath(mounts, inside));
 }
 
-function toFileSystem(mount: Mount | undefined): FileSystem {
+function toFileSystem(mount: MountInfo | undefined): FileSystem {
   const { device = '', point = '/', type = 'unknown' } = mount ?? {};
   // The kernel reuses the device number of an unmounted file system.
   const key = `${device} ${type}`;
@@ -73,9 +73,9 @@ function toFileSystem(mount: Mount | undefined): FileSystem {
 const remoteTypes = /^(fuse(blk|\..*)?|virtiofs|nfs4?|ceph|cifs|smb3|9p|afs|lustre|gpfs|beegfs|gfs2|ocfs2|autofs)$/;
 
 /** A root file system does not count, because the helper process would start from it. */
-const isRemote = ({ type, point }: Mount): boolean => remoteTypes.test(type) && !/^\/($|proc\/|sys\/)/.test(point);
+const isRemote = ({ type, point }: MountInfo): boolean => remoteTypes.test(type) && !/^\/($|proc\/|sys\/)/.test(point);
 
-function readMounts(process: string): readonly Mount[] {
+function readMounts(process: string): readonly MountInfo[] {
   let mounts = cache.tables.get(process);
   try {
     mounts ??= parseMounts(readFileSync(`${process}/mountinfo`, 'utf8'));

@@ -99,7 +99,7 @@ if (process.versions.bun === undefined) process.on('exit', exitWithoutJoin);
 // Discovery and option checks are synchronous and run rarely. They skip a hung file system, and read a remote one only
 // right after it has responded to a guarded call.
 
-type Attempt = { readonly probed: Set<FileSystem>; readonly wanted: Map<FileSystem, string> };
+type Attempt = { readonly probed: Set<FileSystem>; readonly requested: Map<FileSystem, string> };
 
 let attempt: Attempt | undefined;
 
@@ -109,7 +109,7 @@ export function canBlockOn(path: string): boolean {
   const fileSystem = findFileSystem(path);
   if (fileSystem.queue.hang() !== undefined) return false;
   if (attempt === undefined || !fileSystem.isRemote || attempt.probed.has(fileSystem)) return true;
-  attempt.wanted.set(fileSystem, path);
+  attempt.requested.set(fileSystem, path);
   return false;
 }
 
@@ -121,7 +121,7 @@ export async function runBlockingReads<T>(read: () => T): Promise<T> {
   const probed = new Set<FileSystem>();
   for (;;) {
     const requested = new Map<FileSystem, string>();
-    attempt = { probed, wanted: requested };
+    attempt = { probed, requested };
     try {
       const result = read();
       if (requested.size === 0) return result;

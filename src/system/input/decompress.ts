@@ -1,21 +1,21 @@
 import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { broken, cutOff, InputError } from './input-error.ts';
-import { pieceBytes } from './open-file.ts';
+import { createCorruptError, createTruncatedError, InputError } from './input-error.ts';
+import { inputChunkBytes } from './open-file.ts';
 
 type Bytes = AsyncIterable<Buffer>;
 
 /** For a truncated stream, yields all recoverable data before it throws. */
-export async function* gunzipped(bytes: Bytes): AsyncGenerator<Buffer, void> {
-  const gunzip = createGunzip({ chunkSize: pieceBytes });
+export async function* decompressGzip(bytes: Bytes): AsyncGenerator<Buffer, void> {
+  const gunzip = createGunzip({ chunkSize: inputChunkBytes });
   const feeding = feed(bytes, gunzip);
   try {
     yield* readChunks(gunzip);
   } catch (error) {
     feeding.throwIfFailed();
     const { code, message } = error as NodeJS.ErrnoException;
-    throw code === 'Z_BUF_ERROR' ? cutOff('gzip') : broken('gzip', message);
+    throw code === 'Z_BUF_ERROR' ? createTruncatedError('gzip') : createCorruptError('gzip', message);
   } finally {
     gunzip.destroy();
   }
@@ -26,7 +26,11 @@ export async function* gunzipped(bytes: Bytes): AsyncGenerator<Buffer, void> {
  * Pipes a stream through `xz`, `bzip2`, `zstd` or `lz4`, and throws `refusal` if that is not installed. The built-in
  * zstd of Node.js and Bun is unusable, because one stops after the first frame and the other misses truncation.
  */
-export async function* unpackedBy(program: string, bytes: Bytes, refusal: InputError): AsyncGenerator<Buffer, void> {
+export async function* decompressWith(
+  program: string,
+  bytes: Bytes,
+  refusal: InputError,
+): AsyncGenerator<Buffer, void> {
   const child = spawn(program, ['-dc'], { stdio: 'pipe' });
   const exited = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);
@@ -54,13 +58,13 @@ export async function* unpackedBy(program: string, bytes: Bytes, refusal: InputE
 function classifyFailure(program: string, stderr: string, code: number | null, refusal: InputError): InputError {
   const detail = stderr.trim().split('\n', 1)[0]?.split(/ ?: /).at(-1)?.trim() || `code ${code}`;
   if (/unexpected end|premature end|ends unexpectedly|unfinished|cannot read|short read/i.test(stderr))
-    return cutOff(program);
+    return createTruncatedError(program);
   if (
     /corrupt|decompression ?(?:error|failed)|checksum|integrity|crc|unknown (?:frame|header)|format not recognized/i.test(
       stderr,
     )
   )
-    return broken(program, detail);
+    return createCorruptError(program, detail);
   return addRemark(refusal, `${program} failed: ${detail}`);
 }
 

@@ -1,3 +1,4 @@
+import { quoteShellArg } from '../../util/strings.ts';
 import { type FileFix, InputError } from './input-error.ts';
 /** A file type that is recognized by its magic bytes. */
 export type FileKind = {
@@ -5,30 +6,30 @@ export type FileKind = {
   /** Includes the article, as in `a gzip file`. */
   readonly name: string;
   /** Matched against the first bytes, decoded as Latin-1. */
-  readonly begins: RegExp;
+  readonly signature: RegExp;
   /** How to make the file readable. FILE is a placeholder for its path. */
-  readonly cure?: FileFix | string;
+  readonly remedy?: FileFix | string;
   /** True for compressed, archived and encrypted files. */
-  readonly hasInside?: boolean;
+  readonly isContainer?: boolean;
 };
 
 /** Enough to match every signature. */
-export const beginningBytes = 512;
+export const signatureBytes = 512;
 
 const compressed = (id: string, name: string, signature: RegExp, command: string): FileKind => ({
   id,
   name,
-  begins: signature,
-  cure: { where: 'unpack it first', command },
-  hasInside: true,
+  signature,
+  remedy: { where: 'unpack it first', command },
+  isContainer: true,
 });
 
 const encrypted = (id: string, signature: RegExp, command: string, remark?: string): FileKind => ({
   id,
   name: `a file encrypted with ${id}`,
-  begins: signature,
-  cure: { where: 'decrypt it first', command, remark },
-  hasInside: true,
+  signature,
+  remedy: { where: 'decrypt it first', command, remark },
+  isContainer: true,
 });
 
 /** File types that users can pass, other than plain text and etcd databases. */
@@ -50,38 +51,35 @@ const kinds: readonly FileKind[] = [
   ),
   encrypted('age', /^(?:age-encryption\.org\/|-----BEGIN AGE )/, 'age --decrypt -i KEY -o PLAIN FILE'),
   encrypted('openssl', /^Salted__/, 'openssl enc -d -in FILE -out PLAIN', 'add the cipher that was used'),
-  { id: 'sqlite', name: 'an SQLite database', begins: /^SQLite format 3\0/ },
+  { id: 'sqlite', name: 'an SQLite database', signature: /^SQLite format 3\0/ },
   {
     id: 'journal',
     name: 'a systemd journal file',
-    begins: /^LPKSHHRH/,
-    cure: { where: 'export it as text first', command: 'journalctl --file FILE -o short-iso > PLAIN' },
+    signature: /^LPKSHHRH/,
+    remedy: { where: 'export it as text first', command: 'journalctl --file FILE -o short-iso > PLAIN' },
   },
   {
     id: 'utf-32',
     name: 'UTF-32 text',
-    begins: /^(?:\xff\xfe\0\0|\0\0\xfe\xff)/,
-    cure: { where: 'convert it first', command: 'iconv -f UTF-32 -t UTF-8 FILE > PLAIN' },
+    signature: /^(?:\xff\xfe\0\0|\0\0\xfe\xff)/,
+    remedy: { where: 'convert it first', command: 'iconv -f UTF-32 -t UTF-8 FILE > PLAIN' },
   },
-  { id: 'rtf', name: 'an RTF document', begins: /^\{\\rtf/, cure: 'save it as plain text' },
-  { id: 'pdf', name: 'a PDF document', begins: /^%PDF-/, cure: 'save it as plain text' },
-  { id: 'picture', name: 'an image', begins: /^(?:\x89PNG\r\n|\xff\xd8\xff)/ },
+  { id: 'rtf', name: 'an RTF document', signature: /^\{\\rtf/, remedy: 'save it as plain text' },
+  { id: 'pdf', name: 'a PDF document', signature: /^%PDF-/, remedy: 'save it as plain text' },
+  { id: 'picture', name: 'an image', signature: /^(?:\x89PNG\r\n|\xff\xd8\xff)/ },
 ];
 // biome-ignore-end lint/suspicious/noControlCharactersInRegex: as above.
 
 /** Returns undefined for text and unknown types. */
-export function kindOf(head: Buffer): FileKind | undefined {
-  const bytes = head.toString('latin1', 0, beginningBytes);
-  return kinds.find(({ begins }) => begins.test(bytes));
+export function detectFileKind(head: Buffer): FileKind | undefined {
+  const bytes = head.toString('latin1', 0, signatureBytes);
+  return kinds.find(({ signature }) => signature.test(bytes));
 }
 
 /** Creates an error such as `it is a gzip file: unpack it first: gzip -dc FILE > PLAIN`, with `path` for FILE. */
-export function rejectKind({ name, cure }: FileKind, path?: string): InputError {
-  if (typeof cure !== 'object')
-    return new InputError('refused', `it is ${name}${cure === undefined ? '' : `: ${cure}`}`);
-  const command = path === undefined ? cure.command : cure.command.replace('FILE', () => shellWord(path));
-  return new InputError('refused', `it is ${name}`, { ...cure, command });
+export function createFileKindError({ name, remedy }: FileKind, path?: string): InputError {
+  if (typeof remedy !== 'object')
+    return new InputError('refused', `it is ${name}${remedy === undefined ? '' : `: ${remedy}`}`);
+  const command = path === undefined ? remedy.command : remedy.command.replace('FILE', () => quoteShellArg(path));
+  return new InputError('refused', `it is ${name}`, { ...remedy, command });
 }
-
-export const shellWord = (path: string): string =>
-  /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;

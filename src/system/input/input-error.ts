@@ -1,4 +1,4 @@
-import { fileWords } from '../regular-file.ts';
+import { fileErrorMessages } from '../regular-file.ts';
 
 /** The command that makes a file readable. `where` introduces it: "unpack it first". */
 export type FileFix = { readonly where: string; readonly command: string; readonly remark?: string | undefined };
@@ -25,14 +25,14 @@ export class InputError extends Error {
   }
 }
 
-export const cutOff = (format: string): InputError =>
+export const createTruncatedError = (format: string): InputError =>
   new InputError('cut', `its ${format} data is truncated, or the file is still being written`);
 
-export const broken = (format: string, detail: string): InputError =>
+export const createCorruptError = (format: string, detail: string): InputError =>
   new InputError('broken', `its ${format} data is corrupt (${detail})`);
 
 /** The result is phrased to follow the file name. */
-export function whyUnread(error: unknown): string {
+export function describeFileError(error: unknown): string {
   const { code = '', message = String(error) } = error as NodeJS.ErrnoException;
-  return fileWords[code] ?? message;
+  return fileErrorMessages[code] ?? message;
 }

@@ -1,6 +1,6 @@
 import { closeSync, constants, createReadStream, openSync, statSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { untilAborted } from '../deadline.ts';
+import { raceAbort } from '../deadline.ts';
 
 export const standardInput = '-';
 
@@ -13,7 +13,7 @@ export type OpenOptions = {
 };
 
 /** Streams a file, pipe or standard input. Aborts immediately, even while a pipe is waiting for its writer. */
-export async function* bytesOf(
+export async function* streamRawBytes(
   path: string,
   { signal, onRead, guard }: OpenOptions,
   start = 0,
@@ -21,13 +21,13 @@ export async function* bytesOf(
   const stream: Readable =
     path === standardInput
       ? process.stdin
-      : createReadStream(path, { highWaterMark: pieceBytes, ...(start > 0 && { start }) });
+      : createReadStream(path, { highWaterMark: inputChunkBytes, ...(start > 0 && { start }) });
   const chunks: AsyncIterator<Buffer> = stream[Symbol.asyncIterator]();
   let bytesRead = 0;
   try {
     for (;;) {
       const pending = guard?.(() => chunks.next()) ?? chunks.next();
-      const next = await (signal === undefined ? pending : untilAborted(signal, pending));
+      const next = await (signal === undefined ? pending : raceAbort(signal, pending));
       if (next.done === true) return;
       bytesRead += next.value.length;
       onRead?.(bytesRead);
@@ -40,7 +40,7 @@ export async function* bytesOf(
 }
 
 /** Large enough to be fast, and small enough to keep the screen responsive. */
-export const pieceBytes = 128 * 1024;
+export const inputChunkBytes = 128 * 1024;
 
 /** Opening a FIFO blocks until it has a writer, so briefly open it for writing. */
 function unblockPipe(path: string): void {

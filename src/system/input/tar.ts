@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
-import type { ArchiveEntry } from './archive-entry.ts';
-import { broken, cutOff } from './input-error.ts';
+import { createCorruptError, createTruncatedError } from './input-error.ts';
+import type { ArchiveEntry } from './open-file.ts';
 
-export async function* tarEntries(bytes: AsyncIterable<Buffer>): AsyncGenerator<ArchiveEntry, void> {
+export async function* readTarEntries(bytes: AsyncIterable<Buffer>): AsyncGenerator<ArchiveEntry, void> {
   const [source, archive] = [Readable.from(bytes, { objectMode: false }), extract()];
   let sourceError: unknown;
   source.on('error', (error) => {
@@ -13,7 +13,12 @@ export async function* tarEntries(bytes: AsyncIterable<Buffer>): AsyncGenerator<
   source.pipe(archive as unknown as NodeJS.WritableStream);
   const toInputError = (error: unknown) => {
     const { message } = error as Error;
-    return sourceError ?? (/unexpected end/i.test(message) ? cutOff('tar') : broken('tar', 'a header cannot be read'));
+    return (
+      sourceError ??
+      (/unexpected end/i.test(message)
+        ? createTruncatedError('tar')
+        : createCorruptError('tar', 'a header cannot be read'))
+    );
   };
   // Only the archive emits the real error. Its entry just reports that it was closed.
   let archiveError: unknown;

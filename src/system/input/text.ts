@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
-import { readRegular } from '../regular-file.ts';
-import { kindOf, rejectKind } from './file-kinds.ts';
+import { readRegularFile } from '../regular-file.ts';
+import { createFileKindError, detectFileKind } from './file-kinds.ts';
 import { InputError } from './input-error.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
@@ -36,7 +36,7 @@ export function decodeText(bytes: Buffer): string {
 const decodeLine = (bytes: Buffer): string => new TextDecoder(isUtf8(bytes) ? 'utf-8' : 'windows-1252').decode(bytes);
 
 /** Streaming `decodeText` for UTF-8 and UTF-16. The first chunk must hold the head, as `openInputFiles` ensures. */
-export async function* textOf(bytes: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
+export async function* decodeTextStream(bytes: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
   let decoder: TextDecoder | undefined;
   // A line ending can be split across chunks.
   let carry = '';
@@ -54,31 +54,34 @@ export async function* textOf(bytes: AsyncIterable<Buffer>): AsyncGenerator<stri
 const normalizeText = (text: string): string => text.replace(/\r\r\n|\r\n?/g, '\n').replaceAll('\ufeff', '');
 
 /** The lines completed by one chunk, without line endings. */
-export type Lines = {
+export type LineBatch = {
   /** An overlong line is truncated to `maxLength + 1` characters. */
   readonly texts: readonly string[];
   /** True for a final line without a newline, which may be truncated. */
-  readonly isUnended: boolean;
+  readonly isUnterminated: boolean;
 };
 
 /** Splits the output of `decodeTextStream`, and buffers only `maxLength` characters of a line. */
-export async function* linesOf(chunks: AsyncIterable<string>, maxLength: number): AsyncGenerator<Lines, void> {
+export async function* splitLineBatches(
+  chunks: AsyncIterable<string>,
+  maxLength: number,
+): AsyncGenerator<LineBatch, void> {
   const truncate = (text: string) => (text.length > maxLength ? text.slice(0, maxLength + 1) : text);
   let rest = '';
   for await (const chunk of chunks) {
     const texts = chunk.split('\n');
     texts[0] = rest.length > maxLength ? rest : rest + texts[0];
     rest = truncate(texts.pop() ?? '');
-    if (texts.length > 0) yield { texts: texts.map(truncate), isUnended: false };
+    if (texts.length > 0) yield { texts: texts.map(truncate), isUnterminated: false };
   }
-  if (rest !== '') yield { texts: [rest], isUnended: true };
+  if (rest !== '') yield { texts: [rest], isUnterminated: true };
 }
 
 /** Reads a config file in any supported encoding. Throws an error with a remedy for other file types. */
 export function readSmallText(path: string): string {
-  const bytes = readRegular(path);
-  const kind = kindOf(bytes);
-  if (kind !== undefined) throw rejectKind(kind, path);
+  const bytes = readRegularFile(path);
+  const kind = detectFileKind(bytes);
+  if (kind !== undefined) throw createFileKindError(kind, path);
   if (!isText(bytes)) throw new InputError('refused', 'it is not a text file');
   return decodeText(bytes);
 }

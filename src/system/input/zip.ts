@@ -1,11 +1,10 @@
 import { crc32 } from 'node:zlib';
 import yauzl, { type Entry, type ZipFile } from 'yauzl';
-import type { ArchiveEntry } from './archive-entry.ts';
-import { broken, cutOff, InputError } from './input-error.ts';
-import type { OpenOptions } from './open-file.ts';
+import { createCorruptError, createTruncatedError, InputError } from './input-error.ts';
+import type { ArchiveEntry, OpenOptions } from './open-file.ts';
 
 /** Needs a file rather than a stream, because the central directory is at the end. */
-export async function* zipEntries(path: string, options: OpenOptions): AsyncGenerator<ArchiveEntry, void> {
+export async function* readZipEntries(path: string, options: OpenOptions): AsyncGenerator<ArchiveEntry, void> {
   const zip = await yauzl.openPromise(path, { autoClose: false }).catch(throwInputError);
   try {
     for await (const entry of zip.eachEntry()) {
@@ -44,7 +43,7 @@ async function* streamEntry(zip: ZipFile, entry: Entry, { signal, onRead }: Open
     signal?.throwIfAborted();
     throwInputError(error);
   }
-  if (crc !== entry.crc32) throw broken('zip', 'its checksum is wrong');
+  if (crc !== entry.crc32) throw createCorruptError('zip', 'its checksum is wrong');
 }
 
 /** File system errors are rethrown unchanged. */
@@ -53,5 +52,5 @@ function throwInputError(error: unknown): never {
   if (syscall !== undefined) throw error;
   if (/absolute path|invalid relative path|invalid characters/.test(message))
     throw new InputError('refused', 'it contains a path outside the archive: unpack it first with unzip');
-  throw /end of central directory/i.test(message) ? cutOff('zip') : broken('zip', message);
+  throw /end of central directory/i.test(message) ? createTruncatedError('zip') : createCorruptError('zip', message);
 }

@@ -11,7 +11,7 @@ export type PemBlock = {
 };
 
 type Marker = {
-  readonly begins: boolean;
+  readonly isBegin: boolean;
   readonly label: string;
   readonly line: number;
   readonly isExact: boolean;
@@ -24,16 +24,16 @@ const markerPattern =
   /([-\u2010-\u2015]{1,5}) ?(BEGIN|END) ([A-Z0-9 #]{0,60})([-\u2010-\u2015]{0,5})|-----(?:B|BE|BEG|BEGI|BEGIN)$/g;
 
 /** Tolerates surrounding text, indentation and email quoting. Ignores blocks that are commented out with `#`. */
-export function pemBlocks(text: string): PemBlock[] {
+export function parsePemBlocks(text: string): PemBlock[] {
   const markers = findMarkers(text);
   return markers.flatMap((marker, index): PemBlock[] => {
     const { label, line } = marker;
     const toFaultyBlock = (fault: string, lastLine: number) => [
       { label, line, lastLine, bytes: Buffer.alloc(0), fault },
     ];
-    if (!marker.begins) return markers[index - 1]?.begins ? [] : toFaultyBlock('has no BEGIN line', line);
+    if (!marker.isBegin) return markers[index - 1]?.isBegin ? [] : toFaultyBlock('has no BEGIN line', line);
     const end = markers[index + 1];
-    if (end === undefined || end.begins)
+    if (end === undefined || end.isBegin)
       return toFaultyBlock('is truncated (no END line)', line + marker.after.length - 1);
     if (!marker.isExact || !end.isExact || end.label !== label)
       return toFaultyBlock('has a modified BEGIN or END line', end.line);
@@ -63,7 +63,7 @@ function findMarkers(text: string): Marker[] {
       const isExact = leading === '-----' && trailing === '-----';
       if (!isExact && leading !== '-----' && keyword !== undefined && !/CERTIFICATE|KEY/.test(label)) continue;
       if (match.index > offset) markers.at(-1)?.after.push(line.slice(offset, match.index));
-      markers.push({ begins: keyword !== 'END', label: label.trim(), line: index + 1, isExact, after: [] });
+      markers.push({ isBegin: keyword !== 'END', label: label.trim(), line: index + 1, isExact, after: [] });
       offset = match.index + matched.length;
     }
     markers.at(-1)?.after.push(line.slice(offset));
@@ -74,15 +74,15 @@ function findMarkers(text: string): Marker[] {
 export const isBase64 = (text: string): boolean => !/[^A-Za-z0-9+/]/.test(text.replace(/==?$/, ''));
 
 /** Returns canonical PEM, which every library accepts. */
-export const pemText = ({ label, bytes }: PemBlock): string =>
+export const formatPemBlock = ({ label, bytes }: PemBlock): string =>
   `-----BEGIN ${label}-----\n${bytes.toString('base64').replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
 
-export const isCertificate = ({ label }: PemBlock): boolean => /^(?:TRUSTED |X509 )?CERTIFICATE$/.test(label);
+export const isCertificateBlock = ({ label }: PemBlock): boolean => /^(?:TRUSTED |X509 )?CERTIFICATE$/.test(label);
 
-export const isKey = ({ label }: PemBlock): boolean => /^(?:RSA |EC |DSA |ENCRYPTED )?PRIVATE KEY$/.test(label);
+export const isKeyBlock = ({ label }: PemBlock): boolean => /^(?:RSA |EC |DSA |ENCRYPTED )?PRIVATE KEY$/.test(label);
 
 /** Returns the content if the bytes are exactly one DER sequence, otherwise undefined. */
-export function insideDer(bytes: Buffer): Buffer | undefined {
+export function readDerSequence(bytes: Buffer): Buffer | undefined {
   const [tag, first = 0] = bytes;
   const size = first > 0x80 ? first - 0x80 : 0;
   if (tag !== 0x30 || size > 4 || bytes.length < 2 + size) return undefined;

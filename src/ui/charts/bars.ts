@@ -1,15 +1,14 @@
-import { isBeyondBound } from '../../model/basics/severity.ts';
-import { checksOfMetric } from '../../model/checks/own-limits.ts';
-import { readingOf } from '../../model/metrics/own-metrics.ts';
+import { listMetricChecks } from '../../model/checks/custom-thresholds.ts';
+import { isBreached } from '../../model/core/severity.ts';
+import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { Levels } from '../../model/metrics/registry.ts';
-import { boundsOf, exceededBound, hasBounds } from '../../model/metrics/thresholds.ts';
+import { findBreachedLevel, getMetricLevels, hasThresholds } from '../../model/metrics/thresholds.ts';
 import type { Trend, TrendRequest } from '../../model/metrics/trends.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import type { Look, PaneContext, Span, Tone } from '../pane.ts';
+import type { PaneContext, Span, TerminalLook, Tone } from '../pane.ts';
 import { span } from '../widgets/row.ts';
-import { countBuckets, type TimeScale } from './time-scale.ts';
-import { heightOf, type ValueScale } from './value-scale.ts';
+import { countBuckets, scaleValue, type TimeScale, type ValueScale } from './scales.ts';
 
 /** The history of one member's metric, with the data that colors its bars. */
 export type Bars = {
@@ -30,17 +29,23 @@ export function selectBars(context: PaneContext, member: MemberView, source: Bar
   const { view } = context;
   return {
     trend: context.trend({ ...source, columns: countBuckets(time), secondsPerColumn: time.bucketSeconds }),
-    levels: boundsOf(view, source.metric) ?? {},
+    levels: getMetricLevels(view, source.metric) ?? {},
     breaches: listBreaches(view, member, source, time),
     downSince: findDownSince(view, member),
   };
 }
 
-export const isEmpty = ({ trend }: Bars): boolean =>
+export const hasNoBars = ({ trend }: Bars): boolean =>
   trend.values.findLast((value) => value !== undefined) === undefined && !trend.failed.includes(true);
 
 /** Draws bars that are `rows` high, top row first. A measured zero still gets the lowest glyph. */
-export function drawBars(bars: Bars, time: TimeScale, scale: ValueScale, rows: number, { glyphs }: Look): Span[][] {
+export function drawBars(
+  bars: Bars,
+  time: TimeScale,
+  scale: ValueScale,
+  rows: number,
+  { glyphs }: TerminalLook,
+): Span[][] {
   const { values, failed } = bars.trend;
   // A single row keeps healthy values low, so that the rows of a table do not touch.
   const thresholdHeight = rows === 1 ? 0.25 : 0.5;
@@ -49,7 +54,7 @@ export function drawBars(bars: Bars, time: TimeScale, scale: ValueScale, rows: n
     // The oldest bucket can be cut off at the left edge.
     const columns = Math.min(time.stretch, time.columns - (values.length - 1 - bucket) * time.stretch);
     const isGap = value === undefined || failed[bucket];
-    const eighths = isGap ? 0 : Math.max(1, Math.ceil(heightOf(value, scale, thresholdHeight) * rows * 8));
+    const eighths = isGap ? 0 : Math.max(1, Math.ceil(scaleValue(value, scale, thresholdHeight) * rows * 8));
     const tone = eighths > 0 || failed[bucket] ? pickBucketTone(bars, bucket, time) : 'plain';
     for (let row = 0; row < rows; row++) {
       const below = (rows - 1 - row) * 8;
@@ -69,13 +74,13 @@ function pickBucketTone({ trend, levels, breaches, downSince }: Bars, bucket: nu
   const from = trend.startAt + bucket * time.bucketSeconds * 1000;
   const to = from + time.bucketSeconds * 1000;
   if (trend.failed[bucket]) return to > downSince ? 'critical' : 'dim';
-  const severity = exceededBound(trend.values[bucket] ?? 0, levels)?.severity;
-  if (severity === undefined) return hasBounds(levels) ? 'calm' : 'series';
+  const severity = findBreachedLevel(trend.values[bucket] ?? 0, levels)?.severity;
+  if (severity === undefined) return hasThresholds(levels) ? 'calm' : 'series';
   const breach = breaches.find(({ since, until }) => since < to && until >= from);
   return breach === undefined ? 'spike' : breach.isCritical ? severity : 'warning';
 }
 
-const ramps: Readonly<Record<Look['glyphs'], string>> = { ascii: ' __..::##', block: ' ▁▂▃▄▅▆▇█' };
+const ramps: Readonly<Record<TerminalLook['glyphs'], string>> = { ascii: ' __..::##', block: ' ▁▂▃▄▅▆▇█' };
 
 /** The slow observations that raise an alert come shortly before it. */
 const leadSeconds = 15;
@@ -83,7 +88,7 @@ const leadSeconds = 15;
 const forever = Number.POSITIVE_INFINITY;
 
 function listBreaches(view: ClusterView, member: MemberView, source: BarSource, time: TimeScale): Breach[] {
-  const checks = checksOfMetric(source.metric);
+  const checks = listMetricChecks(source.metric);
   // Alerts that the config delays do not show when the member was slow.
   if (checks.some((check) => view.waits?.[check])) return [{ since: 0, until: forever, isCritical: true }];
   const alerted = view.alerts
@@ -94,8 +99,8 @@ function listBreaches(view: ClusterView, member: MemberView, source: BarSource, 
       until: goneAt ?? clearedAt ?? forever,
       isCritical: severity === 'critical',
     }));
-  const { level } = readingOf(member, source.metric);
-  if (!isBeyondBound(level)) return alerted;
+  const { level } = getReading(member, source.metric);
+  if (!isBreached(level)) return alerted;
   // The current level decides the newest bars: its alert can still be pending, or can have been worse.
   const since = view.at - (view.at % (time.bucketSeconds * 1000)) - view.windowSeconds * 1000;
   return [{ since, until: forever, isCritical: level === 'critical' }, ...alerted];
@@ -103,7 +108,7 @@ function listBreaches(view: ClusterView, member: MemberView, source: BarSource, 
 
 /** Failed polls are red only during an outage that is still going on and is not planned. */
 function findDownSince(view: ClusterView, member: MemberView): number {
-  const isDown = member.access === 'down' && isBeyondBound(member.level) && !isRebooting(view, member);
+  const isDown = member.access === 'down' && isBreached(member.level) && !isRebooting(view, member);
   if (!isDown) return forever;
   return member.ageSeconds === undefined ? 0 : Math.round(view.at - member.ageSeconds * 1000);
 }

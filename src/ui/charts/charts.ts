@@ -1,14 +1,13 @@
-import type { ChartId } from '../../model/basics/traits.ts';
-import { chartIds } from '../../model/basics/traits.ts';
-import { type AnyMetricId, metricOf, ownMetricIds } from '../../model/metrics/own-metrics.ts';
+import { type ChartId, chartIds } from '../../model/core/traits.ts';
+import { type AnyMetricId, getMetric, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { AnyChart } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { width } from '../../text/width.ts';
+import { measureWidth } from '../../text/width.ts';
 import type { PaneContext } from '../pane.ts';
 import type { PaneId, UiState } from '../state.ts';
-import { foreign } from '../widgets/row.ts';
-import { fitTimeScale, maxSpans, type TimeScale } from './time-scale.ts';
+import { sanitize } from '../widgets/row.ts';
+import { fitTimeScale, maxSpanSeconds, type TimeScale } from './scales.ts';
 
 type ChartDefinition = {
   readonly title: string;
@@ -35,8 +34,8 @@ const charts: Readonly<Record<ChartId, ChartDefinition>> = {
 const isBuiltIn = (chart: AnyChart): chart is ChartId => Object.hasOwn(charts, chart);
 
 /** A metric without a built-in chart gets a strip chart. */
-export const chartOf = (view: ClusterView, chart: AnyChart): ChartDefinition =>
-  isBuiltIn(chart) ? charts[chart] : { title: metricOf(view, chart).title, metric: chart };
+export const getChart = (view: ClusterView, chart: AnyChart): ChartDefinition =>
+  isBuiltIn(chart) ? charts[chart] : { title: getMetric(view, chart).title, metric: chart };
 
 export type PlacedChart = { readonly pane: PaneId; readonly chart: AnyChart };
 
@@ -54,13 +53,13 @@ export function placeCharts(view: ClusterView, diagnosis: Diagnosis, state: UiSt
 }
 
 /** Returns the next chart. After the last one, the main chart follows the current problem again. */
-export function nextChart(view: ClusterView, chart: AnyChart | undefined): AnyChart | undefined {
-  const cycle: readonly AnyChart[] = [...chartIds, ...ownMetricIds(view)];
+export function pickNextChart(view: ClusterView, chart: AnyChart | undefined): AnyChart | undefined {
+  const cycle: readonly AnyChart[] = [...chartIds, ...listCustomMetricIds(view)];
   return cycle[chart === undefined ? 0 : cycle.indexOf(chart) + 1];
 }
 
 /** All charts on a screen share this scale. The margin to its left holds member names or value labels. */
 export function selectTimeScale({ view, state, columns, look }: PaneContext): TimeScale {
-  const margin = 1 + Math.max(6, ...view.members.map(({ label }) => Math.min(15, width(foreign(label, look)))));
-  return fitTimeScale(view, columns - margin, state.zoomed ? maxSpans.zoomed : maxSpans.chart);
+  const margin = 1 + Math.max(6, ...view.members.map(({ label }) => Math.min(15, measureWidth(sanitize(label, look)))));
+  return fitTimeScale(view, columns - margin, state.zoomed ? maxSpanSeconds.zoomed : maxSpanSeconds.chart);
 }

@@ -1,19 +1,25 @@
 import { isDeepStrictEqual } from 'node:util';
 import { plot } from 'asciichart';
 import { memo, type ReactElement } from 'react';
-import { formatBytes, formatPerSecond, formatRatio, type Unit } from '../../model/basics/format.ts';
-import { isBeyondBound } from '../../model/basics/severity.ts';
-import { type AnyMetricId, metricOf, readingOf } from '../../model/metrics/own-metrics.ts';
+import { isBreached } from '../../model/core/severity.ts';
+import { type AnyMetricId, getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MemberView } from '../../model/view/view.ts';
-import { type Area, type Line, type Look, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
+import { formatBytes, formatPerSecond, formatRatio, type Unit } from '../../util/format.ts';
+import { type Area, type Line, type PaneContext, pickArea, type Span, type TerminalLook, type Tone } from '../pane.ts';
 import type { PaneId } from '../state.ts';
-import { isIdle, roundFigure, withUnit } from '../widgets/figure.ts';
+import { formatRounded, formatWithUnit, isIdle } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, span } from '../widgets/row.ts';
-import { appendDetails, type Detail, titleSpans } from '../widgets/title.ts';
+import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
 import { selectTimeScale } from './charts.ts';
+import {
+  type BucketValues,
+  countBuckets,
+  fitLinearScale,
+  scaleValue,
+  spreadBuckets,
+  type TimeScale,
+} from './scales.ts';
 import type { MetricChart } from './strip-chart.tsx';
-import { type BucketValues, countBuckets, heightOf, linearScale, spreadBuckets, type TimeScale } from './time-scale.ts';
 
 export type LineChartProps = {
   readonly area: Area;
@@ -47,14 +53,14 @@ export const LineChart = memo(function LineChart({ area, heading, series }: Line
 }, isDeepStrictEqual);
 
 export const Plot = memo(function Plot({ area, series }: Omit<LineChartProps, 'heading'>): ReactElement {
-  return <Lines area={area} lines={plotLines(series, area)} />;
+  return <Lines area={area} lines={drawPlot(series, area)} />;
 }, isDeepStrictEqual);
 
-export function plotLines(series: Series, { rows, columns, look }: Area): Line[] {
+export function drawPlot(series: Series, { rows, columns, look }: Area): Line[] {
   const { time, unit, tone } = series;
   const values = combineParts(series);
-  const max = series.max ?? linearScale(values, unit === 'perSecond' ? minRateScale : 0).max;
-  const maxLabel = roundFigure(max, unit === 'perSecond' ? 'count' : unit);
+  const max = series.max ?? fitLinearScale(values, unit === 'perSecond' ? minRateScale : 0).max;
+  const maxLabel = formatRounded(max, unit === 'perSecond' ? 'count' : unit);
   const levels = spreadBuckets(roundToRows(values, max, rows, unit === 'perSecond'), time);
   const getRowText = plotLevels(levels, look);
   return Array.from({ length: rows }, (_, index) => {
@@ -72,7 +78,7 @@ function roundToRows(values: BucketValues, max: number, rows: number, isRate: bo
   let level: number | undefined;
   return values.map((value) => {
     if (value === undefined || Number.isNaN(value)) return undefined;
-    const exact = heightOf(value, { max }) * (rows - 1);
+    const exact = scaleValue(value, { max }) * (rows - 1);
     if (!level || exact === 0 || Math.abs(exact - level) > 0.8) level = Math.round(exact);
     if (isRate && exact > 0) level = Math.max(1, level);
     return level;
@@ -93,13 +99,13 @@ function combineParts({ parts, combine }: Series): BucketValues {
 const offset = 2;
 
 /** Four unused axis symbols, then a horizontal line, four corners and a vertical line. */
-const symbols: Readonly<Record<Look['glyphs'], readonly string[]>> = {
+const symbols: Readonly<Record<TerminalLook['glyphs'], readonly string[]>> = {
   ascii: [..."    -`..'|"],
   block: [...'    ─╰╭╮╯│'],
 };
 
 /** asciichart has no gaps, so each gap is filled with the value after it and blanked afterwards. */
-function plotLevels(levels: BucketValues, { glyphs }: Look): (level: number) => string {
+function plotLevels(levels: BucketValues, { glyphs }: TerminalLook): (level: number) => string {
   let next = levels.findLast((level) => level !== undefined);
   if (next === undefined) return () => '';
   const points = new Array<number>(levels.length + 1);
@@ -120,12 +126,12 @@ function plotLevels(levels: BucketValues, { glyphs }: Look): (level: number) => 
 /** `showsReads` adds the read rate to the title, for screens without a reads chart. */
 export function selectWrites(context: PaneContext, pane: PaneId, showsReads: boolean): LineChartProps {
   const { view, columns } = context;
-  const baseline = isIdle(context) ? undefined : view.usualWritesPerSecond;
-  const details: Detail[] = [
+  const baseline = isIdle(context) ? undefined : view.baselineWritesPerSecond;
+  const details: TitleDetail[] = [
     { forms: baseline === undefined ? [] : [`usually ${formatPerSecond(baseline)}`], tone: 'dim' },
     { forms: showsReads ? [`Reads ${formatRate(view.totals.rangesPerSecond)}`] : [], tone: 'plain' },
   ];
-  const title = [...titleSpans(context, pane, 'Writes'), span(' '), writeRateSpan(context)];
+  const title = [...drawTitle(context, pane, 'Writes'), span(' '), drawWriteRate(context)];
   // Every member applies all writes.
   const series = selectSeries(context, 'writesPerSecond', view.members);
   return { area: pickArea(context), heading: [appendDetails(title, details, columns)], series };
@@ -139,7 +145,7 @@ export function selectReads(context: PaneContext): LineChartProps {
 }
 
 /** The rate covers ten seconds, so it would still show writes for a while after they have stopped. */
-export function writeRateSpan(context: PaneContext): Span {
+export function drawWriteRate(context: PaneContext): Span {
   if (context.diagnosis.badge.word === 'NO WRITES') return span('failing', 'critical');
   return span(isIdle(context) ? 'idle' : formatRate(context.view.totals.writesPerSecond));
 }
@@ -153,14 +159,14 @@ export function selectDatabase(context: PaneContext, pane: PaneId): LineChartPro
   const [largest] = view.members.toSorted((a, b) => getSize(b) - getSize(a));
   const { dbSizeBytes, quotaBytes, quotaUsedRatio, dbGrowthBytesPerSecond } = largest?.readings ?? {};
   const [size, quota, used] = [dbSizeBytes?.value, quotaBytes?.value, quotaUsedRatio?.value];
-  const level = quotaUsedRatio && isBeyondBound(quotaUsedRatio.level) ? quotaUsedRatio.level : undefined;
+  const level = quotaUsedRatio && isBreached(quotaUsedRatio.level) ? quotaUsedRatio.level : undefined;
   const share = quota === undefined || used === undefined ? '' : ` of ${formatBytes(quota)} (${formatRatio(used)})`;
   const title = [
-    ...titleSpans(context, pane, 'Database size'),
+    ...drawTitle(context, pane, 'Database size'),
     span(size === undefined ? ' unknown' : ` ${formatBytes(size)}${share}`, level ?? 'plain'),
   ];
   const growth = (dbGrowthBytesPerSecond?.value ?? 0) * 3600;
-  const details: Detail[] = [{ forms: growth >= 1024 ? [`growing ${formatBytes(growth)}/h`] : [], tone: 'dim' }];
+  const details: TitleDetail[] = [{ forms: growth >= 1024 ? [`growing ${formatBytes(growth)}/h`] : [], tone: 'dim' }];
   const series = selectSeries(context, 'dbSizeBytes', largest ? [largest] : []);
   return {
     area: pickArea(context),
@@ -172,13 +178,13 @@ export function selectDatabase(context: PaneContext, pane: PaneId): LineChartPro
 /** Shows one member's metric on a linear scale. */
 export function selectMemberSeries(context: PaneContext, chart: MetricChart, member: MemberView): LineChartProps {
   const { view, look } = context;
-  const { unit } = metricOf(view, chart.metric);
-  const { value, level } = readingOf(member, chart.metric);
-  const tone: Tone | undefined = isBeyondBound(level) ? level : undefined;
-  const title = foreign(`${chart.title} of ${member.label}`, look);
+  const { unit } = getMetric(view, chart.metric);
+  const { value, level } = getReading(member, chart.metric);
+  const tone: Tone | undefined = isBreached(level) ? level : undefined;
+  const title = sanitize(`${chart.title} of ${member.label}`, look);
   return {
     area: pickArea(context),
-    heading: [[...titleSpans(context, chart.pane, title), span(` ${withUnit(value, unit)}`, tone)]],
+    heading: [[...drawTitle(context, chart.pane, title), span(` ${formatWithUnit(value, unit)}`, tone)]],
     series: { ...selectSeries(context, chart.metric, [member]), tone: tone ?? 'series' },
   };
 }
@@ -187,5 +193,5 @@ function selectSeries(context: PaneContext, metric: AnyMetricId, members: readon
   const time = selectTimeScale(context);
   const request = { metric, columns: countBuckets(time), secondsPerColumn: time.bucketSeconds, isClosed: true };
   const parts = members.map(({ id }) => context.trend({ ...request, memberId: id }).values);
-  return { parts, combine: 'max', time, unit: metricOf(context.view, metric).unit, tone: 'series' };
+  return { parts, combine: 'max', time, unit: getMetric(context.view, metric).unit, tone: 'series' };
 }

@@ -1,21 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { formatCount } from '../../model/basics/format.ts';
-import type { Reading } from '../../model/basics/reading.ts';
-import { isBeyondBound } from '../../model/basics/severity.ts';
-import { type AnyMetricId, metricOf, readingOf } from '../../model/metrics/own-metrics.ts';
-import { boundsOf, exceededBound } from '../../model/metrics/thresholds.ts';
+import type { Reading } from '../../model/core/reading.ts';
+import { isBreached } from '../../model/core/severity.ts';
+import { type AnyMetricId, getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
+import { findBreachedLevel, getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { listMembers } from '../members/order.ts';
+import { formatCount } from '../../util/format.ts';
+import { pickVisibleMembers } from '../members/order.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import type { PaneId } from '../state.ts';
-import { describeGap, roundFigure } from '../widgets/figure.ts';
+import { describeGap, formatRounded } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, span } from '../widgets/row.ts';
-import { appendDetails, type Detail, titleSpans } from '../widgets/title.ts';
-import { type BarSource, type Bars, drawBars, isEmpty, selectBars } from './bars.ts';
+import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
+import { type BarSource, type Bars, drawBars, hasNoBars, selectBars } from './bars.ts';
 import { selectTimeScale } from './charts.ts';
-import { findHighest, linearScale, type TimeScale, thresholdScale, type ValueScale } from './time-scale.ts';
+import { findHighest, fitLinearScale, getThresholdScale, type TimeScale, type ValueScale } from './scales.ts';
 
 export type MetricChart = { readonly pane: PaneId; readonly metric: AnyMetricId; readonly title: string };
 
@@ -51,7 +50,7 @@ function drawStrips({ strips, time, scale }: StripPlot, { columns, rows, look }:
   return strips.flatMap(({ label, bars, note }) =>
     drawBars(bars, time, scale, height, look).map((spans, index) => {
       const isBase = index === height - 1;
-      const margin = cell(isBase ? foreign(label, look) : '', columns - time.columns - 1);
+      const margin = cell(isBase ? sanitize(label, look) : '', columns - time.columns - 1);
       return row(columns, [margin, span(' '), ...(isBase && note ? [span(note, 'dim')] : spans)]);
     }),
   );
@@ -62,27 +61,28 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
   const { metric } = chart;
   const { title, sources } = selectLeaderLinks(view, chart) ?? {
     title: chart.title,
-    sources: view.members.map((member): Source => ({ member, reading: readingOf(member, metric) })),
+    sources: view.members.map((member): Source => ({ member, reading: getReading(member, metric) })),
   };
   const time = selectTimeScale(context);
-  const strips = listMembers(view, state, rows - 1).flatMap((member) => {
+  const strips = pickVisibleMembers(view, state, rows - 1).flatMap((member) => {
     const source = sources.find((candidate) => candidate.member === member);
     if (source === undefined) return [];
     const bars = selectBars(context, member, { metric, memberId: member.id, ...source.link, isClosed: true }, time);
-    return { label: member.label, bars, note: isEmpty(bars) ? describeGap(context, source.reading) : undefined };
+    return { label: member.label, bars, note: hasNoBars(bars) ? describeGap(context, source.reading) : undefined };
   });
   const peak = findHighest(strips.map(({ bars }) => findHighest(bars.trend.values))) ?? 0;
-  const scale = (state.autoScale ? undefined : thresholdScale(boundsOf(view, metric))) ?? linearScale([peak]);
-  const { unit } = metricOf(view, metric);
+  const scale =
+    (state.autoScale ? undefined : getThresholdScale(getMetricLevels(view, metric))) ?? fitLinearScale([peak]);
+  const { unit } = getMetric(view, metric);
   // A bucket is shorter than the readings' window, so its peak is higher and is labeled with its own duration.
   const range =
     scale.threshold === undefined
-      ? [`scale 0-${roundFigure(scale.max, unit)}`]
+      ? [`scale 0-${formatRounded(scale.max, unit)}`]
       : peak > Math.max(scale.threshold, ...sources.map(({ reading }) => 1.1 * (reading.value ?? 0)))
-        ? [`worst ${time.bucketSeconds}s: ${roundFigure(peak, unit)}`]
+        ? [`worst ${time.bucketSeconds}s: ${formatRounded(peak, unit)}`]
         : [];
   const details = [describeReadings(context, metric, sources), { forms: range, tone: 'dim' as const }];
-  const spans = titleSpans(context, chart.pane, foreign(title, look));
+  const spans = drawTitle(context, chart.pane, sanitize(title, look));
   return { area: pickArea(context), title: appendDetails(spans, details, columns), plot: { strips, time, scale } };
 }
 
@@ -102,34 +102,34 @@ function selectLeaderLinks(view: ClusterView, { metric }: MetricChart) {
     return reading ? [{ member, reading, link: { memberId: leader.id, peerId: member.id } }] : [];
   });
   const hidesProblem =
-    view.members.some(({ readings }) => isBeyondBound(readings.peerRttP99.level)) &&
-    !sources.some(({ reading }) => isBeyondBound(reading.level));
+    view.members.some(({ readings }) => isBreached(readings.peerRttP99.level)) &&
+    !sources.some(({ reading }) => isBreached(reading.level));
   return sources.length === 0 || hidesProblem ? undefined : { title: `RTT from ${leader.label}`, sources };
 }
 
 /** Compares the members' readings with the threshold. If a value is over it and no alert fires, this says why. */
-export function describeReadings(context: PaneContext, metric: AnyMetricId, sources: readonly Source[]): Detail {
+function describeReadings(context: PaneContext, metric: AnyMetricId, sources: readonly Source[]): TitleDetail {
   const { view, look } = context;
-  const levels = boundsOf(view, metric) ?? {};
-  const format = (value: number) => roundFigure(value, metricOf(view, metric).unit);
+  const levels = getMetricLevels(view, metric) ?? {};
+  const format = (value: number) => formatRounded(value, getMetric(view, metric).unit);
   const measured = sources
     .flatMap(({ member, reading }) => (reading.value === undefined ? [] : { member, reading, value: reading.value }))
     .toSorted((a, b) => (levels.below ? a.value - b.value : b.value - a.value));
-  const worst = measured.find(({ reading }) => isBeyondBound(reading.level)) ?? measured[0];
+  const worst = measured.find(({ reading }) => isBreached(reading.level)) ?? measured[0];
   if (worst === undefined) {
     const reasons = new Set(sources.map(({ reading }) => describeGap(context, reading)));
     return { forms: [reasons.size === 1 ? ([...reasons][0] ?? '') : 'no data'], tone: 'dim' };
   }
   const { member, reading, value } = worst;
-  const name = foreign(member.label, look);
+  const name = sanitize(member.label, look);
   const threshold = levels.warning ?? levels.critical;
   if (threshold === undefined) return { forms: [`highest ${format(value)} (${name})`], tone: 'dim' };
   const limit = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
-  if (isBeyondBound(reading.level)) {
+  if (isBreached(reading.level)) {
     const breach = `${name}: ${format(value)} ${levels.below ? '<' : '>'} ${format(threshold)}`;
     return { forms: [breach, `${name}: ${format(value)}`], tone: reading.level };
   }
-  if (exceededBound(value, levels)) return { forms: explainExcess(reading, name, limit), tone: 'dim' };
+  if (findBreachedLevel(value, levels)) return { forms: explainExcess(reading, name, limit), tone: 'dim' };
   const unknown = sources.length - measured.length;
   const bound = `now ${levels.below ? 'over' : 'under'} ${format(threshold)}`;
   const within = unknown === 0 ? `OK: ${bound}` : `${bound}, ${unknown} not measured`;

@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import type { ClusterView } from '../../model/view/view.ts';
-import { width } from '../../text/width.ts';
+import { measureWidth } from '../../text/width.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Tone } from '../pane.ts';
-import { duration } from '../widgets/figure.ts';
+import { formatElapsed } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { foreign, row, span } from '../widgets/row.ts';
+import { row, sanitize, span } from '../widgets/row.ts';
 import { selectTimeScale } from './charts.ts';
-import { secondsPerColumn, type TimeScale } from './time-scale.ts';
+import { getColumnSeconds, type TimeScale } from './scales.ts';
 
 type TimeAxisProps = { readonly area: Area; readonly time: TimeScale; readonly marks: readonly Label[] };
 
@@ -15,7 +15,7 @@ type Label = { readonly column: number; readonly text: string; readonly tone: To
 
 /** The axis below all charts. It has a tick for each mark, maintenance step and burst. */
 export const TimeAxis = memo(function TimeAxis(props: TimeAxisProps): ReactElement {
-  return <Lines area={props.area} lines={[axisLine(props)]} />;
+  return <Lines area={props.area} lines={[drawAxis(props)]} />;
 }, isDeepStrictEqual);
 
 export function selectTimeAxis(context: PaneContext): TimeAxisProps {
@@ -34,12 +34,12 @@ const tickSeconds = [15, 30, 60, 120, 180, 300, 600, 900, 1800, 3600];
 const minTickColumns = 20;
 
 /** Labels that would overlap an earlier one are left out. */
-export function axisLine({ area: { columns, look }, time, marks }: TimeAxisProps): Line {
+export function drawAxis({ area: { columns, look }, time, marks }: TimeAxisProps): Line {
   const placed: Label[] = [];
   const place = (label: Label, gap: number) => {
-    const end = label.column + width(label.text);
+    const end = label.column + measureWidth(label.text);
     const isFree = placed.every(
-      ({ column, text }) => end + gap <= column || column + width(text) + gap <= label.column,
+      ({ column, text }) => end + gap <= column || column + measureWidth(text) + gap <= label.column,
     );
     if (isFree && label.column >= 0) placed.push(label);
   };
@@ -47,8 +47,8 @@ export function axisLine({ area: { columns, look }, time, marks }: TimeAxisProps
   const times = listTimes(time);
   for (const label of times.slice(0, 1)) place(label, 1);
   for (const mark of marks) {
-    const text = `${foreign(mark.text, look)} ${tick}`;
-    place({ ...mark, text, column: mark.column + 1 - width(text) }, 1);
+    const text = `${sanitize(mark.text, look)} ${tick}`;
+    place({ ...mark, text, column: mark.column + 1 - measureWidth(text) }, 1);
   }
   for (const mark of marks) place({ ...mark, text: tick }, 0);
   for (const label of [{ column: time.columns - 3, text: 'now', tone: 'dim' } as const, ...times]) place(label, 1);
@@ -57,7 +57,7 @@ export function axisLine({ area: { columns, look }, time, marks }: TimeAxisProps
     .toSorted((a, b) => a.column - b.column)
     .flatMap(({ column, text, tone }) => {
       const blank = span(' '.repeat(column - end));
-      end = column + width(text);
+      end = column + measureWidth(text);
       return [blank, span(text, tone)];
     });
   return row(columns, spans);
@@ -65,23 +65,23 @@ export function axisLine({ area: { columns, look }, time, marks }: TimeAxisProps
 
 /** Returns labels at round times, oldest first. */
 function listTimes(time: TimeScale): Label[] {
-  const perColumn = secondsPerColumn(time);
+  const perColumn = getColumnSeconds(time);
   const step = tickSeconds.find((seconds) => seconds / perColumn >= minTickColumns) ?? perColumn * time.columns;
   const count = Math.floor((time.columns * perColumn) / step);
   return Array.from({ length: count }, (_, index) => {
     const seconds = (count - index) * step;
-    return { column: time.columns - Math.round(seconds / perColumn), text: `-${duration(seconds)}`, tone: 'dim' };
+    return { column: time.columns - Math.round(seconds / perColumn), text: `-${formatElapsed(seconds)}`, tone: 'dim' };
   });
 }
 
 /** Returns the marks with the most important ones first. */
-function listMarks({ events, happenings = [] }: ClusterView) {
+function listMarks({ events, timeline = [] }: ClusterView) {
   const marks: { at: number; text: string; rank: number; tone: Tone }[] = [];
   for (const { at, kind, text, step, subjectName } of events) {
     if (kind === 'MARK') marks.push({ at, text, rank: 0, tone: 'accent' });
     else if (step) marks.push({ at, text: `${subjectName} ${step}`, rank: step === 'down' ? 1 : 3, tone: 'dim' });
   }
-  for (const { kind, at, short } of happenings)
+  for (const { kind, at, short } of timeline)
     if (kind === 'load') marks.push({ at, text: short, rank: 2, tone: 'dim' });
   return marks.sort((a, b) => a.rank - b.rank);
 }

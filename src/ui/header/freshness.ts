@@ -1,5 +1,5 @@
-import { formatBytes, formatDuration } from '../../model/basics/format.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { formatBytes, formatDuration } from '../../util/format.ts';
 import type { Host } from '../host.ts';
 import type { Span } from '../pane.ts';
 import { span } from '../widgets/row.ts';
@@ -25,7 +25,7 @@ function formatPauseLabel(view: ClusterView, { paused, newestAt }: FrameFacts): 
 }
 
 /** Whether the screen shows the present, and the time of its sample. */
-export type Freshness = {
+export type FreshnessProps = {
   readonly past: string | undefined;
   readonly isLive: boolean;
   /** `live`, `replay` or `no response for 14s`, after the size of a recording in progress. */
@@ -33,7 +33,7 @@ export type Freshness = {
   readonly at: number;
 };
 
-export function selectFreshness(view: ClusterView, facts: FrameFacts): Freshness {
+export function selectFreshness(view: ClusterView, facts: FrameFacts): FreshnessProps {
   const recording =
     facts.recordingBytes === undefined ? [] : [span(`recording ${formatBytes(facts.recordingBytes)}  `, 'accent')];
   return {
@@ -57,18 +57,18 @@ function formatReplayState(replay: FrameFacts['replay']): string {
   if (replay?.ended) return 'replay ended';
   if (replay?.seek) return `loading history ${Math.floor(100 * replay.seek.share)}%`;
   if (replay?.speed === 0) return 'replay paused';
-  return replay === undefined || replay.speed === 1 ? 'replay' : `replay x${speedText(replay.speed)}`;
+  return replay === undefined || replay.speed === 1 ? 'replay' : `replay x${formatSpeed(replay.speed)}`;
 }
 
-export function speedText(speed: number): string {
+export function formatSpeed(speed: number): string {
   return Number.isFinite(speed) ? `${speed}` : 'max';
 }
 
 /** True if no member responded, or no sample arrived for three intervals, as when the sampling loop is stuck. */
-export const isStale = (view: ClusterView, facts: FrameFacts): boolean => msUntilStale(view, facts) < 0;
+export const isStale = (view: ClusterView, facts: FrameFacts): boolean => getMsUntilStale(view, facts) < 0;
 
 /** Negative once the view is stale. */
-export function msUntilStale(view: ClusterView, { mode, now, intervalSeconds, paused }: FrameFacts): number {
+export function getMsUntilStale(view: ClusterView, { mode, now, intervalSeconds, paused }: FrameFacts): number {
   if (view.freshness.state === 'stale') return Number.NEGATIVE_INFINITY;
   if (mode !== 'live' || paused) return Number.POSITIVE_INFINITY;
   return view.at + 3000 * Math.max(intervalSeconds, view.intervalSeconds) - now;

@@ -1,23 +1,23 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { clockTime } from '../../model/basics/clock.ts';
-import { listForms, type Message, trimPeriod } from '../../model/basics/message.ts';
-import { isGiven } from '../../model/basics/step.ts';
-import { whoMayGo } from '../../model/maintenance/can-drain.ts';
-import type { GoOn } from '../../model/maintenance/go-on.ts';
+import { listForms, type Message, trimPeriod } from '../../model/core/message.ts';
+import { isPresent } from '../../model/core/step.ts';
+import { summarizeSafeToStop } from '../../model/maintenance/can-drain.ts';
+import type { MaintenanceSignal } from '../../model/maintenance/stage.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { fit, sentencesOf, width, wrapText } from '../../text/width.ts';
+import { fitText, measureWidth, splitSentences, wrapText } from '../../text/width.ts';
+import { formatClock } from '../../util/time.ts';
 import type { Frame } from '../frame.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, span, textLines, textOf, widthOf } from '../widgets/row.ts';
-import { type FrameFacts, type Freshness, selectFreshness } from './freshness.ts';
+import { cell, drawText, joinSpans, measureSpans, row, sanitize, span } from '../widgets/row.ts';
+import { type FrameFacts, type FreshnessProps, selectFreshness } from './freshness.ts';
 
 type HeaderProps = {
   readonly area: Area;
-  readonly verdict: Verdict;
-  readonly goOn: (GoOn & { readonly isPast: boolean }) | undefined;
+  readonly verdict: VerdictProps;
+  readonly goOn: (MaintenanceSignal & { readonly isPast: boolean }) | undefined;
   /** The second line. It is undefined if the user asked for a one-line header. */
   readonly summary: Summary | undefined;
 };
@@ -39,19 +39,19 @@ const minColumnsForPadding = 72;
 const padBadge = (word: string, columns: number): string =>
   ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;
 
-const proceedTones: Readonly<Record<GoOn['word'], Tone>> = {
+const proceedTones: Readonly<Record<MaintenanceSignal['word'], Tone>> = {
   GO: 'badge-ok',
   WAIT: 'badge-warning',
   STOP: 'badge-critical',
 };
 
 /** Draws GO, WAIT or STOP. A past moment's badge has no color, so that nobody acts on it. */
-export const goOnBadge = ({ word }: GoOn, columns: number, isPast: boolean): Span =>
+const drawProceedBadge = ({ word }: MaintenanceSignal, columns: number, isPast: boolean): Span =>
   span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
 
 /** The verdict, whether a maintenance can proceed, and the impact next to the leader-change counter. */
 export const Header = memo(function Header(props: HeaderProps): ReactElement {
-  return <Lines area={props.area} lines={headerLines(props)} />;
+  return <Lines area={props.area} lines={drawHeader(props)} />;
 }, isDeepStrictEqual);
 
 export function selectHeader(context: PaneContext, facts: FrameFacts): HeaderProps {
@@ -71,12 +71,12 @@ function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message
   const { badge, notes, goOn, effect } = diagnosis;
   const [note] = badge.level === 'ok' ? notes : [];
   // A note says more than "Reads and writes work", but less than any warning that follows that sentence.
-  if (note !== undefined && sentencesOf(effect).length <= 1) {
-    const sentences = sentencesOf(note);
+  if (note !== undefined && splitSentences(effect).length <= 1) {
+    const sentences = splitSentences(note);
     const shorter = sentences.slice(1).map((_, index) => joinSentences(sentences, -1 - index));
     return { message: { text: note, shorter }, tone: 'accent' };
   }
-  return { message: badge.level === 'ok' && !goOn ? whoMayGo(view) : { text: effect }, tone: 'plain' };
+  return { message: badge.level === 'ok' && !goOn ? summarizeSafeToStop(view) : { text: effect }, tone: 'plain' };
 }
 
 const joinSentences = (sentences: readonly string[], end: number): string => sentences.slice(0, end).join('').trimEnd();
@@ -89,19 +89,19 @@ function formatCounter({ leader: { changes, changesSeconds, spans } }: ClusterVi
   return `leader changes (${window}): ${isKnown ? changes : '-'}`;
 }
 
-export function headerLines({ area, verdict, goOn, summary }: HeaderProps): Line[] {
+export function drawHeader({ area, verdict, goOn, summary }: HeaderProps): Line[] {
   const { columns, look } = area;
-  const lines = [verdictLine(verdict, area)];
+  const lines = [drawVerdict(verdict, area)];
   if (goOn) {
-    const badge = goOnBadge(goOn, columns, goOn.isPast);
-    const forms = listForms(goOn).map((text) => ` ${foreign(text, look)}`);
-    const text = forms.find((form) => width(badge.text + form) <= columns) ?? forms.at(-1) ?? '';
+    const badge = drawProceedBadge(goOn, columns, goOn.isPast);
+    const forms = listForms(goOn).map((text) => ` ${sanitize(text, look)}`);
+    const text = forms.find((form) => measureWidth(badge.text + form) <= columns) ?? forms.at(-1) ?? '';
     lines.push(row(columns, [badge, span(text, 'bold')]));
   }
   if (summary === undefined) return lines;
   const { tone, counter, counterTone } = summary;
-  const available = columns - width(counter);
-  const forms = listForms(summary.message).map((text) => foreign(text, look));
+  const available = columns - measureWidth(counter);
+  const forms = listForms(summary.message).map((text) => sanitize(text, look));
   const [first = '', second = ''] = splitMessage(forms, available - 2, area.rows > lines.length + 1 ? columns : 0);
   return [
     ...lines,
@@ -115,21 +115,21 @@ export function headerLines({ area, verdict, goOn, summary }: HeaderProps): Line
  * and drops whole sentences from its end if necessary.
  */
 function splitMessage(forms: readonly string[], firstColumns: number, secondColumns: number): readonly string[] {
-  const fitting = forms.find((text) => width(text) <= firstColumns);
+  const fitting = forms.find((text) => measureWidth(text) <= firstColumns);
   if (fitting !== undefined) return [fitting];
-  const sentences = sentencesOf(forms.at(-1) ?? '');
+  const sentences = splitSentences(forms.at(-1) ?? '');
   for (let count = sentences.length; count > 0; count--) {
     const text = joinSentences(sentences, count);
     const [wrapped = ''] = wrapText(text, firstColumns);
     for (const first of [sentences[0]?.trimEnd() ?? '', wrapped]) {
       const second = text.slice(first.length).trimStart();
-      if (width(first) <= firstColumns && width(second) <= secondColumns) return [first, second];
+      if (measureWidth(first) <= firstColumns && measureWidth(second) <= secondColumns) return [first, second];
     }
   }
   return [];
 }
 
-export type Verdict = {
+type VerdictProps = {
   readonly badge: Span;
   /** The forms of the headline, longest first. */
   readonly headlines: readonly string[];
@@ -139,16 +139,16 @@ export type Verdict = {
   readonly fallback: string;
   readonly clusterId: string | undefined;
   readonly versions: readonly string[];
-  readonly freshness: Freshness;
+  readonly freshness: FreshnessProps;
 };
 
-export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: FrameFacts): Verdict {
+function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: FrameFacts): VerdictProps {
   const { headline, brief, short } = diagnosis;
   const { members } = view;
   const up = members.filter(({ access }) => access !== 'down').length;
   return {
-    badge: stateBadge(diagnosis, columns),
-    headlines: [headline, trimPeriod(headline), brief].filter(isGiven),
+    badge: drawStateBadge(diagnosis, columns),
+    headlines: [headline, trimPeriod(headline), brief].filter(isPresent),
     short,
     fallback: members.length === 0 ? '' : `${up}/${members.length} up`,
     clusterId: view.clusterId?.slice(0, 8),
@@ -158,11 +158,11 @@ export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: 
 }
 
 /** Draws line 1: the badge, one sentence, the cluster and the time. A past moment is drawn in inverse video. */
-export function verdictLine(verdict: Verdict, { columns, look }: Area): Line {
+function drawVerdict(verdict: VerdictProps, { columns, look }: Area): Line {
   const { badge, freshness } = verdict;
   const { past } = freshness;
   const lead = past === undefined ? [badge, span(' ')] : [span(` ${past}  ${badge.text.trim()}  `)];
-  const headlines = verdict.headlines.map((text) => foreign(text, look));
+  const headlines = verdict.headlines.map((text) => sanitize(text, look));
   const [long, ...corners] = listCorners(verdict, look, columns);
   const [named, bare] = [corners.slice(0, 2), corners.slice(2)];
   // The cluster and the clock outrank the details of the headline, but not the headline itself.
@@ -171,29 +171,29 @@ export function verdictLine(verdict: Verdict, { columns, look }: Area): Line {
     ...combine(headlines.slice(0, 2), named),
     ...combine(headlines, [...named, ...bare]),
     ...[verdict.short, verdict.fallback, ''].flatMap((text) =>
-      text === undefined ? [] : combine([foreign(text, look)], corners),
+      text === undefined ? [] : combine([sanitize(text, look)], corners),
     ),
   ];
-  const available = columns - widthOf(lead);
+  const available = columns - measureSpans(lead);
   const fits = ({ text, corner }: Choice) =>
-    width(text) + widthOf(corner) + (text && corner.length > 0 ? 2 : 0) <= available;
+    measureWidth(text) + measureSpans(corner) + (text && corner.length > 0 ? 2 : 0) <= available;
   const { text, corner } = choices.find(fits) ?? { text: '', corner: [] };
-  const spans = [...lead, span(fit(text, available - widthOf(corner)), 'bold'), ...corner];
-  return row(columns, past === undefined ? spans : [span(fit(textOf(spans), columns), 'past')]);
+  const spans = [...lead, span(fitText(text, available - measureSpans(corner)), 'bold'), ...corner];
+  return row(columns, past === undefined ? spans : [span(fitText(joinSpans(spans), columns), 'past')]);
 }
 
 type Choice = { readonly text: string; readonly corner: readonly Span[] };
 
 /** Returns the forms of the line's right end, longest first. A screen that is not live says so in all of them. */
-function listCorners({ clusterId, versions, freshness }: Verdict, look: Area['look'], columns: number): Line[] {
+function listCorners({ clusterId, versions, freshness }: VerdictProps, look: Area['look'], columns: number): Line[] {
   const { past, isLive, at } = freshness;
   const state = past === undefined ? freshness.state : [];
-  const id = clusterId === undefined ? [] : [span(foreign(clusterId, look), 'dim')];
-  const time = [span(clockTime(at))];
+  const id = clusterId === undefined ? [] : [span(sanitize(clusterId, look), 'dim')];
+  const time = [span(formatClock(at))];
   const date = columns >= 160 ? [span(`${new Date(at).toISOString().slice(0, 10)} `, 'dim')] : [];
   const join = (...parts: readonly Line[]) =>
     parts.flatMap((part) => (part.length > 0 ? [span('  '), ...part] : [])).slice(1);
-  const version = versions.length === 0 ? [] : [span(foreign(`etcd ${versions.join(', ')}`, look), 'dim')];
+  const version = versions.length === 0 ? [] : [span(sanitize(`etcd ${versions.join(', ')}`, look), 'dim')];
   const named = id.length === 0 ? [] : [span('cluster ', 'dim'), ...id];
   const normal = join(id, state, time);
   // A running clock already shows that the screen is live.
@@ -202,7 +202,7 @@ function listCorners({ clusterId, versions, freshness }: Verdict, look: Area['lo
   return [long, normal, join(id, essential), essential, ...(essential === time ? [[]] : [])];
 }
 
-export function stateBadge({ badge: { word, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>, columns: number): Span {
+function drawStateBadge({ badge: { word, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>, columns: number): Span {
   return span(padBadge(word, goOn ? columns : 0), stateTones[word] ?? `badge-${level}`);
 }
 
@@ -223,28 +223,28 @@ function drawStatus(frame: Frame, rows: number): Line[] {
   const { view, diagnosis, look, columns } = frame;
   if (!view) return [row(columns, [span(describeWait(frame))])];
   const { goOn, headline, effect, others } = diagnosis;
-  const verdict = { ...selectVerdict(frame.context, frame.facts), badge: stateBadge(diagnosis, 0) };
+  const verdict = { ...selectVerdict(frame.context, frame.facts), badge: drawStateBadge(diagnosis, 0) };
   const instructions = goOn ? listForms(goOn).map((text) => `${goOn.word}: ${text}`) : [];
   // GO alone would not say what is safe.
   const fallback = goOn && goOn.word !== 'GO' ? goOn.word : verdict.fallback;
   const isPlanned = goOn && diagnosis.badge.level === 'ok';
   const lines = [
-    verdictLine(isPlanned ? { ...verdict, headlines: instructions, short: undefined, fallback } : verdict, frame),
+    drawVerdict(isPlanned ? { ...verdict, headlines: instructions, short: undefined, fallback } : verdict, frame),
   ];
-  const first = textOf(lines.flat());
-  const isShown = (text: string) => first.includes(foreign(text, look).slice(0, -1));
+  const first = joinSpans(lines.flat());
+  const isShown = (text: string) => first.includes(sanitize(text, look).slice(0, -1));
   const texts = [headline, ...instructions.slice(0, 1)].filter((text) => !isShown(text));
   for (const text of [...texts, effect, ...others.map((other) => other.headline)])
-    for (const line of wrapSentences(foreign(text, look), columns, rows - lines.length))
+    for (const line of wrapSentences(sanitize(text, look), columns, rows - lines.length))
       lines.push(row(columns, [span(line)]));
   return lines;
 }
 
 /** Returns as many whole sentences as fit, because truncating a sentence can change its meaning. */
 function wrapSentences(text: string, columns: number, rows: number): string[] {
-  for (const sentences = sentencesOf(text); sentences.length > 0; sentences.pop()) {
+  for (const sentences = splitSentences(text); sentences.length > 0; sentences.pop()) {
     const lines = wrapText(sentences.join(''), columns);
-    if (lines.length <= rows && lines.every((line) => width(line) <= columns)) return lines;
+    if (lines.length <= rows && lines.every((line) => measureWidth(line) <= columns)) return lines;
   }
   return [];
 }
@@ -257,15 +257,15 @@ export function Connecting({ frame, maxRows }: ConnectingProps): ReactElement {
   const lines = [
     row(columns, [span('etcdoc top', 'bold'), span(`  ${describeWait(frame)}`)]),
     row(columns, []),
-    ...host.endpoints.map((endpoint) => row(columns, [span(`  ${foreign(endpoint, look)}`)])),
-    ...textLines(foreign(host.problem, look), columns, 'critical'),
+    ...host.endpoints.map((endpoint) => row(columns, [span(`  ${sanitize(endpoint, look)}`)])),
+    ...drawText(sanitize(host.problem, look), columns, 'critical'),
   ];
   return <Lines area={{ columns, rows: Math.min(maxRows, lines.length), look }} lines={lines} />;
 }
 
-export function describeWait({ host: { mode, replay, monitor } }: Frame): string {
+function describeWait({ host: { mode, replay, monitor } }: Frame): string {
   if (mode === 'live') return 'connecting...';
   const [at, target] = [monitor.latest?.at, replay?.seek?.target];
   if (at === undefined || target === undefined) return 'reading the recording...';
-  return `seeking to ${clockTime(target)}, now at ${clockTime(at)}`;
+  return `seeking to ${formatClock(target)}, now at ${formatClock(at)}`;
 }

@@ -1,4 +1,4 @@
-import { type Cells, cellsOf, type Style, sameCell, styleOfBlank } from './cells.ts';
+import { type CellStyle, type Cells, getBlankStyle, isSameCell, parseCells } from './cells.ts';
 
 const deleteCells = (count: number): string => `\u001b[${count === 1 ? '' : count}P`;
 const insertCells = (count: number): string => `\u001b[${count === 1 ? '' : count}@`;
@@ -7,19 +7,19 @@ const insertCells = (count: number): string => `\u001b[${count === 1 ? '' : coun
 const parsed: { readonly line: string; readonly cells: Cells | undefined }[] = [];
 
 /** Returns output that rewrites only the changed cells between two full-height frames. Ends in the last row. */
-export function frameUpdate(before: readonly string[], after: readonly string[]): string {
+export function diffFrames(before: readonly string[], after: readonly string[]): string {
   const writer = createTerminalWriter();
   for (const [row, line] of after.entries()) {
     const previous = before[row] ?? '';
     if (line !== previous) updateRow(writer, row, previous, line);
   }
   writer.moveTo(after.length - 1, 0);
-  return writer.written();
+  return writer.finish();
 }
 
 function updateRow(writer: TerminalWriter, row: number, previous: string, line: string): void {
-  const next = cellsOf(line);
-  let shown = parsed[row]?.line === previous ? parsed[row].cells : cellsOf(previous);
+  const next = parseCells(line);
+  let shown = parsed[row]?.line === previous ? parsed[row].cells : parseCells(previous);
   parsed[row] = { line, cells: next };
   if (!next || !shown) {
     writer.writeLine(row, line);
@@ -27,7 +27,7 @@ function updateRow(writer: TerminalWriter, row: number, previous: string, line: 
   }
   const end = Math.max(shown.text.length, next.text.length);
   for (let column = 0; column < end; column += 1) {
-    if (sameCell(shown, column, next, column)) continue;
+    if (isSameCell(shown, column, next, column)) continue;
     if (column >= next.text.length) {
       writer.moveTo(row, column);
       writer.control(eraseRow);
@@ -63,8 +63,8 @@ function findShift(shown: Cells, next: Cells, from: number): Shift | undefined {
   for (let by = 1; by <= maxShift; by++) {
     let end = from;
     let saved = 0;
-    for (; end + by < shown.text.length && end < next.text.length && sameCell(shown, end + by, next, end); end++)
-      if (!sameCell(shown, end, next, end)) saved += 1;
+    for (; end + by < shown.text.length && end < next.text.length && isSameCell(shown, end + by, next, end); end++)
+      if (!isSameCell(shown, end, next, end)) saved += 1;
     if (saved > maxSaved) [best, maxSaved] = [{ by, length: end - from }, saved];
   }
   return best;
@@ -84,24 +84,24 @@ function applyShift({ text, styles }: Cells, column: number, { by, length }: Shi
 }
 
 /** Buffers terminal output and tracks the cursor and style. Rows and columns are zero-based. */
-export type TerminalWriter = ReturnType<typeof createTerminalWriter>;
+type TerminalWriter = ReturnType<typeof createTerminalWriter>;
 
-export const eraseRow = '\u001b[K';
+const eraseRow = '\u001b[K';
 
 /** The typical size of a move to the right within a row. */
 const moveBytes = '\u001b[9C'.length;
 
-export function createTerminalWriter() {
+function createTerminalWriter() {
   let output = '';
   let cursor = { row: -1, column: 0 };
-  let style: Style = '';
-  const setStyle = (next: Style) => {
+  let style: CellStyle = '';
+  const setStyle = (next: CellStyle) => {
     // A leading empty parameter resets the previous style.
     if (next !== style) output += `\u001b[${style === '' || next === '' ? next : `;${next}`}m`;
     style = next;
   };
   const hasCurrentStyle = ({ text, styles }: Cells, index: number) =>
-    styles[index] === style || (text[index] === ' ' && styles[index] === styleOfBlank(style));
+    styles[index] === style || (text[index] === ' ' && styles[index] === getBlankStyle(style));
   const moveTo = (row: number, column: number) => {
     const right = column - cursor.column;
     if (row !== cursor.row || right < 0) output += `\u001b[${row + 1}${column === 0 ? '' : `;${column + 1}`}H`;
@@ -131,11 +131,11 @@ export function createTerminalWriter() {
     },
     /** Writes a sequence that does not move the cursor. The cells that it clears get no background. */
     control(sequence: string) {
-      if (styleOfBlank(style) !== '') setStyle('');
+      if (getBlankStyle(style) !== '') setStyle('');
       output += sequence;
     },
     /** Resets the style and returns the buffered output. */
-    written() {
+    finish() {
       setStyle('');
       return output;
     },

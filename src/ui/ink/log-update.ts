@@ -1,5 +1,5 @@
 import inkLogUpdate, { type LogUpdate } from '../../../node_modules/ink/build/log-update.js';
-import { frameUpdate } from './frame-update.ts';
+import { diffFrames } from './frame-update.ts';
 
 type Terminal = Parameters<typeof inkLogUpdate.create>[0] & {
   readonly columns?: number;
@@ -25,7 +25,7 @@ function create(terminal: Terminal, options?: Options): LogUpdate {
     const [before, after] = [shown, toFullFrame(text)];
     shown = after;
     if (!before || !after || before.text === text || before.size !== after.size) return fallback(text);
-    terminal.write(frameUpdate(before.lines, after.lines));
+    terminal.write(diffFrames(before.lines, after.lines));
     fallback.sync(text);
     return true;
   };

@@ -1,5 +1,5 @@
 import InkOutput from '../../../node_modules/ink/build/output.js';
-import { oneColumnEach } from '../../text/width.ts';
+import { isSingleWidth } from '../../text/width.ts';
 import stringWidth from './string-width.ts';
 
 type Transformer = (line: string, index: number) => string;
@@ -71,7 +71,7 @@ export default class Output {
 
 /** Returns false if the text needs the fallback. */
 function placeText(rows: Piece[][], { x, y: top, text, transformers }: Write, clips: readonly Clip[]): boolean {
-  const { lines, simple } = textBlock(text);
+  const { lines, simple } = measureCached(text);
   if (!simple) return false;
   for (const [index, line] of lines.entries()) {
     const y = top + index;
@@ -116,7 +116,7 @@ let recent = new Map<string, TextBlock>();
 let earlier = new Map<string, TextBlock>();
 
 /** Most texts repeat from frame to frame, so the last two generations are cached. */
-export function textBlock(text: string): TextBlock {
+export function measureCached(text: string): TextBlock {
   let block = recent.get(text);
   if (block !== undefined) return block;
   block = earlier.get(text) ?? measure(text);
@@ -136,10 +136,10 @@ const notSimple = /(?!\n)\p{Control}|\p{Default_Ignorable_Code_Point}|\p{Mark}/u
 function measure(text: string): TextBlock {
   const visible = text.includes(esc) ? text.replace(style, '') : text;
   const rows = visible.split('\n');
-  const isSingleWidth = rows.every(oneColumnEach);
-  const widths = rows.map(isSingleWidth ? (line) => line.length : stringWidth);
+  const isNarrow = rows.every(isSingleWidth);
+  const widths = rows.map(isNarrow ? (line) => line.length : stringWidth);
   const lines = text.split('\n').map((line, index) => ({ text: line, width: widths[index] ?? 0 }));
-  const simple = (isSingleWidth || !notSimple.test(visible)) && (lines.length === 1 || lines.every(hasBalancedStyles));
+  const simple = (isNarrow || !notSimple.test(visible)) && (lines.length === 1 || lines.every(hasBalancedStyles));
   return { lines, simple };
 }
 

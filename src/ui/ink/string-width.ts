@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
-import { oneColumnEach, width } from '../../text/width.ts';
+import { isSingleWidth, measureWidth } from '../../text/width.ts';
 
 /** Replaces the `string-width` package in the bundle, so that Ink measures text as etcdoc's layout code does. */
 export default function stringWidth(text: string): number {
   const visible = text.includes('\u001b') || text.includes('\u009b') ? stripVTControlCharacters(text) : text;
-  return width(oneColumnEach(visible) ? visible : visible.replace(zeroWidth, ''));
+  return measureWidth(isSingleWidth(visible) ? visible : visible.replace(zeroWidth, ''));
 }
 
 const zeroWidth =

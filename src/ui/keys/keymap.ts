@@ -1,2 +1,311 @@
-// Merged into src/ui/keys/key-row.ts
-export * from './key-row.ts';
+import type { DiagnosticId } from '../../model/core/diagnostic.ts';
+import type { Host } from '../host.ts';
+import type { ReducerContext, UiAction } from '../reduce/action.ts';
+import type { UiState } from '../state.ts';
+
+/** The single definition of a key, used for dispatch, the help and the docs. */
+export type KeyBinding = {
+  /** Names as returned by `parseKeyNames`, with the primary key first. */
+  readonly keys: readonly string[];
+  readonly help: string;
+  /** A function if the action depends on which of the keys was pressed. */
+  readonly action: UiAction | ((key: string) => UiAction);
+  readonly guard?: KeyGuard;
+};
+
+/** Returns the reason why a key is disabled, or undefined if it is enabled. */
+type KeyGuard = (state: UiState, host: Host, context: ReducerContext) => string | undefined;
+
+const requireSample: KeyGuard = (_, __, { newest }) => (newest < 0 ? 'there is no sample yet' : undefined);
+
+const programKeys: readonly KeyBinding[] = [
+  { keys: ['?', 'h', 'f1'], help: 'this help', action: { kind: 'overlay', overlay: { kind: 'help' } } },
+  { keys: ['q', 'ctrl-c', 'f10'], help: 'quit', action: { kind: 'quit' } },
+  {
+    keys: ['esc'],
+    help: 'go back: close, cancel, unzoom, clear the filter, return to live',
+    action: { kind: 'back' },
+  },
+  {
+    keys: ['D'],
+    help: 'list the diagnostics; a letter runs one, and Enter runs the one for the current problem',
+    action: { kind: 'diagnostics' },
+    guard: (_, { mode, diagnostics }) =>
+      diagnostics.length > 0 ? undefined : mode === 'replay' ? 'not available in replay' : 'no diagnostic is available',
+  },
+  {
+    keys: ['X'],
+    help: 'run the advised action or choose one; it shows its plan and asks first (--allow-actions)',
+    action: { kind: 'act' },
+    guard: (_, { actionsDisabledReason }) => actionsDisabledReason,
+  },
+  { keys: ['ctrl-l'], help: 'redraw the screen', action: { kind: 'repaint' } },
+  {
+    keys: ['ctrl-z'],
+    help: 'suspend; resume with fg',
+    action: { kind: 'suspend' },
+    guard: (_, { suspend }) => (suspend ? undefined : 'job control is not available'),
+  },
+  { keys: ['H'], help: 'show a one-line or full header', action: { kind: 'header' } },
+  {
+    keys: ['v'],
+    help: 'change the layout: normal, wide (larger charts), compact (no charts)',
+    action: { kind: 'density' },
+  },
+];
+
+const requireOlder: KeyGuard = (state, host, context) =>
+  requireSample(state, host, context) ??
+  ((state.paused ?? context.newest) <= context.oldest ? 'this is the oldest sample' : undefined);
+const requireNewer: KeyGuard = ({ paused }, _, { newest }) =>
+  paused === undefined || paused >= newest ? 'this is the newest sample' : undefined;
+const requireLive: KeyGuard = (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined);
+const requireUnfinished: KeyGuard = (_, { replay }) => (replay?.ended ? 'the recording has ended' : undefined);
+
+const timeKeys: readonly KeyBinding[] = [
+  {
+    keys: ['space', 'p', 'Z', 'z'],
+    help: 'pause or resume the display; live polling continues',
+    action: { kind: 'pause' },
+    guard: requireSample,
+  },
+  { keys: ['[', 'T'], help: 'one sample back', action: { kind: 'step', samples: -1 }, guard: requireOlder },
+  { keys: [']', 't'], help: 'one sample forward', action: { kind: 'step', samples: 1 }, guard: requireNewer },
+  { keys: ['{'], help: 'ten samples back', action: { kind: 'step', samples: -10 }, guard: requireOlder },
+  { keys: ['}'], help: 'ten samples forward', action: { kind: 'step', samples: 10 }, guard: requireNewer },
+  {
+    keys: ['b'],
+    help: 'jump to a time: 14:01, 14:01:30, -5m',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'jump', text: '' } },
+    guard: requireSample,
+  },
+  {
+    keys: ['L'],
+    help: 'return to live; End does the same while paused',
+    action: { kind: 'live' },
+    guard: ({ paused }) => (paused === undefined ? 'already live' : undefined),
+  },
+  {
+    keys: ['+', '='],
+    help: 'longer interval (0.5 1 2 5 10 30 s); in replay, faster (0.5 1 2 5 10 30 60)',
+    action: { kind: 'interval', by: 1 },
+    guard: requireUnfinished,
+  },
+  {
+    keys: ['-'],
+    help: 'shorter interval; in replay, slower',
+    action: { kind: 'interval', by: -1 },
+    guard: requireUnfinished,
+  },
+  {
+    keys: ['d'],
+    help: 'type an interval in seconds',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'interval', text: '' } },
+    guard: requireLive,
+  },
+  { keys: ['r'], help: 'sample now', action: { kind: 'sampleNow' }, guard: requireLive },
+];
+
+/** Overrides while the event log is open. */
+export const logKeys: ReadonlyMap<string, UiAction> = new Map([
+  ['enter', { kind: 'toggleEntry' }],
+  ['b', { kind: 'jumpToEntry' }],
+  ['/', { kind: 'filterLog' }],
+]);
+
+/** Overrides while the metrics browser is open. */
+export const familyKeys: ReadonlyMap<string, UiAction> = new Map([
+  ['enter', { kind: 'toggleFamily' }],
+  ['/', { kind: 'filterFamilies' }],
+]);
+
+const moveKeys: readonly KeyBinding[] = [
+  { keys: ['tab', 'right'], help: 'next pane', action: { kind: 'focusNext' } },
+  { keys: ['shift-tab', 'left'], help: 'previous pane', action: { kind: 'focusPrevious' } },
+  {
+    keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9', '0'],
+    help: 'focus that pane; press again to hide it',
+    action: (digit) => ({ kind: 'focusDigit', digit }),
+  },
+  { keys: ['e'], help: 'zoom the focused pane', action: { kind: 'zoom' } },
+  { keys: ['up', 'k'], help: 'up in the focused pane', action: { kind: 'move', by: 'up' } },
+  { keys: ['down', 'j'], help: 'down in the focused pane', action: { kind: 'move', by: 'down' } },
+  { keys: ['pageup'], help: 'page up', action: { kind: 'move', by: 'pageUp' } },
+  { keys: ['pagedown'], help: 'page down', action: { kind: 'move', by: 'pageDown' } },
+  { keys: ['home', 'g'], help: 'go to the top', action: { kind: 'move', by: 'top' } },
+  { keys: ['G'], help: 'go to the bottom', action: { kind: 'move', by: 'bottom' } },
+  { keys: ['end'], help: 'go to the bottom; while paused, return to live', action: { kind: 'end' } },
+];
+
+const tableKeys: readonly KeyBinding[] = [
+  {
+    keys: ['enter'],
+    help: 'open the selected problem, member, chart or event; on an alert, run the matching diagnostic',
+    action: { kind: 'open' },
+    guard: (_, __, { view }) =>
+      view && view.members.length + view.causes.length > 0 ? undefined : 'no member is known yet',
+  },
+  { keys: ['s', '>'], help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
+  { keys: ['<'], help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
+  { keys: ['I'], help: 'reverse the sort order', action: { kind: 'invert' } },
+  { keys: ['f'], help: 'choose columns', action: { kind: 'overlay', overlay: { kind: 'columns', cursor: 0 } } },
+  {
+    keys: ['W'],
+    help: "zoom the writers pane; s sorts, / filters, Enter lists a writer's keys",
+    action: { kind: 'zoomPane', pane: 'writers' },
+  },
+];
+
+const chartKeys: readonly KeyBinding[] = [
+  { keys: ['w'], help: 'change the window for p99 and rates: 30 s, 1 m, 5 m, 15 m', action: { kind: 'window' } },
+  {
+    keys: ['c'],
+    help: 'show the next metric in the main chart; after the last, follow the current problem',
+    action: { kind: 'chart' },
+  },
+  {
+    keys: ['M'],
+    help: "browse etcd's metrics; / filters, Enter shows series, y copies a config line",
+    action: { kind: 'overlay', overlay: { kind: 'metrics' } },
+    guard: requireSample,
+  },
+  { keys: ['A'], help: 'scale charts by thresholds or by visible values', action: { kind: 'autoScale' } },
+];
+
+const requireFilter: KeyGuard = ({ filter }) => (filter === '' ? 'no filter is set; press / to set one' : undefined);
+
+const eventKeys: readonly KeyBinding[] = [
+  {
+    keys: ['m'],
+    help: 'add a mark to the events and the recording; type a name or just press Enter',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'mark', text: '' } },
+    guard: requireLive,
+  },
+  {
+    keys: ['/'],
+    help: 'filter events, and members if there are more than seven',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'filter', text: '' } },
+  },
+  { keys: ['n'], help: 'next match', action: { kind: 'match', by: 1 }, guard: requireFilter },
+  { keys: ['N'], help: 'previous match', action: { kind: 'match', by: -1 }, guard: requireFilter },
+  {
+    keys: ['a'],
+    help: 'acknowledge the active alerts',
+    action: { kind: 'acknowledge' },
+    guard: ({ acknowledged }, _, { view }) =>
+      view?.alerts.some(({ key, clearedAt }) => clearedAt === undefined && !acknowledged.includes(key))
+        ? undefined
+        : 'no alert needs acknowledging',
+  },
+  {
+    keys: ['x'],
+    help: 'hide or show resolved events; the event log keeps them',
+    action: { kind: 'ongoingOnly' },
+  },
+  {
+    keys: ['l'],
+    help: 'open the event log; Enter shows details, b jumps to that time',
+    action: { kind: 'log' },
+  },
+];
+
+const outputKeys: readonly KeyBinding[] = [
+  {
+    keys: ['y'],
+    help: "copy the screen's text to the clipboard (OSC 52) and to a file",
+    action: { kind: 'copy' },
+    guard: (state, ...rest) => (state.overlay.kind === 'view' ? undefined : requireSample(state, ...rest)),
+  },
+  {
+    keys: ['o'],
+    help: 'write the sample as JSON and the screen as text',
+    action: { kind: 'write' },
+    guard: requireSample,
+  },
+  {
+    keys: ['O'],
+    help: 'write an HTML report of the maintenance, or of all history',
+    action: { kind: 'report' },
+    guard: requireSample,
+  },
+  {
+    keys: ['R'],
+    help: 'start or stop a recording',
+    action: { kind: 'record' },
+    guard: requireLive,
+  },
+  {
+    keys: ['V'],
+    help: 'show the current view settings as config lines; y copies them',
+    action: { kind: 'overlay', overlay: { kind: 'view' } },
+  },
+];
+
+/** In the order of the help. */
+const groups: Readonly<Record<string, readonly KeyBinding[]>> = {
+  general: programKeys,
+  time: timeKeys,
+  panes: moveKeys,
+  members: tableKeys,
+  charts: chartKeys,
+  events: eventKeys,
+  output: outputKeys,
+};
+
+export const keymap = Object.entries(groups).flatMap(([group, bindings]) =>
+  bindings.map((binding) => ({ ...binding, group })),
+);
+
+const byKey: ReadonlyMap<string, KeyBinding> = new Map(
+  keymap.flatMap((binding) => binding.keys.map((key) => [key, binding])),
+);
+
+export function findKeyBinding(key: string): KeyBinding | undefined {
+  return byKey.get(key);
+}
+
+/** Lists the keys for the help and the docs. */
+export function listKeyHelp(): readonly { keys: string; help: string; group: string }[] {
+  return keymap.map(({ keys, help, group }) => ({ keys: keys.map(formatKeyName).join(' '), help, group }));
+}
+
+const displayNames: Readonly<Record<string, string>> = {
+  space: 'Space',
+  enter: 'Enter',
+  esc: 'Esc',
+  tab: 'Tab',
+  'shift-tab': 'Shift-Tab',
+  up: 'Up',
+  down: 'Down',
+  pageup: 'PgUp',
+  pagedown: 'PgDn',
+  home: 'Home',
+  end: 'End',
+  left: 'Left',
+  right: 'Right',
+  f1: 'F1',
+  f10: 'F10',
+};
+
+/** The display name of a key: `Space`, `Ctrl-L`, `q`. */
+export function formatKeyName(key: string): string {
+  return displayNames[key] ?? key.replace(/^ctrl-(.)$/, (_, letter: string) => `Ctrl-${letter.toUpperCase()}`);
+}
+
+/** The letter that runs each diagnostic after `D`. These must not shadow the keys that move, copy or quit. */
+const letters: Readonly<Record<Exclude<DiagnosticId, 'object'>, string>> = {
+  health: 'h',
+  writers: 'w',
+  keyspace: 's',
+  logs: 'l',
+  clients: 'c',
+  disk: 'd',
+  backup: 'b',
+  fsync: 'f',
+  perf: 'p',
+  network: 'n',
+  hashkv: 'v',
+  'defrag-plan': 'r',
+};
+
+export const diagnosticLetters: ReadonlyMap<string, string> = new Map(Object.entries(letters));

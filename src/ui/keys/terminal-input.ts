@@ -74,7 +74,7 @@ function parseBackground(color: string): Background | undefined {
 }
 
 /** One chunk of input can hold several keys, as with fast typing ("jjk") or a paste. */
-export function keyNames(input: string, key: Key): string[] {
+export function parseKeyNames(input: string, key: Key): string[] {
   if (key.eventType === 'release') return [];
   const named = specialKeys.find(([flag]) => key[flag]);
   if (named) return [key.shift && named[1] === 'tab' ? 'shift-tab' : named[1]];
@@ -110,7 +110,7 @@ function toKeyName(character: string): string[] {
 }
 
 /** Returns undefined for a key that types no character. */
-export function typedBy(key: string): string | undefined {
+export function toTypedCharacter(key: string): string | undefined {
   if (key === 'space') return ' ';
   return [...key].length === 1 ? key : undefined;
 }
@@ -125,7 +125,7 @@ const maxKeyPresses = 24;
 const pasteGapMs = 200;
 
 /** For terminals without bracketed paste. Detects input too fast to be typed, and whatever directly follows it. */
-export function createPasteWatch(): (input: string) => boolean {
+export function createPasteDetector(): (input: string) => boolean {
   let pasteTimer: NodeJS.Timeout | undefined;
   let pressed = 0;
   let countedFrom = Number.NEGATIVE_INFINITY;
@@ -154,7 +154,7 @@ export function createPasteWatch(): (input: string) => boolean {
 }
 
 /** Reduces a paste to one line without control characters. */
-export function pastedLine(text: string): string {
+export function sanitizePaste(text: string): string {
   return text
     .slice(0, 1000)
     .replace(/[\r\n]+$/, '')

@@ -1,11 +1,11 @@
-import { runningMaintenance } from '../../model/maintenance/progress.ts';
-import { type AnyMetricId, metricOf, ownMetricIds } from '../../model/metrics/own-metrics.ts';
-import { type MetricEntry, type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
+import { findActiveMaintenance } from '../../model/maintenance/progress.ts';
+import { type AnyMetricId, getMetric, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
+import { type MetricEntry, type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { width } from '../../text/width.ts';
-import type { Look } from '../pane.ts';
+import { measureWidth } from '../../text/width.ts';
+import type { TerminalLook } from '../pane.ts';
 import type { SortColumn } from '../state.ts';
-import { foreign } from '../widgets/row.ts';
+import { sanitize } from '../widgets/row.ts';
 
 /** A column of numbers. `key` is what `UiState.columns` switches on and off. */
 export type MemberColumn = {
@@ -38,21 +38,21 @@ function toMetricColumn(key: AnyMetricId, entry: MetricEntry): MemberColumn[] {
   const { column, title } = entry;
   if (!column) return [];
   const { header, weight } = column;
-  return [{ key, header, title, entry, width: Math.max(column.width, width(header)), weight }];
+  return [{ key, header, title, entry, width: Math.max(column.width, measureWidth(header)), weight }];
 }
 
 /** The columns that can be toggled, in table order. The least volatile ones are on the right. */
 export const optionalColumns: readonly MemberColumn[] = [
-  ...metricIds.flatMap((key) => toMetricColumn(key, registry[key])),
+  ...metricIds.flatMap((key) => toMetricColumn(key, metricRegistry[key])),
   { key: 'version', header: 'etcd', title: 'etcd version', width: 7, weight: 50 },
   { key: 'id', header: 'id', title: 'member id', width: 8, weight: 19 },
   { key: 'age', header: 'seen', title: 'time since the last response', width: 8, weight: 17 },
 ];
 
 /** Includes the columns of custom metrics. */
-export const columnsOf = (view: ClusterView | undefined): readonly MemberColumn[] => [
+export const listAllColumns = (view: ClusterView | undefined): readonly MemberColumn[] => [
   ...optionalColumns,
-  ...ownMetricIds(view).flatMap((key) => toMetricColumn(key, metricOf(view, key))),
+  ...listCustomMetricIds(view).flatMap((key) => toMetricColumn(key, getMetric(view, key))),
 ];
 
 export const stepColumns = 'rebooting >1m38s'.length;
@@ -67,16 +67,18 @@ const safeWeight = 89;
 const getMinSpark = (weight: number): number => (weight >= safeWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 15 : 24);
 
 /** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
-export function tableShape(
+export function fitTableShape(
   view: ClusterView,
   columns: number,
   toggles: Readonly<Record<string, boolean>>,
-  look: Look,
+  look: TerminalLook,
 ): TableShape {
-  const maxLabelWidth = Math.max(6, ...view.members.map(({ label }) => width(foreign(label, look))));
+  const maxLabelWidth = Math.max(6, ...view.members.map(({ label }) => measureWidth(sanitize(label, look))));
   const name = Math.min(maxLabelWidth, Math.max(10, columns >> 3));
-  const hasStep = runningMaintenance(view) !== undefined;
-  const sized = columnsOf(view).flatMap((column) => (toggles[column.key] === false ? [] : resize(column, columns)));
+  const hasStep = findActiveMaintenance(view) !== undefined;
+  const sized = listAllColumns(view).flatMap((column) =>
+    toggles[column.key] === false ? [] : resize(column, columns),
+  );
   const kept = new Set<object>(sized.filter(hasSparkline));
   const sparks = kept.size;
   let remaining = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkValueColumns);
@@ -102,8 +104,8 @@ function resize(column: MemberColumn, columns: number): MemberColumn {
   return hasSparkline(column) ? { ...column, width: sparkValueColumns } : column;
 }
 
-export function sortableColumns(...table: Parameters<typeof tableShape>): readonly SortColumn[] {
-  return ['given', 'health', 'role', ...tableShape(...table).columns.map(({ key }) => key)];
+export function listSortColumns(...table: Parameters<typeof fitTableShape>): readonly SortColumn[] {
+  return ['given', 'health', 'role', ...fitTableShape(...table).columns.map(({ key }) => key)];
 }
 
 export const hasSparkline = (column: MemberColumn): column is MemberColumn & { readonly key: MetricId } =>

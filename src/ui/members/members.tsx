@@ -2,21 +2,38 @@ import { isDeepStrictEqual } from 'node:util';
 import { Box } from 'ink';
 import InkTable, { type CellProps } from 'ink-table';
 import { createContext, memo, type ReactElement, use } from 'react';
-import { formatDuration } from '../../model/basics/format.ts';
-import { isBeyondBound } from '../../model/basics/severity.ts';
-import { type Maintenance, runningMaintenance } from '../../model/maintenance/progress.ts';
+import { isBreached } from '../../model/core/severity.ts';
+import { findActiveMaintenance, type RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { isHostUnreachable } from '../../model/sample/access.ts';
 import type { ErrorKind } from '../../model/sample/sample.ts';
-import { currentState, hasIssue } from '../../model/view/member-state.ts';
+import { getCurrentState, hasIssue } from '../../model/view/member-state.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
 import type { MemberView } from '../../model/view/view.ts';
-import { fit, width } from '../../text/width.ts';
+import { fitText, measureWidth } from '../../text/width.ts';
+import { formatDuration } from '../../util/format.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { paintLine } from '../theme.ts';
-import { cell, cutSpan, foreign, signOfMember, signSpan, span, textOf, widthOf } from '../widgets/row.ts';
-import { figureHead, figureSpan, roleSpan, safeSpan, sparkHead, sparkSpans, stepSpan } from './cells.ts';
-import { hasSparkline, safeColumns, stepColumns, type TableShape, tableShape } from './columns.ts';
-import { listMembers, orderedMembers } from './order.ts';
+import {
+  cell,
+  cutSpan,
+  drawMarker,
+  drawMemberMarker,
+  joinSpans,
+  measureSpans,
+  sanitize,
+  span,
+} from '../widgets/row.ts';
+import {
+  drawNodeStep,
+  drawRole,
+  drawSafeToDrain,
+  drawSparkline,
+  drawValue,
+  formatSparkHead,
+  formatValueHead,
+} from './cells.ts';
+import { fitTableShape, hasSparkline, safeColumns, stepColumns, type TableShape } from './columns.ts';
+import { orderMembers, pickVisibleMembers } from './order.ts';
 
 export type MembersProps = {
   readonly area: Area;
@@ -33,7 +50,7 @@ export type TableColumn = {
   readonly gap: number;
 };
 
-export type TableRow = {
+type TableRow = {
   readonly cells: Readonly<Record<string, Line>>;
   /** A text that follows the cell with the key `after`, in place of the remaining cells. */
   readonly note?: { readonly after: string; readonly line: Line } | undefined;
@@ -49,14 +66,16 @@ export const Members = memo(function Members(props: MembersProps): ReactElement 
     <TableContext value={props}>
       <Box height={area.rows} flexShrink={0}>
         <InkTable
-          data={rows.map(({ cells }) => Object.fromEntries(columns.map(({ key }) => [key, textOf(cells[key] ?? [])])))}
+          data={rows.map(({ cells }) =>
+            Object.fromEntries(columns.map(({ key }) => [key, joinSpans(cells[key] ?? [])])),
+          )}
           columns={columns.map(({ key, head, align, gap }) => ({
             key,
-            heading: textOf(head),
+            heading: joinSpans(head),
             align,
             padding: [gap, 0],
           }))}
-          measure={width}
+          measure={measureWidth}
           header={Cell}
           cell={Cell}
           skeleton={null}
@@ -73,7 +92,7 @@ function Cell({ row, column, children }: CellProps): string {
   const { cells, note } = table.rows[row ?? -1] ?? { cells: { [definition.key]: definition.head } };
   const spans = cells[definition.key] ?? [];
   const padded = String(children);
-  const text = textOf(spans);
+  const text = joinSpans(spans);
   const start = padded.indexOf(text);
   const before = [span(padded.slice(0, start)), ...spans];
   if (note?.after === definition.key) return paintLine([...before, ...note.line], table.area.look);
@@ -89,15 +108,15 @@ export function selectMembers(context: PaneContext): MembersProps {
     const head = [span('members hidden: 2 shows them', 'dim')];
     return { area, columns: [{ key: 'name', head, align: 'left', gap: 0 }], rows: [] };
   }
-  const shape = tableShape(view, context.columns, state.columns, look);
-  const members = listMembers(view, state, rows - 1);
-  const columns = listColumns(context, shape, orderedMembers(view, state).length - members.length);
-  const maintenance = runningMaintenance(view);
+  const shape = fitTableShape(view, context.columns, state.columns, look);
+  const members = pickVisibleMembers(view, state, rows - 1);
+  const columns = buildTableColumns(context, shape, orderMembers(view, state).length - members.length);
+  const maintenance = findActiveMaintenance(view);
   return { area, columns, rows: members.map((member) => buildMemberRow(context, member, shape, columns, maintenance)) };
 }
 
 /** `more` counts the members that have no row. */
-export function listColumns(context: PaneContext, shape: TableShape, more = 0): TableColumn[] {
+export function buildTableColumns(context: PaneContext, shape: TableShape, more = 0): TableColumn[] {
   const leftAligned = (key: string, head: string, columns: number, gap: number): TableColumn[] =>
     columns === 0 ? [] : [{ key, head: [cell(head, columns, 'dim')], align: 'left', gap }];
   const count = more > 0 ? `+${more}` : '';
@@ -109,7 +128,7 @@ export function listColumns(context: PaneContext, shape: TableShape, more = 0): 
       const { column: sorted, inverted } = context.state.sort;
       const order = column.key !== sorted ? '' : inverted ? '^' : 'v';
       const isSpark = hasSparkline(column);
-      const head = isSpark ? sparkHead(context, column, shape.spark) : figureHead(column);
+      const head = isSpark ? formatSparkHead(context, column, shape.spark) : formatValueHead(column);
       const spans = [span(order + head, order ? 'accent' : 'dim')];
       return { key: column.key, head: spans, align: isSpark ? 'left' : 'right', gap: 2 - order.length };
     }),
@@ -122,62 +141,65 @@ function buildMemberRow(
   member: MemberView,
   shape: TableShape,
   columns: readonly TableColumn[],
-  maintenance: Maintenance | undefined,
+  maintenance: RollingMaintenance | undefined,
 ): TableRow {
   const { view } = context;
   const cells: Record<string, Line> = {
     name: drawName(context, member, shape),
-    role: [roleSpan(member, shape.role)],
+    role: [drawRole(member, shape.role)],
   };
-  if (maintenance) cells.step = [stepSpan(view, member, maintenance)];
+  if (maintenance) cells.step = [drawNodeStep(view, member, maintenance)];
   const problem = isRebooting(view, member) && maintenance ? undefined : describeProblem(member);
   if (problem !== undefined) {
     // The first sparkline stays, because it shows when the member stopped responding.
     const spark = shape.columns.slice(0, 1).find(hasSparkline);
-    if (spark) cells[spark.key] = sparkSpans(context, member, spark.key, shape.spark);
+    if (spark) cells[spark.key] = drawSparkline(context, member, spark.key, shape.spark);
     const kept = columns.filter(({ key }) => key in cells);
     const used = kept.reduce(
-      (sum, { key, head, gap }) => sum + gap + (key === spark?.key ? shape.spark : widthOf(head)),
+      (sum, { key, head, gap }) => sum + gap + (key === spark?.key ? shape.spark : measureSpans(head)),
       0,
     );
     const line = drawNote(context, member, problem, context.columns - used);
     return { cells, note: { after: kept.at(-1)?.key ?? 'name', line } };
   }
   for (const column of shape.columns) {
-    const value = figureSpan(context, member, column);
+    const value = drawValue(context, member, column);
     cells[column.key] = hasSparkline(column)
-      ? [...sparkSpans(context, member, column.key, shape.spark), cell(value.text, column.width, value.tone, 'right')]
+      ? [
+          ...drawSparkline(context, member, column.key, shape.spark),
+          cell(value.text, column.width, value.tone, 'right'),
+        ]
       : [value];
   }
-  if (shape.hasSafe) cells.safe = [safeSpan(view, member)];
+  if (shape.hasSafe) cells.safe = [drawSafeToDrain(view, member)];
   return { cells };
 }
 
 /** A label that is too long keeps the digits that tell members of the same name apart. */
 function shortenLabel(label: string, columns: number): string {
   const [, name, digits] = /^(.*)(:[0-9a-f]{4})$/.exec(label) ?? [];
-  return name === undefined || digits === undefined || width(label) <= columns
+  return name === undefined || digits === undefined || measureWidth(label) <= columns
     ? label
-    : fit(name, columns - digits.length) + digits;
+    : fitText(name, columns - digits.length) + digits;
 }
 
 function drawName({ view, look, state }: PaneContext, member: MemberView, { name: columns, role }: TableShape): Span[] {
   const isPlanned = isRebooting(view, member);
   // Without a role column, the name's color marks the leader.
   const defaultTone = role === 0 && member.role === 'leader' ? 'accent' : 'plain';
-  const tone = isPlanned ? 'bold' : isBeyondBound(member.level) ? member.level : defaultTone;
-  const label = shortenLabel(foreign(member.label, look), columns);
+  const tone = isPlanned ? 'bold' : isBreached(member.level) ? member.level : defaultTone;
+  const label = shortenLabel(sanitize(member.label, look), columns);
   return [
-    isPlanned ? signSpan('planned', 'accent', look) : signOfMember(member, look),
+    isPlanned ? drawMarker('planned', 'accent', look) : drawMemberMarker(member, look),
     cell(label, columns, state.selected === member.id ? 'selected' : tone),
   ];
 }
 
 function drawNote({ look }: PaneContext, { ageSeconds, level }: MemberView, problem: string, columns: number): Line {
-  const text = `  ${foreign(problem, look)}`;
+  const text = `  ${sanitize(problem, look)}`;
   const timed = ageSeconds ? `${text} for ${formatDuration(Math.round(ageSeconds))}` : text;
   const tone = level === 'unknown' ? 'dim' : level === 'ok' ? 'plain' : level;
-  return [cutSpan(width(timed) <= columns ? timed : text, columns, tone)];
+  return [cutSpan(measureWidth(timed) <= columns ? timed : text, columns, tone)];
 }
 
 const errorLabels: Readonly<Partial<Record<ErrorKind, string>>> = {
@@ -190,14 +212,14 @@ const errorLabels: Readonly<Partial<Record<ErrorKind, string>>> = {
 
 /** Returns the text that replaces a member's values, or undefined if it has values to show. */
 function describeProblem(member: MemberView): string | undefined {
-  const { sample, trouble } = member;
-  const state = currentState(member);
+  const { sample, problem } = member;
+  const state = getCurrentState(member);
   if (state.kind === 'never-started') return 'never started';
   if (hasIssue(member, 'defragmenting')) return 'defragmenting';
   if (state.kind === 'starting') return state.phase === 'waiting-for-peers' ? 'waiting for its peers' : 'starting';
   if (state.kind === 'stopping') return 'shutting down';
   if (state.kind === 'unknown')
-    return { denied: trouble, 'no-address': 'address unknown', 'local-error': 'not queried' }[state.reason];
+    return { denied: problem, 'no-address': 'address unknown', 'local-error': 'not queried' }[state.reason];
   if (member.access !== 'down') return undefined;
   if (isHostUnreachable(sample.statusError)) return 'host unreachable';
   const { kind, text } = sample.statusError ?? sample.metricsError ?? { kind: 'other', text: 'no response' };

@@ -1,10 +1,10 @@
-import { levelRank } from '../../model/basics/severity.ts';
-import { type AnyMetricId, readingOf } from '../../model/metrics/own-metrics.ts';
-import type { ClusterView, MemberView, Role } from '../../model/view/view.ts';
+import { levelRank } from '../../model/core/severity.ts';
+import { type AnyMetricId, getReading } from '../../model/metrics/custom-metrics.ts';
+import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import type { SortColumn, UiState } from '../state.ts';
 
 /** Sorts the members with unknown values last. The name filter applies only with more than seven members. */
-export function orderedMembers(view: ClusterView, { sort, filter }: UiState): readonly MemberView[] {
+export function orderMembers(view: ClusterView, { sort, filter }: UiState): readonly MemberView[] {
   const query = filter.toLowerCase();
   const matching = view.members.filter(({ label, sample }) =>
     [label, sample.name].some((name) => name.toLowerCase().includes(query)),
@@ -16,11 +16,11 @@ export function orderedMembers(view: ClusterView, { sort, filter }: UiState): re
 }
 
 /** Returns the members that get one of `rows` rows: those around the selected one, or else the unhealthy ones. */
-export function listMembers(view: ClusterView, state: UiState, rows: number): readonly MemberView[] {
-  const members = orderedMembers(view, state);
+export function pickVisibleMembers(view: ClusterView, state: UiState, rows: number): readonly MemberView[] {
+  const members = orderMembers(view, state);
   if (members.length <= rows) return members;
   if (members.some(({ id }) => id === state.selected)) {
-    const middle = selectedIndex(members, state.selected) - Math.floor(rows / 2);
+    const middle = findSelectedIndex(members, state.selected) - Math.floor(rows / 2);
     const first = Math.max(0, Math.min(middle, members.length - rows));
     return members.slice(first, first + rows);
   }
@@ -29,7 +29,7 @@ export function listMembers(view: ClusterView, state: UiState, rows: number): re
 }
 
 /** Returns the row that keys act on: the selected member, or else the first. */
-export function selectedIndex(members: readonly MemberView[], selected: string | undefined): number {
+export function findSelectedIndex(members: readonly MemberView[], selected: string | undefined): number {
   const index = members.findIndex(({ id }) => id === selected);
   return Math.max(0, index);
 }
@@ -40,7 +40,7 @@ const sortWorstFirst = (members: readonly MemberView[]): readonly MemberView[] =
 /** Numbers sort in descending order and strings in ascending order. Undefined means unknown. */
 type SortKey = (member: MemberView) => number | string | undefined;
 
-const roleRanks: Readonly<Record<Role, number | undefined>> = {
+const roleRanks: Readonly<Record<MemberRole, number | undefined>> = {
   leader: 3,
   follower: 2,
   learner: 1,
@@ -61,7 +61,7 @@ const sortKeys: Readonly<Record<Exclude<SortColumn, 'given' | keyof MemberView['
 function getSortKey(column: Exclude<SortColumn, 'given'>): SortKey {
   return column in sortKeys
     ? sortKeys[column as keyof typeof sortKeys]
-    : (member) => readingOf(member, column as AnyMetricId).value;
+    : (member) => getReading(member, column as AnyMetricId).value;
 }
 
 function sortBy(members: readonly MemberView[], key: SortKey, inverted: boolean): readonly MemberView[] {

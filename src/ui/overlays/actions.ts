@@ -1,29 +1,31 @@
-import { actions } from '../../model/actions/actions.ts';
-import { type StepOutcome, wholeSummary } from '../../model/actions/outcome.ts';
+import { screenActions } from '../../model/actions/actions.ts';
+import { formatActionSummary, type StepOutcome } from '../../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan } from '../../model/actions/plan.ts';
-import { planStepText } from '../../model/actions/steps.ts';
-import type { Question } from '../../model/basics/consent.ts';
-import { stepText } from '../../model/basics/step.ts';
-import { fit } from '../../text/width.ts';
+import { describePlanStep } from '../../model/actions/steps.ts';
+import type { ConsentPrompt } from '../../model/core/consent.ts';
+import { formatStep } from '../../model/core/step.ts';
+import { fitText } from '../../text/width.ts';
 import type { Line, Tone } from '../pane.ts';
-import { foreign, row, span, textLines } from '../widgets/row.ts';
-import { choice, type OverlayProps, page } from './overlay.ts';
+import { drawText, row, sanitize, span } from '../widgets/row.ts';
+import { drawMenuItem, drawPage, type OverlayProps } from './page.ts';
 
-export function actionsLines(props: OverlayProps): Line[] {
+export function drawActionMenu(props: OverlayProps): Line[] {
   const { state, columns } = props;
   const cursor = state.overlay.kind === 'actions' ? state.overlay.cursor : 0;
-  const lines = actions.map(({ id, title }, index) => choice(`${fit(id, 12)} ${title}`, index === cursor, columns));
+  const lines = screenActions.map(({ id, title }, index) =>
+    drawMenuItem(`${fitText(id, 12)} ${title}`, index === cursor, columns),
+  );
   const last = state.actionRun?.result;
   if (last !== undefined)
-    lines.push(row(columns, []), ...textLines(foreign(`last: ${last.summary}`, props.look), columns, 'dim'));
-  return page('Actions (each shows its plan and asks before it changes anything)', lines, 0, props);
+    lines.push(row(columns, []), ...drawText(sanitize(`last: ${last.summary}`, props.look), columns, 'dim'));
+  return drawPage('Actions (each shows its plan and asks before it changes anything)', lines, 0, props);
 }
 
 /** Draws a cluster action's plan and confirmation prompt, then its completed steps, then its result. */
-export function actionLines(props: OverlayProps): Line[] {
+export function drawActionRun(props: OverlayProps): Line[] {
   const { columns, state } = props;
   const { actionRun } = state;
-  if (actionRun === undefined) return page('Action', [], 0, props);
+  if (actionRun === undefined) return drawPage('Action', [], 0, props);
   const { id, planned, question, typed, outcomes, progress, result, running } = actionRun;
   const lines: Line[] = [];
   if (planned === undefined) lines.push(row(columns, [span('checking the cluster ...', 'dim')]));
@@ -36,43 +38,45 @@ export function actionLines(props: OverlayProps): Line[] {
   if (result !== undefined)
     lines.push(
       row(columns, []),
-      ...drawItem('', wholeSummary(result), props, result.how === 'done' ? 'ok' : 'critical'),
+      ...drawItem('', formatActionSummary(result), props, result.status === 'done' ? 'ok' : 'critical'),
     );
   const title = planned !== undefined && isPlan(planned) ? planned.title : id;
-  return page(`Action: ${foreign(title, props.look)}`, lines, state.overlayScroll ?? 0, props);
+  return drawPage(`Action: ${sanitize(title, props.look)}`, lines, state.overlayScroll ?? 0, props);
 }
 
 function drawPlan({ steps, skipped = [], cautions }: ActionPlan, props: OverlayProps): Line[] {
   return [
-    ...steps.flatMap((step, index) => drawItem(steps.length === 1 ? '' : `${index + 1}.`, planStepText(step), props)),
+    ...steps.flatMap((step, index) =>
+      drawItem(steps.length === 1 ? '' : `${index + 1}.`, describePlanStep(step), props),
+    ),
     ...[...skipped, ...cautions].flatMap((text) => drawItem('-', text, props, 'dim')),
   ];
 }
 
-const drawNoPlan = ({ kind, because, first }: NoPlan, props: OverlayProps): Line[] => [
+const drawNoPlan = ({ kind, reason, advice }: NoPlan, props: OverlayProps): Line[] => [
   ...(kind === 'nothing'
-    ? drawItem('', `There is nothing to do: ${because}.`, props, 'ok')
-    : drawItem('', `Nothing was changed: ${because}.`, props, 'warning')),
-  ...(first === undefined ? [] : drawItem('', `First: ${stepText(first)}.`, props)),
+    ? drawItem('', `There is nothing to do: ${reason}.`, props, 'ok')
+    : drawItem('', `Nothing was changed: ${reason}.`, props, 'warning')),
+  ...(advice === undefined ? [] : drawItem('', `First: ${formatStep(advice)}.`, props)),
 ];
 
-function drawConfirmation({ text, confirm }: Question, typed: string, { columns, look }: OverlayProps): Line[] {
-  if (confirm === undefined) return [row(columns, [span(foreign(text, look))])];
+function drawConfirmation({ text, confirm }: ConsentPrompt, typed: string, { columns, look }: OverlayProps): Line[] {
+  if (confirm === undefined) return [row(columns, [span(sanitize(text, look))])];
   return [
-    ...textLines(foreign(`To confirm, type ${confirm.word} (${confirm.what}).`, look), columns, 'bold'),
-    row(columns, [span('> ', 'key'), span(foreign(typed, look)), span('_', 'accent')]),
+    ...drawText(sanitize(`To confirm, type ${confirm.word} (${confirm.description}).`, look), columns, 'bold'),
+    row(columns, [span('> ', 'key'), span(sanitize(typed, look)), span('_', 'accent')]),
   ];
 }
 
-const tones: Readonly<Record<StepOutcome['how'], Tone>> = {
+const tones: Readonly<Record<StepOutcome['status'], Tone>> = {
   done: 'ok',
   skipped: 'dim',
   failed: 'critical',
   stopped: 'critical',
 };
 
-const drawOutcome = ({ how, text }: StepOutcome, props: OverlayProps): Line[] =>
-  drawItem(how, text, props, 'plain', tones[how]);
+const drawOutcome = ({ status, text }: StepOutcome, props: OverlayProps): Line[] =>
+  drawItem(status, text, props, 'plain', tones[status]);
 
 const indent = 9;
 
@@ -84,5 +88,5 @@ function drawItem(
   labelTone: Tone = 'dim',
 ): Line[] {
   const labelWidth = label === '' ? 0 : label.length <= 2 ? 3 : indent;
-  return textLines(foreign(text, look), columns, tone, [span(label.padEnd(labelWidth), labelTone)]);
+  return drawText(sanitize(text, look), columns, tone, [span(label.padEnd(labelWidth), labelTone)]);
 }

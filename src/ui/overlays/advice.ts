@@ -1,29 +1,29 @@
-import type { Unknown } from '../../model/basics/reading.ts';
-import { changedStep, type Step } from '../../model/basics/step.ts';
-import { stepPieces } from '../../model/commands/command-line.ts';
-import { metricIds, registry } from '../../model/metrics/registry.ts';
+import { tokenizeStep } from '../../model/commands/command-line.ts';
+import type { UnknownValue } from '../../model/core/reading.ts';
+import { mapStep, type Step } from '../../model/core/step.ts';
+import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { type Cause, isExplained } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { fillLines, fit, width } from '../../text/width.ts';
-import type { Line, Look, PaneContext, Tone } from '../pane.ts';
-import { duration, unknownWords } from '../widgets/figure.ts';
-import { foreign, row, signOfSeverity, signSpan, span, textLines } from '../widgets/row.ts';
-import { type OverlayProps, page } from './overlay.ts';
+import { fillLines, fitText, measureWidth } from '../../text/width.ts';
+import type { Line, PaneContext, TerminalLook, Tone } from '../pane.ts';
+import { formatElapsed, formatMissing } from '../widgets/format.ts';
+import { drawMarker, drawText, row, sanitize, severityToMarker, span } from '../widgets/row.ts';
+import { drawPage, type OverlayProps } from './page.ts';
 
 /** Draws every problem, worst first, with all evidence and steps. The commands here need no exported variables. */
-export function wholeAdvice(props: OverlayProps): Line[] {
+export function drawFullAdvice(props: OverlayProps): Line[] {
   const { view, columns, state, look } = props;
   const unexplained = view.findings.filter((finding) => !isExplained(finding, view.causes));
   const lines = [
     ...view.causes.flatMap((cause) => drawCause(cause, props)),
     ...unexplained.flatMap((finding) => drawFinding(finding, props)),
     ...drawExports(props),
-    ...unmeasured(view).flatMap((text) => drawItem('', text, props, 'dim')),
+    ...describeUnmeasured(view).flatMap((text) => drawItem('', text, props, 'dim')),
   ];
   const placeholder = [row(columns, [span('no problem was found in what could be measured')])];
-  const title = foreign('Problems, evidence and steps', look);
-  return page(title, lines.length > 0 ? lines : placeholder, state.overlayScroll ?? 0, props);
+  const title = sanitize('Problems, evidence and steps', look);
+  return drawPage(title, lines.length > 0 ? lines : placeholder, state.overlayScroll ?? 0, props);
 }
 
 /** Draws the command that exports the variables for the main screen's short commands. */
@@ -31,7 +31,7 @@ function drawExports({ view, columns, look }: PaneContext): Line[] {
   const exports = view.causes.find((cause) => cause.exports !== undefined)?.exports;
   if (exports === undefined) return [];
   const where = 'run once per shell, before the short commands on the main screen';
-  return [...stepLines('', { where, command: exports }, look, columns), row(columns, [])];
+  return [...drawStep('', { where, command: exports }, look, columns), row(columns, [])];
 }
 
 function drawCause(cause: Cause, props: PaneContext): Line[] {
@@ -42,7 +42,7 @@ function drawCause(cause: Cause, props: PaneContext): Line[] {
     ...drawItem('', cause.effect ?? '', props),
     ...cause.evidence.flatMap((text, index) => drawItem(index === 0 ? 'why' : '', text, props, 'dim')),
     ...drawItem('', cause.against ?? '', props, 'dim'),
-    ...cause.next.flatMap((step, index) => stepLines(index === 0 ? 'do' : '', step, look, columns)),
+    ...cause.next.flatMap((step, index) => drawStep(index === 0 ? 'do' : '', step, look, columns)),
     ...drawItem("don't", cause.dont ?? '', props),
     row(columns, []),
   ];
@@ -52,7 +52,7 @@ function drawFinding(finding: Finding, props: PaneContext): Line[] {
   const name = finding.subject === 'cluster' ? '' : `${finding.subjectName}: `;
   return [
     drawHeadline(finding, `${name}${finding.text}`, props),
-    ...(finding.remedy === '' ? [] : stepLines('do', finding.remedy, props.look, props.columns)),
+    ...(finding.remedy === '' ? [] : drawStep('do', finding.remedy, props.look, props.columns)),
     ...drawItem('by', finding.source, props, 'dim'),
     row(props.columns, []),
   ];
@@ -60,18 +60,18 @@ function drawFinding(finding: Finding, props: PaneContext): Line[] {
 
 function drawHeadline({ severity }: Pick<Finding, 'severity'>, text: string, { columns, look }: PaneContext): Line {
   const tone = severity === 'info' ? 'plain' : severity;
-  return row(columns, [signSpan(signOfSeverity(severity), tone, look), span(foreign(text, look), 'bold')]);
+  return row(columns, [drawMarker(severityToMarker(severity), tone, look), span(sanitize(text, look), 'bold')]);
 }
 
 const drawItem = (label: string, text: string, { columns, look }: PaneContext, tone: Tone = 'plain'): Line[] =>
-  textLines(foreign(text, look), columns, tone, [span(`  ${label}`.padEnd(8), 'dim')]);
+  drawText(sanitize(text, look), columns, tone, [span(`  ${label}`.padEnd(8), 'dim')]);
 
 /** Wraps a step so that its command can still be pasted: a continued line ends in `\`. */
-export function stepLines(label: string, step: Step, look: Look, columns: number): Line[] {
+function drawStep(label: string, step: Step, look: TerminalLook, columns: number): Line[] {
   const indent = 8;
   const continuation = typeof step === 'string' ? '' : '\\';
-  const clean = (text: string) => foreign(text, look);
-  return fillLines(stepPieces(changedStep(step, clean, clean)), columns - indent)
+  const clean = (text: string) => sanitize(text, look);
+  return fillLines(tokenizeStep(mapStep(step, clean, clean)), columns - indent)
     .map(({ text, ending }, index, { length }) => `${text}${index < length - 1 ? ending : ''}`)
     .flatMap((line) => breakLine(line, columns - indent, columns, continuation))
     .map((text, index) =>
@@ -83,8 +83,8 @@ export function stepLines(label: string, step: Step, look: Look, columns: number
 
 /** Splits an overlong word. A leading `\r` marks lines that must not be indented, so that a shell can rejoin them. */
 function breakLine(line: string, maxWidth: number, columns: number, continuation: string): string[] {
-  if (width(line) <= maxWidth) return [line];
-  const part = fit(line, maxWidth - 2 * continuation.length, 'left', '').trimEnd();
+  if (measureWidth(line) <= maxWidth) return [line];
+  const part = fitText(line, maxWidth - 2 * continuation.length, 'left', '').trimEnd();
   if (part === '') return [line];
   // A backslash is literal inside single quotes, so close them before the break and reopen them after it.
   const quote = continuation !== '' && hasOpenSingleQuote(part) ? "'" : '';
@@ -98,18 +98,18 @@ function hasOpenSingleQuote(line: string): boolean {
 }
 
 /** Lists the checked metrics that members lack, one line per reason. */
-export function unmeasured(view: ClusterView): string[] {
+function describeUnmeasured(view: ClusterView): string[] {
   const waitText = formatLongestWait(view);
   const missing = view.members.flatMap(({ label, readings }) => {
     const reasons = metricIds.flatMap((id) => {
-      const { check, needs, title } = registry[id];
+      const { check, needs, title } = metricRegistry[id];
       const { value, unknown } = readings[id];
       if (check === undefined || value !== undefined || unknown === undefined) return [];
       // Some values are absent by nature: an idle disk has no latency, and a single member has no peers.
       if (expectedReasons.has(unknown.reason)) return [];
       // Metrics that etcd exposes only when configured to are left to the report.
       if (unknown.reason === 'not-exposed' && needs !== undefined) return [];
-      return [{ title, reason: unknown.reason === 'collecting' ? waitText : (unknownWords(unknown) ?? 'unknown') }];
+      return [{ title, reason: unknown.reason === 'collecting' ? waitText : (formatMissing(unknown) ?? 'unknown') }];
     });
     return [...Map.groupBy(reasons, ({ reason }) => reason)].map(([reason, group]) => ({
       label,
@@ -121,16 +121,21 @@ export function unmeasured(view: ClusterView): string[] {
   );
 }
 
-const expectedReasons: ReadonlySet<Unknown['reason']> = new Set(['no-observations', 'no-peers', 'no-quota', 'down']);
+const expectedReasons: ReadonlySet<UnknownValue['reason']> = new Set([
+  'no-observations',
+  'no-peers',
+  'no-quota',
+  'down',
+]);
 
 /** Describes the time until every checked metric has enough history. */
 function formatLongestWait({ members }: ClusterView): string {
   const waits = members.flatMap(({ readings }) =>
     metricIds.flatMap((id) => {
       const unknown = readings[id]?.unknown;
-      return registry[id].check !== undefined && unknown?.reason === 'collecting' ? unknown.secondsLeft : [];
+      return metricRegistry[id].check !== undefined && unknown?.reason === 'collecting' ? unknown.secondsLeft : [];
     }),
   );
   const [min, max] = [Math.min(...waits), Math.max(0, ...waits)].map(Math.ceil);
-  return `needs ${min === max ? '' : 'up to '}${duration(max)} more`;
+  return `needs ${min === max ? '' : 'up to '}${formatElapsed(max)} more`;
 }

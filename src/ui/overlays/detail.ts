@@ -1,76 +1,77 @@
-import { dayTime } from '../../model/basics/clock.ts';
-import { formatCount, formatInteger, formatSeconds, formatValue } from '../../model/basics/format.ts';
-import { hasNoQuota } from '../../model/basics/reading.ts';
-import { isBeyondBound, withSeveritySign } from '../../model/basics/severity.ts';
-import { type HistogramWindow, histogramWindow, roundTripSpread } from '../../model/metrics/histogram-window.ts';
-import { quantileOf } from '../../model/metrics/quantile.ts';
+import { hasNoQuota } from '../../model/core/reading.ts';
+import { isBreached, withSeverityMarker } from '../../model/core/severity.ts';
+import { type HistogramWindow, measureRttSpread, readHistogramWindow } from '../../model/metrics/distributions.ts';
+import { computeQuantile } from '../../model/metrics/quantile.ts';
 import { hostMetrics } from '../../model/metrics/registry/host.ts';
-import { type Levels, type MetricId, registry } from '../../model/metrics/registry.ts';
-import { boundsOf, exceededBound } from '../../model/metrics/thresholds.ts';
-import { type Access, labelAmong, refusesStatus } from '../../model/sample/access.ts';
-import { alarmName, noMember } from '../../model/sample/alarms.ts';
+import { type Levels, type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
+import { findBreachedLevel, getMetricLevels } from '../../model/metrics/thresholds.ts';
+import { type Access, getUniqueLabel, isStatusDenied } from '../../model/sample/access.ts';
+import { getAlarmName, noMemberId } from '../../model/sample/alarms.ts';
 import type { MetricsSample } from '../../model/sample/sample.ts';
-import { controlPlaneLines } from '../../model/view/control-plane.ts';
+import { describeControlPlane } from '../../model/view/control-plane.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import type { Line, Look, PaneContext, Tone } from '../pane.ts';
-import { entryLines, eventEntries } from '../widgets/event-entries.ts';
-import { duration, figure, unknownWords } from '../widgets/figure.ts';
-import { cell, foreign, row, span, twoBlocks } from '../widgets/row.ts';
-import { type Field, fieldLines, type OverlayProps, page } from './overlay.ts';
+import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
+import { formatDayTime } from '../../util/time.ts';
+import type { Line, PaneContext, TerminalLook, Tone } from '../pane.ts';
+import { formatBare, formatElapsed, formatMissing } from '../widgets/format.ts';
+import { drawMemberEvent, listMemberEvents } from '../widgets/member-events.ts';
+import { cell, drawTwoBlocks, row, sanitize, span } from '../widgets/row.ts';
+import { drawFields, drawPage, type OverlayProps, type PageField } from './page.ts';
 
 const maxRecentEvents = 5;
 const maxEvents = 20;
 
 /** Shows everything about the selected member, starting with its state and recent events. */
-export function detailLines(props: OverlayProps): Line[] {
+export function drawMemberDetail(props: OverlayProps): Line[] {
   const { view, state, columns, look } = props;
   const member = view.members.find(({ id }) => id === state.selected) ?? view.members[0];
-  if (member === undefined) return page('Member', [row(columns, [span('no member is known yet', 'dim')])], 0, props);
-  const drawSections = (fields: Readonly<Record<string, readonly Field[]>>, width: number) =>
+  if (member === undefined)
+    return drawPage('Member', [row(columns, [span('no member is known yet', 'dim')])], 0, props);
+  const drawSections = (fields: Readonly<Record<string, readonly PageField[]>>, width: number) =>
     Object.entries(fields).flatMap(([heading, section]) =>
-      section.length === 0 ? [] : [row(width, [span(heading, 'bold')]), ...fieldLines(section, width)],
+      section.length === 0 ? [] : [row(width, [span(heading, 'bold')]), ...drawFields(section, width)],
     );
   const left = {
-    Identity: identityFields(member, view, look),
-    'Raft and database': raftFields(member, look),
-    'Kubernetes control plane': controlPlaneFields(view, look),
+    Identity: listIdentityFields(member, view, look),
+    'Raft and database': listRaftFields(member, look),
+    'Kubernetes control plane': listControlPlaneFields(view, look),
   };
   const right = {
-    Connection: accessFields(member, props),
-    Process: processFields(member, props),
+    Connection: listAccessFields(member, props),
+    Process: listProcessFields(member, props),
     'Mean peer RTT': listPeerFields(member, props),
-    Host: hostFields(member, look),
+    Host: listHostFields(member, look),
   };
-  const entries = eventEntries(props, member.id);
+  const entries = listMemberEvents(props, member.id);
   const drawEventRange = (from: number, to: number) =>
-    entries.slice(from, to).flatMap((entry) => entryLines(entry(), columns, look));
+    entries.slice(from, to).flatMap((entry) => drawMemberEvent(entry(), columns, look));
   const [recent, earlier] = [drawEventRange(0, maxRecentEvents), drawEventRange(maxRecentEvents, maxEvents)];
   const lines: Line[] = [
-    ...fieldLines(stateFields(member, view, look), columns),
+    ...drawFields(listStateFields(member, view, look), columns),
     row(columns, [span('Recent events', 'bold')]),
     ...(recent.length > 0 ? recent : [row(columns, [span('  none', 'dim')])]),
-    ...twoBlocks(columns, 110, (width) => [drawSections(left, width), drawSections(right, width)]),
+    ...drawTwoBlocks(columns, 110, (width) => [drawSections(left, width), drawSections(right, width)]),
     ...drawLatencies(member, props),
     ...(earlier.length > 0 ? [row(columns, [span('Earlier events', 'bold')]), ...earlier] : []),
   ];
   const samples = view.members.map(({ sample }) => sample);
-  const title = `Member ${foreign(labelAmong(samples, member.sample), look)}`;
-  return page(title, lines, state.overlayScroll ?? 0, props);
+  const title = `Member ${sanitize(getUniqueLabel(samples, member.sample), look)}`;
+  return drawPage(title, lines, state.overlayScroll ?? 0, props);
 }
 
-function listPeerFields(member: MemberView, { view, look, host: { monitor }, state }: OverlayProps): Field[] {
+function listPeerFields(member: MemberView, { view, look, host: { monitor }, state }: OverlayProps): PageField[] {
   return view.members
     .filter(({ id }) => id !== member.id)
     .map((peer) => {
       const { value, observations, level } = view.rtt[member.id]?.[peer.id] ?? {};
       const seen = observations === undefined ? '' : `  of ${observations} observations`;
-      const spread = roundTripSpread(monitor, state.paused ?? monitor.newest, member.id, peer.id);
+      const spread = measureRttSpread(monitor, state.paused ?? monitor.newest, member.id, peer.id);
       const range = spread
-        ? `; recently ${formatSeconds(spread.least)} to ${formatSeconds(spread.most)}, standard deviation ${formatSeconds(spread.deviation)}`
+        ? `; recently ${formatSeconds(spread.min)} to ${formatSeconds(spread.max)}, standard deviation ${formatSeconds(spread.deviation)}`
         : '';
       return [
-        foreign(peer.label, look),
-        value === undefined ? '-' : withSeveritySign(`${(value * 1000).toFixed(1)} ms`, level) + seen + range,
+        sanitize(peer.label, look),
+        value === undefined ? '-' : withSeverityMarker(`${(value * 1000).toFixed(1)} ms`, level) + seen + range,
       ];
     });
 }
@@ -87,12 +88,12 @@ function drawLatencies(member: MemberView, props: OverlayProps): Line[] {
   const { monitor } = host;
   const sampleNumber = state.paused ?? monitor.newest;
   const drawFamily = ([metric, title, family]: (typeof families)[number], width: number) => {
-    const window = histogramWindow(monitor, member.id, family, view.windowSeconds, sampleNumber);
+    const window = readHistogramWindow(monitor, member.id, family, view.windowSeconds, sampleNumber);
     // Values have an alert's color only while the member's reading has it too.
-    const levels = isBeyondBound(member.readings[metric].level) ? boundsOf(view, metric) : undefined;
+    const levels = isBreached(member.readings[metric].level) ? getMetricLevels(view, metric) : undefined;
     return drawHistogram(levels, title, window, width);
   };
-  return twoBlocks(columns, 110, (width) => [drawFamily(families[0], width), drawFamily(families[1], width)]);
+  return drawTwoBlocks(columns, 110, (width) => [drawFamily(families[0], width), drawFamily(families[1], width)]);
 }
 
 function drawHistogram(
@@ -106,9 +107,12 @@ function drawHistogram(
   const total = counts.reduce((sum, count) => sum + count, 0);
   const head = row(columns, [
     span(title, 'bold'),
-    span(`  ${formatCount(total)} observations in ${duration(window.seconds)}${total < 100 ? ', few' : ''}`, 'dim'),
+    span(
+      `  ${formatCount(total)} observations in ${formatElapsed(window.seconds)}${total < 100 ? ', few' : ''}`,
+      'dim',
+    ),
   ]);
-  const values = quantiles.map((q) => quantileOf(window.buckets, q)?.value);
+  const values = quantiles.map((q) => computeQuantile(window.buckets, q)?.value);
   const quantileSpans = quantiles.flatMap((q, index) => {
     const value = values[index];
     return [
@@ -135,48 +139,52 @@ function drawHistogram(
   return [head, row(columns, quantileSpans), ...buckets];
 }
 
-const pickTone = (value: number, levels: Levels = {}): Tone => exceededBound(value, levels)?.severity ?? 'plain';
+const pickTone = (value: number, levels: Levels = {}): Tone => findBreachedLevel(value, levels)?.severity ?? 'plain';
 
 /** Formats a bucket's exact bound in ms. */
 function formatBound(seconds: number): string {
-  return Number.isFinite(seconds) ? figure(seconds, 'seconds').replace(/\.0$/, '') : 'inf';
+  return Number.isFinite(seconds) ? formatBare(seconds, 'seconds').replace(/\.0$/, '') : 'inf';
 }
 
-export function stateFields(member: MemberView, view: ClusterView, look: Look): Field[] {
-  const alarms = view.alarms.filter(({ memberId }) => [member.id, noMember].includes(memberId)).map(alarmName);
+function listStateFields(member: MemberView, view: ClusterView, look: TerminalLook): PageField[] {
+  const alarms = view.alarms.filter(({ memberId }) => [member.id, noMemberId].includes(memberId)).map(getAlarmName);
   return [
-    ['state', `${member.health}${member.trouble ? `: ${foreign(member.trouble, look)}` : ''}`],
+    ['state', `${member.health}${member.problem ? `: ${sanitize(member.problem, look)}` : ''}`],
     ['role', member.role],
     ...listNodeFields(member, view, look),
     ['alarms', alarms.join(', ') || (member.sample.status ? 'none' : 'unknown')],
   ];
 }
 
-export function identityFields(member: MemberView, view: ClusterView, look: Look): Field[] {
+function listIdentityFields(member: MemberView, view: ClusterView, look: TerminalLook): PageField[] {
   const { sample } = member;
   const storage = sample.status?.storageVersion;
   return [
-    ['id', `${foreign(member.id, look)}${view.clusterId ? ` in cluster ${foreign(view.clusterId, look)}` : ''}`],
-    ['version', `${foreign(member.version, look)}${storage ? ` (storage ${foreign(storage, look)})` : ''}`],
+    ['id', `${sanitize(member.id, look)}${view.clusterId ? ` in cluster ${sanitize(view.clusterId, look)}` : ''}`],
+    ['version', `${sanitize(member.version, look)}${storage ? ` (storage ${sanitize(storage, look)})` : ''}`],
     ['client URLs', joinValues(sample.clientUrls, look)],
     ['peer URLs', joinValues(sample.peerUrls, look)],
     ['Status errors', sample.status ? joinValues(sample.status.errors, look) || 'none' : ''],
   ];
 }
 
-function listNodeFields({ sample: { node, nodeProblem } }: MemberView, { at }: ClusterView, look: Look): Field[] {
-  if (node === undefined) return nodeProblem === undefined ? [] : [['node', foreign(nodeProblem, look)]];
+function listNodeFields(
+  { sample: { node, nodeProblem } }: MemberView,
+  { at }: ClusterView,
+  look: TerminalLook,
+): PageField[] {
+  if (node === undefined) return nodeProblem === undefined ? [] : [['node', sanitize(nodeProblem, look)]];
   const { name, cordoned, ready, kubeletAt } = node;
   const parts = [
-    foreign(name, look),
+    sanitize(name, look),
     cordoned && 'cordoned',
     ready !== undefined && (ready ? 'ready' : 'not ready'),
-    kubeletAt !== undefined && `kubelet last seen ${duration(Math.max(0, at - kubeletAt) / 1000)} ago`,
+    kubeletAt !== undefined && `kubelet last seen ${formatElapsed(Math.max(0, at - kubeletAt) / 1000)} ago`,
   ];
   return [['node', parts.filter(Boolean).join(', ')]];
 }
 
-export function accessFields(member: MemberView, { look, now }: PaneContext): Field[] {
+function listAccessFields(member: MemberView, { look, now }: PaneContext): PageField[] {
   const { sample } = member;
   const { metrics, statusError, metricsError, linearizable, servingCertNotAfter } = sample;
   const status = sample.status
@@ -188,10 +196,10 @@ export function accessFields(member: MemberView, { look, now }: PaneContext): Fi
       : linearizable.seconds === undefined
         ? formatError(linearizable.error, look)
         : formatValue(linearizable.seconds, 'seconds');
-  const age = linearizable === undefined ? '' : `, ${duration((now - linearizable.at) / 1000)} ago`;
+  const age = linearizable === undefined ? '' : `, ${formatElapsed((now - linearizable.at) / 1000)} ago`;
   return [
     ['access', formatAccess(member)],
-    ['endpoint', foreign(sample.endpoint, look)],
+    ['endpoint', sanitize(sample.endpoint, look)],
     ['Status', status],
     ['linearizable read', `${read}${age}`],
     [
@@ -200,12 +208,12 @@ export function accessFields(member: MemberView, { look, now }: PaneContext): Fi
         ? `${formatMetricsSource(metrics, member.relayAgeSeconds, look)}  ${formatValue(metrics.bytes, 'bytes')} in ${formatValue(metrics.seconds, 'seconds')}`
         : ['nowhere', formatError(metricsError, look)].filter(Boolean).join(': '),
     ],
-    ['last response', member.ageSeconds === undefined ? 'never' : `${duration(member.ageSeconds)} ago`],
+    ['last response', member.ageSeconds === undefined ? 'never' : `${formatElapsed(member.ageSeconds)} ago`],
     ['serving certificate', formatCertExpiry(servingCertNotAfter, now)],
   ];
 }
 
-export function raftFields(member: MemberView, look: Look): Field[] {
+function listRaftFields(member: MemberView, look: TerminalLook): PageField[] {
   const status = member.sample.status;
   const index = status
     ? `${formatInteger(status.raftIndex)}  applied ${formatInteger(status.appliedIndex)}  term ${status.term}`
@@ -213,7 +221,7 @@ export function raftFields(member: MemberView, look: Look): Field[] {
   return [
     ['raft index', index],
     ['revision', status ? formatInteger(status.revision) : ''],
-    ['leader id', foreign(status?.leaderId, look)],
+    ['leader id', sanitize(status?.leaderId, look)],
     ...listMetricFields(member, [
       'raftIndexLag',
       'applyBacklog',
@@ -225,41 +233,41 @@ export function raftFields(member: MemberView, look: Look): Field[] {
   ];
 }
 
-export function processFields(member: MemberView, { now }: PaneContext): Field[] {
+function listProcessFields(member: MemberView, { now }: PaneContext): PageField[] {
   const uptime =
     member.startedAt === undefined ? member.readings.uptimeSeconds?.value : (now - member.startedAt) / 1000;
-  const since = member.startedAt === undefined ? '' : ` since ${dayTime(member.startedAt)}`;
+  const since = member.startedAt === undefined ? '' : ` since ${formatDayTime(member.startedAt)}`;
   return [
-    ['uptime', uptime === undefined ? '' : `${duration(uptime)}${since}`],
+    ['uptime', uptime === undefined ? '' : `${formatElapsed(uptime)}${since}`],
     ...listMetricFields(member, ['cpuCores', 'residentBytes', 'openFdsRatio']),
   ];
 }
 
 const hostMetricIds = Object.keys(hostMetrics) as readonly MetricId[];
 
-export function hostFields(member: MemberView, look: Look): Field[] {
+function listHostFields(member: MemberView, look: TerminalLook): PageField[] {
   const { host } = member.sample;
   if (host === undefined) return [['not read', 'needs etcdoc on that host']];
-  const daemon = host.from && `the etcdoc daemon at ${foreign(URL.parse(host.from)?.host ?? host.from, look)}`;
+  const daemon = host.from && `the etcdoc daemon at ${sanitize(URL.parse(host.from)?.host ?? host.from, look)}`;
   const measured = hostMetricIds.filter((id) => member.readings[id].value !== undefined);
   return [['read', daemon ? `by ${daemon}` : 'here'], ...listMetricFields(member, measured)];
 }
 
 /** The API servers, scheduler and controller manager. Empty if etcd holds no leases for them. */
-export const controlPlaneFields = ({ controlPlane, at }: ClusterView, look: Look): Field[] =>
-  controlPlaneLines(controlPlane, at).map(([title, text]) => [title, foreign(text, look)]);
+const listControlPlaneFields = ({ controlPlane, at }: ClusterView, look: TerminalLook): PageField[] =>
+  describeControlPlane(controlPlane, at).map(([title, text]) => [title, sanitize(text, look)]);
 
-function listMetricFields(member: MemberView, metrics: readonly MetricId[]): Field[] {
+function listMetricFields(member: MemberView, metrics: readonly MetricId[]): PageField[] {
   return metrics.map((id) => {
     const reading = member.readings[id];
-    const { title, unit } = registry[id];
+    const { title, unit } = metricRegistry[id];
     if (reading?.value === undefined || !Number.isFinite(reading.value)) {
-      const reason = unknownWords(reading?.unknown);
+      const reason = formatMissing(reading?.unknown);
       if (reason !== undefined && hasNoQuota(reading)) return [title, reason];
       return [title, reason ? `- (${reason})` : '-'];
     }
     const text = unit === 'cores' ? `${(reading.value * 100).toFixed(1)}%` : formatValue(reading.value, unit);
-    return [title, withSeveritySign(text, reading.level)];
+    return [title, withSeverityMarker(text, reading.level)];
   });
 }
 
@@ -271,29 +279,33 @@ const accessLabels: Readonly<Record<Access, string>> = {
 };
 
 function formatAccess({ access, sample }: MemberView): string {
-  if (refusesStatus(sample)) return `${access}: gRPC is reachable but rejects this user`;
+  if (isStatusDenied(sample)) return `${access}: gRPC is reachable but rejects this user`;
   return sample.metrics?.relay && access === 'full' ? relayedLabel : accessLabels[access];
 }
 
 const relayedLabel = 'full: gRPC, and metrics from the etcdoc daemon on its host';
 
 /** Relayed metrics also name the daemon, their age and the URL that the daemon scrapes. */
-function formatMetricsSource({ from, relay }: MetricsSample, ageSeconds: number | undefined, look: Look): string {
-  if (relay === undefined) return foreign(from, look);
-  const daemon = `the etcdoc daemon at ${foreign(URL.parse(from)?.host ?? from, look)}, ${duration(ageSeconds)} old`;
-  return `${daemon}; it scrapes ${foreign(relay.from, look)} every ${duration(relay.everySeconds)}`;
+function formatMetricsSource(
+  { from, relay }: MetricsSample,
+  ageSeconds: number | undefined,
+  look: TerminalLook,
+): string {
+  if (relay === undefined) return sanitize(from, look);
+  const daemon = `the etcdoc daemon at ${sanitize(URL.parse(from)?.host ?? from, look)}, ${formatElapsed(ageSeconds)} old`;
+  return `${daemon}; it scrapes ${sanitize(relay.from, look)} every ${formatElapsed(relay.everySeconds)}`;
 }
 
 function formatCertExpiry(notAfter: number | undefined, now: number): string {
   if (notAfter === undefined) return 'not seen';
   const left = (notAfter - now) / 1000;
-  return `${left > 0 ? `expires in ${duration(left)}` : `EXPIRED ${duration(-left)} ago`}, ${dayTime(notAfter)}`;
+  return `${left > 0 ? `expires in ${formatElapsed(left)}` : `EXPIRED ${formatElapsed(-left)} ago`}, ${formatDayTime(notAfter)}`;
 }
 
-function formatError(error: { readonly kind: string; readonly text: string } | undefined, look: Look): string {
-  return error ? `${error.kind}: ${foreign(error.text, look)}` : '';
+function formatError(error: { readonly kind: string; readonly text: string } | undefined, look: TerminalLook): string {
+  return error ? `${error.kind}: ${sanitize(error.text, look)}` : '';
 }
 
-function joinValues(texts: readonly string[], look: Look): string {
-  return texts.map((text) => foreign(text, look)).join('  ');
+function joinValues(texts: readonly string[], look: TerminalLook): string {
+  return texts.map((text) => sanitize(text, look)).join('  ');
 }

@@ -1,13 +1,13 @@
-import type { DiagnosticEvent, DiagnosticResult } from '../../model/basics/diagnostic.ts';
-import { inShortNames } from '../../model/view/short-view.ts';
-import { fit, width } from '../../text/width.ts';
-import { diagnosticLetters } from '../keys/diagnostic-keys.ts';
+import type { DiagnosticEvent, DiagnosticResult } from '../../model/core/diagnostic.ts';
+import { shortenNamesInText } from '../../model/view/short-names.ts';
+import { fitText, measureWidth } from '../../text/width.ts';
+import { diagnosticLetters } from '../keys/keymap.ts';
 import type { Line } from '../pane.ts';
-import { foreign, row, span, textLines } from '../widgets/row.ts';
-import { choice, type OverlayProps, page } from './overlay.ts';
+import { drawText, row, sanitize, span } from '../widgets/row.ts';
+import { drawMenuItem, drawPage, type OverlayProps } from './page.ts';
 
 /** Lists each diagnostic with its effect on etcd. The selected row also shows the help, which states the cost. */
-export function diagnosticsLines(props: OverlayProps): Line[] {
+export function drawDiagnosticMenu(props: OverlayProps): Line[] {
   const { state, columns, host, look } = props;
   const cursor = state.overlay.kind === 'diagnostics' ? state.overlay.cursor : 0;
   const lines: Line[] = [];
@@ -15,31 +15,31 @@ export function diagnosticsLines(props: OverlayProps): Line[] {
   host.diagnostics.forEach((entry, index) => {
     const selected = index === cursor;
     if (selected) selectedLine = lines.length;
-    const text = `${diagnosticLetters.get(entry.id) ?? ' '}  ${fit(foreign(entry.id, look), 14)} ${entry.effect.padEnd(5)}  ${foreign(entry.title, look)}`;
-    lines.push(choice(text, selected, columns));
-    if (selected) lines.push(...textLines(foreign(entry.help, look), columns, 'dim', [span('     ')]));
+    const text = `${diagnosticLetters.get(entry.id) ?? ' '}  ${fitText(sanitize(entry.id, look), 14)} ${entry.effect.padEnd(5)}  ${sanitize(entry.title, look)}`;
+    lines.push(drawMenuItem(text, selected, columns));
+    if (selected) lines.push(...drawText(sanitize(entry.help, look), columns, 'dim', [span('     ')]));
   });
   if (lines.length === 0) lines.push(row(columns, [span('no diagnostic is available here', 'dim')]));
   const first = Math.max(0, selectedLine + 4 - (props.rows - 1));
-  return page('Diagnostics', lines, first, props);
+  return drawPage('Diagnostics', lines, first, props);
 }
 
 const barColumns = 24;
 
 /** Draws a diagnostic's progress, and then its verdict, summary and scrollable evidence. */
-export function diagnosticLines(props: OverlayProps): Line[] {
+export function drawDiagnosticRun(props: OverlayProps): Line[] {
   const { overlay } = props.state;
-  if (overlay.kind !== 'diagnostic') return page('Diagnostic', [], 0, props);
+  if (overlay.kind !== 'diagnostic') return drawPage('Diagnostic', [], 0, props);
   const title = props.host.diagnostics.find(({ id }) => id === overlay.id)?.title ?? overlay.id;
   const result = overlay.events.find((event) => event.kind === 'result')?.result;
   if (overlay.question !== undefined)
-    return page(`Diagnostic: ${foreign(title, props.look)}`, drawConfirmation(overlay.question, props), 0, props);
+    return drawPage(`Diagnostic: ${sanitize(title, props.look)}`, drawConfirmation(overlay.question, props), 0, props);
   const lines = [
     ...drawHostNote(overlay.id, overlay.subject, props),
     ...(result ? drawResult(result, props) : drawProgress(overlay.events, overlay.running, props)),
   ];
   const state = overlay.running ? '   running, Esc cancels' : '';
-  return page(`Diagnostic: ${foreign(title, props.look)}${state}`, lines, props.state.overlayScroll ?? 0, props);
+  return drawPage(`Diagnostic: ${sanitize(title, props.look)}${state}`, lines, props.state.overlayScroll ?? 0, props);
 }
 
 /** Warns that a host diagnostic says nothing about a member on another host. */
@@ -47,11 +47,11 @@ function drawHostNote(id: string, subject: string | undefined, { host, view, col
   const member = view.members.find((entry) => entry.id === subject);
   if (member === undefined || host.diagnostics.find((entry) => entry.id === id)?.needs !== 'host') return [];
   const text = `This inspects the local host. If ${member.label} runs elsewhere, run it there: etcdoc diagnose ${id}`;
-  return [...textLines(foreign(text, look), columns, 'dim'), row(columns, [])];
+  return [...drawText(sanitize(text, look), columns, 'dim'), row(columns, [])];
 }
 
 const drawConfirmation = (question: string, { columns, look }: OverlayProps): Line[] => [
-  ...textLines(foreign(question, look), columns),
+  ...drawText(sanitize(question, look), columns),
   row(columns, []),
   row(columns, [span('Enter', 'key'), span(' runs it   '), span('Esc', 'key'), span(' cancels')]),
 ];
@@ -68,7 +68,7 @@ function drawProgress(events: readonly DiagnosticEvent[], running: boolean, { co
   const changes = steps.filter(({ text }, index) => text !== steps[index - 1]?.text);
   return [
     row(columns, [span(head, running ? 'accent' : 'warning')]),
-    ...changes.map(({ text }) => row(columns, [span(`  ${foreign(text, look)}`, 'dim')])),
+    ...changes.map(({ text }) => row(columns, [span(`  ${sanitize(text, look)}`, 'dim')])),
   ];
 }
 
@@ -81,12 +81,12 @@ function formatBar(done: number, total: number): string {
 function drawResult(result: DiagnosticResult, { columns, look, view }: OverlayProps): Line[] {
   const label = result.verdict.toUpperCase();
   const tone = result.verdict === 'unknown' ? 'warning' : result.verdict;
-  const format = (text: string) => foreign(inShortNames(text, view), look);
+  const format = (text: string) => sanitize(shortenNamesInText(text, view), look);
   return [
-    ...textLines(format(result.summary), columns, 'plain', [span(label, tone), span('  ')]),
+    ...drawText(format(result.summary), columns, 'plain', [span(label, tone), span('  ')]),
     row(columns, []),
     ...(result.table ? drawTable(result.table, columns, format) : []),
-    ...result.notes.flatMap((note) => textLines(foreign(note, look), columns, 'plain', [span('- ')])),
+    ...result.notes.flatMap((note) => drawText(sanitize(note, look), columns, 'plain', [span('- ')])),
   ];
 }
 
@@ -96,9 +96,11 @@ function drawTable(
   format: (text: string) => string,
 ): Line[] {
   const [heads, cells] = [table.columns.map(format), table.rows.map((texts) => texts.map(format))];
-  const widths = heads.map((head, index) => Math.max(width(head), ...cells.map((texts) => width(texts[index] ?? ''))));
+  const widths = heads.map((head, index) =>
+    Math.max(measureWidth(head), ...cells.map((texts) => measureWidth(texts[index] ?? ''))),
+  );
   const line = (texts: readonly string[]) =>
-    texts.map((text, index) => fit(text, widths[index] ?? width(text))).join('  ');
+    texts.map((text, index) => fitText(text, widths[index] ?? measureWidth(text))).join('  ');
   return [
     row(columns, [span(line(heads), 'bold')]),
     ...cells.map((texts) => row(columns, [span(line(texts))])),

@@ -1,11 +1,11 @@
-import { width, wrapText } from '../../text/width.ts';
+import { measureWidth, wrapText } from '../../text/width.ts';
 import { failedGlyph } from '../charts/bars.ts';
-import { keyRows } from '../keys/keymap.ts';
-import { formatHeader } from '../members/cells.ts';
-import { tableShape } from '../members/columns.ts';
+import { listKeyHelp } from '../keys/keymap.ts';
+import { formatColumnHeader } from '../members/cells.ts';
+import { fitTableShape } from '../members/columns.ts';
 import type { Line, PaneContext } from '../pane.ts';
-import { cell, foreign, row, type Sign, signSpan, span, textLines, twoBlocks } from '../widgets/row.ts';
-import { type OverlayProps, page } from './overlay.ts';
+import { cell, drawMarker, drawText, drawTwoBlocks, type Marker, row, sanitize, span } from '../widgets/row.ts';
+import { drawPage, type OverlayProps } from './page.ts';
 
 type HelpItem = { readonly name: string; readonly help: string };
 
@@ -23,9 +23,9 @@ const essentialKeys: readonly HelpItem[] = [
 ];
 
 /** Draws the essential keys, the table's legend and all keys by group, in two columns on a wide screen. */
-export function helpLines(props: OverlayProps): Line[] {
+export function drawHelp(props: OverlayProps): Line[] {
   const { state, columns } = props;
-  const keys = Map.groupBy(keyRows(), ({ group }) => group);
+  const keys = Map.groupBy(listKeyHelp(), ({ group }) => group);
   const drawBasics = (blockWidth: number) => [
     ...essentialKeys.flatMap((item) => drawItem(item, blockWidth)),
     row(blockWidth, []),
@@ -39,14 +39,14 @@ export function helpLines(props: OverlayProps): Line[] {
       row(blockWidth, [span(`All keys: ${group}`, 'bold')]),
       ...rows.flatMap(({ keys: name, help }) => drawItem({ name, help }, blockWidth)),
     ]);
-  const lines = twoBlocks(columns, 140, (blockWidth) => [drawBasics(blockWidth), drawAllKeys(blockWidth)]);
-  return page('Help', lines, state.overlayScroll ?? 0, props);
+  const lines = drawTwoBlocks(columns, 140, (blockWidth) => [drawBasics(blockWidth), drawAllKeys(blockWidth)]);
+  return drawPage('Help', lines, state.overlayScroll ?? 0, props);
 }
 
 const nameColumns = 14;
 
 function drawItem({ name, help }: HelpItem, columns: number): Line[] {
-  const indent = Math.max(nameColumns, width(name) + 2);
+  const indent = Math.max(nameColumns, measureWidth(name) + 2);
   return wrapText(help, columns - 2 - indent).map((text, index) =>
     row(columns, [span('  '), cell(index === 0 ? name : '', index === 0 ? indent : nameColumns, 'key'), span(text)]),
   );
@@ -54,9 +54,9 @@ function drawItem({ name, help }: HelpItem, columns: number): Line[] {
 
 /** Covers only the columns that are currently visible. */
 function listColumnHelp({ view, columns, state, look }: PaneContext): HelpItem[] {
-  return tableShape(view, columns, state.columns, look).columns.map((column) => ({
-    name: formatHeader(column),
-    help: foreign(column.entry?.help ?? column.title, look),
+  return fitTableShape(view, columns, state.columns, look).columns.map((column) => ({
+    name: formatColumnHeader(column),
+    help: sanitize(column.entry?.help ?? column.title, look),
   }));
 }
 
@@ -67,7 +67,7 @@ const symbols: readonly HelpItem[] = [
 ];
 
 function drawLegend({ look }: PaneContext, columns: number): Line[] {
-  const markers: readonly (readonly [Sign, string])[] = [
+  const markers: readonly (readonly [Marker, string])[] = [
     ['healthy', 'healthy'],
     ['attention', 'needs attention; ! and !! follow a value beyond its warning or critical threshold'],
     ['down', 'down or stopped'],
@@ -76,9 +76,9 @@ function drawLegend({ look }: PaneContext, columns: number): Line[] {
   ];
   return [
     ...markers.flatMap(([marker, help]) =>
-      textLines(help, columns, 'plain', [
+      drawText(help, columns, 'plain', [
         span('  '),
-        signSpan(marker, 'plain', look),
+        drawMarker(marker, 'plain', look),
         span(' '.repeat(nameColumns - 2)),
       ]),
     ),

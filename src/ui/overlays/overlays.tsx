@@ -2,17 +2,16 @@ import type { ReactElement } from 'react';
 import type { Line } from '../pane.ts';
 import type { UiState } from '../state.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { actionLines, actionsLines } from './actions.ts';
-import { wholeAdvice } from './advice.ts';
-import { columnsLines } from './columns.ts';
-import { detailLines } from './detail.ts';
-import { diagnosticLines, diagnosticsLines } from './diagnostics.ts';
-import { familiesLines } from './families.ts';
-import { helpLines } from './help.ts';
-import { logLines } from './log.ts';
-import type { OverlayProps } from './overlay.ts';
-import { savedViewLines } from './view.ts';
-import { writerLines } from './writer.ts';
+import { drawActionMenu, drawActionRun } from './actions.ts';
+import { drawFullAdvice } from './advice.ts';
+import { drawMemberDetail } from './detail.ts';
+import { drawDiagnosticMenu, drawDiagnosticRun } from './diagnostics.ts';
+import { drawEventLog } from './event-log.ts';
+import { drawHelp } from './help.ts';
+import { drawMetricsBrowser } from './metrics-browser.ts';
+import type { OverlayProps } from './page.ts';
+import { drawColumnMenu, drawViewSettings } from './settings.ts';
+import { drawWriterDetail } from './writer.ts';
 
 /** The open overlay. It is not memoized, because overlays also read from the host. */
 export function Overlay(props: OverlayProps): ReactElement | undefined {
@@ -24,16 +23,16 @@ export function Overlay(props: OverlayProps): ReactElement | undefined {
 export const overlays: Readonly<
   Record<Exclude<UiState['overlay']['kind'], 'none' | 'prompt'>, (props: OverlayProps) => readonly Line[]>
 > = {
-  help: helpLines,
-  detail: detailLines,
-  advice: wholeAdvice,
-  log: logLines,
-  metrics: familiesLines,
-  writer: writerLines,
-  columns: columnsLines,
-  diagnostics: diagnosticsLines,
-  diagnostic: diagnosticLines,
-  actions: actionsLines,
-  actionRun: actionLines,
-  view: savedViewLines,
+  help: drawHelp,
+  detail: drawMemberDetail,
+  advice: drawFullAdvice,
+  log: drawEventLog,
+  metrics: drawMetricsBrowser,
+  writer: drawWriterDetail,
+  columns: drawColumnMenu,
+  diagnostics: drawDiagnosticMenu,
+  diagnostic: drawDiagnosticRun,
+  actions: drawActionMenu,
+  actionRun: drawActionRun,
+  view: drawViewSettings,
 };

@@ -1,38 +1,37 @@
-import { formatBytes, formatPerSecond, formatRatio } from '../../model/basics/format.ts';
-import { mostObjects } from '../../model/sample/writes-sample.ts';
+import { maxKeysPerWriter } from '../../model/sample/writes-sample.ts';
 import type { WriterView } from '../../model/view/writes-view.ts';
+import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
 import type { Line } from '../pane.ts';
-import { cell, foreign, row, span } from '../widgets/row.ts';
-import { type Field, fieldLines } from './fields.ts';
-import { type OverlayProps, page } from './overlay.ts';
+import { cell, row, sanitize, span } from '../widgets/row.ts';
+import { drawFields, drawPage, type OverlayProps, type PageField } from './page.ts';
 
 /** Draws one writer's statistics and its most written keys. */
-export function writerLines(props: OverlayProps): Line[] {
+export function drawWriterDetail(props: OverlayProps): Line[] {
   const { view, state, columns, look } = props;
   const { overlay } = state;
-  if (overlay.kind !== 'writer') return page('Writer', [], 0, props);
-  const title = `${foreign(overlay.writer ?? 'Unknown writer', look)}, ${foreign(overlay.resource, look)}`;
+  if (overlay.kind !== 'writer') return drawPage('Writer', [], 0, props);
+  const title = `${sanitize(overlay.writer ?? 'Unknown writer', look)}, ${sanitize(overlay.resource, look)}`;
   const found = view.writes?.writers.find(
     ({ resource, writer }) => resource === overlay.resource && writer === overlay.writer,
   );
   const lines = found
-    ? [...fieldLines(listFields(found, props), columns), row(columns, []), ...drawKeys(found, props)]
+    ? [...drawFields(listFields(found, props), columns), row(columns, []), ...drawKeys(found, props)]
     : [row(columns, [span('no writes in this period', 'dim')])];
-  return page(title, lines, state.overlayScroll ?? 0, props);
+  return drawPage(title, lines, state.overlayScroll ?? 0, props);
 }
 
-function listFields(writer: WriterView, { look, view }: OverlayProps): Field[] {
+function listFields(writer: WriterView, { look, view }: OverlayProps): PageField[] {
   const { writesPerSecond, deletesPerSecond, bytesPerSecond, nowPerSecond, share, owner, namespaces, objects } = writer;
   return [
     [
       'writes',
       `${formatPerSecond(writesPerSecond)}, now ${formatPerSecond(nowPerSecond)}; ${formatRatio(share)} of all writes`,
     ],
-    ...(deletesPerSecond > 0 ? [['deletes', formatPerSecond(deletesPerSecond)] as Field] : []),
+    ...(deletesPerSecond > 0 ? [['deletes', formatPerSecond(deletesPerSecond)] as PageField] : []),
     ['bytes', `${formatBytes(bytesPerSecond * 60)}/min`],
-    ...(namespaces.length > 0 ? [['namespaces', foreign(namespaces.join(', '), look)] as Field] : []),
-    ...(owner === undefined ? [] : [['controlled by', foreign(owner, look)] as Field]),
-    ['objects', objects >= mostObjects ? `${mostObjects} or more` : `${objects}`],
+    ...(namespaces.length > 0 ? [['namespaces', sanitize(namespaces.join(', '), look)] as PageField] : []),
+    ...(owner === undefined ? [] : [['controlled by', sanitize(owner, look)] as PageField]),
+    ['objects', objects >= maxKeysPerWriter ? `${maxKeysPerWriter} or more` : `${objects}`],
     ['over', `${Math.round(view.writes?.seconds ?? 0)} s`],
   ];
 }
@@ -51,7 +50,7 @@ function drawKeys({ keys, exact }: WriterView, { columns, look }: OverlayProps):
     ]),
     ...keys.map(({ key, writesPerSecond, bytesPerSecond }) =>
       row(columns, [
-        cell(foreign(key, look), keyWidth),
+        cell(sanitize(key, look), keyWidth),
         cell(`${prefix}${formatPerSecond(writesPerSecond)}`, valueWidth, 'plain', 'right'),
         cell(`${prefix}${formatBytes(bytesPerSecond * 60)}`, valueWidth, 'plain', 'right'),
       ]),

@@ -1,18 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { clockTime } from '../../model/basics/clock.ts';
-import { listForms, trimPeriod } from '../../model/basics/message.ts';
-import { changedStep, type Step, shortStep } from '../../model/basics/step.ts';
-import { checkById } from '../../model/checks/own-limits.ts';
-import { withExports } from '../../model/commands/etcdctl.ts';
+import { findCheck } from '../../model/checks/custom-thresholds.ts';
+import { insertExportsStep } from '../../model/commands/etcdctl.ts';
+import { listForms, trimPeriod } from '../../model/core/message.ts';
+import { mapStep, type Step, toShortStep } from '../../model/core/step.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { Finding } from '../../model/view/finding.ts';
-import { fit, width, wrapText } from '../../text/width.ts';
-import { formatRate, writeRateSpan } from '../charts/line-chart.tsx';
-import { type Area, type Line, type Look, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
+import { fitText, measureWidth, wrapText } from '../../text/width.ts';
+import { formatClock } from '../../util/time.ts';
+import { drawWriteRate, formatRate } from '../charts/line-chart.tsx';
+import { type Area, type Line, type PaneContext, pickArea, type Span, type TerminalLook, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { foreign, row, type Sign, signOfSeverity, signSpan, span, widthOf } from '../widgets/row.ts';
-import { titleSpans } from '../widgets/title.ts';
+import {
+  drawMarker,
+  drawTitle,
+  type Marker,
+  measureSpans,
+  row,
+  sanitize,
+  severityToMarker,
+  span,
+} from '../widgets/row.ts';
 
 type AlertsProps = {
   readonly area: Area;
@@ -22,7 +30,7 @@ type AlertsProps = {
 };
 
 type Breach = {
-  readonly sign: Sign;
+  readonly marker: Marker;
   readonly tone: Tone;
   /** The forms of its text, longest first. */
   readonly forms: readonly string[];
@@ -40,7 +48,7 @@ const maxReasons = 2;
 
 /** The threshold breaches, and what to do about them. */
 export const Alerts = memo(function Alerts(props: AlertsProps): ReactElement {
-  return <Lines area={props.area} lines={alertsLines(props)} />;
+  return <Lines area={props.area} lines={drawAlerts(props)} />;
 }, isDeepStrictEqual);
 
 /** `showsRates` adds the write and read rates to an empty pane, for screens without charts. */
@@ -48,14 +56,14 @@ export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsP
   const { view, diagnosis } = context;
   const { badge } = diagnosis;
   const breaches = listFindings(context).map((finding) => describeBreach(context, finding));
-  const title = [...titleSpans(context, 'advice', 'Alerts'), span(': ')];
+  const title = [...drawTitle(context, 'advice', 'Alerts'), span(': ')];
   if (breaches.length > 0) title.push(span(`${breaches.length} active`, 'bold'));
   else if (badge.level === 'ok') title.push(span('none active', 'ok'));
   else if (badge.word === 'NOTICE') title.push(span('none active', 'dim'));
   else title.push(span(badge.word === 'UNKNOWN' ? 'unknown' : 'no threshold breached', 'dim'));
   if (showsRates && badge.level === 'ok') {
     const reads = span(formatRate(view.totals.rangesPerSecond));
-    title.push(span('   Writes ', 'bold'), writeRateSpan(context), span('   Reads ', 'bold'), reads);
+    title.push(span('   Writes ', 'bold'), drawWriteRate(context), span('   Reads ', 'bold'), reads);
   }
   return { area: pickArea(context), title, breaches, advice: selectAdvice(context) };
 }
@@ -78,7 +86,7 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
   );
   const name = subject === 'cluster' ? '' : `${subjectName}: `;
   // The title of a metric, such as "WAL fsync p99", would not say what is wrong.
-  const { title = check, metric } = checkById(check) ?? {};
+  const { title = check, metric } = findCheck(check) ?? {};
   // TLS errors are long, and the advice below quotes them.
   const [cause] = view.causes;
   const isQuoted =
@@ -89,16 +97,16 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
   const forms = isQuoted ? ['TLS handshake fails'] : [...listForms(finding), ...(metric === undefined ? [title] : [])];
   const isAcknowledged = alert !== undefined && state.acknowledged.includes(alert.key);
   return {
-    sign: signOfSeverity(severity),
+    marker: severityToMarker(severity),
     tone: isAcknowledged || severity === 'info' ? 'dim' : severity,
     forms: forms.map((text) => name + text),
-    since: alert === undefined ? 'pending' : alert.wasFound ? '' : `since ${clockTime(alert.raisedAt)}`,
+    since: alert === undefined ? 'pending' : alert.preexisting ? '' : `since ${formatClock(alert.raisedAt)}`,
   };
 }
 
 /** Breaches get a line each if the advice leaves room. Otherwise they share the title line. */
-export function alertsLines({ area, title, breaches, advice }: AlertsProps): Line[] {
-  const lines = adviceLines(advice, { ...area, rows: area.rows - 1 });
+export function drawAlerts({ area, title, breaches, advice }: AlertsProps): Line[] {
+  const lines = drawAdvice(advice, { ...area, rows: area.rows - 1 });
   const spare = area.rows - 1 - lines.length;
   if (spare < Math.min(maxBreachRows, breaches.length)) return [drawInline(title, breaches, area), ...lines];
   const listed = breaches.slice(0, breaches.length > spare ? spare - 1 : spare);
@@ -111,26 +119,26 @@ export function alertsLines({ area, title, breaches, advice }: AlertsProps): Lin
   ];
 }
 
-function drawBreach({ sign, tone, forms, since }: Breach, { columns, look }: Area): Line {
-  const texts = forms.map((form) => foreign(form, look));
-  const text = texts.find((form) => 2 + width(form) <= columns) ?? texts.at(-1) ?? '';
-  const tail = 2 + width(text) + 3 + since.length <= columns ? `   ${since}` : '';
-  return row(columns, [signSpan(sign, tone, look), span(text, tone === 'dim' ? tone : 'plain'), span(tail, 'dim')]);
+function drawBreach({ marker, tone, forms, since }: Breach, { columns, look }: Area): Line {
+  const texts = forms.map((form) => sanitize(form, look));
+  const text = texts.find((form) => 2 + measureWidth(form) <= columns) ?? texts.at(-1) ?? '';
+  const tail = 2 + measureWidth(text) + 3 + since.length <= columns ? `   ${since}` : '';
+  return row(columns, [drawMarker(marker, tone, look), span(text, tone === 'dim' ? tone : 'plain'), span(tail, 'dim')]);
 }
 
 /** Lists as many breaches as fit, worst first. The title has their count. */
 function drawInline(title: readonly Span[], breaches: readonly Breach[], { columns, look }: Area): Line {
   const spans = [...title];
-  for (const { sign, tone, forms } of breaches) {
-    const available = columns - widthOf(spans) - 4;
-    const texts = forms.map((form) => foreign(form, look));
+  for (const { marker, tone, forms } of breaches) {
+    const available = columns - measureSpans(spans) - 4;
+    const texts = forms.map((form) => sanitize(form, look));
     // One long text must not crowd out the others.
-    const share = Math.max(36, (columns - widthOf(title)) / breaches.length - 4);
+    const share = Math.max(36, (columns - measureSpans(title)) / breaches.length - 4);
     const text =
-      texts.find((form) => width(form) <= Math.min(available, share)) ??
-      texts.findLast((form) => width(form) <= available);
+      texts.find((form) => measureWidth(form) <= Math.min(available, share)) ??
+      texts.findLast((form) => measureWidth(form) <= available);
     if (text === undefined) break;
-    spans.push(span('  '), signSpan(sign, tone, look), span(text, tone === 'dim' ? tone : 'plain'));
+    spans.push(span('  '), drawMarker(marker, tone, look), span(text, tone === 'dim' ? tone : 'plain'));
   }
   return row(columns, spans);
 }
@@ -138,7 +146,7 @@ function drawInline(title: readonly Span[], breaches: readonly Breach[], { colum
 export type Advice = Pick<Diagnosis, 'why' | 'do' | 'exports' | 'dont'> & {
   /** The headlines of the other problems. */
   readonly others: readonly string[];
-  readonly acts: boolean;
+  readonly canAct: boolean;
   readonly maxSteps: number;
 };
 
@@ -148,10 +156,10 @@ type Group = keyof typeof groupTones;
 /** More steps would be a wall of text next to the other panes. */
 const maxSteps = 4;
 
-export function selectAdvice({ diagnosis, state, acts = false }: PaneContext): Advice {
+export function selectAdvice({ diagnosis, state, canAct = false }: PaneContext): Advice {
   const { why, do: steps, exports, dont, others } = diagnosis;
   const headlines = others.map(({ headline }) => headline);
-  return { why, do: steps, exports, dont, others: headlines, acts, maxSteps: state.zoomed ? steps.length : maxSteps };
+  return { why, do: steps, exports, dont, others: headlines, canAct, maxSteps: state.zoomed ? steps.length : maxSteps };
 }
 
 /** Returns the rows of the first step, and of all advice. */
@@ -164,7 +172,7 @@ export function countAdviceRows(advice: Advice, area: Area): { readonly first: n
 }
 
 /** Draws `why`, `do` and `don't` in at most `area.rows` lines. */
-export function adviceLines(advice: Advice, area: Area): Line[] {
+export function drawAdvice(advice: Advice, area: Area): Line[] {
   const entries = listEntries(advice, area);
   const kept = new Set<Entry>();
   let remaining = area.rows;
@@ -192,7 +200,7 @@ export function adviceLines(advice: Advice, area: Area): Line[] {
 
 function listEntries(advice: Advice, { columns, look }: Area): readonly Entry[] {
   const wrap = (group: Group, rank: number, text: string | undefined, tone?: Tone): Entry[] => {
-    const lines = wrapText(foreign(text, look), columns - labelColumns).map((line) => [span(line, tone)]);
+    const lines = wrapText(sanitize(text, look), columns - labelColumns).map((line) => [span(line, tone)]);
     return lines.length === 0 ? [] : [{ rank, group, lines }];
   };
   // A line that announces one more step might as well show it.
@@ -210,18 +218,18 @@ function listEntries(advice: Advice, { columns, look }: Area): readonly Entry[] 
 }
 
 /** Aligns the steps in three columns: location, command and purpose. A location also applies to the steps below it. */
-function listSteps(advice: Advice, look: Look, columns: number): Entry[] {
+function listSteps(advice: Advice, look: TerminalLook, columns: number): Entry[] {
   const steps = rankSteps(advice, look, columns);
-  const hasKey = advice.acts && steps.some(({ hasAction }) => hasAction);
+  const hasKey = advice.canAct && steps.some(({ hasAction }) => hasAction);
   const drawActionKey = (hasAction: boolean): Span[] => (hasKey ? [span(hasAction ? 'X ' : '  ', 'key')] : []);
-  const locationColumns = Math.max(0, ...steps.map(({ where, command }) => (command === '' ? 0 : width(where))));
+  const locationColumns = Math.max(0, ...steps.map(({ where, command }) => (command === '' ? 0 : measureWidth(where))));
   // Remarks are aligned unless a long command is in the way.
   const getCommandWidth = (isAnywhere: boolean) =>
     Math.max(
       0,
       ...steps
-        .filter(({ where, command }) => (where === '') === isAnywhere && width(command) < columns / 2)
-        .map(({ command }) => width(command)),
+        .filter(({ where, command }) => (where === '') === isAnywhere && measureWidth(command) < columns / 2)
+        .map(({ command }) => measureWidth(command)),
     );
   const available = columns - labelColumns - (hasKey ? 2 : 0);
   return steps.map(({ where, command, remark, rank, hasAction }, index): Entry => {
@@ -233,32 +241,32 @@ function listSteps(advice: Advice, look: Look, columns: number): Entry[] {
     if (command === '')
       return entry(
         ...wrapText(where, available).map((text) => [
-          width(text) > available ? span('Enter shows the rest', 'key') : span(text),
+          measureWidth(text) > available ? span('Enter shows the rest', 'key') : span(text),
         ]),
       );
     const indent = where === '' ? 0 : locationColumns + 2;
-    const location = span(fit(where === steps[index - 1]?.where ? '' : where, indent));
+    const location = span(fitText(where === steps[index - 1]?.where ? '' : where, indent));
     const maxWidth = available - indent;
-    if (width(command) > maxWidth) return entry([location, span('Enter shows the command', 'key')]);
-    const padded = fit(command, Math.max(width(command), Math.min(getCommandWidth(where === ''), maxWidth)));
-    const purpose = width(padded) + 3 + width(remark) <= maxWidth ? `   ${remark}` : '';
+    if (measureWidth(command) > maxWidth) return entry([location, span('Enter shows the command', 'key')]);
+    const padded = fitText(command, Math.max(measureWidth(command), Math.min(getCommandWidth(where === ''), maxWidth)));
+    const purpose = measureWidth(padded) + 3 + measureWidth(remark) <= maxWidth ? `   ${remark}` : '';
     return entry([location, span(padded, 'bold'), span(purpose, 'dim')]);
   });
 }
 
 /** A step without a command has all its text in `where`. */
-function splitStep(step: Step, look: Look) {
-  const clean = (text: string) => foreign(text, look);
-  const shown = changedStep(shortStep(step), clean, clean);
+function splitStep(step: Step, look: TerminalLook) {
+  const clean = (text: string) => sanitize(text, look);
+  const shown = mapStep(toShortStep(step), clean, clean);
   if (typeof shown === 'string') return { where: shown, command: '', remark: '', hasAction: false };
   const { where = '', command, remark = '', action } = shown;
   return { where, command, remark, hasAction: action !== undefined };
 }
 
 /** The exports rank just behind the first command that needs them. */
-function rankSteps(advice: Advice, look: Look, columns: number) {
-  const fits = (command: string) => labelColumns + width(command) <= columns;
-  const { steps, at } = withExports(advice.do, advice.exports, fits);
+function rankSteps(advice: Advice, look: TerminalLook, columns: number) {
+  const fits = (command: string) => labelColumns + measureWidth(command) <= columns;
+  const { steps, at } = insertExportsStep(advice.do, advice.exports, fits);
   const getRank = (index: number) => (index === 0 ? ranks.firstStep : ranks.laterStep + index);
   return steps.map((step, index) => ({
     ...splitStep(step, look),

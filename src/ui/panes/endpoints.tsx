@@ -1,15 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { groupTlsErrors } from '../../model/sample/group-errors.ts';
-import { refusalOf, refusedErrors } from '../../model/sample/refusal.ts';
-import { width } from '../../text/width.ts';
+import { explainDenial, groupTlsErrors, listAuthErrors } from '../../model/sample/connection-errors.ts';
+import { measureWidth } from '../../text/width.ts';
 import type { Host } from '../host.ts';
-import { tableShape } from '../members/columns.ts';
-import { Members, type TableColumn } from '../members/members.tsx';
-import { listColumns } from '../members/rows.ts';
+import { fitTableShape } from '../members/columns.ts';
+import { buildTableColumns, Members, type TableColumn } from '../members/members.tsx';
 import { type Area, type Line, type PaneContext, pickArea } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { foreign, row, signSpan, span, textLines } from '../widgets/row.ts';
+import { drawMarker, drawText, row, sanitize, span } from '../widgets/row.ts';
 
 type EndpointsProps = {
   readonly area: Area;
@@ -37,16 +35,18 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
   for (const [first, ...others] of groupTlsErrors(view.endpoints))
     for (const { endpoint } of others) errors.set(endpoint, `same error as ${first.endpoint}`);
   const urls = new Set([...(host.mode === 'live' ? host.endpoints : []), ...errors.keys()]);
-  const [refused] = refusedErrors(view);
+  const [refused] = listAuthErrors(view);
   // If another cause is known, the address and the certificates are right.
   const isExplained =
     view.causes.length > 0 &&
     view.causes.every(({ cause, confidence }) => cause !== 'no-answer' || confidence === 'high');
   return {
     area: pickArea(context),
-    tableColumns: listColumns(context, tableShape(view, columns, state.columns, look)),
+    tableColumns: buildTableColumns(context, fitTableShape(view, columns, state.columns, look)),
     endpoints: [...urls].map((url) => ({ url, error: errors.get(url) })),
-    hint: isExplained ? undefined : `Retrying at every interval. ${refused ? refusalOf(refused).remedy : defaultHint}`,
+    hint: isExplained
+      ? undefined
+      : `Retrying at every interval. ${refused ? explainDenial(refused).remedy : defaultHint}`,
   };
 }
 
@@ -65,17 +65,17 @@ function drawEndpoints({ area, endpoints, hint }: EndpointsProps): Line[] {
     spare -= full.length - 1;
     return full;
   });
-  const hints = textLines(foreign(hint, area.look), area.columns, 'dim', [span('  ')]);
+  const hints = drawText(sanitize(hint, area.look), area.columns, 'dim', [span('  ')]);
   return hints.length <= spare ? [...lines, ...hints] : lines;
 }
 
 function wrapEndpoint(endpoint: Endpoint, area: Area): Line[] {
-  const [url, error] = [foreign(endpoint.url, area.look), foreign(endpoint.error, area.look)];
-  if (width(`  ${url}  ${error}`) <= area.columns) return [drawEndpoint(endpoint, area)];
-  return [drawEndpoint({ url, error: '' }, area), ...textLines(error, area.columns, 'warning', [span('    ')])];
+  const [url, error] = [sanitize(endpoint.url, area.look), sanitize(endpoint.error, area.look)];
+  if (measureWidth(`  ${url}  ${error}`) <= area.columns) return [drawEndpoint(endpoint, area)];
+  return [drawEndpoint({ url, error: '' }, area), ...drawText(error, area.columns, 'warning', [span('    ')])];
 }
 
 function drawEndpoint({ url, error }: Endpoint, { columns, look }: Area): Line {
-  const marker = error === undefined ? signSpan('unknown', 'dim', look) : signSpan('down', 'critical', look);
-  return row(columns, [marker, span(foreign(url, look)), span(error ? `  ${foreign(error, look)}` : '', 'warning')]);
+  const marker = error === undefined ? drawMarker('unknown', 'dim', look) : drawMarker('down', 'critical', look);
+  return row(columns, [marker, span(sanitize(url, look)), span(error ? `  ${sanitize(error, look)}` : '', 'warning')]);
 }

@@ -1,55 +1,53 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
-import { describeHappening, type HappeningRow, wrapHappening } from '../widgets/happening-line.ts';
-import { listedHappenings } from '../widgets/happening-list.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { foreign, row, span, textOf } from '../widgets/row.ts';
-import { appendDetails, titleSpans } from '../widgets/title.ts';
+import { appendDetails, drawTitle, joinSpans, row, sanitize, span } from '../widgets/row.ts';
+import { filterTimeline, type TimelineItem, toTimelineItem, wrapTimelineItem } from '../widgets/timeline-list.ts';
 
 type EventsProps = {
   readonly area: Area;
   /** A very small pane has no title. */
   readonly title: readonly Span[] | undefined;
-  readonly events: readonly HappeningRow[];
+  readonly events: readonly TimelineItem[];
   readonly emptyText: string;
   readonly isFocused: boolean;
 };
 
 /** One line per event, ongoing ones first. */
 export const Events = memo(function Events(props: EventsProps): ReactElement {
-  return <Lines area={props.area} lines={eventsLines(props)} />;
+  return <Lines area={props.area} lines={drawEvents(props)} />;
 }, isDeepStrictEqual);
 
 export function selectEvents(context: PaneContext): EventsProps {
   const { columns, rows, state, view, look } = context;
   const { filter, ongoingOnly } = state;
-  const listed = listedHappenings(view, filter, ongoingOnly);
+  const listed = filterTimeline(view, filter, ongoingOnly);
   const first = Math.max(0, Math.min(state.scroll.events ?? 0, listed.length - 1));
-  context.scrolledTo?.('events', first);
-  const filtered = filter === '' ? undefined : `${listed.length} with ${foreign(filter, look)}`;
+  context.onScrolled?.('events', first);
+  const filtered = filter === '' ? undefined : `${listed.length} with ${sanitize(filter, look)}`;
   const forms = filtered ? [filtered] : ongoingOnly ? ['ongoing only; x shows all', 'ongoing only'] : [];
   const hasTitle = rows > 2;
   return {
     area: pickArea(context),
     title: hasTitle
-      ? appendDetails(titleSpans(context, 'events', 'Events'), [{ forms, tone: 'dim' }], columns)
+      ? appendDetails(drawTitle(context, 'events', 'Events'), [{ forms, tone: 'dim' }], columns)
       : undefined,
-    events: listed.slice(first, first + rows - Number(hasTitle)).map((entry) => describeHappening(entry, context)),
+    events: listed.slice(first, first + rows - Number(hasTitle)).map((entry) => toTimelineItem(entry, context)),
     emptyText: filtered ? 'nothing matches the filter' : ongoingOnly ? 'no ongoing events' : 'no events yet',
     isFocused: state.focus === 'events',
   };
 }
 
-export function eventsLines({ area, title, events, emptyText, isFocused }: EventsProps): Line[] {
+export function drawEvents({ area, title, events, emptyText, isFocused }: EventsProps): Line[] {
   let spare = area.rows - events.length - Number(title !== undefined);
   const lines = events.flatMap((event) => {
-    const wrapped = wrapHappening(event, area, area.columns >= 100, spare);
+    const wrapped = wrapTimelineItem(event, area, area.columns >= 100, spare);
     spare -= wrapped.length - 1;
     return wrapped;
   });
   // Enter and D act on the first visible event.
-  if (isFocused && lines[0]) lines[0] = [span(textOf(lines[0]), 'selected')];
+  if (isFocused && lines[0]) lines[0] = [span(joinSpans(lines[0]), 'selected')];
   if (lines.length === 0) lines.push(row(area.columns, [span(emptyText, 'dim')]));
   return title ? [row(area.columns, title), ...lines] : lines;
 }

@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { width } from '../../text/width.ts';
+import { measureWidth } from '../../text/width.ts';
 import type { Frame } from '../frame.ts';
-import { speedText } from '../header/freshness.ts';
+import { formatSpeed } from '../header/freshness.ts';
 import type { Area, Line, Span, Tone } from '../pane.ts';
-import { breachDiagnostic } from '../reduce/diagnostics.ts';
-import { type Overlay, type Prompt, promptOf } from '../state.ts';
+import { findBreachDiagnostic } from '../reduce/overlay.ts';
+import { getOpenPrompt, type OverlayState, type PromptState } from '../state.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, span, widthOf } from '../widgets/row.ts';
+import { cell, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 
 type FooterProps = {
   readonly area: Area;
-  readonly prompt?: Prompt;
+  readonly prompt?: PromptState;
   readonly message?: { readonly text: string; readonly tone: Tone };
   readonly keys: readonly KeyHint[];
 };
@@ -20,14 +20,14 @@ type KeyHint = readonly [keys: string, label: string];
 
 /** The last line: a prompt, a message or the keys. */
 export const Footer = memo(function Footer(props: FooterProps): ReactElement {
-  return <Lines area={props.area} lines={[footerLine(props)]} />;
+  return <Lines area={props.area} lines={[drawFooter(props)]} />;
 }, isDeepStrictEqual);
 
 export function selectFooter(frame: Frame): FooterProps {
   const { state, look, columns, host } = frame;
   const area = { columns, rows: 1, look };
   const { actionRun, message } = state;
-  const prompt = promptOf(state);
+  const prompt = getOpenPrompt(state);
   if (prompt) return { area, prompt, keys: [] };
   if (message) return { area, message, keys: [] };
   if (actionRun?.running && actionRun.progress !== undefined && state.overlay.kind === 'none')
@@ -41,13 +41,13 @@ export function selectFooter(frame: Frame): FooterProps {
   return { area, keys: listKeys(frame) };
 }
 
-export function footerLine({ area, prompt, message, keys }: FooterProps): Line {
+export function drawFooter({ area, prompt, message, keys }: FooterProps): Line {
   const { columns, look } = area;
   if (prompt) return drawPrompt(prompt, area);
   const spans = drawHints(keys, columns);
   if (message === undefined) return row(columns, spans);
   const tail = spans.length > 0 ? [span('  '), ...spans] : [];
-  return row(columns, [cell(foreign(message.text, look), columns - widthOf(tail), message.tone), ...tail]);
+  return row(columns, [cell(sanitize(message.text, look), columns - measureSpans(tail), message.tone), ...tail]);
 }
 
 /** Returns the keys that are useful now, most important first. */
@@ -56,7 +56,7 @@ function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
   if (overlay.kind !== 'none') return listOverlayKeys(overlay, state.actionRun?.question !== undefined);
   if (view === undefined) return [['?', 'help'], quit];
   const available = host.diagnostics.map(({ id }) => id);
-  const diagnostic = breachDiagnostic(state, view, available)?.id;
+  const diagnostic = findBreachDiagnostic(state, view, available)?.id;
   const showsSteps = focus === 'advice' || (focus === 'members' && diagnosis.badge.level !== 'ok' && !selected);
   const enterLabel = showsSteps ? 'all steps' : diagnostic ? `diagnose ${diagnostic}` : 'details';
   const resume = host.mode === 'replay' ? 'resume' : 'back to live';
@@ -69,7 +69,7 @@ function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
     ...when(paused !== undefined, ['[ ]', 'step'], ['b', 'jump']),
     ...when(focus === 'writers', ['Enter', 'keys'], ['s', 'sort']),
     ['D', 'diagnose'],
-    ...when(host.whyNoActions === undefined, ['X', 'act']),
+    ...when(host.actionsDisabledReason === undefined, ['X', 'act']),
     ...when(focus !== 'writers', ['Enter', enterLabel]),
     ['l', 'events'],
     ...when(paused === undefined, ['Space', 'pause'], ['[ ]', 'rewind']),
@@ -77,14 +77,14 @@ function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
     ...when(host.mode === 'live', ['m', 'mark']),
     [
       '+ -',
-      host.mode === 'replay' ? `speed x${speedText(host.replay?.speed ?? 1)}` : `every ${host.intervalSeconds} s`,
+      host.mode === 'replay' ? `speed x${formatSpeed(host.replay?.speed ?? 1)}` : `every ${host.intervalSeconds} s`,
     ],
     ['Tab', 'pane'],
     ['y', 'copy'],
   ];
 }
 
-function listOverlayKeys(overlay: Exclude<Overlay, { kind: 'none' }>, isConfirming: boolean): readonly KeyHint[] {
+function listOverlayKeys(overlay: Exclude<OverlayState, { kind: 'none' }>, isConfirming: boolean): readonly KeyHint[] {
   // While the user types a confirmation, `q` is text and does not quit.
   if (overlay.kind === 'actionRun' && isConfirming) return confirmKeys;
   const hints = overlay.kind === 'diagnostic' && overlay.question !== undefined ? runKeys : overlayKeys[overlay.kind];
@@ -114,7 +114,7 @@ function listMenuKeys(...last: KeyHint): readonly KeyHint[] {
   return [['Esc', 'back'], ['Up Down', 'choose'], last];
 }
 
-const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly KeyHint[]>> = {
+const overlayKeys: Readonly<Record<Exclude<OverlayState['kind'], 'none'>, readonly KeyHint[]>> = {
   help: scrollKeys,
   detail: scrollKeys,
   advice: [...scrollKeys, ['y', 'copy']],
@@ -146,7 +146,7 @@ function drawHints(hints: readonly KeyHint[], columns: number): Span[] {
   let remaining = columns;
   for (const [keys, label] of hints) {
     const before = spans.length === 0 ? '' : '   ';
-    const taken = width(before) + width(keys) + 1 + width(label);
+    const taken = measureWidth(before) + measureWidth(keys) + 1 + measureWidth(label);
     if (taken > remaining) break;
     remaining -= taken;
     spans.push(span(before), span(keys, 'key'), span(` ${label}`, 'dim'));
@@ -154,7 +154,7 @@ function drawHints(hints: readonly KeyHint[], columns: number): Span[] {
   return spans;
 }
 
-const promptLabels: Readonly<Record<Prompt['ask'], string>> = {
+const promptLabels: Readonly<Record<PromptState['purpose'], string>> = {
   mark: 'mark name (optional): ',
   filter: 'filter: ',
   family: 'filter by name or help: ',
@@ -163,19 +163,19 @@ const promptLabels: Readonly<Record<Prompt['ask'], string>> = {
 };
 
 /** Keeps the end of the input visible. `_` is the cursor. */
-function drawPrompt({ ask, text }: Prompt, { look, columns }: Area): Line {
-  const label = promptLabels[ask];
+function drawPrompt({ purpose, text }: PromptState, { look, columns }: Area): Line {
+  const label = promptLabels[purpose];
   const keys = '  Enter ok  Esc cancel';
   const hint = columns >= label.length + keys.length + 20 ? keys : '';
-  const typed = [...foreign(text, look)];
+  const typed = [...sanitize(text, look)];
   const inputWidth = columns - label.length - 1 - hint.length;
-  while (typed.length > 0 && width(typed.join('')) > inputWidth) typed.shift();
+  while (typed.length > 0 && measureWidth(typed.join('')) > inputWidth) typed.shift();
   const shown = typed.join('');
   return row(columns, [
     span(label, 'bold'),
     span(shown),
     span('_', 'accent'),
-    span(' '.repeat(Math.max(0, inputWidth - width(shown)))),
+    span(' '.repeat(Math.max(0, inputWidth - measureWidth(shown)))),
     span(hint, 'dim'),
   ]);
 }

@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { selectTimeScale } from '../charts/charts.ts';
-import { axisLine } from '../charts/time-axis.tsx';
-import { countBuckets, spreadBuckets, type TimeScale } from '../charts/time-scale.ts';
+import { countBuckets, spreadBuckets, type TimeScale } from '../charts/scales.ts';
+import { drawAxis } from '../charts/time-axis.tsx';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, span } from '../widgets/row.ts';
-import { titleSpans } from '../widgets/title.ts';
+import { cell, drawTitle, row, sanitize, span } from '../widgets/row.ts';
 
 type LeadersProps = {
   readonly area: Area;
@@ -18,7 +17,7 @@ type LeadersProps = {
 
 /** Shows which member was the leader when. */
 export const Leaders = memo(function Leaders(props: LeadersProps): ReactElement {
-  return <Lines area={props.area} lines={leadersLines(props)} />;
+  return <Lines area={props.area} lines={drawLeaders(props)} />;
 }, isDeepStrictEqual);
 
 export function selectLeaders(context: PaneContext): LeadersProps {
@@ -33,15 +32,15 @@ export function selectLeaders(context: PaneContext): LeadersProps {
     );
     return { label, leads };
   });
-  return { area: pickArea(context), title: titleSpans(context, 'leaders', 'Leaders'), time, members };
+  return { area: pickArea(context), title: drawTitle(context, 'leaders', 'Leaders'), time, members };
 }
 
-export function leadersLines({ area, title, time, members }: LeadersProps): Line[] {
+export function drawLeaders({ area, title, time, members }: LeadersProps): Line[] {
   const { columns, look } = area;
   const glyph = look.glyphs === 'ascii' ? '#' : '▇';
   const lines = members.map(({ label, leads }) => {
     const bar = spreadBuckets(leads, time).map((isLeader) => (isLeader ? glyph : ' '));
-    return row(columns, [cell(foreign(label, look), columns - time.columns), span(bar.join(''), 'series')]);
+    return row(columns, [cell(sanitize(label, look), columns - time.columns), span(bar.join(''), 'series')]);
   });
-  return [row(columns, title), ...lines, axisLine({ area, time, marks: [] })];
+  return [row(columns, title), ...lines, drawAxis({ area, time, marks: [] })];
 }

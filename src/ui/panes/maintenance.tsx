@@ -1,14 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { formatBytes, formatRatio, joinNames } from '../../model/basics/format.ts';
-import { hasNoQuota } from '../../model/basics/reading.ts';
+import { hasNoQuota } from '../../model/core/reading.ts';
+import { summarizeSafeToStop } from '../../model/maintenance/can-drain.ts';
 import { planDefrag } from '../../model/maintenance/defrag-plan.ts';
-import { whoMayGo } from '../../model/maintenance/who-may-go.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import { formatBytes, formatRatio, joinNames } from '../../util/format.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, textLines } from '../widgets/row.ts';
-import { titleSpans } from '../widgets/title.ts';
+import { cell, drawText, drawTitle, row, sanitize } from '../widgets/row.ts';
 
 type MaintenanceProps = { readonly area: Area; readonly title: readonly Span[]; readonly items: readonly Item[] };
 
@@ -17,31 +16,31 @@ type Item = { readonly label: string; readonly text: string; readonly isDue?: bo
 const labelColumns = 8;
 
 /** Hints on draining, the quota and defragmentation. Next to other panes it shows only those that are due. */
-export const Maintenance = memo(function Maintenance(props: MaintenanceProps): ReactElement {
-  return <Lines area={props.area} lines={maintenanceLines(props)} />;
+export const MaintenancePane = memo(function Maintenance(props: MaintenanceProps): ReactElement {
+  return <Lines area={props.area} lines={drawMaintenance(props)} />;
 }, isDeepStrictEqual);
 
 export function selectMaintenance(context: PaneContext): MaintenanceProps {
   const { view, diagnosis, state } = context;
   // Line 2 of the screen has the same answer, unless a note has taken its place.
   const isDue = diagnosis.notes.length > 0 && !diagnosis.goOn;
-  const drain = isDue || state.zoomed ? { label: 'drain', text: whoMayGo(view).text, isDue } : undefined;
+  const drain = isDue || state.zoomed ? { label: 'drain', text: summarizeSafeToStop(view).text, isDue } : undefined;
   const items = [drain, describeQuota(view), describeDefrag(view)].flatMap((item) =>
     item && (item.isDue || state.zoomed) ? [item] : [],
   );
-  return { area: pickArea(context), title: titleSpans(context, 'may', 'Maintenance'), items };
+  return { area: pickArea(context), title: drawTitle(context, 'may', 'Maintenance'), items };
 }
 
 /** The pane is hidden while there is a problem, because the advice then says what not to do. */
 export function countMaintenanceRows(context: PaneContext): number {
   if (context.diagnosis.badge.level !== 'ok' || context.view.members.length === 0) return 0;
   const props = selectMaintenance(context);
-  return props.items.length === 0 ? 0 : maintenanceLines(props).length;
+  return props.items.length === 0 ? 0 : drawMaintenance(props).length;
 }
 
-export function maintenanceLines({ area: { columns, look }, title, items }: MaintenanceProps): Line[] {
+export function drawMaintenance({ area: { columns, look }, title, items }: MaintenanceProps): Line[] {
   const lines = items.flatMap(({ label, text }) =>
-    textLines(foreign(text, look), columns, 'plain', [cell(label, labelColumns, 'dim')]),
+    drawText(sanitize(text, look), columns, 'plain', [cell(label, labelColumns, 'dim')]),
   );
   return [row(columns, title), ...lines];
 }

@@ -1,18 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { formatBytes, formatPerSecond, formatRatio } from '../../model/basics/format.ts';
-import { usualWindow } from '../../model/basics/screen-options.ts';
+import { defaultWindowSeconds } from '../../model/core/option-values.ts';
 import type { AnyChart } from '../../model/view/cause.ts';
-import { type WriterView, whatIsWritten } from '../../model/view/writes-view.ts';
-import { width } from '../../text/width.ts';
-import type { Needs } from '../layout/stacks.ts';
+import { describeWriteTarget, type WriterView } from '../../model/view/writes-view.ts';
+import { measureWidth } from '../../text/width.ts';
+import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
+import type { LayoutNeeds } from '../layout.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import type { WriterSort } from '../state.ts';
-import { duration } from '../widgets/figure.ts';
+import { formatElapsed } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, span, textLines } from '../widgets/row.ts';
-import { appendDetails, titleSpans } from '../widgets/title.ts';
-import { isHeavy, type ListedWriter, markedWriter, orderedWriters } from '../writers/order.ts';
+import { appendDetails, cell, drawText, drawTitle, row, sanitize, span } from '../widgets/row.ts';
+import { getWriterCursor, isHeavy, type ListedWriter, orderWriters } from '../widgets/writer-list.ts';
 
 type WritersProps = {
   readonly area: Area;
@@ -42,7 +41,10 @@ export const Writers = memo(function Writers(props: WritersProps): ReactElement 
 /** The charts of problems that writes can cause. */
 const writeCharts: ReadonlySet<AnyChart> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
 
-export function rankWriters({ view: { writes, members }, diagnosis: { badge, chart } }: PaneContext): Needs['writers'] {
+export function rankWriters({
+  view: { writes, members },
+  diagnosis: { badge, chart },
+}: PaneContext): LayoutNeeds['writers'] {
   if (!writes?.writers.length) return 'none';
   const isAllUp = members.every(({ access }) => access !== 'down');
   return badge.level !== 'ok' && writeCharts.has(chart) && isAllUp ? 'urgent' : 'normal';
@@ -50,12 +52,12 @@ export function rankWriters({ view: { writes, members }, diagnosis: { badge, cha
 
 export function selectWriters(context: PaneContext): WritersProps {
   const { view, state, columns, rows, look } = context;
-  const ordered = orderedWriters(view, state);
+  const ordered = orderWriters(view, state);
   const note = selectNote(context, ordered.length);
-  const noteRows = note?.tone === 'warning' ? textLines(foreign(note.text, look), columns).length : 0;
+  const noteRows = note?.tone === 'warning' ? drawText(sanitize(note.text, look), columns).length : 0;
   const listRows = Math.max(0, rows - 1 - Number(state.zoomed) - noteRows);
-  const cursor = markedWriter(ordered, state);
-  context.scrolledTo?.('writers', cursor);
+  const cursor = getWriterCursor(ordered, state);
+  context.onScrolled?.('writers', cursor);
   const first = Math.max(0, Math.min(cursor - listRows + 1, ordered.length - listRows));
   const writers = ordered.slice(first, first + listRows).map((writer, index): WriterRow => {
     const isSelected = state.focus === 'writers' && first + index === cursor;
@@ -75,18 +77,18 @@ export function selectWriters(context: PaneContext): WritersProps {
 /** Next to other panes, the resource is named only if it explains a load or stands in for a missing name. */
 function listResources(writer: ListedWriter, isZoomed: boolean): readonly string[] {
   if (!isZoomed && writer.writer !== undefined && !isHeavy(writer)) return [];
-  return writer.isMerged ? [`mostly ${writer.resource}`] : [whatIsWritten(writer), writer.resource];
+  return writer.isMerged ? [`mostly ${writer.resource}`] : [describeWriteTarget(writer), writer.resource];
 }
 
 function selectTitle(context: PaneContext, count: number): Span[] {
   const { view, state, columns, look } = context;
   const { writes } = view;
   const label = writes && haveAllStopped(writes.writers) ? 'Recent writers' : 'Top writers';
-  const title = titleSpans(context, 'writers', label);
+  const title = drawTitle(context, 'writers', label);
   const withDetail = (...forms: readonly string[]) => appendDetails(title, [{ forms, tone: 'dim' }], columns);
-  if (state.filter !== '') return withDetail(`${count} with ${foreign(state.filter, look)}`);
+  if (state.filter !== '') return withDetail(`${count} with ${sanitize(state.filter, look)}`);
   if (writes === undefined || writes.seconds === 0) return title;
-  const window = state.windowSeconds > usualWindow ? ` over ${duration(state.windowSeconds)}` : '';
+  const window = state.windowSeconds > defaultWindowSeconds ? ` over ${formatElapsed(state.windowSeconds)}` : '';
   const total = `${formatPerSecond(writes.total.writesPerSecond)} total`;
   const bytes = state.zoomed || isHeavy(writes.total) ? `, ${formatBytes(writes.total.bytesPerSecond * 60)}/min` : '';
   return withDetail(total + bytes + window, total + window);
@@ -117,7 +119,7 @@ const haveAllStopped = (writers: readonly WriterView[]): boolean =>
 function drawWriters({ area: { columns, look }, title, sort, writers, note }: WritersProps): Line[] {
   const isWide = columns >= 76;
   const textColumns = columns - (isWide ? 24 : sort ? 9 : 7);
-  const maxNameWidth = Math.max(6, ...writers.map(({ name }) => width(foreign(name, look))));
+  const maxNameWidth = Math.max(6, ...writers.map(({ name }) => measureWidth(sanitize(name, look))));
   const nameColumns = Math.min(maxNameWidth + 2, textColumns);
   const drawValues = (share: Span, rate: Span, bytes: Span): Span[] => [
     ...(isWide ? [cell(share.text, 7, share.tone, 'right')] : []),
@@ -132,17 +134,18 @@ function drawWriters({ area: { columns, look }, title, sort, writers, note }: Wr
     ...drawValues(head('SHARE'), head('WRITES/s', 'writes', 'weight', 'deletes'), head('B/min', 'bytes')),
   ];
   const lines = writers.map(({ name, resources, share, rate, bytes, tone }) => {
-    const cleaned = foreign(name, look);
+    const cleaned = sanitize(name, look);
     // Without column headers, a short name leaves more room for its resource.
-    const used = sort ? nameColumns : Math.min(width(cleaned) + 2, textColumns);
-    const texts = resources.map((text) => foreign(text, look));
-    const resource = texts.find((text) => used + width(text) <= textColumns) ?? (sort ? (texts.at(-1) ?? '') : '');
+    const used = sort ? nameColumns : Math.min(measureWidth(cleaned) + 2, textColumns);
+    const texts = resources.map((text) => sanitize(text, look));
+    const resource =
+      texts.find((text) => used + measureWidth(text) <= textColumns) ?? (sort ? (texts.at(-1) ?? '') : '');
     return row(columns, [
       cell(cleaned, used, tone),
       cell(resource, textColumns - used, sort ? 'plain' : 'dim'),
       ...drawValues(span(share), span(rate), span(bytes)),
     ]);
   });
-  const notes = note ? textLines(foreign(note.text, look), columns, note.tone) : [];
+  const notes = note ? drawText(sanitize(note.text, look), columns, note.tone) : [];
   return [row(columns, title), ...(sort ? [row(columns, heads)] : []), ...lines, ...notes];
 }

@@ -1,12 +1,12 @@
 import type { ActionRunState, UiState } from '../state.ts';
-import type { Action, Context, Reducers } from './action.ts';
+import type { ReducerContext, Reducers, UiAction } from './action.ts';
 
 const none = { kind: 'none' } as const;
 const maxConfirmLength = 100;
 
 /** A cluster action is chosen, planned and confirmed by typing a word. The footer then shows its progress. */
 export const actionRunReducers: Reducers = {
-  act,
+  act: openAction,
   actionEvent: (state, { event }) =>
     updateRun(state, ({ outcomes }) => {
       if (event.kind === 'planned') return { planned: event.planned };
@@ -39,13 +39,13 @@ function updateRun(state: UiState, change: (run: ActionRunState) => Partial<Acti
 /**
  * Shows the running action, since only one can run. Otherwise starts the requested or advised one, or opens the menu.
  */
-export function act(
+export function openAction(
   state: UiState,
-  { wanted }: Pick<Extract<Action, { kind: 'act' }>, 'wanted'>,
-  { advised, actions }: Context,
+  { requested }: Pick<Extract<UiAction, { kind: 'act' }>, 'requested'>,
+  { advised, actions }: ReducerContext,
 ): UiState {
   if (state.actionRun?.running) return { ...state, overlay: { kind: 'actionRun' }, overlayScroll: 0 };
-  const chosen = wanted ?? (state.overlay.kind === 'actions' ? undefined : advised);
+  const chosen = requested ?? (state.overlay.kind === 'actions' ? undefined : advised);
   if (chosen === undefined) {
     const last = state.actionRun;
     const cursor = last === undefined ? 0 : Math.max(0, actions.indexOf(last.id));

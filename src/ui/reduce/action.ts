@@ -1,8 +1,8 @@
 import type { ActionEvent } from '../../model/actions/outcome.ts';
-import type { ActionId } from '../../model/basics/action-id.ts';
-import type { Question } from '../../model/basics/consent.ts';
-import type { DiagnosticEvent } from '../../model/basics/diagnostic.ts';
-import type { OwnAction } from '../../model/basics/step.ts';
+import type { ConsentPrompt } from '../../model/core/consent.ts';
+import type { DiagnosticEvent } from '../../model/core/diagnostic.ts';
+import type { ActionId } from '../../model/core/option-values.ts';
+import type { SuggestedAction } from '../../model/core/step.ts';
 import type { MetricPages } from '../../model/metrics/families.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { PaneId, SortColumn, UiState } from '../state.ts';
@@ -10,7 +10,7 @@ import type { PaneId, SortColumn, UiState } from '../state.ts';
 export type Motion = 'up' | 'down' | 'pageUp' | 'pageDown' | 'top' | 'bottom';
 
 /** An action goes to the reducer and then to the effects. Most kinds concern only one of the two. */
-export type Action =
+export type UiAction =
   | { readonly kind: 'quit' | 'suspend' | 'repaint' | 'sampleNow' | 'write' | 'copy' | 'record' | 'report' }
   | { readonly kind: 'move'; readonly by: Motion }
   | { readonly kind: 'focusNext' | 'focusPrevious' | 'zoom' }
@@ -38,18 +38,18 @@ export type Action =
   | { readonly kind: 'diagnosticQuestion'; readonly id: string; readonly question: string }
   | { readonly kind: 'diagnosticEnd'; readonly id: string }
   /** Starts the requested or advised cluster action, or opens the menu. */
-  | { readonly kind: 'act'; readonly wanted?: OwnAction | undefined }
+  | { readonly kind: 'act'; readonly requested?: SuggestedAction | undefined }
   | { readonly kind: 'actionEvent'; readonly event: ActionEvent }
-  | { readonly kind: 'actionQuestion'; readonly question: Question }
+  | { readonly kind: 'actionQuestion'; readonly question: ConsentPrompt }
   | { readonly kind: 'actionEnd' | 'confirm' }
   | { readonly kind: 'typeWord'; readonly text: string }
   | { readonly kind: 'eraseWord'; readonly all: boolean };
 
 /** The reducer's read-only input besides the state. */
-export type Context = {
+export type ReducerContext = {
   readonly view: ClusterView | undefined;
   /** Whether the header reports a problem. */
-  readonly trouble: boolean;
+  readonly hasProblem: boolean;
   readonly oldest: number;
   readonly newest: number;
   /** The times of the oldest and newest samples (epoch ms). A typed time is relative to the newest. */
@@ -70,10 +70,14 @@ export type Context = {
   /** Cluster action ids in menu order. */
   readonly actions: readonly ActionId[];
   /** The action that carries out the current advice, if there is one. */
-  readonly advised: OwnAction | undefined;
+  readonly advised: SuggestedAction | undefined;
 };
 
 /** Reducers are pure. Side effects belong in effects.ts. */
 export type Reducers = {
-  readonly [Kind in Action['kind']]?: (state: UiState, action: Action & { kind: Kind }, context: Context) => UiState;
+  readonly [Kind in UiAction['kind']]?: (
+    state: UiState,
+    action: UiAction & { kind: Kind },
+    context: ReducerContext,
+  ) => UiState;
 };

@@ -1,14 +1,14 @@
-import { lastShown, timeOfDay } from '../../model/basics/clock.ts';
-import { columnsOf } from '../members/columns.ts';
-import { orderedMembers, selectedIndex } from '../members/order.ts';
+import { parseTimeOfDay, resolveTimeOfDay } from '../../util/time.ts';
+import { listAllColumns } from '../members/columns.ts';
+import { findSelectedIndex, orderMembers } from '../members/order.ts';
 import { panes } from '../pane.ts';
 import type { PaneId, UiState } from '../state.ts';
-import type { Context, Motion, Reducers } from './action.ts';
-import { chooseFamily, chooseRow } from './log.ts';
+import type { Motion, ReducerContext, Reducers } from './action.ts';
+import { moveFamilyCursor, moveLogCursor } from './expandable-lists.ts';
 
 export const navigationReducers: Reducers = {
   move: (state, { by }, context) => move(state, by, context),
-  end: (state, _, context) => (state.paused === undefined ? move(state, 'bottom', context) : live(state)),
+  end: (state, _, context) => (state.paused === undefined ? move(state, 'bottom', context) : resumeLive(state)),
   focusNext: (state, _, context) => focusBy(state, 1, context),
   focusPrevious: (state, _, context) => focusBy(state, -1, context),
   focusDigit: (state, { digit }, context) => focusDigit(state, digit, context),
@@ -23,14 +23,14 @@ export const navigationReducers: Reducers = {
       : scrollPane(state, 'events', (state.scroll.events ?? 0) + by),
 };
 
-function move(state: UiState, by: Motion, context: Context): UiState {
+function move(state: UiState, by: Motion, context: ReducerContext): UiState {
   const { overlay } = state;
   const step = (index: number, count: number) => applyMotion(index, by, count, context.page);
-  if (overlay.kind === 'log') return chooseRow(state, context, step);
-  if (overlay.kind === 'metrics') return chooseFamily(state, context, step);
+  if (overlay.kind === 'log') return moveLogCursor(state, context, step);
+  if (overlay.kind === 'metrics') return moveFamilyCursor(state, context, step);
   if ('cursor' in overlay) {
     const { [overlay.kind]: count } = {
-      columns: columnsOf(context.view).length,
+      columns: listAllColumns(context.view).length,
       diagnostics: context.diagnostics.length,
       actions: context.actions.length,
     };
@@ -45,12 +45,12 @@ function move(state: UiState, by: Motion, context: Context): UiState {
 /** Longer than any scrollable content. The renderer clamps the position to the real length. */
 const maxScrollLines = 5000;
 
-function selectMember(state: UiState, by: Motion, { view, page }: Context): UiState {
+function selectMember(state: UiState, by: Motion, { view, page }: ReducerContext): UiState {
   if (!view) return state;
-  const members = orderedMembers(view, state);
+  const members = orderMembers(view, state);
   // Nothing is selected initially, so the first step down selects the first member.
   const hasSelection = members.some(({ id }) => id === state.selected);
-  const index = applyMotion(hasSelection ? selectedIndex(members, state.selected) : -1, by, members.length, page);
+  const index = applyMotion(hasSelection ? findSelectedIndex(members, state.selected) : -1, by, members.length, page);
   return { ...state, selected: members[index]?.id };
 }
 
@@ -70,13 +70,13 @@ function scrollPane(state: UiState, pane: PaneId, to: number): UiState {
   return { ...state, scroll: { ...state.scroll, [pane]: Math.max(0, to) } };
 }
 
-function focusBy(state: UiState, by: 1 | -1, { visible }: Context): UiState {
+function focusBy(state: UiState, by: 1 | -1, { visible }: ReducerContext): UiState {
   const index = visible.indexOf(state.focus);
   const next = visible[(index + by + visible.length) % visible.length];
   return next === undefined ? state : { ...state, focus: next };
 }
 
-function focusDigit(state: UiState, digit: string, { visible }: Context): UiState {
+function focusDigit(state: UiState, digit: string, { visible }: ReducerContext): UiState {
   const pane = panes.find((other) => other.digit === digit);
   if (!pane) return state;
   const { id, title } = pane;
@@ -92,22 +92,22 @@ function focusDigit(state: UiState, digit: string, { visible }: Context): UiStat
 
 /** Stepping pauses the display, and stepping past the newest sample does not resume it. */
 export const timeReducers: Reducers = {
-  pause: (state, _, { newest }) => (state.paused === undefined ? { ...state, paused: newest } : live(state)),
-  live,
+  pause: (state, _, { newest }) => (state.paused === undefined ? { ...state, paused: newest } : resumeLive(state)),
+  live: resumeLive,
   step: (state, { samples }, { oldest, newest }) => ({
     ...state,
     paused: Math.max(oldest, Math.min(newest, (state.paused ?? newest) + samples)),
   }),
 };
 
-export function live({ paused: _, ...state }: UiState): UiState {
+export function resumeLive({ paused: _, ...state }: UiState): UiState {
   return state;
 }
 
 /** Parses `-5m`, `14:01` or `14:01:30` (UTC, on the day of `now` or the day before) to epoch ms. */
-export function timeOf(text: string, now: number): number | undefined {
+export function parseJumpTime(text: string, now: number): number | undefined {
   const relative = /^-(\d+(?:\.\d+)?)\s*([smh]?)$/.exec(text.trim());
   if (relative) return now - Number(relative[1]) * 1000 * ({ s: 1, m: 60, h: 3600 }[relative[2] ?? ''] ?? 1);
-  const msOfDay = timeOfDay(text.trim());
-  return msOfDay === undefined ? undefined : lastShown(msOfDay, now);
+  const msOfDay = parseTimeOfDay(text.trim());
+  return msOfDay === undefined ? undefined : resolveTimeOfDay(msOfDay, now);
 }

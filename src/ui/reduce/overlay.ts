@@ -1,18 +1,18 @@
 import {
-  diagnosticForHappening,
-  diagnosticForView,
-  type FittingDiagnostic,
   isCostlyDiagnostic,
+  type SuggestedDiagnostic,
+  suggestDiagnostic,
+  suggestEntryDiagnostic,
 } from '../../model/summary/problems.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { orderedMembers, selectedIndex } from '../members/order.ts';
-import { promptOf, type UiState, withPrompt } from '../state.ts';
-import { chosenHappening } from '../widgets/happening-list.ts';
-import { markedWriter, orderedWriters } from '../writers/order.ts';
-import type { Context, Reducers } from './action.ts';
-import { act } from './action-run.ts';
-import { openLog, withFamilies } from './log.ts';
-import { live } from './navigation.ts';
+import { findSelectedIndex, orderMembers } from '../members/order.ts';
+import { getOpenPrompt, type UiState, withPrompt } from '../state.ts';
+import { findSelectedEntry } from '../widgets/timeline-list.ts';
+import { getWriterCursor, orderWriters } from '../widgets/writer-list.ts';
+import type { ReducerContext, Reducers } from './action.ts';
+import { openAction } from './action-run.ts';
+import { openEventLog, updateBrowser } from './expandable-lists.ts';
+import { resumeLive } from './navigation.ts';
 
 const none = { kind: 'none' } as const;
 
@@ -44,12 +44,12 @@ function updateDiagnostic(
   return { ...state, overlay: { ...overlay, ...change(overlay) } };
 }
 
-function openFromOverlay(state: UiState, context: Context): UiState {
+function openFromOverlay(state: UiState, context: ReducerContext): UiState {
   const { overlay } = state;
-  if (overlay.kind === 'diagnostics') return runListed(state, overlay.cursor, context);
+  if (overlay.kind === 'diagnostics') return runDiagnosticAt(state, overlay.cursor, context);
   if (overlay.kind === 'actions') {
     const chosen = context.actions[overlay.cursor];
-    return chosen === undefined ? state : act(state, { wanted: { id: chosen } }, context);
+    return chosen === undefined ? state : openAction(state, { requested: { id: chosen } }, context);
   }
   if (overlay.kind === 'diagnostic' && overlay.question !== undefined) {
     const { question: _, ...confirmed } = overlay;
@@ -61,27 +61,27 @@ function openFromOverlay(state: UiState, context: Context): UiState {
 }
 
 /** Enter opens the selected item, or the current problem if no member is selected. */
-function openFromPane(state: UiState, context: Context): UiState {
-  const { view, diagnostics, trouble } = context;
+function openFromPane(state: UiState, context: ReducerContext): UiState {
+  const { view, diagnostics, hasProblem } = context;
   if (state.focus === 'writers') {
-    const writers = view ? orderedWriters(view, state) : [];
-    const { resource, writer } = writers[markedWriter(writers, state)] ?? {};
+    const writers = view ? orderWriters(view, state) : [];
+    const { resource, writer } = writers[getWriterCursor(writers, state)] ?? {};
     if (resource === undefined) return { ...state, zoomed: !state.zoomed };
     return { ...state, overlay: { kind: 'writer', resource, writer }, overlayScroll: 0 };
   }
   if (state.focus === 'events') {
-    const suggested = breachDiagnostic(state, view, diagnostics);
-    return suggested ? runFitting(state, suggested, context) : openLog(state, view);
+    const suggested = findBreachDiagnostic(state, view, diagnostics);
+    return suggested ? runSuggested(state, suggested, context) : openEventLog(state, view);
   }
-  if (state.focus === 'advice' || (state.focus === 'members' && trouble && state.selected === undefined))
+  if (state.focus === 'advice' || (state.focus === 'members' && hasProblem && state.selected === undefined))
     return { ...state, overlay: { kind: 'advice' }, overlayScroll: 0 };
   if (state.focus !== 'members') return { ...state, zoomed: !state.zoomed };
-  const members = view ? orderedMembers(view, state) : [];
-  const selected = members[selectedIndex(members, state.selected)]?.id;
+  const members = view ? orderMembers(view, state) : [];
+  const selected = members[findSelectedIndex(members, state.selected)]?.id;
   return { ...state, selected, overlay: { kind: 'detail' }, overlayScroll: 0 };
 }
 
-function goBack(state: UiState, context: Context): UiState {
+function goBack(state: UiState, context: ReducerContext): UiState {
   const { overlay } = state;
   const { diagnostics } = context;
   // A running action continues, but one that awaits confirmation is canceled.
@@ -90,13 +90,13 @@ function goBack(state: UiState, context: Context): UiState {
   if (overlay.kind === 'diagnostic')
     return { ...state, overlay: { kind: 'diagnostics', cursor: Math.max(0, diagnostics.indexOf(overlay.id)) } };
   // A filter applies while it is typed, so canceling the prompt must clear it.
-  if (promptOf(state)?.ask === 'filter') return withPrompt({ ...state, filter: '' }, undefined);
+  if (getOpenPrompt(state)?.purpose === 'filter') return withPrompt({ ...state, filter: '' }, undefined);
   if (overlay.kind === 'metrics' && (overlay.prompt || overlay.filter))
-    return withFamilies(state, { prompt: undefined, filter: undefined });
+    return updateBrowser(state, { prompt: undefined, filter: undefined });
   if (overlay.kind !== 'none') return { ...state, overlay: none };
   if (state.zoomed) return { ...state, zoomed: false };
   if (state.filter !== '') return { ...state, filter: '' };
-  if (state.paused !== undefined) return live(state);
+  if (state.paused !== undefined) return resumeLive(state);
   const { selected: _, ...others } = state;
   return { ...others, focus: 'members' };
 }
@@ -105,37 +105,37 @@ function goBack(state: UiState, context: Context): UiState {
 export const diagnosticsReducers: Reducers = {
   diagnostics(state, _, { view, diagnostics }) {
     if (state.overlay.kind === 'diagnostics') return { ...state, overlay: { kind: 'none' } };
-    const suggested = breachDiagnostic(state, view, diagnostics) ?? (view && diagnosticForView(view));
+    const suggested = findBreachDiagnostic(state, view, diagnostics) ?? (view && suggestDiagnostic(view));
     return openMenu(state, suggested, diagnostics);
   },
   // The letter of a costly diagnostic first selects it, so that the list shows the cost.
   pickDiagnostic(state, { index }, context) {
     const isSelected = state.overlay.kind === 'diagnostics' && state.overlay.cursor === index;
-    if (isSelected || !isCostlyDiagnostic(context.diagnostics[index])) return runListed(state, index, context);
+    if (isSelected || !isCostlyDiagnostic(context.diagnostics[index])) return runDiagnosticAt(state, index, context);
     const message = { text: 'this puts load on etcd; press the letter again to run it', tone: 'warning' } as const;
     return { ...state, overlay: { kind: 'diagnostics', cursor: index }, message };
   },
 };
 
-export function runListed(state: UiState, cursor: number, { view, diagnostics }: Context): UiState {
+function runDiagnosticAt(state: UiState, cursor: number, { view, diagnostics }: ReducerContext): UiState {
   const id = diagnostics[cursor];
-  const suggested = view && diagnosticForView(view);
+  const suggested = view && suggestDiagnostic(view);
   return id === undefined ? state : startRun(state, id, suggested?.id === id ? suggested.subject : undefined);
 }
 
 /** Returns the diagnostic that explains the selected breach, if it is available. */
-export function breachDiagnostic(
+export function findBreachDiagnostic(
   state: UiState,
   view: ClusterView | undefined,
   available: readonly string[],
-): FittingDiagnostic | undefined {
-  const entry = view && chosenHappening(view, state);
-  const suggested = entry && diagnosticForHappening(entry, view);
+): SuggestedDiagnostic | undefined {
+  const entry = view && findSelectedEntry(view, state);
+  const suggested = entry && suggestEntryDiagnostic(entry, view);
   return suggested && available.includes(suggested.id) ? suggested : undefined;
 }
 
 /** A costly diagnostic is only preselected in the menu, which shows its cost. */
-export function runFitting(state: UiState, suggested: FittingDiagnostic, { diagnostics }: Context): UiState {
+function runSuggested(state: UiState, suggested: SuggestedDiagnostic, { diagnostics }: ReducerContext): UiState {
   return suggested.isCostly
     ? openMenu(state, suggested, diagnostics)
     : startRun(state, suggested.id, suggested.subject);
@@ -147,7 +147,11 @@ const startRun = (state: UiState, id: string, subject: string | undefined): UiSt
   overlayScroll: 0,
 });
 
-const openMenu = (state: UiState, suggested: FittingDiagnostic | undefined, available: readonly string[]): UiState => ({
+const openMenu = (
+  state: UiState,
+  suggested: SuggestedDiagnostic | undefined,
+  available: readonly string[],
+): UiState => ({
   ...state,
   overlay: { kind: 'diagnostics', cursor: Math.max(0, available.indexOf(suggested?.id ?? '')) },
   overlayScroll: 0,

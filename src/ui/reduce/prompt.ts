@@ -1,24 +1,24 @@
-import { type Prompt, promptOf, type UiState, withPrompt } from '../state.ts';
-import type { Context, Reducers } from './action.ts';
-import { withFamilies } from './families.ts';
-import { timeOf } from './time.ts';
+import { getOpenPrompt, type PromptState, type UiState, withPrompt } from '../state.ts';
+import type { ReducerContext, Reducers } from './action.ts';
+import { updateBrowser } from './expandable-lists.ts';
+import { parseJumpTime } from './navigation.ts';
 
 export const promptReducers: Reducers = {
   type: (state, { text }) => editPrompt(state, (before) => [...before, ...text].slice(0, maxPromptLength).join('')),
   erase: (state) => editPrompt(state, (before) => [...before].slice(0, -1).join('')),
   eraseAll: (state) => editPrompt(state, () => ''),
   submit(state, _, context) {
-    const prompt = promptOf(state);
-    return prompt ? submit(withPrompt(state, undefined), prompt.ask, prompt.text.trim(), context) : state;
+    const prompt = getOpenPrompt(state);
+    return prompt ? submit(withPrompt(state, undefined), prompt.purpose, prompt.text.trim(), context) : state;
   },
 };
 
 function editPrompt(state: UiState, change: (before: string) => string): UiState {
-  const prompt = promptOf(state);
+  const prompt = getOpenPrompt(state);
   if (!prompt) return state;
   const text = change(prompt.text);
   // A filter applies while it is typed.
-  const filter = prompt.ask === 'filter' ? text.trim() : state.filter;
+  const filter = prompt.purpose === 'filter' ? text.trim() : state.filter;
   return withPrompt({ ...state, filter }, { ...prompt, text });
 }
 
@@ -26,14 +26,14 @@ const maxPromptLength = 200;
 const minIntervalSeconds = 0.5;
 const maxIntervalSeconds = 3600;
 
-function submit(state: UiState, purpose: Prompt['ask'], text: string, context: Context): UiState {
+function submit(state: UiState, purpose: PromptState['purpose'], text: string, context: ReducerContext): UiState {
   switch (purpose) {
     case 'filter':
       return { ...state, filter: text, scroll: { ...state.scroll, events: 0 } };
     case 'family':
-      return withFamilies(state, { filter: text });
+      return updateBrowser(state, { filter: text });
     case 'jump': {
-      const at = timeOf(text, context.newestAt);
+      const at = parseJumpTime(text, context.newestAt);
       if (at === undefined)
         return withWarning(state, text === '' ? 'no time given' : `invalid time "${text}"; use 14:01 or -5m`);
       // The screen's clock shows whole seconds, so include samples from anywhere within the typed second.
@@ -41,7 +41,7 @@ function submit(state: UiState, purpose: Prompt['ask'], text: string, context: C
       return { ...state, paused: Math.max(context.oldest, context.numberAt(at + withinSecond)) };
     }
     case 'interval':
-      if (intervalOf(text) === undefined)
+      if (parseTypedInterval(text) === undefined)
         return withWarning(state, `the interval must be at least ${minIntervalSeconds} seconds`);
       return state;
     case 'mark':
@@ -50,7 +50,7 @@ function submit(state: UiState, purpose: Prompt['ask'], text: string, context: C
 }
 
 /** Returns seconds, or undefined if the text is invalid or out of range. */
-export function intervalOf(text: string): number | undefined {
+export function parseTypedInterval(text: string): number | undefined {
   const seconds = Number(text.trim().replace(/s$/, ''));
   return text.trim() !== '' && seconds >= minIntervalSeconds && seconds <= maxIntervalSeconds ? seconds : undefined;
 }

@@ -1,14 +1,11 @@
 import type { UiState } from '../state.ts';
-import type { Action, Context, Reducers } from './action.ts';
+import type { ReducerContext, Reducers, UiAction } from './action.ts';
 import { actionRunReducers } from './action-run.ts';
-import { diagnosticsReducers } from './diagnostics.ts';
-import { familyReducers } from './families.ts';
-import { logReducers } from './log.ts';
-import { navigationReducers } from './navigation.ts';
-import { overlayReducers } from './overlay.ts';
+import { familyReducers, logReducers } from './expandable-lists.ts';
+import { navigationReducers, timeReducers } from './navigation.ts';
+import { diagnosticsReducers, overlayReducers } from './overlay.ts';
 import { promptReducers } from './prompt.ts';
 import { tableReducers } from './table.ts';
-import { timeReducers } from './time.ts';
 
 const reducers: Reducers = {
   ...navigationReducers,
@@ -29,7 +26,7 @@ const reducers: Reducers = {
 };
 
 /** An action without a reducer has only side effects. */
-export function reduce(state: UiState, action: Action, context: Context): UiState {
+export function reduce(state: UiState, action: UiAction, context: ReducerContext): UiState {
   // TypeScript cannot correlate the action's kind with its reducer.
   const reducer = reducers[action.kind] as ((...args: Parameters<typeof reduce>) => UiState) | undefined;
   return reducer?.(state, action, context) ?? state;

@@ -1,9 +1,8 @@
-import { blankView } from '../../model/view/blank-view.ts';
-import type { ClusterView } from '../../model/view/view.ts';
-import { chartOf, nextChart } from '../charts/charts.ts';
-import { columnsOf } from '../members/columns.ts';
+import { blankView, type ClusterView } from '../../model/view/view.ts';
+import { getChart, pickNextChart } from '../charts/charts.ts';
+import { listAllColumns } from '../members/columns.ts';
 import { type SortColumn, type UiState, writerSorts } from '../state.ts';
-import { sortTitles } from '../writers/order.ts';
+import { sortTitles } from '../widgets/writer-list.ts';
 import type { Reducers } from './action.ts';
 
 export const tableReducers: Reducers = {
@@ -25,8 +24,8 @@ export const tableReducers: Reducers = {
     return { ...state, windowSeconds, message: toMessage(`window ${windowSeconds} s`) };
   },
   chart(state, _, { view = blankView }) {
-    const chart = nextChart(view, state.chart);
-    const shown = chart === undefined ? 'follows the current problem' : chartOf(view, chart).title;
+    const chart = pickNextChart(view, state.chart);
+    const shown = chart === undefined ? 'follows the current problem' : getChart(view, chart).title;
     return { ...state, chart, message: toMessage(`chart: ${shown}`) };
   },
   autoScale: (state) => ({
@@ -45,12 +44,12 @@ const windowSizes: readonly number[] = [30, 60, 300, 900];
 
 function getSortTitle(column: SortColumn, view: ClusterView | undefined): string {
   if (column === 'given' || column === 'health' || column === 'role') return column === 'given' ? 'name' : column;
-  return columnsOf(view).find(({ key }) => key === column)?.title ?? column;
+  return listAllColumns(view).find(({ key }) => key === column)?.title ?? column;
 }
 
 function toggleColumn(state: UiState, view: ClusterView | undefined): UiState {
   if (state.overlay.kind !== 'columns') return state;
-  const key = columnsOf(view)[state.overlay.cursor]?.key;
+  const key = listAllColumns(view)[state.overlay.cursor]?.key;
   if (key === undefined) return state;
   const { [key]: isOn, ...others } = state.columns;
   // Cycles through automatic, off and on.

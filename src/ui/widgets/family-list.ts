@@ -1,27 +1,27 @@
-import { type Family, type MetricPages, numberOf } from '../../model/metrics/families.ts';
-import type { Recipe } from '../../model/metrics/recipe.ts';
+import { getFamilyQuery, type MetricFamily, type MetricPages } from '../../model/metrics/families.ts';
+import type { MetricQuery } from '../../model/metrics/query.ts';
 import type { Labels } from '../../model/sample/metric-set.ts';
 import type { MetricsOverlay, UiState } from '../state.ts';
 
 /** A row of the metrics browser: a family, or one series of an expanded family. */
-export type FamilyRow = { readonly key: string; readonly family: Family; readonly labels?: Labels | undefined };
+export type FamilyRow = { readonly key: string; readonly family: MetricFamily; readonly labels?: Labels | undefined };
 
 /** A filter that is being typed overrides the submitted one. */
-export const familyFilter = ({ prompt, filter }: MetricsOverlay): string => prompt?.text.trim() ?? filter ?? '';
+export const getFamilyFilter = ({ prompt, filter }: MetricsOverlay): string => prompt?.text.trim() ?? filter ?? '';
 
 /** A family is listed if its name or help contains every word of the filter. */
-export function familyRows(
+export function listFamilyRows(
   pages: MetricPages | undefined,
   { overlay }: UiState,
 ): { readonly rows: readonly FamilyRow[]; readonly cursor: number } {
   if (pages === undefined || overlay.kind !== 'metrics') return { rows: [], cursor: 0 };
-  const words = familyFilter(overlay).toLowerCase().split(/\s+/);
+  const words = getFamilyFilter(overlay).toLowerCase().split(/\s+/);
   const rows = pages.families
     .filter(({ name, help = '' }) => words.every((word) => `${name} ${help}`.toLowerCase().includes(word)))
     .flatMap((family): FamilyRow[] => [
       { key: family.name, family },
-      ...(overlay.opened?.includes(family.name) ? family.series : []).map((labels) => ({
-        key: `${family.name} ${labelsText(labels)}`,
+      ...(overlay.expanded?.includes(family.name) ? family.series : []).map((labels) => ({
+        key: `${family.name} ${formatSeriesLabels(labels)}`,
         family,
         labels,
       })),
@@ -30,18 +30,21 @@ export function familyRows(
   return { rows, cursor: Math.max(0, cursor) };
 }
 
-export const labelsText = (labels: Labels): string =>
+export const formatSeriesLabels = (labels: Labels): string =>
   Object.entries(labels)
     .map(([label, value]) => `${label}=${value}`)
     .join(' ');
 
 /** Returns the config lines that define the row as a custom metric, for use in columns, charts and thresholds. */
-export function familyConfig({ family, labels }: FamilyRow): readonly string[] {
+export function formatFamilyConfig({ family, labels }: FamilyRow): readonly string[] {
   const short = family.name.replace(/^etcd_/, '');
-  return ['metrics:', `  ${short.replaceAll(':', '_').slice(-64)}: ${formatQuery(numberOf(family, labels).recipe)}`];
+  return [
+    'metrics:',
+    `  ${short.replaceAll(':', '_').slice(-64)}: ${formatQuery(getFamilyQuery(family, labels).query)}`,
+  ];
 }
 
-function formatQuery(query: Recipe): string {
+function formatQuery(query: MetricQuery): string {
   if (query.kind === 'ratio') return `{ ratio: [${formatQuery(query.over)}, ${formatQuery(query.under)}] }`;
   if (!('where' in query)) return '{}';
   const key = query.kind === 'quantile' ? `percentile: ${query.q * 100}, of` : query.kind;

@@ -1,10 +1,10 @@
-import type { Connection } from '../../../src/collector/wire/connection.ts';
-import { createEtcdClient, type EtcdClient } from '../../../src/collector/wire/grpc/etcd-client.ts';
-import { createTokens } from '../../../src/collector/wire/grpc/tokens.ts';
-import { openTlsStore } from '../../../src/collector/wire/tls-store.ts';
+import type { Connection } from '../../../src/collector/transport/connection.ts';
+import { createTokenCache } from '../../../src/collector/transport/grpc/credentials.ts';
+import { createEtcdClient, type EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
 
 /** A client of one member, as a command would have it. */
 export function clientTo(endpoint: string, { tls, user }: Partial<Connection> = {}): EtcdClient {
   const store = openTlsStore({ insecureSkipVerify: false, ...tls });
-  return createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls: store, tokens: createTokens(user) });
+  return createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls: store, tokens: createTokenCache(user) });
 }

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot/give-snapshot.ts';
+import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-transfer.ts';
 import { errorMessage } from '../../../src/text/errors.ts';
 import { clientTo } from './client-to.ts';
 

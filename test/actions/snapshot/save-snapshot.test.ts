@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as allText } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot/give-snapshot.ts';
+import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-transfer.ts';
 import { UsageError } from '../../../src/text/errors.ts';
 import { boltBytes } from '../../collector/etcd-files/write-bolt.ts';
 import { type FakeGrpc, startFakeGrpc } from '../../lab/hostile-grpc.ts';
 import { encodeMessage } from '../../lab/protobuf.ts';
-import { runtimeWords } from '../../lab/runtime.ts';
+import { runtimeCommand } from '../../lab/runtime.ts';
 import { clientTo } from './client-to.ts';
 import { type Sent, snapshotParts } from './snapshot-parts.ts';
 
@@ -31,7 +31,7 @@ const content = randomBytes(4 * 2 ** 20);
 const files = () => readdirSync(directory);
 
 async function save(sent: Partial<Sent> = {}, options: SaveOptions = {}) {
-  server.answers['Maintenance/Snapshot'] = { messages: snapshotParts({ content, ...sent }) };
+  server.responses['Maintenance/Snapshot'] = { messages: snapshotParts({ content, ...sent }) };
   const client = clientTo(server.url);
   try {
     return await saveSnapshot(client, path, { silenceMs: 10_000, ...options });
@@ -86,7 +86,7 @@ describe('leaves no file and prints a one-line error when', () => {
     const first = async function* () {
       for (let at = 0; at < 32; at += 1) yield (await parts.next()).value as Uint8Array;
     };
-    server.answers['Maintenance/Snapshot'] = { messages: first() };
+    server.responses['Maintenance/Snapshot'] = { messages: first() };
     const client = clientTo(server.url);
     const saving = saveSnapshot(client, path).finally(() => client.close());
     await expect(saving).rejects.toThrow(`${host()} stopped sending after 1.0M of its 4.0M snapshot`);
@@ -145,8 +145,8 @@ describe('in a separate process', () => {
 
   /** Saves with these words before the command. Gives what it says, or nothing when it was killed. */
   async function run(words: readonly string[], options: SaveOptions = {}, sent: Partial<Sent> = {}) {
-    server.answers['Maintenance/Snapshot'] = { messages: snapshotParts({ content, ...sent }) };
-    const [command = '', ...rest] = [...words, ...runtimeWords, script, server.url, path, JSON.stringify(options)];
+    server.responses['Maintenance/Snapshot'] = { messages: snapshotParts({ content, ...sent }) };
+    const [command = '', ...rest] = [...words, ...runtimeCommand, script, server.url, path, JSON.stringify(options)];
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
     const said = await allText(child.stdout);
     return said === '' ? undefined : JSON.parse(said);

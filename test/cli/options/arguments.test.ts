@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { chooseCommand } from '../../../src/cli/arguments.ts';
-import { momentOrAge, parseSeconds, seconds } from '../../../src/cli/options/parsers.ts';
-import { endpointsFromSrv } from '../../../src/cli/options/srv-records.ts';
-import { withTlsOnly } from '../../../src/cli/run/defrag.ts';
-import { parseDuration } from '../../../src/text/duration.ts';
+import { chooseCommand } from '../../../src/cli/command-line.ts';
+import { asSeconds, asTimeOrAge, parseSeconds } from '../../../src/cli/options/parsers.ts';
+import { lookUpSrvEndpoints } from '../../../src/cli/options/read-connection.ts';
+import { keepTlsEndpoints } from '../../../src/cli/run/defrag.ts';
+import { parseDuration } from '../../../src/util/duration.ts';
 
 describe('the command', () => {
   test.each([
@@ -50,7 +50,7 @@ describe('the command', () => {
 });
 
 describe('a moment in the past', () => {
-  const since = momentOrAge('--since');
+  const since = asTimeOrAge('--since');
   test('is a time, seconds since 1970, or an age', () => {
     expect(since('2026-11-21T14:02:11Z')).toBe(Date.UTC(2026, 10, 21, 14, 2, 11));
     expect(since('1795269731')).toBe(1_795_269_731_000);
@@ -83,8 +83,8 @@ describe('durations', () => {
     ['1m', 60],
   ])('%s is seconds too', (text, value) => expect(parseSeconds(text)).toBe(value));
   test('rejects values that would overflow a timer and fire immediately', () => {
-    expect(seconds(0.5)('--window')('288h')).toBe(1_036_800);
-    expect(() => seconds(0.5)('--window')('99999999')).toThrow('99999999 is too long');
+    expect(asSeconds(0.5)('--window')('288h')).toBe(1_036_800);
+    expect(() => asSeconds(0.5)('--window')('99999999')).toThrow('99999999 is too long');
   });
 });
 
@@ -93,7 +93,7 @@ describe('SRV records', () => {
 
   test('of both services become endpoints', async () => {
     const asked: string[] = [];
-    const urls = await endpointsFromSrv(domain, 'prod', 1000, async (service) => {
+    const urls = await lookUpSrvEndpoints(domain, 'prod', 1000, async (service) => {
       asked.push(service);
       return [{ name: service.includes('ssl') ? 'a.example.org.' : 'b', port: 2379 }];
     });
@@ -102,15 +102,15 @@ describe('SRV records', () => {
   });
 
   test('without TLS are never used with --insecure-discovery=false, also where there are no others', () => {
-    expect(withTlsOnly({ endpoints: ['https://a:2379', 'http://b:2379'] }).endpoints).toEqual(['https://a:2379']);
-    expect(() => withTlsOnly({ endpoints: ['http://b:2379'] })).toThrow('the domain has no SRV record with TLS');
+    expect(keepTlsEndpoints({ endpoints: ['https://a:2379', 'http://b:2379'] }).endpoints).toEqual(['https://a:2379']);
+    expect(() => keepTlsEndpoints({ endpoints: ['http://b:2379'] })).toThrow('the domain has no SRV record with TLS');
   });
 
   test('are reported when missing or timed out', async () => {
-    await expect(endpointsFromSrv(domain, undefined, 1000, async () => [])).rejects.toThrow(
+    await expect(lookUpSrvEndpoints(domain, undefined, 1000, async () => [])).rejects.toThrow(
       'no etcd SRV records under example.org',
     );
-    await expect(endpointsFromSrv(domain, undefined, 5, () => new Promise(() => {}))).rejects.toThrow(
+    await expect(lookUpSrvEndpoints(domain, undefined, 5, () => new Promise(() => {}))).rejects.toThrow(
       'no response within 5 ms',
     );
   });

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { parseConfig } from '../../../src/cli/options/config-text.ts';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
-import { registry } from '../../../src/model/metrics/registry.ts';
-import { errorLine } from '../../../src/text/errors.ts';
+import { metricRegistry } from '../../../src/model/metrics/registry.ts';
+import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const lineOf = (run: () => unknown): string => {
   try {
     run();
   } catch (error) {
-    return errorLine(error).trimEnd();
+    return formatErrorLine(error).trimEnd();
   }
   return 'no error';
 };
@@ -82,7 +82,7 @@ describe('a config file', () => {
 
   test('with text in quotes, lists and anchors keeps its lines', () => {
     const config = parseConfig('etcd:\n  endpoints:\n    - a\n    - "b"\n  "user": x\n', 'c.yaml');
-    expect(config.where('etcd.user')).toBe('c.yaml line 5 (etcd.user)');
+    expect(config.locate('etcd.user')).toBe('c.yaml line 5 (etcd.user)');
   });
 });
 
@@ -95,7 +95,7 @@ describe('thresholds', () => {
       'c',
     );
     expect(readThresholds({}, config)?.metrics).toEqual({
-      walFsyncP99: { critical: 0.3, warning: registry.walFsyncP99.levels?.warning },
+      walFsyncP99: { critical: 0.3, warning: metricRegistry.walFsyncP99.levels?.warning },
       backendCommitP99: { critical: 0.01 },
     });
   });
@@ -120,7 +120,7 @@ describe('thresholds', () => {
       'c',
     );
     expect(readThresholds({}, config)).toEqual({
-      metrics: { peerRttP99: { ...registry.peerRttP99.levels, warning: 0.2 } },
+      metrics: { peerRttP99: { ...metricRegistry.peerRttP99.levels, warning: 0.2 } },
       checks: { learner: false },
     });
   });

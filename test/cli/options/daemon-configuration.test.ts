@@ -1,9 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { parseConfig } from '../../../src/cli/options/config-text.ts';
 import { readServeSettings } from '../../../src/cli/options/daemon-configuration.ts';
-import { type FlagValues, variableNames } from '../../../src/cli/options/read-settings.ts';
-import { type DaemonKey, daemonKeys, type SettingRow, settings as table } from '../../../src/cli/options/settings.ts';
-import { errorLine } from '../../../src/text/errors.ts';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
+import { type FlagValues, listVariableNames } from '../../../src/cli/options/read-settings.ts';
+import {
+  type DaemonKey,
+  daemonKeys,
+  type SettingDefinition,
+  settings as table,
+} from '../../../src/cli/options/settings.ts';
+import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const settings = (flags: FlagValues<DaemonKey> = {}, env: Record<string, string> = {}, yaml = '') =>
   readServeSettings(flags, env, parseConfig(yaml, 'c.yaml'));
@@ -11,7 +16,7 @@ const errorOf = (...of: Parameters<typeof settings>): string => {
   try {
     settings(...of);
   } catch (error) {
-    return errorLine(error).trimEnd();
+    return formatErrorLine(error).trimEnd();
   }
   return 'no error';
 };
@@ -50,14 +55,14 @@ describe('the daemon', () => {
 
   test('has a variable and a key for each flag', () => {
     for (const key of daemonKeys.filter((one) => one !== 'logLevel')) {
-      expect(variableNames(key)).toEqual([expect.stringMatching(/^ETCDOC_[A-Z_]+$/)]);
+      expect(listVariableNames(key)).toEqual([expect.stringMatching(/^ETCDOC_[A-Z_]+$/)]);
       expect(table[key].config).toMatch(/^serve\.[a-z_]+$/);
     }
-    expect(variableNames('metrics')).toEqual(['ETCDOC_METRICS']);
+    expect(listVariableNames('metrics')).toEqual(['ETCDOC_METRICS']);
   });
 
   const withDefault = daemonKeys.flatMap((key) => {
-    const { flag, default: value, help }: SettingRow = table[key];
+    const { flag, default: value, help }: SettingDefinition = table[key];
     return flag?.includes(' ') && value !== undefined ? [{ key, value, help }] : [];
   });
   test.each(withDefault)('defaults $key to the value in the help: $value', ({ key, value, help }) => {

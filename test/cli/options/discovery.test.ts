@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
-import { discoverUnlessGiven } from '../../../src/cli/options/discovery.ts';
+import { discoverIfNeeded } from '../../../src/cli/options/discovery.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
@@ -26,7 +26,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const plan = async (flags: FlagValues<ConnectionKey>, env: Record<string, string> = {}, hostRoot = host) => {
   const settings = readSettings(connectionKeys, { hostRoot, ...flags }, env, undefined);
-  return planConnection(settings, await discoverUnlessGiven(settings));
+  return planConnection(settings, await discoverIfNeeded(settings));
 };
 
 describe('discovery has lower precedence than explicit settings', () => {

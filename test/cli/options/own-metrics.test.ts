@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { parseConfig } from '../../../src/cli/options/config-text.ts';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
-import { ownFamilies } from '../../../src/model/metrics/own-metrics.ts';
-import { errorLine } from '../../../src/text/errors.ts';
+import { listCustomFamilies } from '../../../src/model/metrics/custom-metrics.ts';
+import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const read = (text: string) => readThresholds({}, parseConfig(text, 'c.yaml'));
 
@@ -10,7 +10,7 @@ function refusalOf(text: string): string {
   try {
     read(text);
   } catch (error) {
-    return errorLine(error).trimEnd().replace('etcdoc: c.yaml ', '');
+    return formatErrorLine(error).trimEnd().replace('etcdoc: c.yaml ', '');
   }
   return 'no error';
 }
@@ -54,5 +54,5 @@ test('the view can reference custom metrics', () => {
 });
 
 test('the sum of a histogram is read with its family', () => {
-  expect(ownFamilies(read('metrics: { a: { rate: etcd_a_seconds_sum } }'))).toContain('etcd_a_seconds');
+  expect(listCustomFamilies(read('metrics: { a: { rate: etcd_a_seconds_sum } }'))).toContain('etcd_a_seconds');
 });

@@ -2,11 +2,16 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { parseConfig } from '../../../src/cli/options/config-text.ts';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
-import { type FlagValues, flagName, readSettings, variableNames } from '../../../src/cli/options/read-settings.ts';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
+import {
+  type FlagValues,
+  getFlagName,
+  listVariableNames,
+  readSettings,
+} from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
-import { errorLine } from '../../../src/text/errors.ts';
+import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-options-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -23,7 +28,7 @@ const lineOf = (run: () => unknown): string => {
   try {
     run();
   } catch (error) {
-    return errorLine(error).trimEnd();
+    return formatErrorLine(error).trimEnd();
   }
   return 'no error';
 };
@@ -57,18 +62,18 @@ describe('precedence', () => {
 
   test('holds for every setting alike', () => {
     for (const setting of connectionKeys) {
-      const [own = '', etcdctl = ''] = variableNames(setting);
+      const [own = '', etcdctl = ''] = listVariableNames(setting);
       const given = readSettings(connectionKeys, {}, { [own]: 'a', [etcdctl]: 'b' }, undefined);
       expect(given[setting]).toMatchObject({ value: 'a', from: own });
       expect(own.replace('ETCDOC_', 'ETCDCTL_')).toBe(etcdctl);
       expect(readSettings(connectionKeys, { [setting]: 'c' }, {}, undefined)[setting]).toMatchObject({
-        from: flagName(setting),
+        from: getFlagName(setting),
       });
     }
   });
 
   test('variables have the names of etcdctl', () => {
-    expect(connectionKeys.map((key) => variableNames(key)[1])).toEqual(
+    expect(connectionKeys.map((key) => listVariableNames(key)[1])).toEqual(
       expect.arrayContaining([
         'ETCDCTL_ENDPOINTS',
         'ETCDCTL_CACERT',

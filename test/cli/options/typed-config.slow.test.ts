@@ -5,14 +5,14 @@ import fc from 'fast-check';
 import { dump } from 'js-yaml';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readConfigFile } from '../../../src/cli/options/config-file.ts';
-import { parseConfig } from '../../../src/cli/options/config-text.ts';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { readServeSettings } from '../../../src/cli/options/daemon-configuration.ts';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readSettings } from '../../../src/cli/options/read-settings.ts';
-import { connectionKeys, type SettingRow, settings } from '../../../src/cli/options/settings.ts';
+import { connectionKeys, type SettingDefinition, settings } from '../../../src/cli/options/settings.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import { errorMessage, UsageError } from '../../../src/text/errors.ts';
-import { compressed, savedTexts } from '../../lab/saved-as.ts';
+import { compressWith, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-typed-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -90,7 +90,7 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
         expect(refusal).not.toMatch(/hunter|zwei/);
         if (refusal !== 'no error') expect(refusal).toMatch(/^line 2.*quote/);
         else if (!/^(["']|# )/.test(password) && parse(text).etcd?.password !== password)
-          expect(parse(text).doubtAt('etcd.password')).toMatch(/quotes/);
+          expect(parse(text).findPitfall('etcd.password')).toMatch(/quotes/);
       }),
       { numRuns: 400 },
     );
@@ -173,10 +173,10 @@ test.each<[string, string, unknown]>([
 ])('a config file may have %s', (_, text, content) => expect(contentOf(text)).toEqual(content));
 
 test('the name of every flag is a key of its group', () => {
-  for (const { flag, config } of Object.values<SettingRow>(settings)) {
+  for (const { flag, config } of Object.values<SettingDefinition>(settings)) {
     if (flag === undefined) continue;
     const text = `${config.split('.')[0]}:\n  ${flag.split(' ')[0]?.slice(2)}: /x`;
-    expect(parse(text).valueAt(config), text).toBe('/x');
+    expect(parse(text).getValue(config), text).toBe('/x');
   }
 });
 
@@ -226,14 +226,14 @@ describe('the file', () => {
   };
   const text = '# Zugang\netcd:\n  password: größe\n';
 
-  test.each(Object.entries(savedTexts))('is read as %s', async (_, save) => {
+  test.each(Object.entries(textEncoders))('is read as %s', async (_, save) => {
     const config = await read(save(text));
     expect(config?.etcd?.password).toBe('größe');
-    expect(config?.where('etcd.password')).toContain('line 3');
+    expect(config?.locate('etcd.password')).toContain('line 3');
   });
 
   test('is rejected if compressed or binary', async () => {
-    await expect(read(compressed('gzip', Buffer.from(text)))).rejects.toThrow('it is a gzip file: unpack it first');
+    await expect(read(compressWith('gzip', Buffer.from(text)))).rejects.toThrow('it is a gzip file: unpack it first');
     await expect(read(Buffer.from([1, 0, 0, 0, 2]))).rejects.toThrow('c.yaml: it is not a text file');
   });
 });

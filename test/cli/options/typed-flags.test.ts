@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { commands } from '../../../src/cli/commands/commands.ts';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { readDefragSettings } from '../../../src/cli/options/defrag-settings.ts';
-import { readSettings, variableNames } from '../../../src/cli/options/read-settings.ts';
+import { listVariableNames, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { connectionKeys, daemonKeys } from '../../../src/cli/options/settings.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import type { Environment } from '../../../src/cli/process/environment.ts';
@@ -33,7 +33,7 @@ test('an empty flag counts as unset', () => {
     tls: { ca: undefined },
     user: { name: 'ann', password: 'pw' },
     srv: undefined,
-    metricsUrlsGiven: false,
+    hasExplicitMetricsUrls: false,
   });
   expect(flagsOf('check', '--window', '', '--config', '')).toEqual(flagsOf('check'));
 });
@@ -69,7 +69,7 @@ test('expands ~/ to the home directory', () => {
 
 test('reports literal quotes that no shell stripped', () => {
   const keys = [...connectionKeys, ...daemonKeys].filter((key) => key !== 'user' && key !== 'password');
-  for (const name of keys.flatMap(variableNames))
+  for (const name of keys.flatMap(listVariableNames))
     expect(() => readSettings(keys, {}, { [name]: '"a"\r' }, undefined)).toThrow(
       `${name}: the value contains quotes: remove the quotes`,
     );

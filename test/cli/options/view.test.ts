@@ -2,15 +2,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { fileForSettings, readConfigFile } from '../../../src/cli/options/config-file.ts';
-import { parseConfig } from '../../../src/cli/options/config-text.ts';
-import { errorLine } from '../../../src/text/errors.ts';
+import { pickSettingsFile, readConfigFile } from '../../../src/cli/options/config-file.ts';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
+import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const errorOf = (text: string): string => {
   try {
     parseConfig(`view:\n${text}\n`, 'c.yaml');
   } catch (error) {
-    return errorLine(error).trimEnd();
+    return formatErrorLine(error).trimEnd();
   }
   return 'no error';
 };
@@ -56,17 +56,17 @@ describe('the file that settings are saved to', () => {
   test('is the one that was read', async () => {
     const { env, file } = homeWith('view: { interval: 5 }\n');
     const other = homeWith().env;
-    expect(fileForSettings(undefined, other, await readConfigFile(undefined, env))).toBe(file);
+    expect(pickSettingsFile(undefined, other, await readConfigFile(undefined, env))).toBe(file);
   });
 
   test('is one that holds comments alone', async () => {
     const { env, file } = homeWith('# nothing yet\n');
     expect(await readConfigFile(undefined, env)).toBeUndefined();
-    expect(fileForSettings(undefined, env, undefined)).toBe(file);
+    expect(pickSettingsFile(undefined, env, undefined)).toBe(file);
   });
 
   test('is the one that was named, also when it is not there yet', () => {
-    expect(fileForSettings('/nowhere/c.yaml', {}, undefined)).toBe('/nowhere/c.yaml');
-    expect(fileForSettings(undefined, { ETCDOC_CONFIG: '/nowhere/d.yaml' }, undefined)).toBe('/nowhere/d.yaml');
+    expect(pickSettingsFile('/nowhere/c.yaml', {}, undefined)).toBe('/nowhere/c.yaml');
+    expect(pickSettingsFile(undefined, { ETCDOC_CONFIG: '/nowhere/d.yaml' }, undefined)).toBe('/nowhere/d.yaml');
   });
 });

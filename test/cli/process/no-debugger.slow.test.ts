@@ -61,18 +61,18 @@ describe.each(Object.entries(runtimes))('%s', (_, runtime) => {
       const file = join(directory, 'recording.ndjson');
       const { child, told, written } = await start(await runtime(), argsFor(file), file);
       const pid = child.pid ?? 0;
-      const grows = async (what: string) => {
+      const grows = async (label: string) => {
         const before = written();
-        await eventually(() => written() > before, { what });
+        await eventually(() => written() > before, { label });
       };
 
-      await eventually(() => catchesSignal(pid), { what: 'the first handler', everyMs: 1 });
+      await eventually(() => catchesSignal(pid), { label: 'the first handler', intervalMs: 1 });
       child.kill('SIGUSR1');
       await grows('the first output');
       await grows('more output');
       const early = debuggers(told());
       for (const [, port] of early) {
-        await eventually(async () => !(await isOpen(Number(port))), { what: 'the end of the early debugger' });
+        await eventually(async () => !(await isOpen(Number(port))), { label: 'the end of the early debugger' });
       }
 
       child.kill('SIGUSR1');

@@ -33,7 +33,7 @@ async function recordUntilTheTerminalCloses(before: string): Promise<number> {
   const terminal = openTerminal('sh', args, { cwd: directory });
   try {
     const begun = () => existsSync(file('pid')) && existsSync(file('r.ndjson')) && samples() >= 2;
-    await eventually(begun, { what: 'two samples' });
+    await eventually(begun, { label: 'two samples' });
     recorder = Number(readFileSync(file('pid'), 'utf8'));
     expect(isRunning()).toBe(true);
   } finally {
@@ -44,17 +44,17 @@ async function recordUntilTheTerminalCloses(before: string): Promise<number> {
 
 test('a recording under nohup goes on when its terminal is closed', async () => {
   const before = await recordUntilTheTerminalCloses('nohup');
-  const unless = () => {
+  const failFast = () => {
     if (!isRunning()) throw new Error('the recording has ended');
   };
-  await eventually(() => samples() >= before + 3, { what: 'samples after it', unless });
+  await eventually(() => samples() >= before + 3, { label: 'samples after it', failFast });
   process.kill(recorder, 'SIGTERM');
-  await eventually(() => !isRunning(), { what: 'its end' });
+  await eventually(() => !isRunning(), { label: 'its end' });
   expect(readFileSync(file('nohup.out'), 'utf8')).toMatch(/^r\.ndjson: \d+ samples, \d+ bytes$/m);
 });
 
 test('without nohup a recording exits when its terminal closes', async () => {
   await recordUntilTheTerminalCloses('');
-  await eventually(() => !isRunning(), { what: 'its end' });
+  await eventually(() => !isRunning(), { label: 'its end' });
   expect(readFileSync(file('r.ndjson'), 'utf8')).toMatch(/\n$/);
 });

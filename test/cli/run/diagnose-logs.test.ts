@@ -131,11 +131,11 @@ test('Ctrl-C ends journalctl, too', async () => {
   const env = journalctl(`echo $$ > ${directory}/pid.part; mv ${directory}/pid.part ${directory}/pid; exec sleep 600`);
   const interrupt = new AbortController();
   const ended = runProgram(['diagnose', 'logs', ...nobody], { env, signal: interrupt.signal });
-  await eventually(() => existsSync(join(directory, 'pid')), { what: 'journalctl' });
+  await eventually(() => existsSync(join(directory, 'pid')), { label: 'journalctl' });
   const pid = Number(readFileSync(join(directory, 'pid'), 'utf8'));
   interrupt.abort();
   expect(await ended).toEqual({ code: 130, stdout: '', stderr: '' });
-  await eventually(() => !isRunning(pid), { what: 'the end of journalctl' });
+  await eventually(() => !isRunning(pid), { label: 'the end of journalctl' });
 });
 
 /** Nobody may be there to bury it: a zombie has ended. */

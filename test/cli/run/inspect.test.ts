@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { width } from '../../../src/text/width.ts';
+import { measureWidth } from '../../../src/text/width.ts';
 import { boltBytes } from '../../collector/etcd-files/write-bolt.ts';
 import { entries, makeDataDirectory } from '../../inspect/data-directory.ts';
 import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
-import { compressed } from '../../lab/saved-as.ts';
+import { compressWith } from '../../lab/file-formats.ts';
 import { runAsNobody } from '../as-nobody.ts';
 import { runProgram } from '../program.ts';
 
@@ -68,7 +68,7 @@ describe('the report', () => {
       638B  /registry/events/team-0/long-name-long-name-long-name-long-name-long-name~
       "
     `);
-    expect(Math.max(...stdout.split('\n').map(width))).toBeLessThanOrEqual(80);
+    expect(Math.max(...stdout.split('\n').map(measureWidth))).toBeLessThanOrEqual(80);
   });
 
   test('on a data directory says whether the member can start', async () => {
@@ -120,7 +120,7 @@ describe('the report', () => {
   });
 
   test('reports a file as not inspected if the program it needs is not installed', async () => {
-    file('backup.xz', compressed('xz', database));
+    file('backup.xz', compressWith('xz', database));
     const { code, stdout } = await runProgram(['inspect', 'backup.xz'], { cwd: folder, env: { PATH: folder } });
     expect(code).toBe(3);
     expect(stdout).toMatch(

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { field } from '../../collector/etcd-files/protobuf-fields.ts';
 import { entries, makeDataDirectory } from '../../inspect/data-directory.ts';
-import { storedAsProtobuf } from '../../lab/kubernetes-object.ts';
+import { encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../lab/protobuf.ts';
 import { runProgram } from '../program.ts';
 
@@ -60,9 +60,9 @@ test("takes the time from the scheduler's lease, not from a future-dated object"
   const renewed = (seconds: number) =>
     put(
       '/registry/leases/kube-system/kube-scheduler',
-      storedAsProtobuf({ kind: 'Lease', name: 'a', spec: message([4, message([1, seconds])]) }),
+      encodeProtobufObject({ kind: 'Lease', name: 'a', spec: message([4, message([1, seconds])]) }),
     );
-  const future = storedAsProtobuf({ kind: 'Pod', name: 'a', managers: [{ name: 'b', seconds: 4_000_000_000 }] });
+  const future = encodeProtobufObject({ kind: 'Pod', name: 'a', managers: [{ name: 'b', seconds: 4_000_000_000 }] });
   const requests = [renewed(1_700_000_000), put('/registry/pods/a/a', future), deleteOf('/a'), renewed(1_700_000_002)];
   expect((await found('times', requests, '--key', '/a')).entries).toMatchObject([
     { earliest: '2023-11-14T22:13:20.000Z', latest: '2023-11-14T22:13:23.000Z' },

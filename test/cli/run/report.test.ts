@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { writeHistoryReport } from '../../../src/cli/run/history-report.ts';
 import { openReportFile } from '../../../src/cli/run/report-file.ts';
-import { writeHeldReport } from '../../../src/cli/run/report-held.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
@@ -105,7 +105,7 @@ describe('top --report', () => {
     const told: string[] = [];
     const file = openReportFile(join(cwd, 'each.md'), undefined);
     onTestFinished(() => void file.close());
-    maintenance.forEach(file.following(createMonitor({ windowSeconds: 60 }), (text) => told.push(text)).push);
+    maintenance.forEach(file.wrapMonitor(createMonitor({ windowSeconds: 60 }), (text) => told.push(text)).push);
     expect(told).toHaveLength(1);
     expect(read('each.md')).toContain('In 4m40s, a, b and c rebooted as planned');
   });
@@ -118,7 +118,7 @@ test.each([
   const monitor = createMonitor({ windowSeconds: 60 });
   maintenance.slice(0, count).forEach(monitor.push);
   setImmediate(() => monitor.push(threeAt(2 * count)));
-  const path = (await writeHeldReport(monitor)).replace('wrote ', '');
+  const path = (await writeHistoryReport(monitor)).replace('wrote ', '');
   onTestFinished(() => rmSync(path));
   expect(monitor.newest).toBe(count);
   expect(readFileSync(path, 'utf8')).toContain(time);

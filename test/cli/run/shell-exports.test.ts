@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
-import { callingShell, exportLines, noProxyLines, shells } from '../../../src/cli/run/shell-exports.ts';
+import { detectShell, formatExports, formatNoProxy, shells } from '../../../src/cli/run/env.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -13,7 +13,7 @@ const planOf = (flags: FlagValues<ConnectionKey>, env: Variables) =>
 
 /** The variables of etcdctl in a shell with those of `env`, after it has read the exports. */
 function inShell(flags: FlagValues<ConnectionKey>, env: Variables = {}, endpoints = [secure]): Variables {
-  const lines = exportLines(planOf(flags, env), endpoints, env, shells.sh);
+  const lines = formatExports(planOf(flags, env), endpoints, env, shells.sh);
   const script = 'eval "$1"; env -0';
   const output = execFileSync('sh', ['-c', script, 'sh', lines.join('\n')], { env, encoding: 'utf8' });
   const variables = output.split('\0').map((line) => [line.split('=', 1)[0] ?? '', line.replace(/^[^=]*=/s, '')]);
@@ -59,7 +59,7 @@ describe('a shell that has read the exports has', () => {
 
 test('uses fish syntax for fish', () => {
   const env = { ETCDCTL_COMMAND_TIMEOUT: '30s' };
-  expect(exportLines(planOf({}, env), ["https://it's\\here"], env, shells.fish)).toEqual([
+  expect(formatExports(planOf({}, env), ["https://it's\\here"], env, shells.fish)).toEqual([
     String.raw`set -gx ETCDCTL_ENDPOINTS 'https://it\'s\\here';`,
     'set -e ETCDCTL_COMMAND_TIMEOUT;',
   ]);
@@ -72,7 +72,7 @@ test.each([
   ['', '/bin/zsh', 'sh'],
   ['', undefined, 'sh'],
 ])('called by %j where SHELL is %s it writes for %s', (parent, SHELL, wanted) => {
-  expect(callingShell(parent, { SHELL })).toBe(wanted);
+  expect(detectShell(parent, { SHELL })).toBe(wanted);
 });
 
 test.each<[string, Variables, readonly string[]]>([
@@ -90,6 +90,6 @@ test.each<[string, Variables, readonly string[]]>([
     ['NO_PROXY=a,10.0.0.11', 'no_proxy=b,10.0.0.11'],
   ],
 ])('adds %s to NO_PROXY', (_, env, set) => {
-  const lines = noProxyLines([secure, 'https://127.0.0.1:2379'], env, shells.sh);
+  const lines = formatNoProxy([secure, 'https://127.0.0.1:2379'], env, shells.sh);
   expect(lines).toEqual(set.map((one) => `export ${one};`));
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createDisksJudged } from '../../../src/cli/run/single-line.ts';
-import type { Reading } from '../../../src/model/basics/reading.ts';
+import { createDiskDataTest } from '../../../src/cli/run/top.ts';
+import type { Reading } from '../../../src/model/core/reading.ts';
 import { at, clusterView, memberView, readingsOf } from '../../model/views.ts';
 
 const quiet: Reading = { level: 'unknown', unknown: { reason: 'no-observations' } };
@@ -10,7 +10,7 @@ const hidden: Reading = { level: 'unknown', unknown: { reason: 'no-metrics' } };
 
 /** After how many views, half a second apart, the line is printed. */
 function viewsUntilPrinted(...disks: readonly Reading[]): number {
-  const isWhole = createDisksJudged();
+  const isWhole = createDiskDataTest();
   const views = Array.from({ length: 9 }, (_, index) => {
     const walFsyncP99 = disks[Math.min(index, disks.length - 1)] ?? expect.fail('a disk is given');
     const member = memberView('cp-1', { readings: { ...readingsOf(), walFsyncP99 } });

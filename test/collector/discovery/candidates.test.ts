@@ -3,7 +3,7 @@ import { lstatSync, mkdtempSync, readdirSync, rmSync, unlinkSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { discover, whatToDo } from '../../../src/collector/discovery/discover.ts';
+import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
 import { runProgram } from '../../cli/program.ts';
 import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
 import { type HostRow, hosts } from './hosts.ts';
@@ -32,7 +32,7 @@ test('RKE2 is found by its certificates where nothing else is mounted, and not o
     tls: { ca: join(server, 'tls/etcd/server-ca.crt') },
   });
   write(join(server, 'token'), '');
-  expect(whatToDo(look().candidates)).toMatch(
+  expect(explainFailedDiscovery(look().candidates)).toMatch(
     /^this RKE2 server has no \S+config: run etcdoc on a server that runs etcd/,
   );
 });
@@ -72,7 +72,7 @@ describe('a candidate that exists but cannot be used', () => {
       state: 'unusable',
       reason: expect.stringContaining('/etc/kubernetes/pki/etcd/healthcheck-client.crt'),
     });
-    expect(whatToDo(look().candidates)).toContain('pass the endpoints and certificates explicitly');
+    expect(explainFailedDiscovery(look().candidates)).toContain('pass the endpoints and certificates explicitly');
   });
 
   test('a CA file that is named but does not exist', async () => {
@@ -85,7 +85,7 @@ describe('a candidate that exists but cannot be used', () => {
 
   test('nothing at all', () => {
     expect(look().chosen).toBeUndefined();
-    expect(whatToDo(look().candidates)).toBe(
+    expect(explainFailedDiscovery(look().candidates)).toBe(
       'no etcd was found on this host: run on a control-plane node, or pass --endpoints',
     );
   });

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readEnvironment, readFlags, splitWords } from '../../../src/collector/discovery/command-line.ts';
+import { parseShellVariables, readFlags, splitCommandLine } from '../../../src/collector/discovery/command-line.ts';
+import { parsePodContainers } from '../../../src/collector/discovery/containers.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
-import { podContainers } from '../../../src/collector/discovery/static-pod.ts';
-import { endpointsFromList, reachableUrls } from '../../../src/collector/discovery/urls.ts';
+import { parseClientEndpoints, pickReachableUrls } from '../../../src/collector/discovery/urls.ts';
 import { write } from './lay-out.ts';
 
 let root = '';
@@ -54,7 +54,7 @@ test.each([
   ['A=$(touch /tmp/x)\nB=`id`\nC="$(id)"\nD=\'$(id)\'', { D: '$(id)' }],
   ['A=1 # why\nB="a \\"b\\""\nC=a\\\nb', { A: '1', B: 'a "b"', C: 'ab' }],
   ['A=\nB=""\nA=2\r', { A: '2', B: '' }],
-])('environment %j', (text, values) => expect(readEnvironment(text)).toEqual(values));
+])('environment %j', (text, values) => expect(parseShellVariables(text)).toEqual(values));
 
 test.each([
   [['etcd', '--a=1', '--b', '2', '--c', '--d=x=y', '-e', 'f'], { a: '1', b: '2', c: 'true', d: 'x=y', e: 'f' }],
@@ -63,7 +63,7 @@ test.each([
 ])('flags %j', (words, flags) => expect(readFlags(words)).toEqual(flags));
 
 test('quoted text in a command line is one word', () => {
-  expect(splitWords(`/bin/etcd  --a="b c" 'd e' f\\`)).toEqual(['/bin/etcd', '--a=b c', 'd e', 'f\\']);
+  expect(splitCommandLine(`/bin/etcd  --a="b c" 'd e' f\\`)).toEqual(['/bin/etcd', '--a=b c', 'd e', 'f\\']);
 });
 
 test.each([
@@ -75,26 +75,26 @@ test.each([
   ['https://host', ['https://host:443']],
   ['unix:///x.sock, nonsense,', []],
   [undefined, []],
-])('listening on %s is reached at %j', (list, urls) => expect(reachableUrls(list)).toEqual(urls));
+])('listening on %s is reached at %j', (list, urls) => expect(pickReachableUrls(list)).toEqual(urls));
 
 test('a loopback URL in another network namespace is not used', () => {
-  expect(reachableUrls('https://127.0.0.1:2379,https://172.18.0.2:2379,https://0.0.0.0:1', false)).toEqual([
+  expect(pickReachableUrls('https://127.0.0.1:2379,https://172.18.0.2:2379,https://0.0.0.0:1', false)).toEqual([
     'https://172.18.0.2:2379',
   ]);
 });
 
 test('endpoints as in the settings of etcdctl', () => {
-  expect(endpointsFromList('a, b:1,http://c,https://[::1]:5/', true)).toEqual([
+  expect(parseClientEndpoints('a, b:1,http://c,https://[::1]:5/', true)).toEqual([
     'https://a:2379',
     'https://b:1',
     'http://c:2379',
     'https://[::1]:5',
   ]);
-  expect(endpointsFromList(undefined, false)).toEqual([]);
+  expect(parseClientEndpoints(undefined, false)).toEqual([]);
 });
 
 test('a pod maps its paths to those of the host, the innermost mount first', () => {
-  const [container] = podContainers({
+  const [container] = parsePodContainers({
     spec: {
       containers: [
         {
@@ -118,8 +118,8 @@ test('a pod maps its paths to those of the host, the innermost mount first', () 
       ],
     },
   });
-  expect(container).toMatchObject({ words: ['etcd', '1'], environment: { A: 'b' } });
+  expect(container).toMatchObject({ args: ['etcd', '1'], environment: { A: 'b' } });
   const paths = ['/pki/a', '/pki/etcd/a', '/pki', '/pkix', '/secret/a'].map((path) => container?.hostPath(path));
   expect(paths).toEqual(['/srv/all/a', '/srv/some/a', '/srv/all', '/pkix', '/secret/a']);
-  for (const odd of [null, 'text', [], { spec: { containers: 'x' } }]) expect(podContainers(odd)).toEqual([]);
+  for (const odd of [null, 'text', [], { spec: { containers: 'x' } }]) expect(parsePodContainers(odd)).toEqual([]);
 });

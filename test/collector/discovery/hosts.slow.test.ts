@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { distributions } from '../../../src/collector/discovery/distributions.ts';
+import { distributionProbes } from '../../../src/collector/discovery/discover.ts';
 import { runAsNobody } from '../../cli/as-nobody.ts';
 import { runProgram } from '../../cli/program.ts';
 import { type HostRow, hosts } from './hosts.ts';
@@ -30,7 +30,7 @@ describe.each(hosts)('a host of $tree', (row) => {
     expect({ code, stderr }).toEqual({ code: row.found === undefined ? 1 : 0, stderr: '' });
     const { chosen, advice, candidates, certificates } = JSON.parse(stdout.replaceAll(root, ''));
     expect(stdout.includes('PRIVATE KEY')).toBe(false);
-    expect(candidates.length).toBeGreaterThanOrEqual(distributions.length);
+    expect(candidates.length).toBeGreaterThanOrEqual(distributionProbes.length);
     if (row.found === undefined) {
       expect({ chosen, advice }).toEqual({ chosen: null, advice: row.advice });
     } else {

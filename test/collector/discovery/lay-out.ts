@@ -1,13 +1,7 @@
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  type Authority,
-  clientCertificate,
-  createAuthority,
-  type Pem,
-  serverCertificate,
-} from '../../lab/certificates.ts';
+import { type Authority, createAuthority, issueClientCert, issueServerCert, type Pem } from '../../lab/certificates.ts';
 import type { HostProcess, HostRow } from './hosts.ts';
 
 let issued: Promise<{ readonly authority: Authority; readonly client: Pem; readonly server: Pem }> | undefined;
@@ -54,6 +48,6 @@ export function write(file: string, text: string): void {
 
 async function issue() {
   const authority = await createAuthority('etcdoc host CA');
-  const server = await serverCertificate(authority, { usage: ['server'] });
-  return { authority, server, client: await clientCertificate(authority) };
+  const server = await issueServerCert(authority, { usage: ['server'] });
+  return { authority, server, client: await issueClientCert(authority) };
 }

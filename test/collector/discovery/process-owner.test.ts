@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type HostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
-import { ownerOf } from '../../../src/collector/discovery/process-owner.ts';
+import { readProcessOwner } from '../../../src/collector/discovery/process-owner.ts';
 
 const etcdUser = 4_000_001;
 const mallory = 4_000_002;
@@ -40,7 +40,7 @@ describe('trusts the owner of the etcd process', () => {
     ['a user with a directory for something else', mallory, '/opt/netcdf', false],
     ['a user without a directory', mallory, undefined, false],
   ])('%s', (_, uid, dataDir, trusted) => {
-    expect(ownerOf(hostWith({ uid }), { pid: 7, words: ['/usr/bin/etcd'] }, dataDir)).toEqual({
+    expect(readProcessOwner(hostWith({ uid }), { pid: 7, args: ['/usr/bin/etcd'] }, dataDir)).toEqual({
       name: `uid ${uid}`,
       uid,
       trusted,
@@ -48,14 +48,14 @@ describe('trusts the owner of the etcd process', () => {
   });
 
   test('but not a setuid program under the name of etcd', () => {
-    const words = ['./etcd', '-S', '--listen-client-urls=http://127.0.0.1:6666'];
-    expect(ownerOf(hostWith({ uid: 0, program: '/usr/bin/sudo' }), { pid: 7, words }).trusted).toBe(false);
-    expect(ownerOf(hostWith({ uid: 0, program: '/opt/etcd (deleted)' }), { pid: 7, words }).trusted).toBe(true);
+    const args = ['./etcd', '-S', '--listen-client-urls=http://127.0.0.1:6666'];
+    expect(readProcessOwner(hostWith({ uid: 0, program: '/usr/bin/sudo' }), { pid: 7, args }).trusted).toBe(false);
+    expect(readProcessOwner(hostWith({ uid: 0, program: '/opt/etcd (deleted)' }), { pid: 7, args }).trusted).toBe(true);
   });
 });
 
 test('the owner of our own process is trusted', () => {
-  const { name, trusted } = ownerOf(openHost(), { pid: process.pid, words: [process.execPath] });
+  const { name, trusted } = readProcessOwner(openHost(), { pid: process.pid, args: [process.execPath] });
   expect(name).toMatch(new RegExp(`uid ${process.getuid?.()}\\b`));
   expect(trusted).toBe(true);
 });

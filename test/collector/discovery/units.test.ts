@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { discover, whatToDo } from '../../../src/collector/discovery/discover.ts';
-import { clientCertificate, createAuthority } from '../../lab/certificates.ts';
-import { savedTexts } from '../../lab/saved-as.ts';
+import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
+import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
+import { textEncoders } from '../../lab/file-formats.ts';
 import { layOutProcess, write } from './lay-out.ts';
 
 let root = '';
@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const authority = await createAuthority();
-const client = await clientCertificate(authority);
+const client = await issueClientCert(authority);
 const unitFile = '/etc/systemd/system/etcd.service';
 
 function put(path: string, content: Buffer | string): void {
@@ -25,7 +25,7 @@ function put(path: string, content: Buffer | string): void {
 
 const unit = (...lines: readonly string[]) => put(unitFile, `[Service]\n${lines.join('\n')}\n`);
 const found = () => discover({ hostRoot: root }).chosen?.found;
-const advice = () => whatToDo(discover({ hostRoot: root }).candidates).replaceAll(root, '');
+const advice = () => explainFailedDiscovery(discover({ hostRoot: root }).candidates).replaceAll(root, '');
 const listens = 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:12379\n';
 
 function certificates(directory: string, save: (text: string) => Buffer | string = String): void {
@@ -62,7 +62,7 @@ describe('the files of a host', () => {
   const secure =
     'ETCD_LISTEN_CLIENT_URLS=https://127.0.0.1:12379\nETCD_TRUSTED_CA_FILE=/pki/ca.crt\nETCD_CERT_FILE=/pki/server.crt\n';
 
-  test.each(Object.entries(savedTexts))('are read from %s', (_, save) => {
+  test.each(Object.entries(textEncoders))('are read from %s', (_, save) => {
     put(unitFile, save('[Service]\nEnvironmentFile=/etc/etcd/env\nExecStart=/usr/bin/etcd \\\n --data-dir /data\n'));
     put('/etc/etcd/env', save(secure));
     certificates('/pki', save);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { kindOf } from '../../../src/collector/etcd-files/entry-kinds.ts';
+import { classifyEntry } from '../../../src/collector/etcd-files/raft-requests.ts';
 import { field, numberField } from './protobuf-fields.ts';
 import { putRequest } from './write-log.ts';
 
@@ -20,4 +20,4 @@ test.each([
   ['member attributes', older('/0/members/8e9e05c52164694d/attributes')],
   ['cluster version', older('/0/version')],
   ['other', older('/1/somebody/else')],
-])('%s', (kind, data) => expect(kindOf({ type: 0, term: 1, index: 1, data })).toBe(kind));
+])('%s', (kind, data) => expect(classifyEntry({ type: 0, term: 1, index: 1, data })).toBe(kind));

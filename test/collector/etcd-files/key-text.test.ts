@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { prefixesOf } from '../../../src/collector/etcd-files/key-place.ts';
-import { keyBytes, keyText } from '../../../src/collector/etcd-files/key-text.ts';
+import { escapeKey, expandKeyPrefixes, unescapeKey } from '../../../src/collector/etcd-files/keys.ts';
 import { clean } from '../../../src/text/clean.ts';
 
 test('any key round-trips through printable text', () => {
@@ -11,15 +10,15 @@ test('any key round-trips through printable text', () => {
     pieces.map((some) => Buffer.from(some.join(''))),
   );
   const property = fc.property(keys, (key) => {
-    const text = keyText(key);
+    const text = escapeKey(key);
     expect(clean(text)).toBe(text);
-    expect([...keyBytes(text)]).toEqual([...key]);
+    expect([...unescapeKey(text)]).toEqual([...key]);
   });
   fc.assert(property, { numRuns: 500 });
 });
 
 test('plain text stays as it is', () => {
-  for (const text of ['/registry/pods/a b', '/größe/鍵', 'C:\\data']) expect(keyText(Buffer.from(text))).toBe(text);
+  for (const text of ['/registry/pods/a b', '/größe/鍵', 'C:\\data']) expect(escapeKey(Buffer.from(text))).toBe(text);
 });
 
 test.each([
@@ -31,9 +30,9 @@ test.each([
   ['certificates.cert-manager.io/shop', '/registry/cert-manager.io/certificates/shop/'],
   ['constructor', '/registry/constructor/'],
 ])('the argument %s matches itself and %s', (word, prefix) => {
-  expect(prefixesOf(word)).toEqual(expect.arrayContaining([word, prefix]));
+  expect(expandKeyPrefixes(word)).toEqual(expect.arrayContaining([word, prefix]));
 });
 
 test('a path matches only itself', () => {
-  for (const text of ['/pods', 'pods/', '']) expect(prefixesOf(text)).toEqual([text]);
+  for (const text of ['/pods', 'pods/', '']) expect(expandKeyPrefixes(text)).toEqual([text]);
 });

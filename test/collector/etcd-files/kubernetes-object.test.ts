@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { authorshipOf } from '../../../src/collector/etcd-files/kubernetes-object.ts';
-import { storedAsJson, storedAsProtobuf, storedEncrypted } from '../../lab/kubernetes-object.ts';
+import { readAuthorship } from '../../../src/collector/etcd-files/authorship.ts';
+import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 
 const pod = {
   kind: 'Pod',
@@ -15,25 +15,25 @@ const pod = {
 };
 
 describe.each([
-  ['protobuf', storedAsProtobuf],
-  ['JSON', (object: typeof pod) => Buffer.from(storedAsJson(object))],
+  ['protobuf', encodeProtobufObject],
+  ['JSON', (object: typeof pod) => Buffer.from(encodeJsonObject(object))],
 ])('an object stored as %s', (_, stored) => {
   test('was changed last by the manager with the newest time, and belongs to its controller', () =>
-    expect(authorshipOf(stored(pod))).toEqual({
+    expect(readAuthorship(stored(pod))).toEqual({
       manager: 'kubelet',
       owner: 'ReplicaSet web-5d9c7',
       changedAt: 1_766_000_050,
     }));
 
   test('may have neither', () =>
-    expect(authorshipOf(stored({ ...pod, managers: [], owner: undefined as never }))).toEqual({}));
+    expect(readAuthorship(stored({ ...pod, managers: [], owner: undefined as never }))).toEqual({}));
 });
 
 test.each([
-  ['an encrypted one', storedEncrypted(200)],
+  ['an encrypted one', encodeEncryptedObject(200)],
   ['text', Buffer.from('some value')],
-  ['half an object', storedAsProtobuf(pod).subarray(0, 60)],
+  ['half an object', encodeProtobufObject(pod).subarray(0, 60)],
   ['JSON that ends', Buffer.from('{"metadata":{')],
   ['JSON of another shape', Buffer.from('{"metadata":[1,2]}')],
   ['nothing', new Uint8Array()],
-])('%s has no author', (_, value) => expect(authorshipOf(value)).toEqual({}));
+])('%s has no author', (_, value) => expect(readAuthorship(value)).toEqual({}));

@@ -3,8 +3,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
-import { deviceOf, disksOf, layersOf, mountsOf } from '../../../src/collector/host/block-device.ts';
-import { type Mount, mountAt } from '../../../src/system/mount-table.ts';
+import {
+  findBlockDevice,
+  listDeviceLayers,
+  listPhysicalDisks,
+  readProcessMounts,
+} from '../../../src/collector/host/block-device.ts';
+import { findMountForPath, type MountInfo } from '../../../src/system/mount-table.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'etcdoc-block-'));
 const host = openHost(root);
@@ -33,7 +38,7 @@ const mountinfo = `21 1 252:0 / / rw,relatime shared:1 - ext4 /dev/mapper/vg-roo
 26 21 7:1 / /with\\040space rw - ext4 /dev/loop1 rw
 `;
 
-let mounts: readonly Mount[] = [];
+let mounts: readonly MountInfo[] = [];
 beforeAll(() => {
   device('8:0', 'pci0/ata1/block/sda');
   device('8:3', 'pci0/ata1/block/sda/sda3', { partition: '3' });
@@ -43,7 +48,7 @@ beforeAll(() => {
   mkdirSync(join(root, '/sys/devices/virtual/block/dm-0/slaves/sda3'), { recursive: true });
   device('7:1', 'virtual/block/loop1', { 'loop/backing_file': '/images/disk.img' });
   write('/proc/self/mountinfo', mountinfo);
-  mounts = mountsOf(host, 'self');
+  mounts = readProcessMounts(host, 'self');
 });
 
 test.each([
@@ -53,14 +58,14 @@ test.each([
   ['the file of a loop device', '/with space/etcd', ['loop1', 'vg-root (dm-0)', 'sda3', 'sda'], 'sda'],
   ['the upper directory of a container', '/merged/var', ['nvme0n1p2', 'nvme0n1'], 'nvme0n1'],
 ])('%s is followed to its disk', (_, path, layers, disk) => {
-  const mount = mountAt(mounts, path);
-  const found = mount && deviceOf(host, mounts, mount);
-  expect(found && layersOf(found).map(({ label }) => label)).toEqual(layers);
-  expect(found && disksOf(found)).toEqual([disk]);
+  const mount = findMountForPath(mounts, path);
+  const found = mount && findBlockDevice(host, mounts, mount);
+  expect(found && listDeviceLayers(found).map(({ label }) => label)).toEqual(layers);
+  expect(found && listPhysicalDisks(found)).toEqual([disk]);
 });
 
 test('memory-backed storage has no disk', () => {
-  const mount = mountAt(mounts, '/run/etcd');
+  const mount = findMountForPath(mounts, '/run/etcd');
   expect(mount?.type).toBe('tmpfs');
-  expect(mount && deviceOf(host, mounts, mount)).toBeUndefined();
+  expect(mount && findBlockDevice(host, mounts, mount)).toBeUndefined();
 });

@@ -2,22 +2,22 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { checkedDirectory } from '../../../src/cli/options/readable-files.ts';
+import { requireDirectory } from '../../../src/cli/options/readable-files.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
-import { createWriteLog } from '../../../src/collector/write-log/write-log.ts';
+import { createWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { threadCalls } from '../../../src/system/guarded-fs/file-calls.ts';
 import { listHangs } from '../../../src/system/guarded-fs/guarded-fs.ts';
-import { createLogWriter } from '../../lab/log-writer.ts';
 import { eventually } from '../../lab/wait.ts';
+import { createWalWriter } from '../../lab/wal-writer.ts';
 import { sampleOf } from '../../model/samples.ts';
 
 test('a hung data directory is reported, its numbers become unknown, and everything recovers', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'etcdoc-hung-'));
-  const etcd = createLogWriter(dataDir);
+  const etcd = createWalWriter(dataDir);
   mkdirSync(join(dataDir, 'member', 'snap'));
-  const log = createWriteLog({ dataDir });
+  const log = createWalSampler({ dataDir });
   const withHosts = createLocalHosts({ dataDir });
   const monitor = createMonitor({ windowSeconds: 60 });
   const blocked = Promise.withResolvers<number>();
@@ -47,7 +47,7 @@ test('a hung data directory is reported, its numbers become unknown, and everyth
   expect(read).toHaveBeenCalledOnce();
   // Synchronous code leaves the file system alone.
   expect(openHost().list(dataDir)).toEqual([]);
-  expect(checkedDirectory({ value: join(dataDir, 'none'), from: '--data-dir' }, '')).toBe(join(dataDir, 'none'));
+  expect(requireDirectory({ value: join(dataDir, 'none'), from: '--data-dir' }, '')).toBe(join(dataDir, 'none'));
 
   read.mockRestore();
   blocked.resolve(0);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
-import { limitFileOf } from '../../../src/collector/host/process-numbers.ts';
+import { findCpuStatFile } from '../../../src/collector/host/process-stats.ts';
 
 const top = '/sys/fs/cgroup';
 
@@ -16,5 +16,5 @@ test.each<[string, string, Readonly<Record<string, string>>, string]>([
   ],
 ])('the cgroup used for throttling is %s', (_, groups, files, group) => {
   const text = (path: string) => (path === '/proc/70/cgroup' ? groups : files[path.slice(top.length + 1)]);
-  expect(limitFileOf({ ...openHost('/none'), text }, 70)).toBe(`${top}/${group}/cpu.stat`);
+  expect(findCpuStatFile({ ...openHost('/none'), text }, 70)).toBe(`${top}/${group}/cpu.stat`);
 });

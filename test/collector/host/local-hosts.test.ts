@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
+import { readHostStats } from '../../../src/collector/host/host-stats.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
-import { machineNumbers } from '../../../src/collector/host/machine-numbers.ts';
-import { findProcessFiles, processNumbers, processStat } from '../../../src/collector/host/process-numbers.ts';
-import { host as recordedHost } from '../../../src/collector/recording/recorded-surroundings.ts';
+import { findProcessFiles, readProcessStat, readStallStats } from '../../../src/collector/host/process-stats.ts';
+import { hostSchema } from '../../../src/collector/recording/section-schemas.ts';
 import { sampleOf } from '../../model/samples.ts';
 
 const statOf = (pid: number, name: string, ticks: number) =>
@@ -124,10 +124,10 @@ test('whatever the files hold, the numbers can be recorded', () => {
       return whole && (path === '/proc/uptime' ? whole : whole.slice(0, at) + put + whole.slice(at + length));
     };
     const host = { ...openHost('/none'), text, list: () => ['70', '71'] };
-    const stat = processStat(host, 70);
+    const stat = readProcessStat(host, 70);
     const around = { ...findProcessFiles(host, 70), swapUsedBytes: 1 };
-    const numbers = { ...machineNumbers(host, []), ...(stat && processNumbers(host, stat, around)) };
-    expect(recordedHost.safeParse(numbers).error).toBeUndefined();
+    const numbers = { ...readHostStats(host, []), ...(stat && readStallStats(host, stat, around)) };
+    expect(hostSchema.safeParse(numbers).error).toBeUndefined();
   });
   fc.assert(property, { numRuns: 500 });
 });

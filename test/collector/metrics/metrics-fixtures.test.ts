@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
-import { singleSeries, wantedFamilies } from '../../../src/model/metrics/registry.ts';
-import { seriesOf } from '../../../src/model/sample/metric-set.ts';
-import { total } from '../../../src/model/sample/series-index.ts';
+import { collectedFamilies, singleSeries } from '../../../src/model/metrics/registry.ts';
+import { listSeries } from '../../../src/model/sample/metric-set.ts';
+import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { histogramOf } from '../../model/histogram-of.ts';
 import { fixturePages } from './fixture-pages.ts';
 
@@ -14,7 +14,7 @@ function lineByLine(page: string): Map<string, number> {
     if (match === null) continue;
     const [, name = '', labels = '', value] = match;
     const names = [name, name.replace(/_(bucket|sum|count)$/, ''), `${name}${labels}`];
-    if (!names.some((family) => wantedFamilies.has(family))) continue;
+    if (!names.some((family) => collectedFamilies.has(family))) continue;
     found.set(`${name}${labels}`, Number(value));
   }
   return found;
@@ -27,7 +27,7 @@ test('there is a leader and a follower of 3.4, 3.5, 3.6 and 3.7', () => {
 });
 
 describe.each([...fixturePages])('the page of %s', (name, page) => {
-  const set = parseMetrics(Buffer.from(page), wantedFamilies);
+  const set = parseMetrics(Buffer.from(page), collectedFamilies);
   const release = Number(name.slice(2, 3));
 
   test('gives the same series as a simple parser, except the gRPC counters that are 0', () => {
@@ -44,21 +44,21 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
   });
 
   test('keeps its shape when it comes again', () => {
-    expect(parseMetrics(Buffer.from(page), wantedFamilies, set.shape).shape).toBe(set.shape);
+    expect(parseMetrics(Buffer.from(page), collectedFamilies, set.shape).shape).toBe(set.shape);
   });
 
   test('has the families of its release', () => {
     expect(histogramOf(set, 'etcd_disk_wal_fsync_duration_seconds')?.count).toBeGreaterThan(0);
     expect(histogramOf(set, 'etcd_disk_backend_commit_duration_seconds')?.bounds).toHaveLength(15);
-    expect(total(set, 'etcd_server_is_leader')).toBe(name.endsWith('leader') ? 1 : 0);
-    expect(seriesOf(set, 'etcd_server_id')[0]?.labels.server_id).toMatch(/^[0-9a-f]+$/);
-    expect(total(set, 'process_start_time_seconds')).toBeGreaterThan(1e9);
+    expect(sumSeries(set, 'etcd_server_is_leader')).toBe(name.endsWith('leader') ? 1 : 0);
+    expect(listSeries(set, 'etcd_server_id')[0]?.labels.server_id).toMatch(/^[0-9a-f]+$/);
+    expect(sumSeries(set, 'process_start_time_seconds')).toBeGreaterThan(1e9);
     expect(set.shape.families.has('etcd_debugging_mvcc_db_compaction_last')).toBe(release >= 5);
   });
 
   test.each([0.2, 0.5, 0.9])('truncated at %f of its length is read up to there or rejected', (part) => {
     const cut = page.slice(0, Math.floor(page.length * part));
-    const read = parseMetrics(Buffer.from(cut), wantedFamilies);
+    const read = parseMetrics(Buffer.from(cut), collectedFamilies);
     const whole = lineByLine(page);
     expect(read.shape.keys.length).toBeLessThan(set.shape.keys.length);
     for (const [index, key] of read.shape.keys.entries()) expect(read.values[index]).toBe(whole.get(key));

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
-import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
-import { type MetricSet, type Shape, seriesOf } from '../../../src/model/sample/metric-set.ts';
-import { total } from '../../../src/model/sample/series-index.ts';
+import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
+import { listSeries, type MetricSet, type PageShape } from '../../../src/model/sample/metric-set.ts';
+import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
 import { histogramOf } from '../../model/histogram-of.ts';
 
 const wanted = new Set(['etcd_a', 'etcd_h', 'grpc_server_handled_total', 'process_x']);
-const parse = (page: string, previous?: Shape) => parseMetrics(Buffer.from(page), wanted, previous);
+const parse = (page: string, previous?: PageShape) => parseMetrics(Buffer.from(page), wanted, previous);
 const entries = (set: MetricSet) => set.shape.keys.map((key, index) => [key, set.values[index]] as const);
 
 describe('pages that are read', () => {
@@ -215,7 +215,7 @@ describe('the next page of a member', () => {
       'grpc_server_handled_total{grpc_code="A",grpc_method="2"} 0',
       '',
     ].join('\n');
-    const outcome = (text: string, previous?: Shape) => {
+    const outcome = (text: string, previous?: PageShape) => {
       try {
         return entries(parse(text, previous));
       } catch (error) {
@@ -256,8 +256,8 @@ describe('the gRPC counters that stay 0', () => {
 
   test('are dropped except the first per code, so that an empty sum is 0, not unknown', () => {
     const set = parse(handled({ A1: 0, A2: 5, A3: 0, B1: 0, B2: 0 }));
-    expect(seriesOf(set, 'grpc_server_handled_total').map(({ value }) => value)).toEqual([0, 5, 0]);
-    expect(total(set, 'grpc_server_handled_total', where)).toBe(0);
+    expect(listSeries(set, 'grpc_server_handled_total').map(({ value }) => value)).toEqual([0, 5, 0]);
+    expect(sumSeries(set, 'grpc_server_handled_total', where)).toBe(0);
   });
 
   test('appear when they are no longer 0, and their increase is the whole value', () => {
@@ -265,7 +265,7 @@ describe('the gRPC counters that stay 0', () => {
     const same = parse(handled({ A1: 0, A2: 6, B1: 0, B2: 0 }), before.shape);
     expect(same.shape).toBe(before.shape);
     const after = parse(handled({ A1: 0, A2: 6, B1: 0, B2: 3 }), same.shape);
-    expect(total(after, 'grpc_server_handled_total', where)).toBe(3);
+    expect(sumSeries(after, 'grpc_server_handled_total', where)).toBe(3);
   });
 });
 

@@ -3,9 +3,9 @@ import { type AddressInfo, createServer as createTcpServer, type Socket, type Se
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createScraper, type Scraper } from '../../../src/collector/metrics/scrape.ts';
-import { clockOf } from '../../../src/collector/wire/page-reader.ts';
-import { openTlsStore } from '../../../src/collector/wire/tls-store.ts';
-import { wantedFamilies } from '../../../src/model/metrics/registry.ts';
+import { estimateClockOffset } from '../../../src/collector/transport/page-reader.ts';
+import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
+import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { fixturePages } from './fixture-pages.ts';
 
 const page = fixturePages.get('3.5.30-leader') ?? '';
@@ -22,7 +22,7 @@ afterEach(() => {
 
 function openScraper(dialTimeoutMs: number): Scraper {
   const tls = openTlsStore({ insecureSkipVerify: false });
-  return createScraper({ tls, dialTimeoutMs, wanted: wantedFamilies, signal: new AbortController().signal });
+  return createScraper({ tls, dialTimeoutMs, families: collectedFamilies, signal: new AbortController().signal });
 }
 
 async function serve(listener: RequestListener): Promise<string> {
@@ -209,12 +209,12 @@ describe('the Date of an answer', () => {
   const date = 'Sat, 21 Nov 2026 14:00:10 GMT';
   const at = Date.parse(date);
   test('gives the offset of the clock, with the error from its whole seconds and the time of the request', () => {
-    expect(clockOf(date, at + 400, at + 500)).toEqual({ offsetSeconds: 0.05, errorSeconds: 0.55 });
-    expect(clockOf(date, at - 5000, at - 4000)).toEqual({ offsetSeconds: 5, errorSeconds: 1 });
+    expect(estimateClockOffset(date, at + 400, at + 500)).toEqual({ offsetSeconds: 0.05, errorSeconds: 0.55 });
+    expect(estimateClockOffset(date, at - 5000, at - 4000)).toEqual({ offsetSeconds: 5, errorSeconds: 1 });
   });
   test('gives nothing when it is missing or malformed, and when our clock was set back during the request', () => {
-    expect(clockOf(undefined, at, at)).toBeUndefined();
-    expect(clockOf('soon', at, at)).toBeUndefined();
-    expect(clockOf(date, at + 100, at)).toBeUndefined();
+    expect(estimateClockOffset(undefined, at, at)).toBeUndefined();
+    expect(estimateClockOffset('soon', at, at)).toBeUndefined();
+    expect(estimateClockOffset(date, at + 100, at)).toBeUndefined();
   });
 });

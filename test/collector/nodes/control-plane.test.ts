@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { createControlPlane } from '../../../src/collector/nodes/control-plane.ts';
 import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
-import { controlPlaneReport, controlPlaneText } from '../../../src/report/control-plane-report.ts';
-import { type HeldLease, storedHeldLease, storedNode } from '../../lab/kubernetes-nodes.ts';
+import { formatControlPlane, toControlPlaneJson } from '../../../src/report/control-plane-report.ts';
+import { encodeHeldLease, encodeNode, type HeldLease } from '../../lab/kubernetes-nodes.ts';
 import { viewOf } from '../../model/checks/check-findings.ts';
 import { beginning, idOf, threeAt } from '../../model/samples.ts';
 
@@ -36,9 +36,9 @@ function kubernetes(onNodes = 'abc', hasAllMembers = true) {
     state,
     put,
     remove: (key: string) => keys.delete(`/registry/${key}`),
-    hold: (name: string, held: HeldLease) => put(`leases/kube-system/${name}`, storedHeldLease(name, held)),
+    hold: (name: string, held: HeldLease) => put(`leases/kube-system/${name}`, encodeHeldLease(name, held)),
     nodes: (names: Iterable<string>, ...roles: string[]) => {
-      for (const name of names) put(`minions/${name}`, storedNode(name, 'ready', { roles }));
+      for (const name of names) put(`minions/${name}`, encodeNode(name, 'ready', { roles }));
     },
     at: async (seconds: number) => viewOf([await add(threeAt(seconds, members), new Map([[idOf('a'), read]]))]),
   };
@@ -60,11 +60,11 @@ describe('the leases', () => {
     hold('apiserver-b', server('cp-2\x1b[2J', beginning - 300_000));
     hold('apiserver-c', server('w-1', beginning, 'metrics-server'));
     const view = await at(0);
-    expect(controlPlaneText(view).replaceAll(/\s+/g, ' ')).toMatch(
+    expect(formatControlPlane(view).replaceAll(/\s+/g, ' ')).toMatch(
       /^ API servers cp-1 is alive; cp-2\S+ last renewed its lease 5m00s ago scheduler cp-2 has been the leader since 2026-11-21 13:00 controller manager no leader: cp-2 last renewed the lease 1m30s ago $/,
     );
-    expect(controlPlaneText(view)).not.toContain('\x1b');
-    expect(controlPlaneReport(view)?.components).toContainEqual({
+    expect(formatControlPlane(view)).not.toContain('\x1b');
+    expect(toControlPlaneJson(view)?.components).toContainEqual({
       ...{ kind: 'scheduler', host: 'cp-2', lives: true },
       ...{ leadsSince: '2026-11-21T13:00:00.000Z', renewedAt: '2026-11-21T13:59:59.000Z' },
     });
@@ -83,13 +83,13 @@ describe('the leases', () => {
     const { put, at, state } = kubernetes('');
     put('masterleases/10.0.0.11', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
     put('leases/kube-system/kube-scheduler', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
-    expect(controlPlaneText(await at(0))).toMatch(
+    expect(formatControlPlane(await at(0))).toMatch(
       /^ +API servers +10.0.0.11 is alive\n +unknown +leases are encrypted/,
     );
     await at(14);
     expect(state.calls).toBe(4);
     state.fails = true;
-    expect(controlPlaneText(await at(16))).toBe('  unknown  leases cannot be read: too many requests\n');
+    expect(formatControlPlane(await at(16))).toBe('  unknown  leases cannot be read: too many requests\n');
   });
 });
 

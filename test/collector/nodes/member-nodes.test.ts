@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { placeOf } from '../../../src/collector/etcd-files/key-place.ts';
+import { parseKeyScope } from '../../../src/collector/etcd-files/keys.ts';
 import { createMemberNodes } from '../../../src/collector/nodes/member-nodes.ts';
 import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
-import { withoutWrites } from '../../../src/collector/write-log/write-log.ts';
+import { emptyWrites } from '../../../src/collector/wal/wal-sampler.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
-import { type NodeState, storedNode } from '../../lab/kubernetes-nodes.ts';
+import { encodeNode, type NodeState } from '../../lab/kubernetes-nodes.ts';
 
 /** A member that has applied `revision` entries; the node of member a was last written in `written`. */
 type Held = {
@@ -34,9 +34,14 @@ function watching() {
   let log: Log | undefined;
   const nodes = createMemberNodes(async (sample, { onWrite, onMissed }) => {
     if (log?.wrote)
-      onWrite(key, placeOf(key), { kind: 'put', key: Buffer.from(key), value: storedNode('a', log.wrote), bytes: 1 });
+      onWrite(key, parseKeyScope(key), {
+        kind: 'put',
+        key: Buffer.from(key),
+        value: encodeNode('a', log.wrote),
+        bytes: 1,
+      });
     if (log?.missed) onMissed();
-    return { ...sample, writes: log && { ...withoutWrites, memberId: 'b', index: log.index } };
+    return { ...sample, writes: log && { ...emptyWrites, memberId: 'b', index: log.index } };
   });
   const readerOf =
     ({ revision, state, written = revision, fault }: Held): ReadValues =>
@@ -46,7 +51,7 @@ function watching() {
       if (fault === 'fails') throw new Error('too many concurrent requests');
       const found = {
         key: asked,
-        value: storedNode('a', state),
+        value: encodeNode('a', state),
         modRevision: written,
         createRevision: 1n,
         version: 1n,

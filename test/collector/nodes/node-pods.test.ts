@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
 import { createNodePods } from '../../../src/collector/nodes/node-pods.ts';
-import { storedPod } from '../../lab/kubernetes-nodes.ts';
+import { encodePod } from '../../lab/kubernetes-nodes.ts';
 
 const cordonedAt = Date.UTC(2100, 0);
 
@@ -42,19 +42,19 @@ const podAsJson = (metadata: object, phase = 'Running') =>
 
 test('a pod that nobody writes, such as one that a disruption budget holds, stays counted until it is gone', async () => {
   const etcd = setUp();
-  for (const name of ['held', 'evicted']) etcd.put(name, storedPod(name, 'cp-1'));
-  etcd.put('daemon', storedPod('daemon', 'cp-1', { owner: 'DaemonSet' }));
-  for (let index = 0; index < 120; index += 1) etcd.put(`other-${index}`, storedPod('other', 'cp-2'));
+  for (const name of ['held', 'evicted']) etcd.put(name, encodePod(name, 'cp-1'));
+  etcd.put('daemon', encodePod('daemon', 'cp-1', { owner: 'DaemonSet' }));
+  for (let index = 0; index < 120; index += 1) etcd.put(`other-${index}`, encodePod('other', 'cp-2'));
   expect(await etcd.sample(1)).toEqual({ podsLeft: 2, hasAllPods: true });
 
   Object.assign(etcd.sent, { requests: 0, values: 0 });
-  etcd.put('evicted', storedPod('evicted', 'cp-1', { evicted: true }));
+  etcd.put('evicted', encodePod('evicted', 'cp-1', { evicted: true }));
   expect(await etcd.sample(2)).toMatchObject({ podsLeft: 2, evictedAt: 2 });
   expect(etcd.sent).toEqual({ requests: 2, values: 1 });
   etcd.remove('evicted');
   expect(await etcd.sample(3)).toMatchObject({ podsLeft: 1, evictedAt: 3 });
   expect(await etcd.sample(60)).toMatchObject({ podsLeft: 1, evictedAt: 3 });
-  etcd.put('held', storedPod('held', 'cp-2'));
+  etcd.put('held', encodePod('held', 'cp-2'));
   expect(await etcd.sample(61)).toMatchObject({ podsLeft: 0, hasAllPods: true });
   expect(await etcd.sample(62, false)).toEqual({});
 });
@@ -67,7 +67,7 @@ test('nothing is known if one pod is encrypted, and the scan is not repeated', a
 
 test('a cluster with more than 5,000 pods costs one page', async () => {
   const etcd = setUp();
-  const value = storedPod('other', 'cp-2');
+  const value = encodePod('other', 'cp-2');
   for (let index = 0; index <= 5000; index += 1) etcd.put(`other-${index}`, value);
   expect([await etcd.sample(1), etcd.sent.requests]).toEqual([{}, 1]);
 });

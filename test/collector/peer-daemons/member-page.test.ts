@@ -4,7 +4,7 @@ import {
   openMemberPage,
   readMemberPage,
 } from '../../../src/collector/peer-daemons/member-page.ts';
-import { singleSeries, wantedFamilies } from '../../../src/model/metrics/registry.ts';
+import { collectedFamilies, singleSeries } from '../../../src/model/metrics/registry.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
 import { clusterId, daemonSample, memberId, set } from './member-pages.ts';
 
@@ -13,7 +13,7 @@ const expected: ExpectedMember = { memberId, clusterId, host: '10.0.0.11:8080' }
 /** The page after these samples, asked for at `now`. */
 function pageOf(samples: readonly ClusterSample[], now = 1e9, localId: string | undefined = memberId): string {
   const page = openMemberPage(() => now);
-  for (const sample of samples) page.take(sample, localId);
+  for (const sample of samples) page.update(sample, localId);
   return page.text() ?? 'nothing';
 }
 
@@ -50,7 +50,7 @@ describe('the page', () => {
 
   test('has its age at the time of the request, and the daemon’s instance', () => {
     const page = openMemberPage(() => 42_000);
-    page.take(daemonSample(30_000), memberId);
+    page.update(daemonSample(30_000), memberId);
     const { etcdoc, ageSeconds, mono, instance } = JSON.parse(page.text() ?? '');
     expect({ etcdoc, ageSeconds, mono }).toEqual({ etcdoc: 'etcdoc/member/v1', ageSeconds: 12, mono: 42_000 });
     expect(instance).not.toBe(JSON.parse(pageOf([daemonSample(0)])).instance);
@@ -60,7 +60,7 @@ describe('the page', () => {
     expect(openMemberPage().text()).toBeUndefined();
     expect(pageOf([daemonSample(0)], 0, 'ff')).toBe('nothing');
     const page = openMemberPage();
-    page.take(daemonSample(0), undefined);
+    page.update(daemonSample(0), undefined);
     expect(page.text()).toBeUndefined();
   });
 
@@ -92,8 +92,8 @@ describe('nothing secret is on the page', () => {
     const wanted = families.filter(
       (name) =>
         singleSeries.has(name) ||
-        wantedFamilies.has(name) ||
-        wantedFamilies.has(name.replace(/_(bucket|sum|count)$/, '')),
+        collectedFamilies.has(name) ||
+        collectedFamilies.has(name.replace(/_(bucket|sum|count)$/, '')),
     );
     expect(wanted).toEqual(families);
     expect(Object.keys(page.samples[0]).sort()).toEqual([

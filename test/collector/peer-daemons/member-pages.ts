@@ -1,13 +1,13 @@
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
-import { serverIdOf } from '../../../src/collector/poll/given-metrics.ts';
-import { wantedFamilies } from '../../../src/model/metrics/registry.ts';
+import { findPageMemberId } from '../../../src/collector/poll/metrics-urls.ts';
+import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
 import { fixturePages } from '../metrics/fixture-pages.ts';
 
 export const clusterId = 'cdf818194e3a8c32';
-export const set = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), wantedFamilies);
+export const set = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), collectedFamilies);
 /** The member that the page names itself. */
-export const memberId = serverIdOf(set) ?? '';
+export const memberId = findPageMemberId(set) ?? '';
 
 /** A sample of three members as the daemon beside the first took it, `mono` by its clock; `change` is what differs in the first. */
 export function daemonSample(mono: number, change: Partial<MemberSample> = {}): ClusterSample {

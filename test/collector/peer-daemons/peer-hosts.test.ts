@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.ts';
-import { createPeerHosts } from '../../../src/collector/peer-daemons/peer-hosts.ts';
+import { createPeerHosts } from '../../../src/collector/peer-daemons/peer-daemons.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { hostAfter, memberOf } from '../../model/samples.ts';
 import { daemonSample, memberId } from './member-pages.ts';
@@ -16,7 +16,7 @@ function beside() {
   const page = openMemberPage();
   const state = { asked: 0, hangs: false };
   const add = createPeerHosts({
-    urlsBeside: () => [url],
+    listUrls: () => [url],
     pages: {
       drop: () => undefined,
       read: async () => {
@@ -30,7 +30,7 @@ function beside() {
     state,
     samples: (change: Partial<MemberSample>) => {
       vi.advanceTimersByTime(15_000);
-      page.take(daemonSample(performance.now() - 5, change), memberId);
+      page.update(daemonSample(performance.now() - 5, change), memberId);
     },
     hostOf: async (change: Partial<MemberSample> = {}) => {
       const sample = daemonSample(0, { status, ...change });

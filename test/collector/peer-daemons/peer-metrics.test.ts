@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vit
 import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.ts';
 import { openPeerDaemons } from '../../../src/collector/peer-daemons/peer-daemons.ts';
 import { createPeerMetrics } from '../../../src/collector/peer-daemons/peer-metrics.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
+import { toLabConnection } from '../../lab/connection.ts';
 import { clusterId, daemonSample, memberId } from './member-pages.ts';
 
 const url = 'http://10.0.0.11:8080/member';
@@ -39,7 +39,7 @@ describe('the samples of a daemon', () => {
       state,
       sample: (change?: Parameters<typeof daemonSample>[1]) => {
         vi.advanceTimersByTime(5);
-        page.take(daemonSample(theirs() - 5, change), memberId);
+        page.update(daemonSample(theirs() - 5, change), memberId);
       },
       startAgain: () => {
         page = openMemberPage(theirs);
@@ -156,7 +156,7 @@ describe('peer daemon requests', () => {
   });
   const open = (daemons: { port: number; tokenFile?: string }) => {
     const stop = new AbortController();
-    const access = openPeerDaemons(connectionTo({ endpoints: [], tls: undefined }, { daemons }), stop.signal);
+    const access = openPeerDaemons(toLabConnection({ endpoints: [], tls: undefined }, { daemons }), stop.signal);
     if (access === undefined) throw new Error('no daemons');
     closers.push(
       () => access.pages.drop(),
@@ -189,7 +189,7 @@ describe('peer daemon requests', () => {
     ],
     ['no address', undefined, false, ['http://10.0.0.11:8080/member']],
   ])('%s', (_, endpoint, answers, urls) =>
-    expect(open({ port: 8080 }).urlsBeside(member, endpoint, answers)).toEqual(urls),
+    expect(open({ port: 8080 }).listUrls(member, endpoint, answers)).toEqual(urls),
   );
 
   async function served(status: number, headers = {}, body = '{}') {

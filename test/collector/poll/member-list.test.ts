@@ -2,8 +2,8 @@ import { setTimeout as after } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { createKnownCluster } from '../../../src/collector/poll/known-cluster.ts';
 import { findCluster } from '../../../src/collector/poll/member-list.ts';
-import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
-import type { EtcdClient } from '../../../src/collector/wire/grpc/etcd-client.ts';
+import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
+import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import { memberOf } from '../../model/samples.ts';
 
 /** An endpoint, by its host: whose member answers there, and after how many ms. */
@@ -46,9 +46,9 @@ test.each([
 
 test('only a silent endpoint that no member list names is waited for', () => {
   const cluster = createKnownCluster(['http://a:2379', 'http://b:2379'], true);
-  cluster.learnAnswer('http://a:2379', { clusterId: '7', memberId: 'a' });
-  expect(cluster.isAnyUnknown()).toBe(true);
+  cluster.recordResponse('http://a:2379', { clusterId: '7', memberId: 'a' });
+  expect(cluster.hasPendingEndpoint()).toBe(true);
   const b = { id: 'b', name: 'b', peerUrls: [], clientUrls: ['http://b:2379'], learner: false };
-  cluster.learnList('7', [b]);
-  expect(cluster.isAnyUnknown()).toBe(false);
+  cluster.recordMemberList('7', [b]);
+  expect(cluster.hasPendingEndpoint()).toBe(false);
 });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Scraper } from '../../../src/collector/metrics/scrape.ts';
-import { createGivenMetrics } from '../../../src/collector/poll/given-metrics.ts';
 import { createMemberPoll } from '../../../src/collector/poll/member-poll.ts';
-import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
-import type { EtcdClient } from '../../../src/collector/wire/grpc/etcd-client.ts';
+import { createMetricsUrls } from '../../../src/collector/poll/metrics-urls.ts';
+import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
+import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import { memberOf } from '../../model/samples.ts';
 import { clusterId, memberId, set } from '../peer-daemons/member-pages.ts';
 
@@ -29,8 +29,8 @@ test('a member that answered at its own address first still has its metrics on t
   const one = createMemberPoll({
     client,
     scraper,
-    givenMetrics: createGivenMetrics([], scraper),
-    learnAnswer: () => undefined,
+    metricsUrls: createMetricsUrls([], scraper),
+    recordResponse: () => undefined,
   });
   const urls = ['https://10.0.0.11:2379'];
   const member = { id: memberId, name: 'cp-1', peerUrls: urls, clientUrls: urls, learner: false };
@@ -59,8 +59,8 @@ test('a member that denies Status counts as reachable and is identified by its m
       memberList: async () => ({ from: { clusterId, memberId: behind.get(endpoint) }, members: [] }),
       servingCertNotAfter: () => undefined,
     }) as unknown as EtcdClient;
-  const givenMetrics = createGivenMetrics([], scraper);
-  const one = createMemberPoll({ client, scraper, givenMetrics, learnAnswer: () => undefined });
+  const metricsUrls = createMetricsUrls([], scraper);
+  const one = createMemberPoll({ client, scraper, metricsUrls, recordResponse: () => undefined });
   const member = { id: memberId, name: 'cp-1', peerUrls: [], clientUrls: [], learner: false };
   const sample = await one.poll({
     member,
@@ -73,5 +73,5 @@ test('a member that denies Status counts as reachable and is identified by its m
     statusError: { kind: 'auth' },
     metrics: { from: there },
   });
-  expect(one.answeringAt()).toBe('https://127.0.0.1:2379');
+  expect(one.activeEndpoint()).toBe('https://127.0.0.1:2379');
 });

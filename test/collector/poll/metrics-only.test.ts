@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { freePort } from '../../lab/ports.ts';
+import { findFreePort } from '../../lab/ports.ts';
 
 test('without an endpoint only the given pages are asked; one that fails says why', async () => {
   const server = createServer((_, response) => response.end('etcd_server_id{server_id="a1"} 1\n'));
@@ -36,7 +36,7 @@ test('a page that names no member gives no member', async () => {
 
 test('a page that failed at first is read in the next poll', async () => {
   const server = createServer((_, response) => response.end('etcd_server_id{server_id="a1"} 1\n'));
-  const port = await freePort();
+  const port = await findFreePort();
   const poller = pollerOf(`http://127.0.0.1:${port}/metrics`, 0.5);
   const seen: number[] = [];
   try {

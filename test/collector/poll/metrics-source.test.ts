@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Scraper } from '../../../src/collector/metrics/scrape.ts';
 import type { PeerMetrics } from '../../../src/collector/peer-daemons/peer-metrics.ts';
 import { createMetricsSource } from '../../../src/collector/poll/metrics-source.ts';
-import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
-import { shapeOf } from '../../../src/model/sample/metric-set.ts';
+import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
+import { createShape } from '../../../src/model/sample/metric-set.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => vi.useRealTimers());
@@ -15,7 +15,7 @@ function over(pages: Record<string, string | Error>, sampledAt?: () => number) {
     asked.push(url);
     const page = pages[url];
     if (page === undefined || page instanceof Error) throw page ?? new EtcdError('refused', 'nothing there');
-    const set = { shape: shapeOf([`etcd_server_id{server_id="${page}"}`]), values: Float64Array.of(1) };
+    const set = { shape: createShape([`etcd_server_id{server_id="${page}"}`]), values: Float64Array.of(1) };
     return { from: url, seconds: 0, bytes: 1, mono: 0, set };
   };
   const relay = { from: 'there', everySeconds: 15 };
@@ -27,9 +27,9 @@ function over(pages: Record<string, string | Error>, sampledAt?: () => number) {
     source.read({
       id: 'm',
       clusterId: 'c',
-      ownUrls: () => ['one', 'two', 'three'],
+      directUrls: () => ['one', 'two', 'three'],
       daemonUrls: () => (daemon === undefined ? [] : ['daemon']),
-      memberAnswers: Promise.resolve(up),
+      isUp: Promise.resolve(up),
       deadlineAt: performance.now() + 1_000,
     });
   return { asked, read, pages };

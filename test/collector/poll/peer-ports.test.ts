@@ -1,16 +1,16 @@
 import { createServer } from 'node:http';
 import { afterEach, expect, test } from 'vitest';
 import { createPeerPorts } from '../../../src/collector/poll/peer-ports.ts';
-import { createClosedError } from '../../../src/collector/wire/error-text.ts';
-import { sampleError } from '../../../src/collector/wire/etcd-error.ts';
-import { askPeerPort, isOfEtcd } from '../../../src/collector/wire/peer-port.ts';
+import { createClosedError } from '../../../src/collector/transport/connection-errors.ts';
+import { toSampleError } from '../../../src/collector/transport/etcd-error.ts';
+import { isEtcdPeerPort, probePeerPort } from '../../../src/collector/transport/port-probe.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
 import { startSilentTcp } from '../../lab/hostile-tcp.ts';
-import { type Listening, listen } from '../../lab/listen.ts';
+import { type ListeningServer, listen } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
 import { threeAt } from '../../model/samples.ts';
 
-const servers: Listening[] = [];
+const servers: ListeningServer[] = [];
 const closings: AbortController[] = [];
 afterEach(async () => {
   for (const closing of closings.splice(0)) closing.abort();
@@ -59,7 +59,7 @@ test("probes an unresponsive member's peer port once across samples, without a p
   const [client, peer] = [await silent(), await serve(ofEtcd, '[{"name":"c"},{"name":"a"}]')];
   const add = peerPorts();
   const next = async () => (await add(sampleWith({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort;
-  expect(await eventually(next, { what: 'its peer port' })).toMatchObject({ state: 'answers', clientState: 'silent' });
+  expect(await eventually(next, { label: 'its peer port' })).toMatchObject({ state: 'answers', clientState: 'silent' });
   for (let more = 0; more < 20; more += 1) await next();
   expect(peer.asked).toEqual([`/members Host ${new URL(peer.url).host} Connection close`]);
 });
@@ -81,15 +81,15 @@ test.each([
 ])('ignores a response that is not an etcd member list (%#)', async (headers, body) => {
   const { url } = await serve(headers, body);
   const options = { timeoutMs: 10_000, silenceMs: 0, caFile: undefined, signal: new AbortController().signal };
-  const port = await askPeerPort(new URL(url), options);
-  expect([port.state, isOfEtcd(port)]).toEqual(['answers', false]);
+  const port = await probePeerPort(new URL(url), options);
+  expect([port.state, isEtcdPeerPort(port)]).toEqual(['answers', false]);
 });
 
 test.each([
   ['http://a:2379', false],
   ['https://a:2379', true],
 ])('where the others answer at %s, the hint at TLS stays: %s', async (others, stays) => {
-  const statusError = sampleError(createClosedError({ url: new URL('http://c:2379'), tls: undefined }, undefined));
+  const statusError = toSampleError(createClosedError({ url: new URL('http://c:2379'), tls: undefined }, undefined));
   const { members } = await peerPorts()(
     sampleWith({ statusError, endpoint: 'http://c:2379', clientUrls: ['http://c:2379'] }, others),
   );

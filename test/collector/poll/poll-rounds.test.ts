@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { createPollRounds } from '../../../src/collector/poll/poll-rounds.ts';
-import type { ListedMember } from '../../../src/collector/wire/grpc/etcd-client.ts';
+import { createPollRounds } from '../../../src/collector/poll/member-polls.ts';
+import type { ListedMember } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 
 const member = (id: string): ListedMember => ({ id, name: id, peerUrls: [], clientUrls: [], learner: false });
@@ -24,7 +24,7 @@ function rounds() {
   });
   const take = (listed = members) => {
     const now = performance.now();
-    return one.poll(listed, { deadlineAt: now + 10_000, lateMembersAt: now + 50 });
+    return one.poll(listed, { deadlineAt: now + 10_000, shortDeadlineAt: now + 50 });
   };
   return { ...one, asked, take, answer: (kind?: 'timeout' | 'refused') => waiting.shift()?.(sampleOf('b', kind)) };
 }
@@ -32,14 +32,14 @@ function rounds() {
 const kinds = (samples: readonly MemberSample[]) => samples.map(({ statusError }) => statusError?.kind);
 
 test('a round waits for a member until the member times out; later rounds do not wait, and its poll goes on', async () => {
-  const { take, answer, asked, carriesOver } = rounds();
+  const { take, answer, asked, takeCarryOver } = rounds();
   const first = take();
   answer('timeout');
   expect(kinds(await first)).toEqual([undefined, 'timeout']);
   expect(kinds(await take())).toEqual([undefined, 'timeout']);
-  expect(carriesOver()).toBe(false);
+  expect(takeCarryOver()).toBe(false);
   expect(kinds(await take([member('a'), { ...member('b'), name: 'renamed' }]))).toEqual([undefined, 'timeout']);
-  expect(carriesOver()).toBe(true);
+  expect(takeCarryOver()).toBe(true);
   expect(asked).toEqual(['a', 'b', 'a', 'b', 'a']);
   const fourth = take();
   answer();

@@ -3,24 +3,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
-import { clientCertificate, createAuthority, writeAuthority, writePem } from '../../lab/certificates.ts';
-import { freePort } from '../../lab/ports.ts';
+import { createAuthority, issueClientCert, writeAuthority, writePem } from '../../lab/certificates.ts';
+import { findFreePort } from '../../lab/ports.ts';
 
 test('a notice says that changed TLS files cannot be used, also while the members are unknown', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-poller-'));
   const authority = await createAuthority();
   const ca = writeAuthority(directory, authority);
-  const files = writePem(directory, 'client', await clientCertificate(authority));
+  const files = writePem(directory, 'client', await issueClientCert(authority));
   const poller = createPoller(
     {
-      endpoints: [`https://127.0.0.1:${await freePort()}`],
+      endpoints: [`https://127.0.0.1:${await findFreePort()}`],
       tls: { ca, ...files, insecureSkipVerify: false },
       dialTimeoutMs: 10_000,
       commandTimeoutMs: 10_000,
       metricsUrls: [],
       expand: true,
     },
-    { intervalSeconds: 0.5, leastDeadlineMs: 10_000 },
+    { intervalSeconds: 0.5, minDeadlineMs: 10_000 },
   );
   onTestFinished(() => {
     poller.close();

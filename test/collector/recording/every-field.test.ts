@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
-import { type HostNumbers, hostCounters, hostGauges } from '../../../src/model/sample/host-sample.ts';
-import { type MetricSet, shapeOf } from '../../../src/model/sample/metric-set.ts';
+import { type HostStats, hostCounters, hostGauges } from '../../../src/model/sample/host-sample.ts';
+import { createShape, type MetricSet } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 
 /** T with every optional field present, at every depth: a field that is new in the model does not compile until it is set below. */
@@ -90,7 +90,7 @@ const sample: EveryField<ClusterSample> = {
         bytes: 90_000,
         mono: 81_010,
         set: {
-          shape: shapeOf(['etcd_server_has_leader', 'etcd_server_id{server_id="8e9e05c52164694d"}']),
+          shape: createShape(['etcd_server_has_leader', 'etcd_server_id{server_id="8e9e05c52164694d"}']),
           values: Float64Array.from([1, Number.NaN]),
         },
         clock: { offsetSeconds: 0.25, errorSeconds: 0.5 },
@@ -109,7 +109,7 @@ const sample: EveryField<ClusterSample> = {
       host: {
         ...(Object.fromEntries(
           [...hostCounters, ...hostGauges].map((name, at) => [name, at + 0.5]),
-        ) as EveryField<HostNumbers>),
+        ) as EveryField<HostStats>),
         upSeconds: 86_400.25,
         etcdStartSeconds: 31.07,
         startFiles: {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { longestText } from '../../../src/text/shorten.ts';
+import { maxTextLength } from '../../../src/text/shorten.ts';
 
 const error = { kind: 'other', text: 'x' };
 /** A sample in which every number that a recording may hold is there. */
@@ -80,6 +80,6 @@ test('long texts of a recording are cut', async () => {
     const [sample] = await read(replaced(path, 'x'.repeat(60_000)));
     const said = JSON.stringify(sample, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
     expect(said, path).toContain('... (60000 characters)');
-    expect(said.length, path).toBeLessThan(longestText + 2000);
+    expect(said.length, path).toBeLessThan(maxTextLength + 2000);
   }
 });

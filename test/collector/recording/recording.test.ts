@@ -17,8 +17,8 @@ import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { openRecorder, type RecorderOptions } from '../../../src/collector/recording/recorder.ts';
 import { createReplay } from '../../../src/collector/recording/replay.ts';
-import { wantedFamilies } from '../../../src/model/metrics/registry.ts';
-import { shapeOf } from '../../../src/model/sample/metric-set.ts';
+import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
+import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { fixturePages } from '../metrics/fixture-pages.ts';
 
@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const set = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), wantedFamilies);
+const set = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), collectedFamilies);
 
 function sampleAt(second: number): ClusterSample {
   return {
@@ -153,7 +153,7 @@ describe('a recording', () => {
 
   test('of several files replays together or separately, compressed or not', async () => {
     const said: string[] = [];
-    const recorder = recorded(0, 10, { ...small, tell: (text) => said.push(text) });
+    const recorder = recorded(0, 10, { ...small, notify: (text) => said.push(text) });
     const names = readdirSync(directory).sort();
     expect(names.length).toBeGreaterThan(3);
     expect(names).toEqual(['one.ndjson', ...range(1, names.length).map((number) => `one.ndjson.${number}`)]);
@@ -191,7 +191,7 @@ describe('a recording', () => {
 
   test('keeps the newest files when there are too many', async () => {
     const said: string[] = [];
-    recorded(0, 30, { ...small, maxFiles: 3, tell: (text) => said.push(text) });
+    recorded(0, 30, { ...small, maxFiles: 3, notify: (text) => said.push(text) });
     expect(readdirSync(directory)).toHaveLength(3);
     const kept = await secondsOf(path);
     expect(kept).toEqual(range(30 - kept.length, 30));
@@ -305,5 +305,5 @@ test('shapes are shared between the samples of a replay', async () => {
   record(sampleAt(0), sampleAt(1));
   const [first, second] = await all(readSamples(path));
   expect(first?.members[0]?.metrics?.set.shape).toBe(second?.members[0]?.metrics?.set.shape);
-  expect(first?.members[0]?.metrics?.set.shape).toEqual(shapeOf(set.shape.keys));
+  expect(first?.members[0]?.metrics?.set.shape).toEqual(createShape(set.shape.keys));
 });

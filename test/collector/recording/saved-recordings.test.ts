@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { archived, compressed, compressors, savedTexts } from '../../lab/saved-as.ts';
+import { compressors, compressWith, createArchive, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -24,10 +24,10 @@ const original = await samplesOf(text);
 test('the recording has samples', () => expect(original.length).toBeGreaterThan(10));
 
 test.each<[string, (text: string) => Buffer | string]>([
-  ...Object.entries(savedTexts),
-  ...compressors.map((program): [string, () => Buffer] => [program, () => compressed(program, text)]),
-  ['a zip with other files', () => archived('zip', { 'notes.txt': 'hello', night: text })],
-  ['a tar.gz', () => compressed('gzip', archived('tar', { night: text }))],
+  ...Object.entries(textEncoders),
+  ...compressors.map((program): [string, () => Buffer] => [program, () => compressWith(program, text)]),
+  ['a zip with other files', () => createArchive('zip', { 'notes.txt': 'hello', night: text })],
+  ['a tar.gz', () => compressWith('gzip', createArchive('tar', { night: text }))],
   ['without the last line end', () => text.trimEnd()],
   ['with zeros at its end, as after a loss of power', () => text + '\0'.repeat(4096)],
   ['with empty lines and a comment', () => `# the night\n${lines.join('\n \n')}\n\n`],
@@ -44,8 +44,8 @@ const part = (number: number, run = 7) =>
     .join('');
 
 test.each(['tar', 'zip'] as const)('the files of a recording in a %s are played in their order', async (program) => {
-  const files = { n: part(5), 'n.1': part(1), 'n.4.gz': compressed('gzip', part(4)), 'n.2': part(2) };
-  const samples = await samplesOf(archived(program, files));
+  const files = { n: part(5), 'n.1': part(1), 'n.4.gz': compressWith('gzip', part(4)), 'n.2': part(2) };
+  const samples = await samplesOf(createArchive(program, files));
   expect(samples.map(({ at, notices = [] }) => [at, ...notices])).toEqual([
     [1],
     [2],
@@ -55,13 +55,13 @@ test.each(['tar', 'zip'] as const)('the files of a recording in a %s are played 
 });
 
 test('earlier files are found however they were compressed', async () => {
-  writeFileSync(join(directory, 'long.1.zst'), compressed('zstd', part(1)));
-  writeFileSync(join(directory, 'long.2.zip'), archived('zip', { 'long.2': part(2) }));
-  expect((await samplesOf(compressed('xz', part(3)), 'long.xz')).map(({ at }) => at)).toEqual([1, 2, 3]);
+  writeFileSync(join(directory, 'long.1.zst'), compressWith('zstd', part(1)));
+  writeFileSync(join(directory, 'long.2.zip'), createArchive('zip', { 'long.2': part(2) }));
+  expect((await samplesOf(compressWith('xz', part(3)), 'long.xz')).map(({ at }) => at)).toEqual([1, 2, 3]);
 });
 
 test('the last sample of a compressed file that is cut off says so', async () => {
-  const packed = compressed('gzip', text);
+  const packed = compressWith('gzip', text);
   const samples = await samplesOf(packed.subarray(0, packed.length - 1000));
   expect(samples.slice(0, -1)).toEqual(original.slice(0, samples.length - 1));
   expect(samples.at(-1)?.notices).toEqual(['the compressed recording is truncated here']);
@@ -70,8 +70,8 @@ test('the last sample of a compressed file that is cut off says so', async () =>
 const values = lines.map((line) => JSON.parse(line));
 
 test.each<[string, () => Buffer | string]>([
-  ['contains 2 recordings, such as a, b: unpack it', () => archived('zip', { a: part(1), b: part(1, 8) })],
-  ['none of its 2 files is an etcdoc recording', () => archived('tar', { a: 'x', b: 'y' })],
+  ['contains 2 recordings, such as a, b: unpack it', () => createArchive('zip', { a: part(1), b: part(1, 8) })],
+  ['none of its 2 files is an etcdoc recording', () => createArchive('tar', { a: 'x', b: 'y' })],
   ["jq -c '.[]'", () => JSON.stringify(values)],
   ["jq -c '.[]'", () => JSON.stringify(values, null, 2)],
   ['jq -c . ', () => values.map((value) => JSON.stringify(value, null, 2)).join('\n')],

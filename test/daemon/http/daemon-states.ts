@@ -1,8 +1,8 @@
-import type { DaemonState, Totals } from '../../../src/daemon/state/daemon-state.ts';
-import type { AlertNotice } from '../../../src/model/alerts/notice.ts';
+import type { DaemonState, DaemonTotals } from '../../../src/daemon/state/daemon-state.ts';
+import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 
-export const noTotals: Totals = {
+export const noTotals: DaemonTotals = {
   samples: 0,
   scrapeErrors: new Map(),
   loopErrors: 0,
@@ -38,7 +38,7 @@ export function daemonStateOf(view?: ClusterView, daemonState: Partial<DaemonSta
 }
 
 /** Every active alert of a view as a daemon that waits for nothing says it. */
-function noticesOf(view: ClusterView): AlertNotice[] {
+function noticesOf(view: ClusterView): AlertNotification[] {
   return view.alerts
     .filter(({ clearedAt }) => clearedAt === undefined)
     .map((alert) => ({

@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 const host = 'Host: x\r\n';
-const until = (holds: () => boolean | Promise<boolean>, what: string) => eventually(holds, { what, everyMs: 20 });
+const until = (holds: () => boolean | Promise<boolean>, label: string) => eventually(holds, { label, intervalMs: 20 });
 const statusOf = (answer: string) => Number(/^HTTP\/1\.1 (\d{3}) /.exec(answer)?.[1]);
 const alive = async (port: number) =>
   statusOf(await exchange(port, `GET /livez HTTP/1.1\r\n${host}Connection: close\r\n\r\n`));

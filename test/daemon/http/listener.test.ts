@@ -7,7 +7,7 @@ import { connect as tlsConnect } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type ListenerOptions, openListener } from '../../../src/daemon/http/listener.ts';
 import { UsageError } from '../../../src/text/errors.ts';
-import { type Authority, createAuthority, type Pem, serverCertificate } from '../../lab/certificates.ts';
+import { type Authority, createAuthority, issueServerCert, type Pem } from '../../lab/certificates.ts';
 import { eventually } from '../../lab/wait.ts';
 import { healthyView } from '../../model/views.ts';
 import { daemonStateOf } from './daemon-states.ts';
@@ -60,7 +60,7 @@ test('closing ends idle connections', async () => {
   const [idle, silent] = [await hold(port, 'GET /livez HTTP/1.1\r\nHost: x\r\n\r\n'), await hold(port)];
   await eventually(() => idle.received().endsWith('ok\n'));
   await listener.close(200);
-  await eventually(() => idle.closed && silent.closed, { what: 'both are closed' });
+  await eventually(() => idle.closed && silent.closed, { label: 'both are closed' });
   const again = await openListener({ listen: { host: '127.0.0.1', port }, version: '1' }, daemonStateOf(), {
     memberPage: () => undefined,
   });
@@ -74,11 +74,11 @@ test('closing waits for in-flight responses, then closes their connections', asy
   });
   const reader = await hold(port, 'GET /member HTTP/1.1\r\nHost: x\r\n\r\n');
   reader.pause();
-  await eventually(() => traffic.answered.get('/member 200') === 1, { what: 'a response is under way' });
+  await eventually(() => traffic.answered.get('/member 200') === 1, { label: 'a response is under way' });
   const closed = close(60_000);
   reader.resume();
   await closed;
-  await eventually(() => reader.received().endsWith('x') && reader.received().length > length, { what: 'all of it' });
+  await eventually(() => reader.received().endsWith('x') && reader.received().length > length, { label: 'all of it' });
 });
 
 describe('a token', () => {
@@ -162,13 +162,13 @@ describe('TLS', () => {
 
   test('is served, and its files are read again when they change', async () => {
     const [one, other] = [await createAuthority('one'), await createAuthority('other')];
-    const tls = write(await serverCertificate(one));
+    const tls = write(await issueServerCert(one));
     const { url, port, traffic, refresh, problems } = await listenerFor(daemonStateOf(healthyView()), { tls });
     expect(await ask(`${url}/health`, one)).toBe(200);
     expect(await exchange(port, 'GET /health HTTP/1.1\r\nHost: x\r\n\r\n')).not.toContain('200');
     expect(traffic.refused.get('tls')).toBe(1);
 
-    const next = await serverCertificate(other);
+    const next = await issueServerCert(other);
     writeFileSync(tls.cert, next.cert);
     refresh();
     expect(problems()).toEqual([
@@ -183,7 +183,7 @@ describe('TLS', () => {
   });
 
   test('is refused in insecure versions', async () => {
-    const tls = write(await serverCertificate(await createAuthority()));
+    const tls = write(await issueServerCert(await createAuthority()));
     const { port } = await listenerFor(daemonStateOf(healthyView()), { tls });
     // A hello of TLS 1.1 in bytes: the clients of today's libraries do not speak it. The answer is the alert protocol_version.
     const ciphers = '0004c00ac014';
@@ -196,7 +196,7 @@ describe('TLS', () => {
 
   test('survives a client that asks for a tunnel and breaks off', async () => {
     const authority = await createAuthority();
-    const tls = write(await serverCertificate(authority));
+    const tls = write(await issueServerCert(authority));
     const { url, port, traffic } = await listenerFor(daemonStateOf(healthyView()), { tls });
     const sockets = await Promise.all(
       Array.from({ length: 10 }, async () => {
@@ -207,25 +207,22 @@ describe('TLS', () => {
         return socket;
       }),
     );
-    await eventually(() => traffic.openConnections === 0, { what: 'all are gone' });
+    await eventually(() => traffic.openConnections === 0, { label: 'all are gone' });
     for (const socket of sockets) socket.destroy();
     expect(await ask(`${url}/livez`, authority)).toBe(200);
   });
 
   test('that stalls in the handshake loses its connection', async () => {
-    const tls = write(await serverCertificate(await createAuthority()));
+    const tls = write(await issueServerCert(await createAuthority()));
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { tls, limits: { headersMs: 200 } });
     await Promise.all(Array.from({ length: 5 }, () => hold(port, '\x16\x03\x01')));
-    await eventually(() => traffic.openConnections === 0, { what: 'stalled handshakes end' });
+    await eventually(() => traffic.openConnections === 0, { label: 'stalled handshakes end' });
     expect(traffic.refused.get('tls')).toBe(5);
   });
 
   test('with a certificate and key that do not belong together is an error that names them', async () => {
     const authority = await createAuthority();
-    const [one, two] = [
-      write(await serverCertificate(authority), 'one'),
-      write(await serverCertificate(authority), 'two'),
-    ];
+    const [one, two] = [write(await issueServerCert(authority), 'one'), write(await issueServerCert(authority), 'two')];
     expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt: /);
     expect(await fails({ tls: { cert: one.cert, key: join(directory, 'none') } })).toMatch(/none: no such file$/);
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });

@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import { type Listener, type ListenerOptions, openListener } from '../../../src/daemon/http/listener.ts';
+import { type HttpListener, type ListenerOptions, openListener } from '../../../src/daemon/http/listener.ts';
 import type { DaemonState } from '../../../src/daemon/state/daemon-state.ts';
 
 /** A listener on a port that the system chooses, closed after the test. */
@@ -9,7 +9,7 @@ export async function listenerFor(
     memberPage = () => undefined,
     ...options
   }: Partial<ListenerOptions> & { memberPage?: () => string | undefined } = {},
-): Promise<Listener & { url: string; port: number }> {
+): Promise<HttpListener & { url: string; port: number }> {
   const listener = await openListener(
     { listen: { host: '127.0.0.1', port: 0 }, version: '9.9.9', ...options },
     daemonState,

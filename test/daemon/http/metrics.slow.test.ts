@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
-import { metricsPage } from '../../../src/daemon/http/metrics-page.ts';
-import { countTraffic } from '../../../src/daemon/http/traffic.ts';
-import type { Totals } from '../../../src/daemon/state/daemon-state.ts';
+import { createMetricsPage } from '../../../src/daemon/http/metrics-page.ts';
+import { createTrafficCounter } from '../../../src/daemon/http/traffic.ts';
+import type { DaemonTotals } from '../../../src/daemon/state/daemon-state.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { healthyView, troubledView } from '../../model/views.ts';
 import { openMetricsFaults, seriesOf } from '../../report/exposition-lines.ts';
@@ -10,7 +10,7 @@ import { listenerFor } from './listeners.ts';
 import { promtoolComplaints } from './promtool.ts';
 import { recordedViews } from './recorded.ts';
 
-const totals: Totals = {
+const totals: DaemonTotals = {
   samples: 42,
   scrapeErrors: new Map([
     ['refused', 3],
@@ -145,7 +145,7 @@ describe('old values', () => {
   test('are replaced within a second, even when no sample comes', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     const daemonState = daemonStateOf(healthyView());
-    const page = metricsPage(daemonState, { version: '9.9.9', traffic: countTraffic() });
+    const page = createMetricsPage(daemonState, { version: '9.9.9', traffic: createTrafficCounter() });
     const silentSeconds = async () => seriesOf(String(await page.text('text'))).get('etcdoc_silent_seconds');
     try {
       expect(await silentSeconds()).toBe(0.5);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { pages } from '../../../src/daemon/http/pages.ts';
+import { daemonPages } from '../../../src/daemon/http/pages.ts';
 import { healthyView, troubledView } from '../../model/views.ts';
 import { daemonStateOf, noTotals } from './daemon-states.ts';
 import { listenerFor } from './listeners.ts';
@@ -141,7 +141,7 @@ describe('/', () => {
     expect(status).toBe(200);
     expect(headers.get('content-type')).toBe('text/html; charset=utf-8');
     expect(headers.get('content-security-policy')).toContain("default-src 'none'");
-    for (const { path } of pages) expect(text).toContain(`<a href="${path}">`);
+    for (const { path } of daemonPages) expect(text).toContain(`<a href="${path}">`);
     expect(text).toContain('etcdoc 9.9.9');
     expect(text).toContain('On node-1, watching the whole cluster every 2 s: cluster cdf818194e3a8c32');
     expect(text).not.toContain('<script');
@@ -157,7 +157,7 @@ describe('/', () => {
 describe('every page', () => {
   test('answers HEAD like GET without the body', async () => {
     const { port } = await listenerFor(daemonStateOf(healthyView()), { memberPage: () => '{}' });
-    for (const { path } of pages) {
+    for (const { path } of daemonPages) {
       const whole = await get(`http://127.0.0.1:${port}${path}`);
       const head = await get(`http://127.0.0.1:${port}${path}`, { method: 'HEAD' });
       expect(head.status).toBe(whole.status);
@@ -169,7 +169,7 @@ describe('every page', () => {
 
   test('forbids other origins, content sniffing and caching', async () => {
     const { url } = await listenerFor(daemonStateOf(healthyView()), { memberPage: () => '{}' });
-    for (const path of [...pages.map((page) => page.path), '/nothing']) {
+    for (const path of [...daemonPages.map((page) => page.path), '/nothing']) {
       const { headers } = await get(`${url}${path}`, { headers: { Origin: 'https://elsewhere.example' } });
       expect(headers.get('x-content-type-options')).toBe('nosniff');
       expect(headers.get('cache-control')).toBe('no-store');

@@ -1,27 +1,27 @@
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { expect, test } from 'vitest';
-import { limitPendingAnswers } from '../../../src/daemon/http/answer-requests.ts';
-import { listenerLimits } from '../../../src/daemon/http/limits.ts';
+import { limitPendingResponses } from '../../../src/daemon/http/request-handler.ts';
+import { listenerLimits } from '../../../src/daemon/http/traffic.ts';
 
 test('queued responses stop counting when their connection closes', () => {
-  const underWay = limitPendingAnswers({ ...listenerLimits, inFlight: 3 }, () => undefined);
+  const underWay = limitPendingResponses({ ...listenerLimits, inFlight: 3 }, () => undefined);
   const socket = new EventEmitter();
   // Node.js 22 closes the answer that is being sent and the next one, and no other.
   const answers = Array.from({ length: 3 }, () => new EventEmitter());
   for (const answer of answers) {
-    expect(underWay.full()).toBe(false);
+    expect(underWay.isFull()).toBe(false);
     underWay.begin({ socket } as unknown as IncomingMessage, answer as unknown as ServerResponse, true);
   }
-  expect(underWay.full()).toBe(true);
+  expect(underWay.isFull()).toBe(true);
   socket.emit('close');
   answers[0]?.emit('close');
-  expect(underWay.full()).toBe(false);
+  expect(underWay.isFull()).toBe(false);
   const fresh = new EventEmitter();
   for (const one of [1, 2, 3]) {
-    expect(underWay.full(), `answer ${one}`).toBe(false);
+    expect(underWay.isFull(), `answer ${one}`).toBe(false);
     underWay.begin({ socket: fresh } as unknown as IncomingMessage, new EventEmitter() as ServerResponse, true);
   }
-  expect(underWay.full()).toBe(true);
+  expect(underWay.isFull()).toBe(true);
   fresh.emit('close');
 });

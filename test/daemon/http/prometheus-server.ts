@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { endChild, hasExited, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
-import { freePort } from '../../lab/ports.ts';
+import { hasExited, killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
 export type PrometheusServer = {
@@ -26,7 +26,7 @@ export async function startPrometheus(target: string, scrape: readonly string[] 
   ];
   writeFileSync(config, `${lines.join('\n')}\n`);
   const log = join(directory, 'log');
-  const port = await freePort();
+  const port = await findFreePort();
   const child = startChild(
     'prometheus',
     [
@@ -43,15 +43,15 @@ export async function startPrometheus(target: string, scrape: readonly string[] 
     return body.data;
   };
   const end = async () => {
-    await endChild(child);
+    await killChild(child);
     removeDirectory(directory);
   };
-  const unless = () => {
+  const failFast = () => {
     if (hasExited(child))
       throw new Error(`prometheus (Debian package prometheus) ended: ${readFileSync(log, 'utf8').slice(-2000)}`);
   };
   try {
-    await eventually(() => get('/api/v1/status/buildinfo'), { what: 'prometheus answers', unless });
+    await eventually(() => get('/api/v1/status/buildinfo'), { label: 'prometheus answers', failFast });
   } catch (error) {
     await end();
     throw error;

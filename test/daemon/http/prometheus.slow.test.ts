@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { metricIds } from '../../../src/model/metrics/registry.ts';
-import { metricName } from '../../../src/report/metrics/exposition-names.ts';
+import { toExportedName } from '../../../src/report/metrics/view-families.ts';
 import { eventually } from '../../lab/wait.ts';
 import { daemonStateOf, noTotals } from './daemon-states.ts';
 import { listenerFor } from './listeners.ts';
@@ -25,13 +25,15 @@ test('a Prometheus server has the values of the model, and no series of a member
   ]);
   try {
     const numberOf = async (promql: string) => (await prometheus.query(promql))[0]?.value;
-    await eventually(async () => (await numberOf('up{job="etcdoc"}')) === 1, { what: 'a scrape' });
+    await eventually(async () => (await numberOf('up{job="etcdoc"}')) === 1, { label: 'a scrape' });
 
     const held = await prometheus.query('{__name__=~"etcdoc_.+"}');
     let compared = 0;
     for (const member of view.members) {
       for (const id of metricIds) {
-        const found = held.filter(({ labels }) => labels.__name__ === metricName(id) && labels.member_id === member.id);
+        const found = held.filter(
+          ({ labels }) => labels.__name__ === toExportedName(id) && labels.member_id === member.id,
+        );
         const { value } = member.readings[id];
         expect(
           found.map((series) => series.value),
@@ -53,7 +55,9 @@ test('a Prometheus server has the values of the model, and no series of a member
       ...view,
       members: [kept, { ...down, access: 'down' }],
     };
-    await eventually(async () => (await numberOf(`etcdoc_up{member_id="${down.id}"}`)) === 0, { what: 'a new scrape' });
+    await eventually(async () => (await numberOf(`etcdoc_up{member_id="${down.id}"}`)) === 0, {
+      label: 'a new scrape',
+    });
     expect(await prometheus.query(`etcdoc_up{member_id="${vanished.id}"}`)).toEqual([]);
     const gone = await prometheus.query(
       `{__name__=~"etcdoc_(db|wal|raft|uptime).+", member_id!="", member_id!="${kept.id}"}`,

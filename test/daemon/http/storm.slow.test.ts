@@ -88,5 +88,5 @@ test('many scrapes and slow clients at once do not delay the loop, and share one
   expect(Math.max(...between)).toBeLessThan(400);
   // What they did not read lies in the kernel: to the listener they are idle.
   for (const reader of readers) reader.destroy();
-  await eventually(() => traffic.openConnections === 0, { what: 'slow clients end' });
+  await eventually(() => traffic.openConnections === 0, { label: 'slow clients end' });
 });

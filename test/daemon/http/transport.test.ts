@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { listening } from '../../../src/daemon/http/transport.ts';
+import { startListening } from '../../../src/daemon/http/transport.ts';
 
 test('the wildcard address falls back to IPv4 without kernel IPv6 support', async () => {
   const server = createServer();
@@ -11,5 +11,5 @@ test('the wildcard address falls back to IPv4 without kernel IPv6 support', asyn
     queueMicrotask(() => server.emit('error', Object.assign(new Error('no IPv6'), { code: 'EAFNOSUPPORT' })));
     return server;
   }) as typeof server.listen;
-  expect((await listening(server, { host: '::', port: 0 })).host).toBe('0.0.0.0');
+  expect((await startListening(server, { host: '::', port: 0 })).host).toBe('0.0.0.0');
 });

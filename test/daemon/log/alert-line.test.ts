@@ -1,14 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { entryOf } from '../../../src/daemon/log/alert-line.ts';
-import { logLine } from '../../../src/daemon/log/log-line.ts';
+import { formatLogLine, toDaemonLogEntry } from '../../../src/daemon/log/daemon-log.ts';
 import type { LogFormat } from '../../../src/daemon/state/settings.ts';
-import { createNotices } from '../../../src/model/alerts/notices.ts';
+import { createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { noticeOf, slowDisk } from '../outputs/notice-of.ts';
 
 const at = Date.UTC(2026, 10, 21, 14, 2, 11);
 const line = (said: Parameters<typeof noticeOf>[0], format: LogFormat = 'json') =>
-  logLine(entryOf(noticeOf({ at, raisedAt: at - 30_000, ...said }), 'node-a'), format);
+  formatLogLine(toDaemonLogEntry(noticeOf({ at, raisedAt: at - 30_000, ...said }), 'node-a'), format);
 
 describe('an alert line', () => {
   test('is one JSON object with every field that tools use', () => {
@@ -88,14 +87,14 @@ describe('an alert line', () => {
   );
 
   test('has null for a missing number', () => {
-    const notices = createNotices(300);
+    const notices = createNotifier(300);
     const error = { kind: 'refused', text: 'connection refused' } as const;
     const view = createMonitor({ windowSeconds: 60 }).push({
       ...{ at, mono: 0, intervalSeconds: 15, members: [] },
       endpoints: [{ endpoint: 'https://127.0.0.1:2379', error }],
     });
     const [notice] = notices.update(view, 0, () => true).reported;
-    expect(notice && JSON.parse(logLine(entryOf(notice, 'n'), 'json'))).toMatchObject({
+    expect(notice && JSON.parse(formatLogLine(toDaemonLogEntry(notice, 'n'), 'json'))).toMatchObject({
       ...{ check: 'endpoint-down', metric: 'endpoint-down', severity: 'critical', member: 'cluster', memberId: null },
       ...{ endpoint: 'https://127.0.0.1:2379', value: null, threshold: null, for: 0 },
       message: 'all endpoints are unreachable: https://127.0.0.1:2379: connection refused',
@@ -105,7 +104,7 @@ describe('an alert line', () => {
 
 test('a heartbeat is a line of the same format', () => {
   const beat = { kind: 'heartbeat', at, status: 'healthy', firing: 0, summary: '9c1f2b71 3/3 OK' } as const;
-  expect(JSON.parse(logLine(entryOf(beat, 'n'), 'json'))).toEqual({
+  expect(JSON.parse(formatLogLine(toDaemonLogEntry(beat, 'n'), 'json'))).toEqual({
     ...{ time: '2026-11-21T14:02:11.000Z', level: 'info', msg: 'ETCD_HEARTBEAT' },
     ...{ status: 'healthy', firing: 0, node: 'n', message: '9c1f2b71 3/3 OK' },
   });
@@ -114,10 +113,10 @@ test('a heartbeat is a line of the same format', () => {
 test('a report keeps its lines in every format', () => {
   const entry = { at, level: 'info', msg: 'ETCD_REPORT', fields: { verdict: 'healthy' }, text: 'healthy' } as const;
   const lines = ['HEALTHY', '', '  a: \x1b[2J'];
-  expect(JSON.parse(logLine({ ...entry, lines }, 'json')).report).toEqual(['HEALTHY', '', '  a: \\x1b[2J']);
-  expect(logLine({ ...entry, lines }, 'logfmt')).toMatch(/report="HEALTHY \| .*"\n$/);
+  expect(JSON.parse(formatLogLine({ ...entry, lines }, 'json')).report).toEqual(['HEALTHY', '', '  a: \\x1b[2J']);
+  expect(formatLogLine({ ...entry, lines }, 'logfmt')).toMatch(/report="HEALTHY \| .*"\n$/);
   expect(
-    logLine({ ...entry, lines }, 'text')
+    formatLogLine({ ...entry, lines }, 'text')
       .split('\n')
       .slice(1),
   ).toEqual(['  HEALTHY', '', '    a: \\x1b[2J', '']);

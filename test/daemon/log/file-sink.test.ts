@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { programCommand } from '../../cli/program.ts';
-import { freePort } from '../../lab/ports.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
 /** A limit on the size of files in place of a full disk: the kernel cuts a write in the same way, and the test can lift it without root. */
@@ -13,7 +13,7 @@ const limit = 1024;
 test('writes complete lines once a full disk has space again', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-full-'));
   const file = join(directory, 'lines');
-  const listen = `127.0.0.1:${await freePort()}`;
+  const listen = `127.0.0.1:${await findFreePort()}`;
   const daemon = await programCommand('serve', '--listen', listen);
   const flags = ['--endpoints', 'http://127.0.0.1:1', '--interval', '0.5', '--repeat', '1', '--boot-wait', '0'];
   const script = `ulimit -S -f 1; exec "$@" > ${file}`;
@@ -27,11 +27,11 @@ test('writes complete lines once a full disk has space again', async () => {
     return Number(/^etcdoc_lines_stuck_seconds (\S+)$/m.exec(text)?.[1]);
   };
   try {
-    await eventually(async () => (await stuckSeconds()) > 1.5, { what: 'lines that are stuck' });
+    await eventually(async () => (await stuckSeconds()) > 1.5, { label: 'lines that are stuck' });
     expect(statSync(file).size).toBe(limit);
 
     execFileSync('prlimit', ['--pid', String(child.pid), '--fsize=unlimited:']);
-    await eventually(async () => (await stuckSeconds()) === 0, { what: 'lines that go out again' });
+    await eventually(async () => (await stuckSeconds()) === 0, { label: 'lines that go out again' });
     child.kill('SIGTERM');
     expect(await ended).toBe(0);
     const lines = readFileSync(file, 'utf8').trimEnd().split('\n');

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { endChild, hasExited, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
-import { type Listening, listen } from '../../lab/listen.ts';
-import { freePort } from '../../lab/ports.ts';
+import { hasExited, killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
+import { type ListeningServer, listen } from '../../lab/listen.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
 /** An alert as a real Alertmanager lists it, or passes it on. */
@@ -39,7 +39,7 @@ export async function startAlertmanager(web?: string, ask: typeof fetch = fetch)
   const receiver = await startReceiver((alerts) => passed.push(...alerts));
   writeFileSync(join(directory, 'config.yml'), configOf(receiver.url));
   if (web !== undefined) writeFileSync(join(directory, 'web.yml'), web);
-  const port = await freePort();
+  const port = await findFreePort();
   const url = `${web === undefined ? 'http' : 'https'}://127.0.0.1:${port}`;
   const log = join(directory, 'log');
   const args = [
@@ -60,14 +60,14 @@ export async function startAlertmanager(web?: string, ask: typeof fetch = fetch)
     },
     passed: (alertname) => passed.filter(({ labels }) => labels.alertname === alertname),
     async kill() {
-      if (child) await endChild(child);
+      if (child) await killChild(child);
     },
     async start() {
       const started = startChild(program, args, log);
       child = started;
       await eventually(() => server.active('none'), {
-        what: 'a started Alertmanager',
-        unless: () => {
+        label: 'a started Alertmanager',
+        failFast: () => {
           if (hasExited(started)) throw new Error(`Alertmanager ended: ${readFileSync(log, 'utf8').slice(-2_000)}`);
         },
       });
@@ -89,7 +89,7 @@ receivers:
     webhook_configs: [{ url: '${receiver}/', send_resolved: true }]
 `;
 
-function startReceiver(take: (alerts: readonly Passed[]) => void): Promise<Listening> {
+function startReceiver(take: (alerts: readonly Passed[]) => void): Promise<ListeningServer> {
   return listen(
     createServer(async (request, response) => {
       let text = '';

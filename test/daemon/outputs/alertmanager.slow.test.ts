@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type AlertmanagerConfig, openAlertmanager } from '../../../src/daemon/outputs/alertmanager.ts';
-import type { Output, OutputContext } from '../../../src/daemon/outputs/delivery.ts';
-import type { AlertNotice } from '../../../src/model/alerts/notice.ts';
-import { createAuthority, serverCertificate, writeAuthority, writePem } from '../../lab/certificates.ts';
+import type { AlertOutput, OutputContext } from '../../../src/daemon/outputs/delivery.ts';
+import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
+import { createAuthority, issueServerCert, writeAuthority, writePem } from '../../lab/certificates.ts';
 import { removeAtExit, removeDirectory } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type AlertmanagerServer, startAlertmanager } from './alertmanager-server.ts';
 import { contextOf, noticeOf, slowDisk } from './notice-of.ts';
 
 let server: AlertmanagerServer;
-const opened: Output[] = [];
+const opened: AlertOutput[] = [];
 
 beforeAll(async () => {
   server = await startAlertmanager();
@@ -24,7 +24,7 @@ afterEach(async () => {
 });
 
 /** An output to the real server that sends again after 1.5 s: what nobody sends again is over after 6. */
-function open(config: Partial<AlertmanagerConfig> = {}, context: OutputContext = contextOf()): Output {
+function open(config: Partial<AlertmanagerConfig> = {}, context: OutputContext = contextOf()): AlertOutput {
   const output = openAlertmanager({ urls: [server.url], resend_seconds: 1.5, ...config }, context);
   opened.push(output);
   return output;
@@ -42,7 +42,7 @@ const gone = (name: string) => eventually(async () => (await server.active(name)
 
 describe('a real Alertmanager', () => {
   test('shows an alert with all labels and annotations, and forwards its resolution', async () => {
-    const firing: AlertNotice[] = [noticeOf({ cause: slowDisk })];
+    const firing: AlertNotification[] = [noticeOf({ cause: slowDisk })];
     const output = open(
       { labels: { team: 'storage' } },
       contextOf({ environment: { POD_NAMESPACE: 'monitoring' } }, () => firing),
@@ -146,7 +146,7 @@ test('a real Alertmanager behind TLS and a password, beside one that is down, ha
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-alertmanager-tls-'));
   removeAtExit(directory);
   const authority = await createAuthority();
-  const pem = writePem(directory, 'server', await serverCertificate(authority));
+  const pem = writePem(directory, 'server', await issueServerCert(authority));
   const ca_file = writeAuthority(directory, authority);
   const password_file = join(directory, 'password');
   writeFileSync(password_file, 'lab-password\n');

@@ -5,14 +5,14 @@ import {
   type DeliveryLimits,
   deliveryLimits,
 } from '../../../src/daemon/outputs/delivery.ts';
-import type { Message } from '../../../src/daemon/outputs/queue.ts';
+import type { AlertMessage } from '../../../src/daemon/outputs/queue.ts';
 import { eventually, sleep } from '../../lab/wait.ts';
 
-const quickLimits: DeliveryLimits = { ...deliveryLimits, timeoutMs: 30_000, firstMs: 5, mostMs: 20, tries: 3 };
+const quickLimits: DeliveryLimits = { ...deliveryLimits, timeoutMs: 30_000, firstMs: 5, maxMs: 20, tries: 3 };
 const later: AttemptResult = { kind: 'later', why: 'broken' };
 const sent: AttemptResult = { kind: 'sent' };
 
-const message = (key: string, occasion: Message<string>['occasion'] = 'raised'): Message<string> => ({
+const message = (key: string, occasion: AlertMessage<string>['occasion'] = 'raised'): AlertMessage<string> => ({
   ...{ key, occasion, state: occasion === 'cleared' ? 'resolved' : 'firing' },
   content: `${key} ${occasion}`,
 });
@@ -97,7 +97,7 @@ describe('a delivery', () => {
 
   test('waits as long as it is asked to, within bounds', async () => {
     const asks: AttemptResult = { ...later, afterMs: 3_600_000 };
-    const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? asks : sent), { longestAskedMs: 300 });
+    const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? asks : sent), { maxRetryAfterMs: 300 });
     const begun = performance.now();
     delivery.take([message('a')]);
     await eventually(() => attempts.length === 2);
@@ -144,7 +144,7 @@ describe('closing', () => {
   });
 
   test('ends a pause, tries once more and counts what is left as failed', async () => {
-    const { delivery, attempts } = deliveryTo(() => later, { firstMs: 60_000, mostMs: 60_000 });
+    const { delivery, attempts } = deliveryTo(() => later, { firstMs: 60_000, maxMs: 60_000 });
     delivery.take([message('a')]);
     await eventually(() => delivery.problem() !== undefined);
     await delivery.close(60_000);

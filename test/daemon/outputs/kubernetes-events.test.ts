@@ -2,18 +2,18 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Event } from 'kubernetes-types/events/v1.js';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Output } from '../../../src/daemon/outputs/delivery.ts';
+import type { AlertOutput } from '../../../src/daemon/outputs/delivery.ts';
 import {
-  eventOf,
   type KubernetesEventsConfig,
   openKubernetesEvents,
+  toKubeEvent,
 } from '../../../src/daemon/outputs/kubernetes-events.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type KubernetesServer, startKubernetes } from './kubernetes-server.ts';
 import { contextOf, noticeOf, slowDisk } from './notice-of.ts';
 
 let server: KubernetesServer;
-const opened: Output[] = [];
+const opened: AlertOutput[] = [];
 
 beforeEach(async () => {
   server = await startKubernetes();
@@ -23,7 +23,7 @@ afterEach(async () => {
   await server.close();
 });
 
-function open(config: KubernetesEventsConfig = {}, environment: Readonly<Record<string, string>> = {}): Output {
+function open(config: KubernetesEventsConfig = {}, environment: Readonly<Record<string, string>> = {}): AlertOutput {
   const { serviceAccount } = server;
   const output = openKubernetesEvents(
     config,
@@ -136,7 +136,7 @@ describe('events', () => {
 
 test('an Event has the type of the API', () => {
   const regarding = { kind: 'Node', apiVersion: 'v1', name: 'a', uid: 'a' } as const;
-  const typed: Event = eventOf(noticeOf(), regarding, { node: 'a', instance: 'b' });
+  const typed: Event = toKubeEvent(noticeOf(), regarding, { node: 'a', instance: 'b' });
   expect(typed.kind).toBe('Event');
 });
 

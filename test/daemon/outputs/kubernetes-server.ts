@@ -4,7 +4,7 @@ import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Event } from 'kubernetes-types/events/v1.js';
-import { createAuthority, serverCertificate, writeAuthority } from '../../lab/certificates.ts';
+import { createAuthority, issueServerCert, writeAuthority } from '../../lab/certificates.ts';
 import { removeAtExit, removeDirectory } from '../../lab/children.ts';
 import { listen } from '../../lab/listen.ts';
 
@@ -42,7 +42,7 @@ export async function startKubernetes(): Promise<KubernetesServer> {
   const refusals: string[] = [];
   let failures = 0;
 
-  const server = createServer(await serverCertificate(authority), async (request, response) => {
+  const server = createServer(await issueServerCert(authority), async (request, response) => {
     const answer = (code: number, body: object) =>
       void response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     const refuse = (code: number, message: string) => {

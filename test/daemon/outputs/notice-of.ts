@@ -1,25 +1,25 @@
 import type { OutputContext } from '../../../src/daemon/outputs/delivery.ts';
 import type { DaemonState } from '../../../src/daemon/state/daemon-state.ts';
-import type { AlertNotice } from '../../../src/model/alerts/notice.ts';
-import type { CheckId } from '../../../src/model/basics/check-id.ts';
-import type { Severity } from '../../../src/model/basics/severity.ts';
+import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
+import type { CheckId } from '../../../src/model/core/check-id.ts';
+import type { Severity } from '../../../src/model/core/severity.ts';
 
 type NoticePlan = {
   readonly check?: CheckId;
   readonly subject?: string;
   readonly name?: string;
   readonly severity?: Severity;
-  readonly occasion?: AlertNotice['occasion'];
+  readonly occasion?: AlertNotification['occasion'];
   readonly at?: number;
   readonly raisedAt?: number;
   readonly text?: string;
   readonly endpoint?: string;
-  readonly cause?: AlertNotice['cause'];
+  readonly cause?: AlertNotification['cause'];
   readonly findingGone?: boolean;
 };
 
 /** A notice of an alert; about a slow disk of member cp-1 unless told otherwise. */
-export function noticeOf(plan: NoticePlan = {}): AlertNotice {
+export function noticeOf(plan: NoticePlan = {}): AlertNotification {
   const { check = 'wal-fsync-p99', subject = '8e9e05c52164694d', severity = 'warning', occasion = 'raised' } = plan;
   const { at = Date.now(), raisedAt = at - 5_000 } = plan;
   const subjectName = plan.name ?? (subject === 'cluster' ? 'cluster' : 'cp-1');
@@ -51,7 +51,7 @@ export function noticeOf(plan: NoticePlan = {}): AlertNotice {
 }
 
 /** A cause with foreign text in it. */
-export const slowDisk: NonNullable<AlertNotice['cause']> = {
+export const slowDisk: NonNullable<AlertNotification['cause']> = {
   ...{ cause: 'slow-disk', severity: 'warning', subject: '8e9e05c52164694d', subjectName: 'cp-1', confidence: 'high' },
   ...{ because: ['wal-fsync-p99'], explains: [], evidence: ['p99 38 ms'] },
   next: [{ command: 'iostat -x 1' }, 'move etcd to its own disk'],
@@ -61,7 +61,7 @@ export const slowDisk: NonNullable<AlertNotice['cause']> = {
 /** The daemon around an output: a node, a known cluster of one member, nothing firing. */
 export function contextOf(
   changes: Partial<OutputContext> = {},
-  firing: () => readonly AlertNotice[] = () => [],
+  firing: () => readonly AlertNotification[] = () => [],
 ): OutputContext {
   const view = {
     clusterId: '9c1f2b71d04ae3f5',

@@ -1,19 +1,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { parseConfig } from '../../../src/cli/options/config-text.ts';
-import type { Output } from '../../../src/daemon/outputs/delivery.ts';
-import { type OutputsConfig, openOutputs, outputRows } from '../../../src/daemon/outputs/outputs.ts';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
+import type { AlertOutput } from '../../../src/daemon/outputs/delivery.ts';
+import { type OutputsConfig, openOutputs, outputDefinitions } from '../../../src/daemon/outputs/outputs.ts';
 import { UsageError } from '../../../src/text/errors.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
 import { type HostileKind, startHostileHttp } from '../../lab/hostile-http.ts';
-import { refusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
-import type { Listening } from '../../lab/listen.ts';
+import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
+import type { ListeningServer } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
 import { contextOf, noticeOf } from './notice-of.ts';
 
-const servers: Listening[] = [];
-let outputs: readonly Output[] = [];
+const servers: ListeningServer[] = [];
+let outputs: readonly AlertOutput[] = [];
 afterEach(async () => {
   await Promise.all(outputs.map((output) => output.close(0)));
   await Promise.all(servers.splice(0).map(({ close }) => close()));
@@ -33,11 +33,11 @@ test('each output has its config key for an id', () => {
   const url = 'http://127.0.0.1:1';
   const ids = open({ alertmanager: { urls: [url] }, webhook: { url } }).map(({ id }) => id);
   expect(ids).toEqual(['alertmanager', 'webhook']);
-  expect(Object.keys(outputRows)).toEqual(expect.arrayContaining(ids));
+  expect(Object.keys(outputDefinitions)).toEqual(expect.arrayContaining(ids));
 });
 
 test('an output that cannot be opened leaves none open', async () => {
-  const url = await refusedUrl();
+  const url = await pickRefusedUrl();
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   try {
     const opened = open({ alertmanager: { urls: [url] } });
@@ -52,7 +52,7 @@ test('an output that cannot be opened leaves none open', async () => {
 });
 
 describe('output configuration', () => {
-  const { alertmanager, webhook, kubernetes_events } = outputRows;
+  const { alertmanager, webhook, kubernetes_events } = outputDefinitions;
 
   test('is understood', () => {
     expect(alertmanager.schema.parse({ urls: 'https://am:9093/prefix' }).urls).toEqual(['https://am:9093/prefix']);
@@ -105,7 +105,7 @@ describe('receivers that misbehave', () => {
   ];
 
   async function urlOf(kind: (typeof kinds)[number]): Promise<string> {
-    if (kind === 'down') return refusedUrl();
+    if (kind === 'down') return pickRefusedUrl();
     const server = kind === 'silent' ? await startSilentTcp() : await startHostileHttp(kind);
     servers.push(server);
     return server.url;
@@ -171,7 +171,7 @@ describe('receivers that misbehave', () => {
       complained += text;
     });
     const closed = once(child, 'close');
-    await eventually(() => silent.accepted() >= 3, { what: 'a connection of each output' });
+    await eventually(() => silent.accepted() >= 3, { label: 'a connection of each output' });
     child.stdin.end();
     const [code] = await closed;
     expect(code, complained).toBe(0);

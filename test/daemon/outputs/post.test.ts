@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { AttemptResult } from '../../../src/daemon/outputs/delivery.ts';
-import { post } from '../../../src/daemon/outputs/receiver.ts';
+import { postJsonOnce } from '../../../src/daemon/outputs/receiver.ts';
 import { type HostileKind, startHostileHttp } from '../../lab/hostile-http.ts';
-import { refusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
-import { type Listening, listen } from '../../lab/listen.ts';
+import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
+import { type ListeningServer, listen } from '../../lab/listen.ts';
 
-const open: Listening[] = [];
+const open: ListeningServer[] = [];
 afterEach(async () => {
   await Promise.all(open.splice(0).map(({ close }) => close()));
 });
@@ -35,9 +35,11 @@ describe('one post', () => {
     const listening = await listen(server);
     open.push(listening);
     const url = new URL(`${listening.url}/a?b=c`);
-    expect(await post({ url, body: '{"ü":1}', headers: { authorization: 'Bearer t' } }, within(5_000))).toEqual({
-      kind: 'sent',
-    });
+    expect(await postJsonOnce({ url, body: '{"ü":1}', headers: { authorization: 'Bearer t' } }, within(5_000))).toEqual(
+      {
+        kind: 'sent',
+      },
+    );
     expect([got?.method, got?.url, body]).toEqual(['POST', '/a?b=c', '{"ü":1}']);
     expect(got?.headers).toMatchObject({
       'content-type': 'application/json',
@@ -74,7 +76,7 @@ describe('one post', () => {
       'slow-headers': 300,
       'never-answers': 300,
     };
-    const outcome = await post({ url, body: '{}' }, within(timeouts[kind] ?? 3_600_000));
+    const outcome = await postJsonOnce({ url, body: '{}' }, within(timeouts[kind] ?? 3_600_000));
     expect(outcome.kind, why(outcome)).toBe(expected);
     expect(why(outcome)).toMatch(/^[\x20-\x7e]{0,300}$/);
   });
@@ -82,18 +84,18 @@ describe('one post', () => {
   test('is not sent elsewhere by a redirect', async () => {
     const server = await startHostileHttp('redirect');
     open.push(server);
-    await post({ url: new URL(server.url), body: '{}' }, within(5_000));
+    await postJsonOnce({ url: new URL(server.url), body: '{}' }, within(5_000));
     expect(server.requests()).toBe(1);
   });
 
   test('ends in time where nobody answers or listens', async () => {
     const silent = await startSilentTcp();
     open.push(silent);
-    expect(await post({ url: new URL(silent.url), body: '{}' }, within(100))).toEqual({
+    expect(await postJsonOnce({ url: new URL(silent.url), body: '{}' }, within(100))).toEqual({
       kind: 'later',
       why: `${new URL(silent.url).host}: timed out`,
     });
-    const refused = await post({ url: new URL(await refusedUrl()), body: '{}' }, within(5_000));
+    const refused = await postJsonOnce({ url: new URL(await pickRefusedUrl()), body: '{}' }, within(5_000));
     expect(why(refused)).toContain('ECONNREFUSED');
   });
 
@@ -101,7 +103,7 @@ describe('one post', () => {
     const server = createServer((_, response) => void response.writeHead(429, { 'retry-after': '7' }).end('slowly'));
     const listening = await listen(server);
     open.push(listening);
-    const outcome = await post({ url: new URL(listening.url), body: '{}' }, within(5_000));
+    const outcome = await postJsonOnce({ url: new URL(listening.url), body: '{}' }, within(5_000));
     expect(outcome).toMatchObject({ kind: 'later', afterMs: 7_000 });
     expect(why(outcome)).toMatch(/returned 429: slowly$/);
   });
@@ -113,7 +115,7 @@ describe('one post', () => {
     const listening = await listen(server);
     open.push(listening);
     const url = new URL(`${listening.url}/services/T0/sEcReT?key=hidden`);
-    const outcome = await post(
+    const outcome = await postJsonOnce(
       { url, body: '{}', headers: { authorization: 'Bearer tOkEn' }, secrets: ['tOkEn'] },
       within(5_000),
     );
@@ -125,7 +127,7 @@ describe('one post', () => {
     const listening = await listen(server);
     open.push(listening);
     const closed = once(server, 'connection').then(([socket]) => once(socket, 'close'));
-    await post({ url: new URL(listening.url), body: '{}' }, within(5_000));
+    await postJsonOnce({ url: new URL(listening.url), body: '{}' }, within(5_000));
     await closed;
   });
 });

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { createQueue, type Message } from '../../../src/daemon/outputs/queue.ts';
+import { type AlertMessage, createMessageQueue } from '../../../src/daemon/outputs/queue.ts';
 
-type Letter = Message<string>['occasion'];
+type Letter = AlertMessage<string>['occasion'];
 
-const message = (key: string, occasion: Letter): Message<string> => ({
+const message = (key: string, occasion: Letter): AlertMessage<string> => ({
   ...{ key, occasion, state: occasion === 'cleared' ? 'resolved' : 'firing' },
   content: `${key} ${occasion}`,
 });
 
 function filled(limit: number, ...messages: readonly [string, Letter][]) {
-  const queue = createQueue<string>(limit);
+  const queue = createMessageQueue<string>(limit);
   for (const [key, occasion] of messages) queue.add(message(key, occasion), 0);
   return queue;
 }
@@ -61,14 +61,14 @@ test('a repeat of a message that still waits is left out, and not counted as dro
 });
 
 test('drops an expired or over-retried message together with its resolution', () => {
-  const queue = createQueue<string>(9);
+  const queue = createMessageQueue<string>(9);
   queue.add(message('a', 'raised'), 10);
   queue.add(message('a', 'cleared'), 20);
   queue.add(message('b', 'raised'), 30);
   queue.begin(1);
-  expect(queue.again(2, 0)).toBe(0);
+  expect(queue.requeue(2, 0)).toBe(0);
   queue.begin(1);
-  expect(queue.again(2, 0)).toBe(2);
+  expect(queue.requeue(2, 0)).toBe(2);
   expect(queue.expire(31)).toBe(1);
   expect(queue.size()).toBe(0);
 });
@@ -80,10 +80,10 @@ test('stays bounded and never sends a resolution without its firing notification
   });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), fc.integer({ min: 1, max: 6 }), (steps, limit) => {
-      const queue = createQueue<Message<string>>(limit);
+      const queue = createMessageQueue<AlertMessage<string>>(limit);
       const active = new Set<string>();
       const heard = new Set<string>();
-      let underWay: readonly Message<string>[] = [];
+      let underWay: readonly AlertMessage<string>[] = [];
       let [taken, gone] = [0, 0];
       for (const [now, { key, deed }] of steps.entries()) {
         if (deed === 'say') {
@@ -102,7 +102,7 @@ test('stays bounded and never sends a resolution without its firing notification
           gone += queue.end();
           underWay = [];
         } else if (deed === 'again' && underWay.length > 0) {
-          gone += queue.again(3, now - 50);
+          gone += queue.requeue(3, now - 50);
           underWay = [];
         } else if (deed === 'expire' && underWay.length === 0) gone += queue.expire(now - 50);
         expect(queue.size()).toBeLessThanOrEqual(Math.max(limit, 2));

@@ -3,21 +3,20 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { entryOf } from '../../../src/daemon/log/alert-line.ts';
-import { logLine } from '../../../src/daemon/log/log-line.ts';
-import type { Output } from '../../../src/daemon/outputs/delivery.ts';
+import { formatLogLine, toDaemonLogEntry } from '../../../src/daemon/log/daemon-log.ts';
+import type { AlertOutput } from '../../../src/daemon/outputs/delivery.ts';
 import { openWebhook, type WebhookConfig } from '../../../src/daemon/outputs/webhook.ts';
 import { removeAtExit } from '../../lab/children.ts';
-import { type Listening, listen } from '../../lab/listen.ts';
+import { type ListeningServer, listen } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
 import { contextOf, noticeOf, slowDisk } from './notice-of.ts';
 
 let directory: string;
-let listening: Listening;
+let listening: ListeningServer;
 let bodies: string[];
 let headers: NodeJS.Dict<string | string[]>[];
 let statuses: number[];
-const opened: Output[] = [];
+const opened: AlertOutput[] = [];
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'etcdoc-webhook-'));
@@ -38,7 +37,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-function open(config: Partial<WebhookConfig> = {}): Output {
+function open(config: Partial<WebhookConfig> = {}): AlertOutput {
   const output = openWebhook({ url: `${listening.url}/hook`, ...config }, contextOf());
   opened.push(output);
   return output;
@@ -55,7 +54,7 @@ describe('a webhook', () => {
     output.take(notices);
     await eventually(() => output.delivered().sent === 3);
     expect(bodies.map((body) => `${body}\n`)).toEqual(
-      notices.map((notice) => logLine(entryOf(notice, 'node-a'), 'json')),
+      notices.map((notice) => formatLogLine(toDaemonLogEntry(notice, 'node-a'), 'json')),
     );
     expect(JSON.parse(bodies[0] ?? '')).toMatchObject({
       msg: 'ETCD_ALERT',

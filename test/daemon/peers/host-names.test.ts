@@ -1,7 +1,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import os, { hostname } from 'node:os';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hostNames, isHere } from '../../../src/daemon/peers/local-member.ts';
+import { isLocalName, listLocalNames } from '../../../src/daemon/peers/local-member.ts';
 import { onBun } from '../../lab/runtime.ts';
 
 test.skipIf(onBun)('without netlink, as in a sandbox, only the host name and loopback are known', () => {
@@ -13,7 +13,7 @@ test.skipIf(onBun)('without netlink, as in a sandbox, only the host name and loo
     interfaces.mockRestore();
     syncBuiltinESMExports();
   });
-  const here = hostNames();
+  const here = listLocalNames();
   expect([...here]).toEqual([hostname().toLowerCase()]);
-  expect(isHere('127.0.0.1', here)).toBe(true);
+  expect(isLocalName('127.0.0.1', here)).toBe(true);
 });

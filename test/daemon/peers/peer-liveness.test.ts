@@ -15,17 +15,23 @@ async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) 
   const members = sample.members.map((member) => ({ ...member, peerUrls: ['http://127.0.0.1:2380'] }));
   const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
   const peers = watchPeerLiveness({
-    ...{ listen: { host: '192.0.2.1', port: server.port }, secure: false, here: none, timeoutMs: 500, everyMs: 10 },
+    ...{
+      listen: { host: '192.0.2.1', port: server.port },
+      secure: false,
+      localNames: none,
+      timeoutMs: 500,
+      everyMs: 10,
+    },
     name: () => undefined,
   });
   try {
     expect(peers.answers(idOf('b'))).toBeUndefined();
     await work(async (wanted) => {
       const known = () => {
-        peers.ask(view, idOf('c'));
+        peers.probe(view, idOf('c'));
         return peers.answers(idOf('b')) === wanted;
       };
-      await eventually(known, { what: `a response of ${wanted}` });
+      await eventually(known, { label: `a response of ${wanted}` });
       expect(peers.answers(idOf('c'))).toBeUndefined();
     });
   } finally {
@@ -81,14 +87,14 @@ describe('the daemon on the host of another member', () => {
     const sample = threeAt(0);
     const members = sample.members.map((member) => ({ ...member, peerUrls: ['https://10.0.0.7:2380'] }));
     const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
-    const here = new Set(['10.0.0.7']);
+    const localNames = new Set(['10.0.0.7']);
     const peers = watchPeerLiveness({
       listen: { host: '0.0.0.0', port: 1 },
       secure: true,
-      here,
+      localNames,
       name: () => undefined,
     });
-    peers.ask(view, idOf('c'));
+    peers.probe(view, idOf('c'));
     expect(peers.answers(idOf('a'))).toBe(false);
   });
 });
@@ -103,18 +109,18 @@ describe('without a member list the daemons are found by their DNS name', () => 
   };
   const watching = async (
     answer: RequestListener,
-    addressesOf: (name: string) => Promise<readonly string[]>,
+    resolveHosts: (name: string) => Promise<readonly string[]>,
     work: (peers: PeerLiveness, until: (wanted: boolean | undefined, what: string) => Promise<void>) => Promise<void>,
   ) => {
     const server = await listen(createServer(answer));
-    const at = { listen: { host: '192.0.2.1', port: server.port }, secure: false, here: none };
-    const peers = watchPeerLiveness({ ...at, timeoutMs: 500, everyMs: 10, name: () => 'etcdoc', addressesOf });
-    const until = async (wanted: boolean | undefined, what: string) => {
+    const at = { listen: { host: '192.0.2.1', port: server.port }, secure: false, localNames: none };
+    const peers = watchPeerLiveness({ ...at, timeoutMs: 500, everyMs: 10, name: () => 'etcdoc', resolveHosts });
+    const until = async (wanted: boolean | undefined, label: string) => {
       const known = () => {
-        peers.ask(alone, idOf('c'));
+        peers.probe(alone, idOf('c'));
         return peers.answers(idOf('a')) === wanted;
       };
-      await eventually(known, { what });
+      await eventually(known, { label });
     };
     try {
       await work(peers, until);
@@ -162,10 +168,10 @@ describe('without a member list the daemons are found by their DNS name', () => 
     };
     await watching(answering({ 'Etcdoc-Member': idOf('a') }), addressesOf, async (peers, until) => {
       const said = () => {
-        peers.ask(alone, idOf('c'));
+        peers.probe(alone, idOf('c'));
         return peers.problem();
       };
-      expect(await eventually(said, { what: 'the problem' })).toBe(
+      expect(await eventually(said, { label: 'the problem' })).toBe(
         'serve.peers: etcdoc resolves to no hosts (getaddrinfo ENOTFOUND etcdoc), so each daemon reports cluster alerts',
       );
       broken = false;
@@ -173,7 +179,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
       broken = true;
       const wanted = lookups + 3;
       await eventually(() => {
-        peers.ask(alone, idOf('c'));
+        peers.probe(alone, idOf('c'));
         return lookups >= wanted;
       });
       expect(peers.answers(idOf('a'))).toBe(true);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { reportedHere } from '../../../src/daemon/peers/reporting-daemon.ts';
+import { createAlertFilter } from '../../../src/daemon/peers/reporting-daemon.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
 import { idOf, pageAfter, sampleOf, threeAt } from '../../model/samples.ts';
@@ -14,7 +14,7 @@ const unknown = () => undefined;
 function spoken(over: Parameters<typeof threeAt>[1], answers: (id: string) => boolean | undefined = unknown) {
   return Object.fromEntries(
     Object.entries({ a, b, c }).map(([name, localId]) => {
-      const says = reportedHere(view(over), { scope: 'local', localId, daemonAnswers: answers });
+      const says = createAlertFilter(view(over), { scope: 'local', localId, isDaemonAlive: answers });
       const subjects = Object.entries({ cluster: 'cluster', a, b, c }).filter(([, subject]) => says(about(subject)));
       return [name, subjects.map(([word]) => word).join(' ')];
     }),
@@ -32,13 +32,13 @@ describe('with a daemon on each of three member hosts', () => {
   });
 
   test('each reports the files of its own host', () => {
-    const says = (localId: string) => reportedHere(view(), { scope: 'local', localId, daemonAnswers: () => true });
+    const says = (localId: string) => createAlertFilter(view(), { scope: 'local', localId, isDaemonAlive: () => true });
     for (const localId of [a, b, c])
       expect(says(localId)(about('client certificate /etc/etcd/client.crt', 'file'))).toBe(true);
   });
 
   test('only the one of the lowest id reports a member that has left', () => {
-    const says = reportedHere(view({ b: 'gone' }), { scope: 'local', localId: c, daemonAnswers: () => true });
+    const says = createAlertFilter(view({ b: 'gone' }), { scope: 'local', localId: c, isDaemonAlive: () => true });
     expect(says(about(b))).toBe(false);
   });
 
@@ -63,9 +63,9 @@ describe('with a daemon on each of three member hosts', () => {
   });
 
   test('one without a known local member, or of scope cluster, reports everything', () => {
-    const one = { localId: undefined, daemonAnswers: () => true };
-    expect(reportedHere(view(), { ...one, scope: 'local' })(about('cluster'))).toBe(true);
-    expect(reportedHere(view(), { ...one, localId: c, scope: 'cluster' })(about(b))).toBe(true);
+    const one = { localId: undefined, isDaemonAlive: () => true };
+    expect(createAlertFilter(view(), { ...one, scope: 'local' })(about('cluster'))).toBe(true);
+    expect(createAlertFilter(view(), { ...one, localId: c, scope: 'cluster' })(about(b))).toBe(true);
   });
 });
 
@@ -78,8 +78,8 @@ describe('a daemon that reads one metrics page alone', () => {
     const page = pageAfter(0, Object.fromEntries(active));
     const sample = sampleOf({ seconds: 0, members: { x: { id: localId, status: false, page } } });
     const alone = createMonitor({ windowSeconds: 60 }).push({ ...sample, clusterId: undefined });
-    const daemonAnswers = (id: string) => answering.includes(id);
-    return reportedHere(alone, { scope: 'local', localId, daemonAnswers })(about('cluster'));
+    const isDaemonAlive = (id: string) => answering.includes(id);
+    return createAlertFilter(alone, { scope: 'local', localId, isDaemonAlive })(about('cluster'));
   };
 
   test('leaves the cluster to a lower id if the local member is connected to it and its daemon answers', () => {

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { backup } from '../../../src/diagnostics/backup/backup.ts';
-import type { HostPlace } from '../../../src/diagnostics/diagnostic.ts';
+import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
+import type { EtcdLocation } from '../../../src/diagnostics/diagnostic.ts';
 import { type Buckets, boltBytes } from '../../collector/etcd-files/write-bolt.ts';
 import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
-import { archived, compressed, compressors } from '../../lab/saved-as.ts';
+import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
 import { healthyView } from '../../model/views.ts';
 import { fakeContext, runAll } from '../fake-context.ts';
 
@@ -31,8 +31,8 @@ function snapshotOf(ids = view.members.map(({ id }) => id)): Buffer {
 }
 const whole = snapshotOf();
 
-const zipOf = (name: string, content: Buffer) => archived('zip', { [name]: content });
-const tarOf = (files: Readonly<Record<string, Buffer | string>>) => archived('tar', files);
+const zipOf = (name: string, content: Buffer) => createArchive('zip', { [name]: content });
+const tarOf = (files: Readonly<Record<string, Buffer | string>>) => createArchive('tar', files);
 
 const hour = 3_600_000;
 function write(path: string, content: string | Buffer, ageHours = 1): void {
@@ -43,9 +43,9 @@ function write(path: string, content: string | Buffer, ageHours = 1): void {
   utimesSync(file, at, at);
 }
 
-const run = async (place: Partial<HostPlace> = {}, backups?: string) => {
-  const context = { ...fakeContext(view), place: { root, clientPorts: [], ...place }, backups };
-  const { result } = await runAll(backup, context);
+const run = async (place: Partial<EtcdLocation> = {}, backups?: string) => {
+  const context = { ...fakeContext(view), location: { root, clientPorts: [], ...place }, backups };
+  const { result } = await runAll(backupDiagnostic, context);
   if (result === undefined) throw new Error('it gives a result');
   return { ...result, states: result.table?.rows.map(([, , state]) => state) };
 };
@@ -190,11 +190,11 @@ describe('the newest intact snapshot is flagged', () => {
 
 describe('in an explicit directory', () => {
   const mine = join(root, 'mine');
-  const named = (place: Partial<HostPlace> = {}) => run(place, mine);
+  const named = (place: Partial<EtcdLocation> = {}) => run(place, mine);
   const encrypted = Buffer.from('age-encryption.org/v1\n-> X25519 abc\n');
 
   test.each<[string, () => Buffer]>([
-    ...compressors.map((program): [string, () => Buffer] => [`${program}.db`, () => compressed(program, whole)]),
+    ...compressors.map((program): [string, () => Buffer] => [`${program}.db`, () => compressWith(program, whole)]),
     ['2026/12/22/03/snap', () => whole],
     ['cluster/daily/monday.tar', () => tarOf({ 'notes.txt': 'a', 'backup/monday': whole })],
   ])('%s is detected by content', async (name, bytes) => {

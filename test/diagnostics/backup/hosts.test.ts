@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { discover } from '../../../src/collector/discovery/discover.ts';
-import { searchEtcdHere } from '../../../src/collector/discovery/etcd-here.ts';
-import { backup } from '../../../src/diagnostics/backup/backup.ts';
+import { findLocalEtcd } from '../../../src/collector/discovery/local-etcd.ts';
+import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
 import { layOut } from '../../collector/discovery/lay-out.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
+import { toLabConnection } from '../../lab/connection.ts';
 import { runPrepared } from '../run-prepared.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-backup-hosts-'));
@@ -30,9 +30,9 @@ test.each([
   await layOut(root, hosts.find((row) => row.tree === tree) ?? expect.fail('a tree of the fixtures'));
   const { endpoints, dataDir } = discover({ hostRoot: root }).chosen?.found ?? expect.fail('etcd is found there');
   const asked = { endpoints, dataDir, hostRoot: root };
-  const searchHere = () => searchEtcdHere({ ...asked, timeoutMs: 100 });
-  const connection = connectionTo({ endpoints: [...endpoints], tls: undefined }, { ...asked, searchHere });
-  const { result } = await runPrepared(backup, { view: undefined, connection });
+  const searchLocal = () => findLocalEtcd({ ...asked, timeoutMs: 100 });
+  const connection = toLabConnection({ endpoints: [...endpoints], tls: undefined }, { ...asked, searchLocal });
+  const { result } = await runPrepared(backupDiagnostic, { view: undefined, connection });
   expect(result?.verdict).toBe(verdict);
   if (directory !== undefined)
     expect(result?.data).toMatchObject({ directories: expect.arrayContaining([join(root, directory)]) });

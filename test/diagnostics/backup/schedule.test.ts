@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { longestGap } from '../../../src/diagnostics/backup/schedule.ts';
+import { findMaxCronGap } from '../../../src/diagnostics/backup/settings.ts';
 
 const hours = (count: number) => count * 3600;
 
@@ -20,5 +20,5 @@ test.each<[string, number | undefined]>([
   ['0 3 * *', undefined],
   ['', undefined],
 ])('the longest time between two runs of %j', (schedule, seconds) => {
-  expect(longestGap(schedule)).toBe(seconds);
+  expect(findMaxCronGap(schedule)).toBe(seconds);
 });

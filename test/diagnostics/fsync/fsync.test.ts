@@ -13,9 +13,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { concludeFsync, fsync } from '../../../src/diagnostics/fsync/fsync.ts';
-import { findPlace } from '../../../src/diagnostics/fsync/place.ts';
-import { mostWrites, probeDisk, probeName, writeBytes } from '../../../src/diagnostics/fsync/probe.ts';
+import { concludeFsync, fsyncDiagnostic } from '../../../src/diagnostics/fsync/fsync.ts';
+import {
+  findProbeTarget,
+  maxProbeWrites,
+  probeDisk,
+  probeFileName,
+  probeWriteBytes,
+} from '../../../src/diagnostics/fsync/probe.ts';
 import { clusterView, memberView, readingsOf } from '../../model/views.ts';
 import { fakeContext, runAll } from '../fake-context.ts';
 
@@ -34,41 +39,41 @@ test("the test file is next to etcd's data, stays within its size and is removed
   const cancel = new AbortController();
   let seen = 0;
   const took = await probeDisk(root, cancel.signal, (count) => {
-    seen = statSync(join(root, probeName)).size;
+    seen = statSync(join(root, probeFileName)).size;
     if (count === 20) cancel.abort();
   });
   expect(took).toHaveLength(20);
-  expect(seen).toBe(mostWrites * writeBytes);
+  expect(seen).toBe(maxProbeWrites * probeWriteBytes);
   expect(readdirSync(root)).toEqual(['etcd']);
 });
 
 test('it is gone after an error, and a link in its place is not followed', async () => {
   const other = join(root, 'other');
   writeFileSync(other, 'mine');
-  symlinkSync(other, join(root, probeName));
+  symlinkSync(other, join(root, probeFileName));
   const failing = probeDisk(root, new AbortController().signal, () => {
     throw new Error('broken');
   });
   await expect(failing).rejects.toThrow('broken');
-  expect(existsSync(join(root, probeName))).toBe(false);
+  expect(existsSync(join(root, probeFileName))).toBe(false);
   expect(statSync(other).size).toBe(4);
 });
 
 test('without write permission, prints one line and does not prompt', async () => {
   const context = {
     ...fakeContext(view),
-    agreed: false,
-    place: { root: '/', clientPorts: [], dataDir: join(root, 'no') },
+    confirmed: false,
+    location: { root: '/', clientPorts: [], dataDir: join(root, 'no') },
   };
-  expect(fsync.needs === 'host' && fsync.asks?.(context)).toBeUndefined();
-  const { result } = await runAll(fsync, context);
+  expect(fsyncDiagnostic.needs === 'host' && fsyncDiagnostic.getPrompt?.(context)).toBeUndefined();
+  const { result } = await runAll(fsyncDiagnostic, context);
   expect(result).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringMatching(/no: it does not exist$/),
   });
 });
 
-const module = new URL('../../../src/diagnostics/fsync/place.ts', import.meta.url);
+const module = new URL('../../../src/diagnostics/fsync/probe.ts', import.meta.url);
 
 test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', () => {
   for (const path of [root, dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'wal')]) chmodSync(path, 0o755);
@@ -113,9 +118,9 @@ const place = ${JSON.stringify(place)}; console.log(findPlace(place).directory);
 );
 
 test("never writes inside etcd's private directories", () => {
-  expect(findPlace({ dataDir })).toEqual({ directory: root });
+  expect(findProbeTarget({ dataDir })).toEqual({ directory: root });
   // Some name the directory `member` itself.
-  expect(findPlace({ dataDir: join(dataDir, 'member') })).toEqual({ directory: dataDir });
+  expect(findProbeTarget({ dataDir: join(dataDir, 'member') })).toEqual({ directory: dataDir });
 });
 
 test.each([

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
-import { watchProcessWrites } from '../../../src/diagnostics/host/process-writes.ts';
+import { watchProcessWrites } from '../../../src/diagnostics/host/disk-writers.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'etcdoc-writes-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

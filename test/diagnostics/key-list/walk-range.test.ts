@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
-import { below, everything } from '../../../src/collector/wire/grpc/key-ranges.ts';
-import { type AskPage, walkRange } from '../../../src/diagnostics/key-list/walk-range.ts';
+import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
+import { toPrefixRange, unboundedKey } from '../../../src/collector/transport/grpc/key-ranges.ts';
+import { type FetchPage, walkRange } from '../../../src/diagnostics/key-list/walk-range.ts';
 
 type Found = { readonly key: Uint8Array; readonly value: Uint8Array };
 
@@ -20,9 +20,9 @@ async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, mor
     }
     return low;
   };
-  const ask: AskPage<Found> = async ({ key, end, limit }) => {
+  const ask: FetchPage<Found> = async ({ key, end, limit }) => {
     const from = placeOf(key);
-    const count = (Buffer.compare(end, everything) === 0 ? keys.length : placeOf(end)) - from;
+    const count = (Buffer.compare(end, unboundedKey) === 0 ? keys.length : placeOf(end)) - from;
     cost.requests += 1;
     cost.counted += count;
     const kvs = keys.slice(from, from + Math.min(count, limit)).map((one) => ({ key: one, value }));
@@ -30,7 +30,10 @@ async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, mor
     return { kvs, more: count > limit, count: count && count + more };
   };
   const found: Uint8Array[] = [];
-  for await (const page of walkRange(ask, prefix === '' ? { key: everything, end: everything } : below(prefix)))
+  for await (const page of walkRange(
+    ask,
+    prefix === '' ? { key: unboundedKey, end: unboundedKey } : toPrefixRange(prefix),
+  ))
     found.push(...page.map(({ key }) => key));
   return { keys, found, ...cost };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { changesOf, changeText } from '../../../src/diagnostics/keyspace/changes.ts';
-import { earlierIn } from '../../../src/diagnostics/keyspace/earlier.ts';
+import { parseKeyspaceBaseline } from '../../../src/diagnostics/keyspace/baseline.ts';
+import { describeKeyChanges, diffKeyGroups } from '../../../src/diagnostics/keyspace/changes.ts';
 
 const size = (bytes: number, error = 0) => ({ bytes, error, read: 20, largest: undefined });
 const data = {
@@ -13,7 +13,7 @@ const data = {
     { resource: 'jobs', count: 10, size: { bytes: 1000, error: 0 } },
   ],
 };
-const earlier = earlierIn(data) ?? expect.fail('this is a result of keyspace');
+const earlier = parseKeyspaceBaseline(data) ?? expect.fail('this is a result of keyspace');
 const now = [
   // More bytes, but no more than the estimates may be off.
   { resource: 'pods', count: 110, size: size(11_500, 1000) },
@@ -23,7 +23,7 @@ const now = [
 ];
 
 test('sorts by growth and also reports removals', () => {
-  const changes = changesOf(now, earlier).map(({ resource, keys, bytes }) => [resource, keys, Math.round(bytes)]);
+  const changes = diffKeyGroups(now, earlier).map(({ resource, keys, bytes }) => [resource, keys, Math.round(bytes)]);
   expect(changes).toEqual([
     ['events', 0, 20_000],
     ['pods', 10, 1045],
@@ -34,7 +34,7 @@ test('sorts by growth and also reports removals', () => {
 
 test('the sentence says how much, since when and how fast', () => {
   const at = Date.parse('2026-12-22T10:00:00.000Z');
-  expect(changeText(165, changesOf(now, earlier), earlier, { at, databaseBytes: 1_500_000 })).toBe(
+  expect(describeKeyChanges(165, diffKeyGroups(now, earlier), earlier, { at, databaseBytes: 1_500_000 })).toBe(
     '+5 keys and +488K on disk in the 2h00m since the earlier count; events grew most: +20K (9.8K per hour)',
   );
 });
@@ -46,4 +46,4 @@ test.each([
   { ...data, at: 'yesterday' },
   { ...data, keys: -1 },
   { ...data, resources: [{ resource: 'pods', count: '7' }] },
-])('rejects other data as a baseline: %j', (other) => expect(earlierIn(other)).toBeUndefined());
+])('rejects other data as a baseline: %j', (other) => expect(parseKeyspaceBaseline(other)).toBeUndefined());

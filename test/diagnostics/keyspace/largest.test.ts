@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { judgeLargest } from '../../../src/diagnostics/keyspace/largest.ts';
+import { assessLargest } from '../../../src/diagnostics/keyspace/keyspace.ts';
 
-const judged = (...mebi: number[]) => judgeLargest(mebi.map((one) => ({ key: `/k${one}`, bytes: one * 1024 * 1024 })));
+const judged = (...mebi: number[]) => assessLargest(mebi.map((one) => ({ key: `/k${one}`, bytes: one * 1024 * 1024 })));
 
 test('an object near the limit of one request is a warning, the largest ConfigMap is none', () => {
   expect(judged(0.1, 1.3).warning).toBe('/k1.3 1.3M is near the request size limit of 1.5 MiB');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { below } from '../../../src/collector/wire/grpc/key-ranges.ts';
-import type { AskKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
+import { toPrefixRange } from '../../../src/collector/transport/grpc/key-ranges.ts';
+import type { FetchKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
 import { measureGroup } from '../../../src/diagnostics/keyspace/measure-groups.ts';
 
 const prefix = '/registry/pods/';
@@ -40,7 +40,7 @@ const kinds: Readonly<
 };
 
 /** A member that has these objects. */
-function memberWith(objects: readonly Stored[]): AskKeys {
+function memberWith(objects: readonly Stored[]): FetchKeys {
   const sorted = objects.toSorted((a, b) => Buffer.compare(a.key, b.key));
   const placeOf = (key: Uint8Array) => {
     let [low, high] = [0, sorted.length];
@@ -72,7 +72,7 @@ test.each(cases)('with %s in %i namespaces the error margin meets its stated con
         objects.push({ key: Buffer.from(`${prefix}team-${at}/${name}`), valueBytes: Math.round(bytes * factor) });
       return { namespace: `team-${at}`, count: some.length };
     });
-    const group = { resource: 'pods', prefix, count: objects.length, ranges: [below(prefix)] };
+    const group = { resource: 'pods', prefix, count: objects.length, ranges: [toPrefixRange(prefix)] };
     const { bytes, error } = await measureGroup(memberWith(objects), group, counts, 24);
     const all = objects.reduce((sum, { key, valueBytes }) => sum + key.length + valueBytes, 0);
     if (Math.abs(bytes - all) <= error) within += 1;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { keysIn } from '../../../src/diagnostics/object/etcdctl-output.ts';
-import { storedEncrypted } from '../../lab/kubernetes-object.ts';
+import { parseEtcdctlOutput } from '../../../src/diagnostics/object/etcdctl-output.ts';
+import { encodeEncryptedObject } from '../../lab/kubernetes-object.ts';
 
 const objects = ['deployment.pb', 'lease.pb', 'widget.json', 'widget.cbor'].map((name) =>
   readFileSync(new URL(`../../fixtures/kubernetes/from-go/${name}`, import.meta.url)),
@@ -12,12 +12,14 @@ const lines = (...parts: readonly (string | Uint8Array)[]) =>
 const runs = { numRuns: 200 };
 
 test('separates keys from values in any order', () => {
-  const others = [storedEncrypted(40), 'two\nlines', '', '{"a":1}\nmore\n/registry'].map((one) => Buffer.from(one));
+  const others = [encodeEncryptedObject(40), 'two\nlines', '', '{"a":1}\nmore\n/registry'].map((one) =>
+    Buffer.from(one),
+  );
   const key = fc.stringMatching(/^[a-z/.-]{1,20}$/).map((rest) => `/registry/${rest}`);
   const keys = fc.array(fc.record({ key, value: fc.constantFrom(...objects, ...others) }), { minLength: 1 });
   fc.assert(
     fc.property(keys, (given) => {
-      expect(keysIn(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
+      expect(parseEtcdctlOutput(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
     }),
     runs,
   );
@@ -29,13 +31,13 @@ test.each(objects)("separates other programs' keys before and after an object: %
     { key: '/registry/a', value },
     { key: 'compact_rev_key', value: Buffer.from('7') },
   ];
-  expect(keysIn(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
+  expect(parseEtcdctlOutput(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
 });
 
 test('separates objects without keys', () =>
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...objects), { minLength: 1 }), (values) => {
-      expect(keysIn(lines(...values))).toEqual(values.map((value) => ({ key: undefined, value })));
+      expect(parseEtcdctlOutput(lines(...values))).toEqual(values.map((value) => ({ key: undefined, value })));
     }),
     runs,
   ));
@@ -43,14 +45,20 @@ test('separates objects without keys', () =>
 test('preserves all bytes except line breaks', () =>
   fc.assert(
     fc.property(fc.array(fc.constantFrom('\n', '/a/', 'k8s\0', 'k8s:enc:', '{"a":1}', 'b', '\x12\x01')), (parts) => {
-      const read = keysIn(Buffer.from(parts.join(''))).map(({ key = '', value }) => key + Buffer.from(value));
+      const read = parseEtcdctlOutput(Buffer.from(parts.join(''))).map(
+        ({ key = '', value }) => key + Buffer.from(value),
+      );
       expect(read.join('').replaceAll('\n', '')).toBe(parts.join('').replaceAll('\n', ''));
     }),
     runs,
   ));
 
 test('the first line of a text is not taken for a key, which would be printed', () =>
-  expect(keysIn(lines('hunter2', 'more'))).toEqual([{ key: undefined, value: Buffer.from('hunter2\nmore') }]));
+  expect(parseEtcdctlOutput(lines('hunter2', 'more'))).toEqual([
+    { key: undefined, value: Buffer.from('hunter2\nmore') },
+  ]));
 
 test('JSON of etcdctl that is cut short is no value', () =>
-  expect(() => keysIn(Buffer.from('{"header":{"cluster_id":1},"kvs":[{"value":"aHVu'))).toThrow('truncated'));
+  expect(() => parseEtcdctlOutput(Buffer.from('{"header":{"cluster_id":1},"kvs":[{"value":"aHVu'))).toThrow(
+    'truncated',
+  ));

@@ -1,12 +1,12 @@
 import { dump, load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
 import { writeCbor } from '../../../src/diagnostics/object/cbor.ts';
-import { describeObject } from '../../../src/diagnostics/object/describe.ts';
+import { describeObject } from '../../../src/diagnostics/object/conclusion.ts';
 import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
-import { objectFrom } from '../../../src/diagnostics/object/object.ts';
-import { storedBytes } from '../../../src/diagnostics/object/stored-form.ts';
-import { diagnosticJson, diagnosticText } from '../../../src/report/diagnostic-report.ts';
-import { storedAsJson, storedAsProtobuf, storedEncrypted } from '../../lab/kubernetes-object.ts';
+import { diagnoseOfflineObject } from '../../../src/diagnostics/object/object.ts';
+import { encodeStoredObject } from '../../../src/diagnostics/object/storage-format.ts';
+import { formatDiagnosticJson, formatDiagnosticResult } from '../../../src/report/diagnostic-report.ts';
+import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../lab/protobuf.ts';
 import { healthyView } from '../../model/views.ts';
 import { fakeContext, runAll } from '../fake-context.ts';
@@ -18,12 +18,16 @@ const base64 = Buffer.from(planted).toString('base64');
 /** All that is printed of an object, in every way. */
 async function printed(value: Uint8Array | string, showValue: boolean, key = '-') {
   const source = async () => [{ key: key === '-' ? undefined : key, value: Buffer.from(value), modRevision: 42n }];
-  const { result } = await runAll(objectFrom(source, key, showValue), fakeContext(healthyView()));
+  const { result } = await runAll(diagnoseOfflineObject(source, key, showValue), fakeContext(healthyView()));
   if (result === undefined) throw new Error('no result');
-  return { result, text: diagnosticText(result), all: diagnosticText(result) + diagnosticJson([result], 0, 0) };
+  return {
+    result,
+    text: formatDiagnosticResult(result),
+    all: formatDiagnosticResult(result) + formatDiagnosticJson([result], 0, 0),
+  };
 }
 
-const protobufOf = (object: object) => storedBytes({ apiVersion: 'v1', ...object }, { encoding: 'protobuf' });
+const protobufOf = (object: object) => encodeStoredObject({ apiVersion: 'v1', ...object }, { encoding: 'protobuf' });
 
 const pair = (key: string, value: string) =>
   encodeMessage([
@@ -158,7 +162,7 @@ describe('a planted secret is in no output', () => {
   const forms: [string, Uint8Array | string, string][] = [
     ['protobuf', fullObject('Secret'), '/registry/secrets/shop/web'],
     ['protobuf from standard input', fullObject('Secret'), '-'],
-    ['an object of the lab', storedAsProtobuf({ kind: 'Secret', name: 'db', data: { password: planted } }), '-'],
+    ['an object of the lab', encodeProtobufObject({ kind: 'Secret', name: 'db', data: { password: planted } }), '-'],
     ['a key of a Secret that says it is something else', fullObject('ConfigMap'), '/registry/secrets/shop/web'],
     ['the same below another prefix', fullObject('ConfigMap'), '/tenant-7/registry/secrets/shop/web'],
     ['no object under the key of a Secret', planted, '/registry/secrets/shop/web'],
@@ -225,7 +229,7 @@ describe('a planted secret is in no output', () => {
 });
 
 test('of an encrypted object the provider is named', async () => {
-  const { text } = await printed(storedEncrypted(40), true, '/registry/configmaps/a/b');
+  const { text } = await printed(encodeEncryptedObject(40), true, '/registry/configmaps/a/b');
   expect(text).toMatch(/^# OK object: encrypted by the API server's aescbc provider/);
   expect(load(text)).toMatchObject({ encoding: 'encrypted', encryptedBy: { provider: 'aescbc', key: 'key1' } });
 });
@@ -256,7 +260,7 @@ test('a Secret that is only named is no reason to hide anything', async () => {
 
 test('a custom resource shows its body as YAML', () => {
   const value = Buffer.from(
-    storedAsJson({ kind: 'Widget', name: 'w', managers: [{ name: 'ctl', seconds: 9 }] }).replace(
+    encodeJsonObject({ kind: 'Widget', name: 'w', managers: [{ name: 'ctl', seconds: 9 }] }).replace(
       /}$/,
       ',"spec":{"size":3}}',
     ),

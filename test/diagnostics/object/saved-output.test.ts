@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
-import { fromInput } from '../../../src/diagnostics/object/source.ts';
-import { archived, compressed, savedTexts } from '../../lab/saved-as.ts';
+import { createEtcdctlSource } from '../../../src/diagnostics/object/source.ts';
+import { compressWith, createArchive, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -16,7 +16,7 @@ const lease = fixture('kubernetes/from-go/lease.pb');
 
 function read(content: Buffer | string) {
   writeFileSync(join(directory, 'saved'), content);
-  return fromInput(join(directory, 'saved'))(new AbortController().signal);
+  return createEtcdctlSource(join(directory, 'saved'))(new AbortController().signal);
 }
 
 const answer = {
@@ -27,8 +27,8 @@ const answer = {
 
 test.each<[string, Buffer | string]>([
   ['as it is', printed],
-  ['gzip', compressed('gzip', printed)],
-  ['zip', archived('zip', { printed })],
+  ['gzip', compressWith('gzip', printed)],
+  ['zip', createArchive('zip', { printed })],
   ['CRLF', printed.replaceAll('\n', '\r\n')],
   ['UTF-16', Buffer.from(`\ufeff${printed}`, 'utf16le')],
   ['JSON with sorted keys, in UTF-16', Buffer.from(`\ufeff${JSON.stringify(answer, null, 2)}`, 'utf16le')],
@@ -52,10 +52,10 @@ test.each<[string, Buffer | string]>([
   ['--hex', '\\x2f\\x72\\x65\\x67\\x69\n'],
   ['an etcdctl', 'Error: context deadline exceeded\n'],
   ['it is a database', fixture('files/07-snapshot.db.gz')],
-  ['several files', archived('tar', { a: printed, b: printed })],
+  ['several files', createArchive('tar', { a: printed, b: printed })],
 ])('a refusal says "%s"', (words, saved) => expect(read(saved)).rejects.toThrow(words));
 
-test.each(Object.entries(savedTexts))('--encode reads %s', (_, save) => {
+test.each(Object.entries(textEncoders))('--encode reads %s', (_, save) => {
   const yaml = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  text: |\n    ä\n    b\n';
   expect(encodeDocument(save(yaml))).toEqual(encodeDocument(Buffer.from(yaml)));
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type LoadOutcome, runLoad } from '../../../src/diagnostics/perf/load.ts';
-import { whyNoLoad } from '../../../src/diagnostics/perf/perf.ts';
-import { concludePerf, limitOf, type PerfEvidence } from '../../../src/diagnostics/perf/result.ts';
+import { findLoadBlocker } from '../../../src/diagnostics/perf/perf.ts';
+import { concludePerf, findBottleneck, type PerfEvidence } from '../../../src/diagnostics/perf/result.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { breach, clusterView, downMember, memberView, readingsOf } from '../../model/views.ts';
@@ -38,8 +38,8 @@ describe('a load is refused', () => {
       'the cluster is not healthy: ',
     ],
   ])('%s', (_, view, bytes, why) => {
-    if (why === undefined) expect(whyNoLoad(view, bytes)).toBeUndefined();
-    else expect(whyNoLoad(view, bytes)).toContain(why);
+    if (why === undefined) expect(findLoadBlocker(view, bytes)).toBeUndefined();
+    else expect(findLoadBlocker(view, bytes)).toContain(why);
   });
 });
 
@@ -52,7 +52,7 @@ describe('the limit was', () => {
     ['its own host', { walFsyncP99: 0.05 }, 0.97, 'the host that runs etcdoc, which could not send faster'],
     ['not found', {}, 0.1, undefined],
   ])('%s', (_, given, cores, text) => {
-    expect(limitOf(threeWith(readings(given)), cores)?.text).toBe(text);
+    expect(findBottleneck(threeWith(readings(given)), cores)?.text).toBe(text);
   });
 });
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { traceIn } from '../../../src/diagnostics/server-log/api-trace.ts';
+import { parseTrace } from '../../../src/diagnostics/server-log/api-server.ts';
 
 const head = 'I1222 07:19:19.631000       1 trace.go:236] Trace[482913]: ';
 const started = '(started: 2026-12-22 08:19:17.131 +0100 CET m=+80.8)';
@@ -29,8 +29,8 @@ test.each([
     { resource: 'namespaces' },
   ],
 ])('the trace of a request %s', (_, line, expected) => {
-  expect(traceIn(line)).toMatchObject({ of: 'request', seconds: 2.5, ...expected });
-  expect(JSON.stringify(traceIn(line))).not.toMatch(/shop|bank|web/);
+  expect(parseTrace(line)).toMatchObject({ kind: 'request', seconds: 2.5, ...expected });
+  expect(JSON.stringify(parseTrace(line))).not.toMatch(/shop|bank|web/);
 });
 
 test.each([
@@ -38,21 +38,21 @@ test.each([
   ['"GuaranteedUpdate etcd3" type:*coordination.Lease ', 'GuaranteedUpdate', 'Lease'],
   ['"List(recursive=true) etcd3" audit-id:7f,key:/minions,resourceVersion:,limit:0,continue: ', 'List', 'nodes'],
 ])('%s is a call to etcd', (name, verb, resource) => {
-  expect(traceIn(`${head}${name}${started} (total time: 2.5s):`)).toMatchObject({ of: 'storage', verb, resource });
+  expect(parseTrace(`${head}${name}${started} (total time: 2.5s):`)).toMatchObject({ kind: 'storage', verb, resource });
 });
 
 test.each([
   'Trace[482913]: ---"Writing http response done" count:4346 2400ms (07:19:19.631)',
   `${head}"SerializeObject" audit-id:7f,method:GET,url:/api/v1/pods (22-Dec-2026 07:19:17.131) (total time: 900ms):`,
   `${head}"Reflector ListAndWatch" name:a.go:1 (22-Dec-2026 07:19:17.131) (total time: 10001ms):`,
-])('%s is no request', (line) => expect(traceIn(line)).toBeUndefined());
+])('%s is no request', (line) => expect(parseTrace(line)).toBeUndefined());
 
 test('any trace yields a short result with valid numbers', () => {
   const damaged = fc
     .tuple(fc.nat(newest.length), fc.nat(20), fc.string({ unit: 'binary', maxLength: 200 }))
     .map(([at, gone, put]) => newest.slice(0, at) + put + newest.slice(at + gone));
   const isSound = (line: string) => {
-    const { at = 0, seconds = 0, ...names } = traceIn(line) ?? {};
+    const { at = 0, seconds = 0, ...names } = parseTrace(line) ?? {};
     return Number.isFinite(at + seconds) && Object.values(names).every((name) => String(name).length <= 80);
   };
   fc.assert(fc.property(damaged, isSound), { numRuns: 2000 });
@@ -60,5 +60,5 @@ test('any trace yields a short result with valid numbers', () => {
 
 test('the longest line of beginnings is read to its end', () => {
   const beginning = 'Trace[1]: "List" (';
-  expect(traceIn(`${beginning.repeat(65_536 / beginning.length)} (total time: `)).toBeUndefined();
+  expect(parseTrace(`${beginning.repeat(65_536 / beginning.length)} (total time: `)).toBeUndefined();
 });

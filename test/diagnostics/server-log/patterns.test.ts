@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { patternOf, secondsIn } from '../../../src/diagnostics/server-log/pattern-of.ts';
-import { patterns } from '../../../src/diagnostics/server-log/patterns.ts';
+import { extractLoggedSeconds, matchLogPattern } from '../../../src/diagnostics/server-log/match-pattern.ts';
+import { logPatterns } from '../../../src/diagnostics/server-log/patterns.ts';
 import { readLine } from './parse/entries.ts';
 
 // Lines of real servers, each below the id of its pattern; below "none" are warnings that stand for no trouble of their own.
@@ -27,7 +27,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
   test('has every line classified correctly', () => {
     const found = lines.map(({ text }) => {
       const line = readLine(text) ?? expect.fail(`no line of etcd: ${text}`);
-      return { id: patternOf(line)?.id ?? 'none', text };
+      return { id: matchLogPattern(line)?.id ?? 'none', text };
     });
     expect(found).toEqual(lines);
   });
@@ -37,15 +37,15 @@ describe.each(releases)('the log of etcd %s', (release) => {
     const others = release.startsWith('3.4') ? ['slow-request', 'peer-scheme'] : [];
     // Its text format does not log how long a defragmentation took.
     if (release === '3.4-text') others.push('defrag');
-    const expected = patterns.map(({ id }) => id).filter((id) => !others.includes(id));
+    const expected = logPatterns.map(({ id }) => id).filter((id) => !others.includes(id));
     expect(expected.filter((wanted) => !lines.some(({ id }) => id === wanted))).toEqual([]);
   });
 
   test('tells how large a clock difference is', () => {
     const seconds = lines.flatMap(({ id, text }) => {
       const line = readLine(text);
-      const pattern = line && patternOf(line);
-      return id === 'clock' && pattern ? secondsIn(pattern, line) : [];
+      const pattern = line && matchLogPattern(line);
+      return id === 'clock' && pattern ? extractLoggedSeconds(pattern, line) : [];
     });
     const { text = '' } = lines.find(({ id }) => id === 'clock') ?? {};
     expect(seconds[0]).toBeCloseTo(Number(/(?:clock-drift":"|high \[)([\d.]+)s/.exec(text)?.[1]), 3);
@@ -66,6 +66,6 @@ describe('at level debug', () => {
     ],
   ])('%s', (_, text, id) => {
     const line = readLine(text);
-    expect(line && patternOf(line)?.id).toBe(id);
+    expect(line && matchLogPattern(line)?.id).toBe(id);
   });
 });

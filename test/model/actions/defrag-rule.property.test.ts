@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parseDefragRule, ruleVariables } from '../../../src/model/actions/defrag-rule.ts';
+import { parseDefragRule, toRuleVariables } from '../../../src/model/actions/defrag-rule.ts';
 
 /** A whole number is a bigint, a float a number: the two are divided in different ways. */
 type Value = bigint | number | boolean;
@@ -9,7 +9,7 @@ type Tree =
   | { readonly leaf: string; readonly value: Value | undefined }
   | { readonly sign: string; readonly sides: readonly [Tree] | readonly [Tree, Tree] };
 
-const variables = ruleVariables({ sizeBytes: 300e6, inUseBytes: 123_456_789, quotaBytes: 2 ** 31 });
+const variables = toRuleVariables({ sizeBytes: 300e6, inUseBytes: 123_456_789, quotaBytes: 2 ** 31 });
 const order = [['||'], ['&&'], ['==', '!='], ['<', '<=', '>', '>='], ['+', '-'], ['*', '/', '%']];
 
 describe('any text', () => {
@@ -48,7 +48,7 @@ describe('any text', () => {
     fc.assert(
       fc.property(texts, (text) => {
         const rule = parseDefragRule(text);
-        if ('holds' in rule) return typeof rule.holds(variables) === 'boolean';
+        if ('matches' in rule) return typeof rule.matches(variables) === 'boolean';
         return /^[^\n]+: [^\n]+$/.test(rule.message) && rule.at >= 0 && rule.at <= text.length;
       }),
       { numRuns: 2000 },
@@ -62,7 +62,7 @@ describe('any text', () => {
         for (const end of ['', '1', 'true']) {
           const text = part.repeat(Math.ceil(length / part.length)).slice(0, length - end.length) + end;
           const rule = parseDefragRule(text);
-          if ('holds' in rule) rule.holds(variables);
+          if ('matches' in rule) rule.matches(variables);
           else if (length > 1000)
             expect(rule).toEqual({ message: `the rule has ${length} characters, but the limit is 1000`, at: 1000 });
         }
@@ -72,9 +72,9 @@ describe('any text', () => {
 
   test('is read to its full depth', () => {
     const depth = 498;
-    expect(parseDefragRule(`${'('.repeat(depth)}true${')'.repeat(depth)}`)).toHaveProperty('holds');
+    expect(parseDefragRule(`${'('.repeat(depth)}true${')'.repeat(depth)}`)).toHaveProperty('matches');
     const rule = parseDefragRule(`${'!'.repeat(996)}true`);
-    expect('holds' in rule && rule.holds(variables)).toBe(true);
+    expect('matches' in rule && rule.matches(variables)).toBe(true);
   });
 });
 
@@ -110,7 +110,7 @@ describe('a printed syntax tree', () => {
         const rule = parseDefragRule(text);
         const value = meaningOf(tree);
         if (value === undefined) expect(rule).toMatchObject({ message: 'division by zero: use another number' });
-        else expect('holds' in rule ? rule.holds(variables) : rule).toBe(value);
+        else expect('matches' in rule ? rule.matches(variables) : rule).toBe(value);
       }),
       { numRuns: 2000 },
     );

@@ -3,17 +3,17 @@ import {
   type DefragRule,
   parseDefragRule,
   type RuleVariables,
-  ruleVariables,
+  toRuleVariables,
 } from '../../../src/model/actions/defrag-rule.ts';
 
 const MiB = 1024 * 1024;
-const full = ruleVariables({ sizeBytes: 1800 * MiB, inUseBytes: 1700 * MiB, quotaBytes: 2048 * MiB });
-const sparse = ruleVariables({ sizeBytes: 600 * MiB, inUseBytes: 200 * MiB, quotaBytes: 2048 * MiB });
-const small = ruleVariables({ sizeBytes: 100 * MiB, inUseBytes: 60 * MiB, quotaBytes: 2048 * MiB });
+const full = toRuleVariables({ sizeBytes: 1800 * MiB, inUseBytes: 1700 * MiB, quotaBytes: 2048 * MiB });
+const sparse = toRuleVariables({ sizeBytes: 600 * MiB, inUseBytes: 200 * MiB, quotaBytes: 2048 * MiB });
+const small = toRuleVariables({ sizeBytes: 100 * MiB, inUseBytes: 60 * MiB, quotaBytes: 2048 * MiB });
 
 describe('the variables of a member', () => {
   test('are its sizes, free space and quota usage', () =>
-    expect(ruleVariables({ sizeBytes: 300, inUseBytes: 100, quotaBytes: 400 })).toEqual({
+    expect(toRuleVariables({ sizeBytes: 300, inUseBytes: 100, quotaBytes: 400 })).toEqual({
       dbSize: 300,
       dbSizeInUse: 100,
       dbSizeFree: 200,
@@ -37,8 +37,8 @@ describe('a rule', () => {
       false,
     ],
   ])('%s', (text, ...expected) => {
-    const { holds } = ruleOf(text);
-    expect([full, sparse, small].map(holds)).toEqual(expected);
+    const { matches } = ruleOf(text);
+    expect([full, sparse, small].map(matches)).toEqual(expected);
   });
 });
 
@@ -84,12 +84,12 @@ describe('the language is that of goval:', () => {
     // Line breaks and comments.
     'dbSize\n\t> 1 // one byte\r\n && /* and\n more */ true',
   ])('%s', (text) =>
-    expect(ruleOf(text).holds(ruleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 200 }))).toBe(true),
+    expect(ruleOf(text).matches(toRuleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 200 }))).toBe(true),
   );
 
   test('a quota of zero is no error', () => {
-    const variables: RuleVariables = ruleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 0 });
-    expect(ruleOf('dbQuotaUsage > 0.8').holds(variables)).toBe(true);
+    const variables: RuleVariables = toRuleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 0 });
+    expect(ruleOf('dbQuotaUsage > 0.8').matches(variables)).toBe(true);
   });
 });
 

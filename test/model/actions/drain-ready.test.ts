@@ -9,7 +9,7 @@ const planFor = (name: string, view: ClusterView) => {
   const member = view.members.find(({ label }) => label === name);
   if (member === undefined) throw new Error(`no member ${name}`);
   const plan = planDrainReady(view, member, 60);
-  return isPlan(plan) ? plan.steps.map(({ kind }) => kind) : `${plan.kind}: ${plan.because}`;
+  return isPlan(plan) ? plan.steps.map(({ kind }) => kind) : `${plan.kind}: ${plan.reason}`;
 };
 const young = (at: number) => ({ page: pageAfter(at, { process_start_time_seconds: beginning / 1000 }) });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { growthText } from '../../../src/model/actions/growth-text.ts';
+import { describeDataGrowth } from '../../../src/model/actions/space.ts';
 import { clusterView, memberView, readingsOf } from '../views.ts';
 
 const mebi = 2 ** 20;
@@ -12,7 +12,7 @@ function saidAfter(addedBytes: number, writes: bigint): string {
     ]);
     return { ...view, revision, at: view.at + seconds * 1000 };
   };
-  return growthText(look(10 * mebi, 100n, 0), look(10 * mebi + addedBytes, 100n + writes, 15));
+  return describeDataGrowth(look(10 * mebi, 100n, 0), look(10 * mebi + addedBytes, 100n + writes, 15));
 }
 
 test('reports data growth with the time until full', () =>

@@ -6,69 +6,74 @@ import { clusterView, downMember, memberView } from '../views.ts';
 
 const m1 = { id: '1', label: 'm1' };
 const compact: PlanStep = { kind: 'compact' };
-const ready = { kind: 'ready', member: m1, seconds: 60, mayLead: false } as const;
+const ready = { kind: 'ready', member: m1, seconds: 60, allowsLeader: false } as const;
 const plan: ActionPlan = { action: 'compact', title: 'compact', steps: [compact, ready], skipped: [], cautions: [] };
-const compacted: StepOutcome = { step: compact, how: 'done', text: 'compacted to revision 9' };
-const ended = (outcomes: readonly StepOutcome[], left: readonly PlanStep[] = []) =>
-  concludeAction(plan, { outcomes, left, cancelled: true });
+const compacted: StepOutcome = { step: compact, status: 'done', text: 'compacted to revision 9' };
+const ended = (outcomes: readonly StepOutcome[], remaining: readonly PlanStep[] = []) =>
+  concludeAction(plan, { outcomes, remaining, cancelled: true });
 
 test('a canceled run reports what was and was not done', () => {
   expect(ended([compacted], [ready])).toMatchObject({
-    how: 'cancelled',
+    status: 'cancelled',
     summary: 'cancelled; compacted to revision 9; not done: the wait until m1 is safe to take down',
   });
 });
 
 test('a signal after completion has no effect, but one that interrupts a wait in the last step does', () => {
-  expect(ended([compacted]).how).toBe('done');
-  expect(ended([{ ...compacted, cutShort: true }])).toMatchObject({
-    how: 'cancelled',
+  expect(ended([compacted]).status).toBe('done');
+  expect(ended([{ ...compacted, isInterrupted: true }])).toMatchObject({
+    status: 'cancelled',
     summary: 'cancelled; compacted to revision 9',
   });
 });
 
 const disarm: PlanStep = { kind: 'disarm', alarms: ['NOSPACE'], below: 0.98 };
-const over: StepOutcome = { step: disarm, how: 'done', text: 'the alarm NOSPACE is disarmed' };
+const over: StepOutcome = { step: disarm, status: 'done', text: 'the alarm NOSPACE is disarmed' };
 const concluded = (outcomes: readonly StepOutcome[], now: ClusterView) =>
-  concludeAction(plan, { outcomes, left: [], cancelled: false, now });
+  concludeAction(plan, { outcomes, remaining: [], cancelled: false, now });
 const [leader, follower, other] = [memberView('m1', { role: 'leader' }), memberView('m2'), memberView('m3')];
 const healthy = clusterView([leader, follower, other]);
 
 test('an alarm that is active again at the end does not count as disarmed', () => {
-  expect(concluded([compacted, over], healthy).how).toBe('done');
+  expect(concluded([compacted, over], healthy).status).toBe('done');
   const alarms = [{ memberId: follower.id, memberName: 'm2', type: 'NOSPACE' }] as const;
   expect(concluded([compacted, over], { ...healthy, alarms })).toMatchObject({
-    how: 'failed',
+    status: 'failed',
     summary: 'the NOSPACE alarm is active again, so all writes are rejected; compacted to revision 9',
   });
 });
 
 test('the final leader determines whether the move succeeded', () => {
   const [from, to] = [follower, leader].map(({ id, label }) => ({ id, label })) as [NamedMember, NamedMember];
-  const moved: StepOutcome = { step: { kind: 'move-leader', from, to }, how: 'done', text: 'the leader moved from' };
-  expect(concluded([moved], healthy)).toMatchObject({ how: 'done', summary: 'the leader moved from' });
+  const moved: StepOutcome = { step: { kind: 'move-leader', from, to }, status: 'done', text: 'the leader moved from' };
+  expect(concluded([moved], healthy)).toMatchObject({ status: 'done', summary: 'the leader moved from' });
   const later = clusterView([{ ...leader, role: 'follower' }, follower, { ...other, role: 'leader' }]);
-  expect(concluded([moved], later)).toMatchObject({ how: 'failed', summary: 'the leader is now m3, not m1' });
+  expect(concluded([moved], later)).toMatchObject({ status: 'failed', summary: 'the leader is now m3, not m1' });
 });
 
 test('a defragmented member that is down at the end is not a success, but its file is smaller', () => {
-  const step: PlanStep = { kind: 'defragment', member: { id: other.id, label: 'm3' }, leads: false, handsOver: false };
+  const step: PlanStep = {
+    kind: 'defragment',
+    member: { id: other.id, label: 'm3' },
+    isLeader: false,
+    movesLeader: false,
+  };
   const bytes = { before: 9 * 2 ** 20, after: 2 ** 20 };
-  const smaller: StepOutcome = { step, how: 'done', text: 'm3 is defragmented', seconds: 1, bytes };
-  expect(concluded([smaller], healthy).how).toBe('done');
+  const smaller: StepOutcome = { step, status: 'done', text: 'm3 is defragmented', seconds: 1, bytes };
+  expect(concluded([smaller], healthy).status).toBe('done');
   expect(concluded([smaller], clusterView([leader, follower, downMember('m3')]))).toMatchObject({
-    how: 'failed',
+    status: 'failed',
     summary: 'm3 is unreachable; 1 member defragmented in 1 s: 9.0M before, 1.0M now',
   });
 });
 
 test('a fatal failure counts even in an optional step', () => {
   const step: PlanStep = { kind: 'growth', seconds: 15 };
-  expect(concluded([over, { step, how: 'failed', text: 'it was not seen' }], healthy).how).toBe('done');
+  expect(concluded([over, { step, status: 'failed', text: 'it was not seen' }], healthy).status).toBe('done');
   expect(
-    concluded([over, { step, how: 'failed', ends: true, text: 'the database is full again' }], healthy),
+    concluded([over, { step, status: 'failed', isFatal: true, text: 'the database is full again' }], healthy),
   ).toMatchObject({
-    how: 'failed',
+    status: 'failed',
     summary: 'the database is full again; the alarm NOSPACE is disarmed',
   });
 });

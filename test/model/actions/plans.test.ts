@@ -1,13 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { type DefragRequest, planDefragmentation } from '../../../src/model/actions/defrag.ts';
-import { afterFailure } from '../../../src/model/actions/defrag-cautions.ts';
+import { adviseDefragCleanup, type DefragRequest, planDefragmentation } from '../../../src/model/actions/defrag.ts';
 import { type DefragRule, parseDefragRule } from '../../../src/model/actions/defrag-rule.ts';
 import { planDisarm } from '../../../src/model/actions/disarm.ts';
 import { planDrainReady } from '../../../src/model/actions/drain-ready.ts';
 import { isPlan } from '../../../src/model/actions/plan.ts';
 import { planRescue } from '../../../src/model/actions/rescue.ts';
-import { planCompaction, planMoveLeader } from '../../../src/model/actions/single.ts';
-import { planStepText, stepVerdict } from '../../../src/model/actions/steps.ts';
+import { planCompaction, planMoveLeader } from '../../../src/model/actions/single-step.ts';
+import { checkStep, describePlanStep } from '../../../src/model/actions/steps.ts';
 import type { Alarm, ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { clusterView, downMember, memberView, readingsOf } from '../views.ts';
 
@@ -28,10 +27,10 @@ const rule = (text: string) => parseDefragRule(text) as DefragRule;
 const usual: DefragRequest = { compaction: true, moveLeader: true, wholeCluster: true };
 const defrag = (view: ClusterView, request: Partial<DefragRequest> = {}) => {
   const plan = planDefragmentation(view, { ...usual, ...request });
-  if (!isPlan(plan)) throw new Error(`no plan: ${plan.because}`);
+  if (!isPlan(plan)) throw new Error(`no plan: ${plan.reason}`);
   return plan;
 };
-const order = (steps: readonly Parameters<typeof planStepText>[0][]) =>
+const order = (steps: readonly Parameters<typeof describePlanStep>[0][]) =>
   steps.map((step) => (step.kind === 'defragment' ? step.member.label : step.kind));
 const alarm = (member: MemberView, type: 'NOSPACE' | 'CORRUPT') => ({
   ...member,
@@ -55,8 +54,10 @@ describe('a defragmentation', () => {
     const full = { ...other, readings: sized(2048, 2047) };
     const verdictOf = (member: MemberView, rules = due) => {
       const view = clusterView([leader, follower, member]);
-      const step = defrag(view, { due: rules }).steps.find((one) => 'member' in one && one.member?.id === member.id);
-      return step && stepVerdict(step, view).go;
+      const step = defrag(view, { condition: rules }).steps.find(
+        (one) => 'member' in one && one.member?.id === member.id,
+      );
+      return step && checkStep(step, view).go;
     };
     expect(verdictOf(full)).toBe('skip');
     expect(verdictOf(alarm(full, 'NOSPACE'))).toBe('on');
@@ -76,13 +77,13 @@ describe('a defragmentation', () => {
     const turn = adapt?.(last, healthy) ?? [];
     expect(order(turn)).toEqual(['move-leader', 'm1']);
     expect(order(adapt?.(turn.slice(1), healthy) ?? [])).toEqual(['m1']);
-    const never = defrag(healthy, { compaction: false, due: { rule: rule('dbSize > 999*1024*1024') } });
+    const never = defrag(healthy, { compaction: false, condition: { rule: rule('dbSize > 999*1024*1024') } });
     expect(order(never.adapt?.(never.steps.slice(-1), healthy) ?? [])).toEqual(['m1']);
   });
 
   test('estimates downtime from the size in use, and says whether writes block', () => {
     const { steps, cautions } = defrag(healthy);
-    expect(planStepText(steps[3] ?? { kind: 'compact' })).toBe(
+    expect(describePlanStep(steps[3] ?? { kind: 'compact' })).toBe(
       'defragment m1: 900M, 300M in use; its clients are blocked for about 4.4s; the leader is moved first',
     );
     expect(cautions.join()).not.toContain('lease');
@@ -119,7 +120,7 @@ describe('a defragmentation', () => {
     expect(plan(400)).toMatchObject({ cautions: expect.arrayContaining([expect.stringMatching(/^m1 and m3 need /)]) });
     expect(plan(100)).toMatchObject({ cautions: expect.arrayContaining([`${missing}. Free disk space first.`]) });
     const alone = { ids: [follower.id], problems: [] };
-    expect(plan(100, alone)).toEqual({ kind: 'refused', because: missing, first: 'free disk space first' });
+    expect(plan(100, alone)).toEqual({ kind: 'refused', reason: missing, advice: 'free disk space first' });
     expect(plan(100, alone, true)).toMatchObject({
       cautions: expect.arrayContaining([
         `${missing}. Free disk space first, unless the compaction makes the copy small enough.`,
@@ -132,13 +133,13 @@ describe('a defragmentation', () => {
 
   test('that has failed says what to do before the next write', () => {
     const full = 'write /var/lib/etcd/member/snap/db.tmp.1: no space left on device';
-    expect(afterFailure('m2', '3.5.16', full)).toBe(
+    expect(adviseDefragCleanup('m2', '3.5.16', full)).toBe(
       'm2 runs 3.5.16 and will crash on the next write: free disk space, remove member/snap/db.tmp.* in its data directory and restart it',
     );
-    expect(afterFailure('m2', '3.5.30', full)).toBe(
+    expect(adviseDefragCleanup('m2', '3.5.30', full)).toBe(
       'free disk space and remove member/snap/db.tmp.* in its data directory',
     );
-    expect(afterFailure('m2', '3.5.16', 'the connection was closed')).toMatch(/^check that m2 is running /);
+    expect(adviseDefragCleanup('m2', '3.5.16', 'the connection was closed')).toMatch(/^check that m2 is running /);
   });
 
   test('leaves out learners, and on request members that other hosts cannot reach', () => {
@@ -159,22 +160,25 @@ describe('a defragmentation', () => {
   });
 
   test('re-evaluates its rule before each member', () => {
-    const [step] = defrag(healthy, { compaction: false, due: { rule: rule('dbSizeFree > 300*1024*1024') } }).steps;
+    const [step] = defrag(healthy, {
+      compaction: false,
+      condition: { rule: rule('dbSizeFree > 300*1024*1024') },
+    }).steps;
     if (step?.kind !== 'defragment') throw new Error('the first step is defragmentation');
-    expect(planStepText(step)).toContain('m2 if the rule is true at that point (now true)');
-    expect(stepVerdict(step, healthy)).toEqual({ go: 'on' });
+    expect(describePlanStep(step)).toContain('m2 if the rule is true at that point (now true)');
+    expect(checkStep(step, healthy)).toEqual({ go: 'on' });
     const smaller = clusterView([leader, { ...follower, readings: sized(400, 300) }, other]);
-    expect(stepVerdict(step, smaller)).toEqual({ go: 'skip', because: 'the rule is false for m2 (400M, 300M in use)' });
+    expect(checkStep(step, smaller)).toEqual({ go: 'skip', reason: 'the rule is false for m2 (400M, 300M in use)' });
   });
 
   test("evaluates its rule with the member's quota or an explicit one", () => {
-    const due = { rule: rule('dbQuotaUsage > 0.8') };
+    const condition = { rule: rule('dbQuotaUsage > 0.8') };
     const dueOf = (request: Partial<DefragRequest>) =>
       defrag(healthy, { compaction: false, ...request }).steps.map(
-        (step) => step.kind === 'defragment' && step.due?.now,
+        (step) => step.kind === 'defragment' && step.condition?.now,
       );
-    expect(dueOf({ due })).toEqual([false, false, false]);
-    expect(dueOf({ due: { ...due, quotaBytes: 900 * mebi } })).toEqual([true, false, true]);
+    expect(dueOf({ condition })).toEqual([false, false, false]);
+    expect(dueOf({ condition: { ...condition, quotaBytes: 900 * mebi } })).toEqual([true, false, true]);
   });
 });
 
@@ -220,7 +224,7 @@ describe('nothing is changed', () => {
   test('and a step that was planned before is stopped', () => {
     const view = clusterView([leader, follower, downMember('m3')]);
     for (const step of defrag(healthy, { disarm: { below: 0.9 } }).steps)
-      expect(stepVerdict(step, view)).toEqual({ go: 'stop', because: 'm3 is unreachable' });
+      expect(checkStep(step, view)).toEqual({ go: 'stop', reason: 'm3 is unreachable' });
   });
 
   test('but a full database does not block the action', () => {
@@ -247,7 +251,7 @@ describe('the leader', () => {
     const others = [leader, follower, ...(target === learner ? [other] : []), target];
     expect(planMoveLeader(clusterView(others), target)).toMatchObject({
       kind: 'refused',
-      because: expect.stringContaining(because),
+      reason: expect.stringContaining(because),
     });
   });
 
@@ -265,7 +269,7 @@ describe('the leader', () => {
     });
     expect(planMoveLeader(cut([m2, m3], [m4, m3], [m5, m3]), m3)).toMatchObject({
       kind: 'refused',
-      because: 'm3 reaches only 2 of 5 voters, including itself, but a leader needs 3',
+      reason: 'm3 reaches only 2 of 5 voters, including itself, but a leader needs 3',
     });
   });
 
@@ -297,8 +301,8 @@ describe('while another alarm is active', () => {
 
   test.each(['CORRUPT', 'UNKNOWN'] as const)('%s of no member: nothing is changed', (type) => {
     for (const plan of everyPlan(raised(type)))
-      expect(plan).toMatchObject({ kind: 'refused', because: expect.stringMatching(/alarm.* is active/) });
-    for (const step of defrag(healthy).steps) expect(stepVerdict(step, raised(type))).toMatchObject({ go: 'stop' });
+      expect(plan).toMatchObject({ kind: 'refused', reason: expect.stringMatching(/alarm.* is active/) });
+    for (const step of defrag(healthy).steps) expect(checkStep(step, raised(type))).toMatchObject({ go: 'stop' });
   });
 
   const bothOn = (...versions: readonly (string | undefined)[]): ClusterView => {
@@ -311,9 +315,9 @@ describe('while another alarm is active', () => {
     for (const type of ['NOSPACE', 'CORRUPT'] as const) {
       expect(planDisarm(both, [type])).toMatchObject({
         kind: 'refused',
-        first: { command: 'etcdoc disarm corrupt nospace' },
+        advice: { command: 'etcdoc disarm corrupt nospace' },
       });
-      expect(stepVerdict({ kind: 'disarm', alarms: [type], below: 0.9 }, both)).toMatchObject({ go: 'stop' });
+      expect(checkStep({ kind: 'disarm', alarms: [type], below: 0.9 }, both)).toMatchObject({ go: 'stop' });
     }
     expect(planDisarm(both, ['NOSPACE', 'CORRUPT'])).toMatchObject({
       steps: [{ kind: 'compare' }, { kind: 'disarm', alarms: ['CORRUPT', 'NOSPACE'] }, { kind: 'try-write' }],
@@ -325,9 +329,9 @@ describe('while another alarm is active', () => {
     const full = raised('NOSPACE');
     expect(planMoveLeader(full, undefined)).toMatchObject({
       kind: 'refused',
-      first: { command: 'etcdoc rescue nospace' },
+      advice: { command: 'etcdoc rescue nospace' },
     });
-    expect(stepVerdict({ kind: 'move-leader', from: leader }, full)).toEqual({ go: 'on' });
+    expect(checkStep({ kind: 'move-leader', from: leader }, full)).toEqual({ go: 'on' });
   });
 
   test('naming an inactive alarm does not succeed', () => {
@@ -341,14 +345,14 @@ describe('while another alarm is active', () => {
       steps: [{ kind: 'disarm' }],
       cautions: ['Alarm CORRUPT stays active, so etcd keeps rejecting writes.'],
     });
-    expect(isPlan(plan) && plan.steps.map((step) => stepVerdict(step, both))).toEqual([{ go: 'on' }]);
+    expect(isPlan(plan) && plan.steps.map((step) => checkStep(step, both))).toEqual([{ go: 'on' }]);
     expect(planRescue(both)).toMatchObject({ kind: 'refused' });
   });
 
   test('CORRUPT is not disarmed unless named', () => {
     expect(planDisarm(raised('CORRUPT'))).toMatchObject({
-      because: expect.stringContaining('the members hold different data'),
-      first: { where: expect.stringContaining('only if all members agree') },
+      reason: expect.stringContaining('the members hold different data'),
+      advice: { where: expect.stringContaining('only if all members agree') },
     });
   });
 });
@@ -361,8 +365,10 @@ test('without a quota no member is full, and any alarm can be disarmed', () => {
   const view = clusterView([free(leader), free(alarm(follower, 'NOSPACE')), free(other)]);
   expect(planDisarm(view)).toMatchObject({ steps: [{ kind: 'disarm' }, { kind: 'try-write' }], cautions: [] });
   expect(isPlan(planRescue(view))).toBe(true);
-  const due = { rule: rule('dbQuotaUsage > 0.1') };
-  expect(defrag(view, { due }).steps).toContainEqual(expect.objectContaining({ due: { ...due, now: false } }));
+  const condition = { rule: rule('dbQuotaUsage > 0.1') };
+  expect(defrag(view, { condition }).steps).toContainEqual(
+    expect.objectContaining({ condition: { ...condition, now: false } }),
+  );
 });
 
 test('disarms an alarm only once there is free space', () => {
@@ -370,7 +376,7 @@ test('disarms an alarm only once there is free space', () => {
   const full = { ...alarm(follower, 'NOSPACE'), readings: sized(2040, 300) };
   expect(planDisarm(clusterView([leader, full, other]))).toMatchObject({
     kind: 'refused',
-    because: expect.stringContaining('m2 uses >99% of its quota'),
+    reason: expect.stringContaining('m2 uses >99% of its quota'),
   });
   expect(planDisarm(clusterView([leader, alarm(follower, 'NOSPACE'), other]))).toMatchObject({
     steps: [{ kind: 'disarm' }, { kind: 'try-write' }],

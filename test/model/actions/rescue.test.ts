@@ -23,8 +23,8 @@ describe('a full database with a member down', () => {
   test('is refused with an alternative command', () => {
     expect(planRescue(view, undefined, { command: 'etcdoc rescue nospace --user root' })).toEqual({
       kind: 'refused',
-      because: 'm3 is unreachable',
-      first: {
+      reason: 'm3 is unreachable',
+      advice: {
         where: 'the other members have quorum, so you can run it without m3',
         command: 'etcdoc rescue nospace --user root --without m3',
       },
@@ -59,13 +59,13 @@ describe('a full database with a member down', () => {
 
   test('is not rescued without a quorum, or by excluding a member that is up', () => {
     const lost = full([leader, downMember('m2'), away]);
-    expect(planRescue(lost)).toMatchObject({ because: 'there is no quorum' });
+    expect(planRescue(lost)).toMatchObject({ reason: 'there is no quorum' });
     expect(planRescue(lost, undefined, { without: [m2, away] })).toMatchObject({ kind: 'refused' });
     expect(planRescue(full([leader, m2, m3]), undefined, { without: [m3] })).toMatchObject({
       kind: 'refused',
-      because: 'm3 is reachable',
+      reason: 'm3 is reachable',
     });
     const busy = { ...m3, state: { kind: 'degraded', issues: ['defragmenting'] } } as const;
-    expect(planRescue(full([leader, m2, busy]))).toMatchObject({ first: 'run etcdoc check' });
+    expect(planRescue(full([leader, m2, busy]))).toMatchObject({ advice: 'run etcdoc check' });
   });
 });

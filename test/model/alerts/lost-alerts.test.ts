@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createNotices } from '../../../src/model/alerts/notices.ts';
-import { createQuietNotices } from '../../../src/model/alerts/quiet-notices.ts';
+import { createNotifier, createQuietNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
 import { slowPage } from '../causes/views.ts';
 import { hourUntil } from '../maintenance/hour.ts';
@@ -12,7 +11,7 @@ type Members = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
 /** A monitor and its notices, as the daemon connects them. */
 function startDaemon(options: Partial<MonitorOptions> = {}) {
   const monitor = createMonitor({ windowSeconds: 60, ...options });
-  const notices = createNotices(300);
+  const notices = createNotifier(300);
   /** Adds a sample. Active alerts are listed as "check subject", and reported notices as "occasion check subject". */
   const poll = (seconds: number, members: Members = {}, plan: Partial<SamplePlan> & { isOurs?: boolean } = {}) => {
     const sample = threeAt(seconds, members, plan);
@@ -157,7 +156,7 @@ test('a resolution is not attributed to another resolved alert', () => {
 
 test('a planned reboot is logged once, by the daemon that reports it', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const [ours, theirs] = [createQuietNotices(), createQuietNotices()];
+  const [ours, theirs] = [createQuietNotifier(), createQuietNotifier()];
   const samples = hourUntil(20, {
     b: { cordoned: 2, down: 4, back: 8, uncordoned: 10 },
     c: { cordoned: 12, down: 14 },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { idOf, type MemberPlan } from '../samples.ts';
 import { onLocalhost, onlyOneAnswers } from './troubles/address-unknown.ts';
 import { loud, viewAfter, viewOf } from './views.ts';
@@ -17,7 +17,7 @@ test('members without a known address are unknown, with one warning that names t
 
 test('no voter is safe to stop while one is unknown, including that one', () => {
   const view = viewAfter(120, () => ({ c: { status: false, page: false, error: 'address' } }));
-  expect(canDrain(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
+  expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
 });
 
 test('members found anyway are info, and not a cause on K3s and RKE2', () => {

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { stepText } from '../../../src/model/basics/step.ts';
-import type { HostNumbers } from '../../../src/model/sample/host-sample.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
+import type { HostStats } from '../../../src/model/sample/host-sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { checkText } from '../../../src/report/check-text.ts';
+import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { hostAfter, type Page, pageAfter } from '../samples.ts';
 import { all, named, rttPage, samplesUntil, slowPage, viewAfter, viewOf } from './views.ts';
 
 const late = (at: number): Page => pageAfter(at, { etcd_server_slow_apply_total: at });
 const slowDisk = (at: number): Page => slowPage(at, 0.064, 0.128);
 /** b has this page, on a host like this. */
-const viewWith = (page: (at: number) => Page, perSecond: HostNumbers, now: HostNumbers = {}) =>
+const viewWith = (page: (at: number) => Page, perSecond: HostStats, now: HostStats = {}) =>
   viewAfter(80, (at) => ({ b: { page: page(at), host: hostAfter(at, perSecond, now) } }));
 
 const silent = { status: false, page: false, error: 'timeout' } as const;
@@ -40,7 +40,7 @@ describe('host stats', () => {
 
   test('are not reported as missing where they cannot be read', () => {
     const view = viewAfter(20, () => ({}));
-    const text = checkText(view, { failOn: 'warning', verbose: true });
+    const text = formatCheckReport(view, { failOn: 'warning', verbose: true });
     expect(text).not.toMatch(/host CPU|CPU wait|data directory/);
   });
 });
@@ -78,7 +78,7 @@ describe('a busy host', () => {
     const lacks = what === 'the host is swapping' ? 'etcd on b is short of memory' : 'b is starved of CPU';
     expect(causes[0]?.headline).toBe(`${lacks}: ${what}.`);
     expect(causes[0]?.why.join()).toContain(evidence);
-    expect(causes[0]?.do.map(stepText).join()).toContain(step);
+    expect(causes[0]?.do.map(formatStep).join()).toContain(step);
   });
 
   test('explains nothing while etcd is scheduled promptly or barely runs', () => {
@@ -177,7 +177,7 @@ describe('from another host', () => {
   test('slow, jittery responses from an internally slow member suggest CPU starvation', () => {
     const [cause] = causesWith(uneven, 0.9, late);
     expect(cause?.headline).toBe('b is probably starved of CPU.');
-    expect(cause?.do.map(stepText)[0]).toMatch(/^on b: grep .*nr_throttled/);
+    expect(cause?.do.map(formatStep)[0]).toMatch(/^on b: grep .*nr_throttled/);
   });
 
   test('without its metrics it may be the network as well', () => {

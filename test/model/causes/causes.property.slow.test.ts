@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { causeText } from '../../../src/model/view/cause.ts';
+import { formatCause } from '../../../src/model/view/cause.ts';
 import { idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 import { slowPage, viewOf } from './views.ts';
@@ -58,7 +58,7 @@ test('every cause has a supporting finding or reading, and no two share a findin
       for (const cause of causes) {
         expect(cause.evidence.length).toBeGreaterThan(0);
         expect(cause.next.length).toBeGreaterThan(0);
-        for (const text of [causeText(cause), ...cause.evidence, ...textsOf(cause.next)])
+        for (const text of [formatCause(cause), ...cause.evidence, ...textsOf(cause.next)])
           expect(text).not.toMatch(/undefined|NaN|\[object/);
         for (const check of cause.because) expect(findings.map((finding) => finding.check)).toContain(check);
       }

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { checkIds } from '../../../src/model/basics/check-id.ts';
-import { ownActionOf } from '../../../src/model/basics/step.ts';
-import { causes } from '../../../src/model/causes/causes.ts';
+import { causeDefinitions } from '../../../src/model/causes/causes.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
+import { checkIds } from '../../../src/model/core/check-id.ts';
+import { findSuggestedAction } from '../../../src/model/core/step.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { causeIds } from '../../../src/model/view/cause.ts';
 import { beginning, idOf, type MemberPlan, pageAfter } from '../samples.ts';
 import { textsOf } from '../steps.ts';
@@ -362,7 +362,7 @@ describe('causes', () => {
       c: { page: slowPage(at, 0.064, 0.128), linearizable: { at: beginning + at * 1000, seconds: 0.6 } },
     }));
     expect(view.findings.map(({ check }) => check)).toContain('linearizable-read');
-    expect(diagnosisOf(view)).toMatchObject({ headline: 'c has a slow disk.', others: [] });
+    expect(getDiagnosis(view)).toMatchObject({ headline: 'c has a slow disk.', others: [] });
   });
   test('say of a disk without metrics no more than is known', () => {
     const upTo = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
@@ -468,7 +468,7 @@ describe('causes', () => {
     ).causes;
     expect(cause).toMatchObject({ cause: 'quota-soon', severity: 'critical' });
     expect(cause?.headline).toBe('The database has reached its quota.');
-    expect(ownActionOf(cause?.do ?? [])).toEqual({ id: 'rescue' });
+    expect(findSuggestedAction(cause?.do ?? [])).toEqual({ id: 'rescue' });
   });
   test('know that no member is full without a quota', () => {
     const without = { etcd_server_quota_backend_bytes: -1 };
@@ -484,7 +484,7 @@ describe('causes', () => {
       4,
       all((at) => ({ page: pageAfter(at), status: full })),
     ).causes;
-    expect(ownActionOf(cause?.do ?? [])).toEqual({ id: 'rescue' });
+    expect(findSuggestedAction(cause?.do ?? [])).toEqual({ id: 'rescue' });
     const long = 'ETCDCTL_COMMAND_TIMEOUT=10m';
     expect(textsOf(cause?.next).filter((step) => step.includes('etcdctl'))).toEqual([
       `by hand: ETCDCTL_ENDPOINTS=https://a:2379 ${long} etcdctl compaction --physical 900`,
@@ -504,7 +504,7 @@ describe('causes', () => {
 });
 
 test('every cause has a definition that lists its inputs', () => {
-  expect(causes.map(({ id }) => id).sort()).toEqual([...causeIds].sort());
-  for (const { title, reads } of causes) expect(title.length * reads.length).toBeGreaterThan(0);
+  expect(causeDefinitions.map(({ id }) => id).sort()).toEqual([...causeIds].sort());
+  for (const { title, reads } of causeDefinitions) expect(title.length * reads.length).toBeGreaterThan(0);
   expect(checkIds.length).toBeGreaterThan(0);
 });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type Step, stepText } from '../../../src/model/basics/step.ts';
-import { type DistributionId, distributions } from '../../../src/model/commands/distributions.ts';
+import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
+import { formatStep, type Step } from '../../../src/model/core/step.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { lex } from '../../source-lexer.ts';
 import { threeAt } from '../samples.ts';
@@ -176,7 +176,7 @@ const stepsOf = ({ causes, findings }: ClusterView): readonly (readonly Step[])[
   ...findings.map(({ remedy }) => [remedy]),
 ];
 
-test.each([undefined, ...(Object.keys(distributions) as DistributionId[])])(
+test.each([undefined, ...(Object.keys(distributionProfiles) as DistributionId[])])(
   'on %s a command that removes a member or creates a cluster comes after its precondition',
   (distribution) => {
     const unstarted = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
@@ -189,6 +189,6 @@ test.each([undefined, ...(Object.keys(distributions) as DistributionId[])])(
     const printed = lists.flatMap((steps) => steps.map((step, at) => ({ step, before: steps.slice(0, at + 1) })));
     const commands = printed.filter(({ step }) => isDestroying(step));
     expect(commands.length).toBeGreaterThan(3);
-    expect(commands.filter(({ before }) => !before.some((step) => /\bonly if\b/i.test(stepText(step))))).toEqual([]);
+    expect(commands.filter(({ before }) => !before.some((step) => /\bonly if\b/i.test(formatStep(step))))).toEqual([]);
   },
 );

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { stepText } from '../../../src/model/basics/step.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
 import { failureCounters } from '../../../src/model/metrics/failure-counters.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { isTooSoon, judge } from '../../../src/model/summary/verdict.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { assessCluster, needsMoreSamples } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
 import { beginning, hostAfter, idOf, pageAfter } from '../samples.ts';
@@ -58,11 +58,11 @@ describe('growth', () => {
     );
 
   test('a steady rise is a notice at first and a warning after ten minutes', () => {
-    expect(diagnosisOf(watchers(40, (at) => 30 * at))).toMatchObject({
+    expect(getDiagnosis(watchers(40, (at) => 30 * at))).toMatchObject({
       badge: { word: 'NOTICE' },
       brief: 'Steady growth of watchers on b',
     });
-    expect(judge(watchers(610, (at) => 2 * at)).verdict).toBe('degraded');
+    expect(assessCluster(watchers(610, (at) => 2 * at)).verdict).toBe('degraded');
   });
 
   test('a short check reports an outlier only while it grows', () => {
@@ -104,7 +104,7 @@ describe('differences between members', () => {
       30,
       withPage('b', (at) => ({ [calls('Txn', 'Internal')]: at, process_cpu_seconds_total: at })),
     );
-    const { why, do: steps } = diagnosisOf(view);
+    const { why, do: steps } = getDiagnosis(view);
     expect(why.slice(1)).toEqual([
       'the cause is unknown',
       '30 Txn calls failed with Internal',
@@ -116,7 +116,7 @@ describe('differences between members', () => {
 
 describe('CPU use', () => {
   const busyWith = (method: string, perSecond: number) =>
-    diagnosisOf(
+    getDiagnosis(
       viewAfter(
         90,
         all((at) => {
@@ -145,7 +145,7 @@ describe('CPU use', () => {
     ['slow round trips', (at: number) => rttPage(at, ['a', 'c'], 0.2), 'The host CPU of b is saturated'],
     ['slow fsyncs', (at: number) => slowPage(at, 0.128, 0.128), 'b has a slow disk'],
   ])('%s on a saturated host', (_, page, headline) => {
-    const diagnosis = diagnosisOf(
+    const diagnosis = getDiagnosis(
       viewAfter(70, (at) => ({ b: { page: page(at), host: hostAfter(at, { busySeconds: 2 }) } })),
     );
     expect(diagnosis.headline).toContain(headline);
@@ -161,9 +161,9 @@ describe('history', () => {
 
   test('undated history is a note and keeps the exit code', () => {
     const view = viewOf(samples);
-    expect(judge(view, 'warning').exitCode).toBe(0);
+    expect(assessCluster(view, 'warning').exitCode).toBe(0);
     expect(find(view, 'past-trouble')?.text).toMatch(/^in the past.*2 stalled fsyncs.*70 failed proposals/);
-    expect(diagnosisOf(view)).toMatchObject({
+    expect(getDiagnosis(view)).toMatchObject({
       badge: { word: 'HEALTHY' },
       notes: ['The disk of b stalled 2 times since its start 1h00m ago.'],
     });
@@ -172,8 +172,8 @@ describe('history', () => {
   test('the local log dates a stall', () => {
     const diskStalls = [{ memberId: idOf('b'), at: beginning - 20_000, seconds: 8 }];
     const view = viewOf(samples.map((sample) => ({ ...sample, diagnostics: { diskStalls } })));
-    expect(diagnosisOf(view).headline).toBe('The disk of b stalled 2 times, most recently 24s ago.');
-    expect(judge(view, 'warning').exitCode).toBe(0);
+    expect(getDiagnosis(view).headline).toBe('The disk of b stalled 2 times, most recently 24s ago.');
+    expect(assessCluster(view, 'warning').exitCode).toBe(0);
   });
 });
 
@@ -186,7 +186,10 @@ test('a slow read counts only when the next one confirms it', () => {
   const replay = (...seconds: number[]) =>
     viewAfter(2 * seconds.length - 2, (at) => ({ b: { linearizable: { at, seconds: seconds[at / 2] } } }));
   expect(
-    [replay(3), replay(0.01, 3), replay(3, 0.01), replay(3, 3)].map((view) => [judge(view).verdict, isTooSoon(view)]),
+    [replay(3), replay(0.01, 3), replay(3, 0.01), replay(3, 3)].map((view) => [
+      assessCluster(view).verdict,
+      needsMoreSamples(view),
+    ]),
   ).toEqual([
     ['healthy', true],
     ['healthy', true],
@@ -204,5 +207,5 @@ test.each([
     4,
     all((at) => ({ status, page: pageAfter(at, { etcd_debugging_mvcc_keys_total: keys }) })),
   );
-  expect(stepText(diagnosisOf(view).do[0] ?? '')).toMatch(step);
+  expect(formatStep(getDiagnosis(view).do[0] ?? '')).toMatch(step);
 });

@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { incidents } from '../../../scripts/faults/catalogue.ts';
 import { defaultSettleSeconds } from '../../../scripts/faults/fault.ts';
-import { healed } from '../../../scripts/incidents/watched.ts';
+import { recoveryEndMark } from '../../../scripts/incidents/cause-tracker.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { stepText } from '../../../src/model/basics/step.ts';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { causeText } from '../../../src/model/view/cause.ts';
+import { formatCause } from '../../../src/model/view/cause.ts';
 import { unknownNames } from '../../named-things.ts';
 import { type Seen, saidAboveInfo, watch } from '../watch-recording.ts';
 
@@ -27,7 +27,8 @@ describe.each(incidents)('the recorded incident $name', ({ name, expected }) => 
   });
 
   test.each(['screen', 'check', 'daemon'] as const)('after recovery the %s reports nothing above info', async (who) => {
-    const over = samples.flatMap(({ marks = [] }) => marks).find(({ text }) => text === healed)?.at ?? Number.NaN;
+    const over =
+      samples.flatMap(({ marks = [] }) => marks).find(({ text }) => text === recoveryEndMark)?.at ?? Number.NaN;
     const isQuiet = (at: number) => at >= over + (expected.settleSeconds ?? defaultSettleSeconds) * 1000;
     const quietSeconds = samples.filter(({ at }) => isQuiet(at)).length * (samples[0]?.intervalSeconds ?? 1);
     expect(quietSeconds).toBeGreaterThanOrEqual(minQuietSeconds);
@@ -38,11 +39,11 @@ describe.each(incidents)('the recorded incident $name', ({ name, expected }) => 
   test('every command, flag and metric that its messages name exists', () => {
     const { views } = onScreen ?? expect.fail();
     const texts = new Set([
-      ...views.flatMap(({ findings }) => findings.flatMap(({ text, remedy }) => [text, stepText(remedy)])),
+      ...views.flatMap(({ findings }) => findings.flatMap(({ text, remedy }) => [text, formatStep(remedy)])),
       ...views.flatMap(({ causes }) =>
-        causes.flatMap((cause) => [causeText(cause), ...cause.evidence, ...cause.next.map(stepText)]),
+        causes.flatMap((cause) => [formatCause(cause), ...cause.evidence, ...cause.next.map(formatStep)]),
       ),
-      ...canDrain(views.at(-1) ?? expect.fail()).flatMap(({ first }) => first.map(stepText)),
+      ...assessDrains(views.at(-1) ?? expect.fail()).flatMap(({ first }) => first.map(formatStep)),
     ]);
     expect(texts.size).toBeGreaterThan(0);
     expect([...texts].flatMap((text) => unknownNames(text))).toEqual([]);

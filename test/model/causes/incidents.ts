@@ -1,4 +1,4 @@
-import type { HostNumbers } from '../../../src/model/sample/host-sample.ts';
+import type { HostStats } from '../../../src/model/sample/host-sample.ts';
 import type { ClusterSample, ErrorKind } from '../../../src/model/sample/sample.ts';
 import type { CauseId } from '../../../src/model/view/cause.ts';
 import {
@@ -94,7 +94,7 @@ const besideOneOf = (revision: bigint) => (): Partial<SamplePlan> => {
 };
 
 /** The leader applies slowly, on a host like this. */
-const lateOn = (perSecond: HostNumbers, now: HostNumbers = {}): Incident =>
+const lateOn = (perSecond: HostStats, now: HostStats = {}): Incident =>
   incident(80, (at) => ({
     a: { page: pageAfter(at, { etcd_server_slow_apply_total: at }), host: hostAfter(at, perSecond, now) },
   }));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { stepText } from '../../../src/model/basics/step.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { viewAfter } from './views.ts';
 
@@ -11,9 +11,9 @@ function lostWith(left: Partial<StatusSample>, distribution?: DistributionId) {
   const plans = (at: number) => (at < 10 ? { a: before, b: before } : ({ a: 'down', b: 'down', c } as const));
   const [cause = expect.fail()] = viewAfter(30, plans, undefined, { distribution }).causes;
   return {
-    first: cause.do.map(stepText)[0],
-    second: cause.do.map(stepText)[1],
-    all: cause.next.map(stepText).join('\n'),
+    first: cause.do.map(formatStep)[0],
+    second: cause.do.map(formatStep)[1],
+    all: cause.next.map(formatStep).join('\n'),
   };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 import { havingLost, memberEnds, refusing, withFree } from './troubles/member-down.ts';
@@ -10,7 +10,7 @@ import { loud, samplesUntil, viewAfter, viewOf } from './views.ts';
 /** The headlines in the order in which they come, each with its second. */
 function story(samples: readonly ClusterSample[]): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const said = samples.map((sample) => [(sample.at - beginning) / 1000, diagnosisOf(monitor.push(sample)).headline]);
+  const said = samples.map((sample) => [(sample.at - beginning) / 1000, getDiagnosis(monitor.push(sample)).headline]);
   return said.filter(([, headline], at) => headline !== said[at - 1]?.[1]).map((one) => one.join(' '));
 }
 
@@ -49,7 +49,7 @@ describe('a member that is never up when sampled', () => {
   ])('in two samples, lost %i and then %i times: %s', (first, second, headline) => {
     const at = (seconds: number, times: number) =>
       threeAt(seconds, { a: havingLost(seconds, 'c', times), c: refusing }, { interval: 5 });
-    expect(diagnosisOf(viewOf([at(0, first), at(5, second)])).headline).toBe(headline);
+    expect(getDiagnosis(viewOf([at(0, first), at(5, second)])).headline).toBe(headline);
   });
 
   test('is detected without metrics by alternating refused and reset connections', () => {
@@ -137,7 +137,7 @@ test.each([
 test('file descriptors count as exhausted if they were high and can no longer be counted', () => {
   const headline = (open: number) => {
     const files = (at: number) => (at < 4 ? { process_open_fds: open, process_max_fds: 200 } : {});
-    return diagnosisOf(viewAfter(20, (at) => ({ c: { page: pageAfter(at, files(at)) } }))).headline;
+    return getDiagnosis(viewAfter(20, (at) => ({ c: { page: pageAfter(at, files(at)) } }))).headline;
   };
   expect(headline(174)).toBe('c: out of file descriptors (87% were in use at the last reading).');
   expect(headline(20)).toMatch(/^3\/3 members up/);

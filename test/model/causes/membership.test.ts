@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { beginning, idOf, type MemberPlan, type Page, pageAfter } from '../samples.ts';
 import { textsOf } from '../steps.ts';
@@ -10,11 +10,11 @@ import { loud, type MemberPlans, viewAfter } from './views.ts';
 
 /** Line 1 of the screen. */
 function lineOf(view: ClusterView): string {
-  const { badge, headline } = diagnosisOf(view);
+  const { badge, headline } = getDiagnosis(view);
   return `${badge.word} ${headline}`;
 }
 const healthy = /^HEALTHY /;
-const stepsOf = (view: ClusterView) => textsOf(diagnosisOf(view).do).join('\n');
+const stepsOf = (view: ClusterView) => textsOf(getDiagnosis(view).do).join('\n');
 const startedAt = (seconds: number): Page => ({ process_start_time_seconds: beginning / 1000 + seconds });
 
 describe('a member that loses its leader', () => {
@@ -81,7 +81,7 @@ describe('a learner', () => {
   test('is left to a distribution for a minute', () => {
     const onK3s = (started: number) => viewAfter(0, learner(started), undefined, { distribution: 'k3s' });
     expect(lineOf(onK3s(-20))).toMatch(healthy);
-    expect(diagnosisOf(onK3s(-70)).why.join()).toContain('the distribution promotes the learners it adds');
+    expect(getDiagnosis(onK3s(-70)).why.join()).toContain('the distribution promotes the learners it adds');
   });
 });
 
@@ -101,8 +101,8 @@ describe('a member that has never started', () => {
   });
   test('is reported with the flags to start it and the command to remove it', () => {
     const view = viewAfter(42, addedAt10(false));
-    expect(diagnosisOf(view).why[0]).toBe('it already counts toward quorum: 3 of 4 voters are needed');
-    expect(diagnosisOf(view).others).toEqual([]);
+    expect(getDiagnosis(view).why[0]).toBe('it already counts toward quorum: 3 of 4 voters are needed');
+    expect(getDiagnosis(view).others).toEqual([]);
     const steps = textsOf(view.causes[0]?.next ?? []).join('\n');
     expect(steps).toContain('existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=');
     expect(steps).toMatch(
@@ -113,7 +113,7 @@ describe('a member that has never started', () => {
   test('accounts for the given endpoint on its host', () => {
     const view = viewAfter(42, addedAt10(true), () => givenBeside('d'));
     expect(loud(view).map(({ cause }) => cause)).toEqual(['never-started']);
-    expect(judge(view).exitCode).toBe(1);
+    expect(assessCluster(view).exitCode).toBe(1);
   });
 });
 
@@ -125,7 +125,7 @@ describe('a configured endpoint that matches no member', () => {
     (kind) => {
       const view = viewAfter(0, well, () => givenBeside('x', kind));
       expect(lineOf(view)).toBe('UNHEALTHY 1 of 2 endpoints is not in the member list.');
-      expect(judge(view).exitCode).toBe(1);
+      expect(assessCluster(view).exitCode).toBe(1);
     },
   );
   test('is ignored if it was auto-discovered', () => {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { EndpointSample, SampleError } from '../../../src/model/sample/sample.ts';
-import { statusLine } from '../../../src/model/summary/status-line.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { sampleOf } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 import { loud, type MemberPlans, named, viewAfter } from './views.ts';
@@ -12,7 +12,7 @@ const allDown: MemberPlans = (at) => (at < 4 ? {} : { a: 'down', b: 'down', c: '
 test('when all members vanish, the headline says that quorum is unconfirmed, not lost', () => {
   for (const seconds of [4, 20]) {
     const view = viewAfter(seconds, allDown);
-    expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
+    expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     expect(view.quorum.state).toBe('unknown');
     expect(view.findings[0]).toMatchObject({ check: 'endpoint-down', subject: 'cluster', severity: 'critical' });
     expect(view.findings[0]?.text).toBe('all 3 members are unreachable, so quorum cannot be confirmed');
@@ -48,8 +48,8 @@ test('a single member that is down also has a cause', () => {
 });
 
 test('only responding members can confirm that there is no leader', () => {
-  expect(statusLine(viewAfter(20, allDown))).toContain('0/3 ? STALE L=?');
-  expect(statusLine(viewAfter(20, allDown))).not.toContain('no-leader');
+  expect(formatStatusLine(viewAfter(20, allDown))).toContain('0/3 ? STALE L=?');
+  expect(formatStatusLine(viewAfter(20, allDown))).not.toContain('no-leader');
 });
 
 const unlisted = (...endpoints: EndpointSample[]) =>

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 
 const file = join(import.meta.dirname, '../../fixtures/incidents/partition-healed.ndjson.gz');
 
@@ -16,7 +16,7 @@ test('the cluster is healthy within seconds after a partition heals', async () =
     if (view.at < cutAt + 6000) continue;
     const loud = view.findings.filter(({ severity }) => severity !== 'info');
     for (const { check, subjectName } of loud) trouble.add(`${check} ${subjectName}`);
-    expect(judge(view).verdict).toBe('healthy');
+    expect(assessCluster(view).verdict).toBe('healthy');
   }
   expect([...trouble]).toEqual([]);
 });

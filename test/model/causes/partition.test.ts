@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 import { type MemberPlans, viewAfter, viewOf } from './views.ts';
@@ -27,7 +27,7 @@ test('a partitioned voter makes the cluster unhealthy only until the partition h
   const settled = cut.filter(({ at }) => at >= since + 7000);
   expect(settled.length).toBeGreaterThan(10);
   for (const view of settled) {
-    expect(judge(view)).toEqual({ verdict: 'unhealthy', exitCode: 1 });
+    expect(assessCluster(view)).toEqual({ verdict: 'unhealthy', exitCode: 1 });
     expect(partitionsIn(view)).toMatchObject([{ severity: 'critical', subjectName: 'cp-2', because: ['no-leader'] }]);
   }
   const after = views.slice(views.findLastIndex(isCut) + 1);
@@ -48,7 +48,7 @@ test('two followers that are cut off from each other are named, though the leade
   expect(followers).toHaveLength(2);
   for (const view of named) {
     expect(partitionsIn(view)[0]?.headline).toBe(`${followers.join(' and ')} cannot reach each other.`);
-    expect(judge(view).verdict).toBe('degraded');
+    expect(assessCluster(view).verdict).toBe('degraded');
   }
   expect(foundIn(named.at(-1) as ClusterView)).toEqual(
     expect.arrayContaining(followers.map((label) => `peer-disconnected ${label}`)),

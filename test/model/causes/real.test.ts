@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { incidents } from '../../../scripts/faults/catalogue.ts';
-import { untilHealing, watchFor } from '../../../scripts/incidents/watched.ts';
+import { createCauseTracker, takeUntilRecovery } from '../../../scripts/incidents/cause-tracker.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
@@ -54,7 +54,7 @@ test.each([
   ['near-quota', ['warning quota-soon']],
 ])('in %s a few slow writes of the underlying disk are not an additional cause', async (name, wanted) => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  for await (const sample of untilHealing(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`))))
+  for await (const sample of takeUntilRecovery(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`))))
     monitor.push(sample);
   expect(monitor.latest?.causes.map(({ severity, cause }) => `${severity} ${cause}`)).toEqual(wanted);
 });
@@ -67,13 +67,13 @@ describe('the recorded incident', () => {
   });
   test.each(incidents)('$name: $expected.cause', async ({ name, expected }) => {
     const evidence = new Set<string>();
-    const watched = watchFor(expected);
-    for await (const sample of untilHealing(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`)))) {
-      watched.take(sample);
+    const watched = createCauseTracker(expected);
+    for await (const sample of takeUntilRecovery(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`)))) {
+      watched.push(sample);
       for (const named of watched.latest()?.causes ?? [])
         if (named.cause === expected.cause) for (const said of named.evidence) evidence.add(said);
     }
     if (expected.cause !== undefined) expect([...evidence].join('; ')).toMatch(/\d/);
-    expect(watched.said()).toMatchObject({ first: expected.cause, falseAlarms: [] });
+    expect(watched.getDetection()).toMatchObject({ first: expected.cause, falseAlarms: [] });
   });
 });

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { planRescue } from '../../../src/model/actions/rescue.ts';
-import { stepText } from '../../../src/model/basics/step.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { watch } from '../watch-recording.ts';
 
 const replay = async (name: string) =>
@@ -17,13 +17,13 @@ test.each([
   ['learner-gets-no-entry', /^Learner m4 is not catching up/, /ping/, /powered off|Kill/],
   ['disk-stalls', /^The disk of m1 stalled 3 times, most recently/, /Move other I\/O/, /too few members|MTU/],
 ])('%s: the cause is the headline, and wrong advice never appears', async (name, headline, firstStep, wrong) => {
-  const diagnoses = (await replay(name)).map(diagnosisOf);
-  expect(stepText(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);
-  const texts = new Set(diagnoses.flatMap((one) => [one.badge.word, one.headline, ...one.do.map(stepText)]));
+  const diagnoses = (await replay(name)).map(getDiagnosis);
+  expect(formatStep(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);
+  const texts = new Set(diagnoses.flatMap((one) => [one.badge.word, one.headline, ...one.do.map(formatStep)]));
   expect([...texts].filter((text) => wrong.test(text))).toEqual([]);
 });
 
 test('rescue refuses when only a larger quota can help', async () => {
   const plans = (await replay('quota-differs')).slice(-1).map((view) => planRescue(view));
-  expect(plans).toMatchObject([{ because: expect.stringContaining('smaller quota') }]);
+  expect(plans).toMatchObject([{ reason: expect.stringContaining('smaller quota') }]);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { badgeOf } from '../../../src/model/summary/badge.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { getBadge } from '../../../src/model/summary/states.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { type Page, pageAfter, threeAt } from '../samples.ts';
 import { callsPage } from './troubles/requests-refused.ts';
 import { samplesUntil, viewOf } from './views.ts';
@@ -14,7 +14,7 @@ const plans = (course: Course) => (at: number) => ({ b: { page: pageAfter(at, co
 function noticed(course: Course): number[] {
   const monitor = createMonitor({ windowSeconds: 60 });
   return samplesUntil(120, plans(course)).flatMap((sample, at) =>
-    badgeOf(monitor.push(sample)).word === 'NOTICE' ? [2 * at] : [],
+    getBadge(monitor.push(sample)).word === 'NOTICE' ? [2 * at] : [],
   );
 }
 
@@ -47,7 +47,7 @@ describe('rejected writes', () => {
       ],
     });
     expect(view.causes[0]?.do.join()).toMatch(/--max-request-bytes.*--max-txn-ops/);
-    expect(judge(view).exitCode).toBe(0);
+    expect(assessCluster(view).exitCode).toBe(0);
   });
 
   test('may lack a user only where the cluster has users, and have too many operations only in a transaction', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { stepText } from '../../../src/model/basics/step.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
 import type { PeerCertificate, PeerPortSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { beginning, idOf, type MemberPlan, memberOf, pageAfter } from '../samples.ts';
 import { portOf, unlisted, waitingPort, withPorts } from './troubles/peer-ports.ts';
 import { loud, peersPage, samplesUntil, viewOf } from './views.ts';
@@ -57,13 +57,13 @@ describe('an unresponsive member', () => {
 
 describe('without a member list', () => {
   test('the one that is back is named, and the others are to be started', () => {
-    const diagnosis = diagnosisOf(viewOf(unlisted({ a: waitingPort('a'), b: 'refused', c: 'refused' })));
+    const diagnosis = getDiagnosis(viewOf(unlisted({ a: waitingPort('a'), b: 'refused', c: 'refused' })));
     expect(diagnosis).toMatchObject({ headline: 'a:2379 is waiting for its peers.', others: [] });
     expect(diagnosis.do[0]).toBe('Start etcd on b:2379 and c:2379 with their existing data directories');
   });
 
   test('no response alone is ambiguous', () => {
-    expect(diagnosisOf(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
+    expect(getDiagnosis(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
   });
 
   test.each([[neverLed(0)], [{ status: false, error: 'timeout' }]] as const)(
@@ -73,7 +73,7 @@ describe('without a member list', () => {
         ...sample,
         members: [{ ...memberOf('a', plan, sample.mono), name: '', peerUrls: [], endpoint: 'http://a:2381/metrics' }],
       }));
-      const steps = loud(viewOf(samples)).flatMap(({ next }) => next.map(stepText));
+      const steps = loud(viewOf(samples)).flatMap(({ next }) => next.map(formatStep));
       expect(steps.length).toBeGreaterThan(0);
       expect(steps.join('\n')).not.toContain(idOf('a').slice(0, 8));
     },
@@ -139,5 +139,5 @@ test.each([
     ),
   );
   expect(cause?.headline).toBe('c is running but not listening on its peer URL.');
-  expect(cause?.next.map(stepText).join('\n')).toContain(`member update ${idOf('c')} --peer-urls=${url} `);
+  expect(cause?.next.map(formatStep).join('\n')).toContain(`member update ${idOf('c')} --peer-urls=${url} `);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type TlsErrorCode, tlsErrorCodes } from '../../../src/model/sample/tls-sample.ts';
+import { type TlsErrorCode, tlsErrorCodes } from '../../../src/model/sample/peer-port-sample.ts';
 import { sampleOf } from '../samples.ts';
 import { viewOf } from './views.ts';
 

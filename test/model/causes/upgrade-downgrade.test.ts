@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { stepText } from '../../../src/model/basics/step.ts';
-import { withUpgradeAdvice } from '../../../src/model/maintenance/upgrade-advice.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
+import { addUpgradeAdvice } from '../../../src/model/maintenance/upgrade-advice.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { type MemberPlan, pageAfter } from '../samples.ts';
 import { textsOf } from '../steps.ts';
@@ -25,7 +25,7 @@ const toldOf = ({ findings, causes }: ClusterView) => ({
 /** All that is said of the versions, to whoever asks once. */
 const wordsOf = (view: ClusterView) =>
   [
-    ...withUpgradeAdvice(view).findings.flatMap(({ text, remedy }) => [text, stepText(remedy)]),
+    ...addUpgradeAdvice(view).findings.flatMap(({ text, remedy }) => [text, formatStep(remedy)]),
     ...view.causes.flatMap(({ headline, next }) => [headline, ...textsOf(next)]),
   ].join('\n');
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { canDrain, drainExitCode } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains, getDrainExitCode } from '../../../src/model/maintenance/can-drain.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { refusalOf } from '../../../src/model/sample/refusal.ts';
+import { explainDenial } from '../../../src/model/sample/connection-errors.ts';
 import type { ErrorCode } from '../../../src/model/sample/sample.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { statusLine } from '../../../src/model/summary/status-line.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { viewAfter } from '../causes/views.ts';
 import { idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../samples.ts';
@@ -24,8 +24,8 @@ const severeOf = ({ findings }: ClusterView) =>
 describe('when etcd restricts Status to the root role', () => {
   test('without metrics everything is unknown and no member is reported down', () => {
     const view = viewAfter(30, () => ({ a: denied, b: denied, c: denied }));
-    expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
-    const { badge, headline, do: steps } = diagnosisOf(view);
+    expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
+    const { badge, headline, do: steps } = getDiagnosis(view);
     expect(badge.word).toBe('UNKNOWN');
     expect(headline).toBe('Status requires the root role (--user): not measured.');
     expect(steps.join()).toContain('--user');
@@ -33,32 +33,32 @@ describe('when etcd restricts Status to the root role', () => {
     expect(view.causes).toEqual([]);
     expect(view.quorum.state).toBe('unknown');
     expect(view.freshness.state).toBe('partial');
-    expect(statusLine(view)).toMatch(/^\w+ \?\/3 \? L=\? /);
-    for (const { health, level, role, trouble, readings } of view.members) {
+    expect(formatStatusLine(view)).toMatch(/^\w+ \?\/3 \? L=\? /);
+    for (const { health, level, role, problem, readings } of view.members) {
       expect([health, level, role]).toEqual(['UNKNOWN', 'unknown', 'unknown']);
-      expect(trouble).toBe('Status requires the root role');
+      expect(problem).toBe('Status requires the root role');
       expect(readings.revisionLag.unknown?.reason).toBe('not-allowed');
       expect(readings.walFsyncP99.unknown?.reason).toBe('no-metrics');
     }
-    expect(drainExitCode(canDrain(view), true)).toBe(3);
+    expect(getDrainExitCode(assessDrains(view), true)).toBe(3);
   });
 
   test('metrics give leader, quorum and disks, but health is unconfirmed without alarms', () => {
     const view = viewAfter(30, (at) => ({ a: metricsOnly(at, true), b: metricsOnly(at), c: metricsOnly(at) }));
     expect([view.quorum.state, view.quorum.healthy, view.leader.id]).toEqual(['ok', 3, idOf('a')]);
     expect(view.members[0]?.readings.walFsyncP99.value).toBeGreaterThan(0);
-    expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
-    const { badge, headline, effect } = diagnosisOf(view);
+    expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
+    const { badge, headline, effect } = getDiagnosis(view);
     expect(badge.word).toBe('UNKNOWN');
     expect(headline).toBe('Status requires the root role (--user): alarms, term and revision not measured.');
     expect(effect).toBe('The cluster has quorum. An alarm could still block writes.');
-    expect(canDrain(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
+    expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
   });
 
   test('a member that is down is still called down', () => {
     const view = viewAfter(30, () => ({ a: denied, b: denied, c: 'down' }));
     expect(severeOf(view)).toEqual(['member-down c', 'access-denied cluster']);
-    expect(diagnosisOf(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, others: [{ headline: 'c is down.' }] });
+    expect(getDiagnosis(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, others: [{ headline: 'c is down.' }] });
     expect(view.quorum.state).toBe('unknown');
   });
 
@@ -66,7 +66,7 @@ describe('when etcd restricts Status to the root role', () => {
     const view = viewAfter(90, () => ({ c: denied }));
     expect(severeOf(view)).toEqual(['access-denied cluster']);
     expect(view.findings[0]?.text).toBe('Status requires the root role (--user): c not measured');
-    expect(canDrain(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'yes']);
+    expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'yes']);
   });
 
   test('an alert does not resolve when etcd starts denying access', () => {
@@ -93,14 +93,16 @@ describe('when etcd requires a user even for the member list', () => {
     ['wrong-password', 'The user or password is wrong (--user): not measured.'],
   ])('%s', (code, headline) => {
     const view = viewOf(code);
-    expect(diagnosisOf(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, headline });
-    expect(diagnosisOf(view).do.join()).toContain('--user');
+    expect(getDiagnosis(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, headline });
+    expect(getDiagnosis(view).do.join()).toContain('--user');
     expect(severeOf(view)).toEqual(['access-denied cluster']);
-    expect(judge(view).exitCode).toBe(3);
+    expect(assessCluster(view).exitCode).toBe(3);
   });
 });
 
 test('a withheld password is not mistaken for a missing user', () => {
   const text = 'etcdserver: user name is empty: no password is sent to http://10.0.0.2:2379 without TLS';
-  expect(refusalOf({ kind: 'auth', code: 'password-withheld', text }).why).toContain('the password was not sent');
+  expect(explainDenial({ kind: 'auth', code: 'password-withheld', text }).reason).toContain(
+    'the password was not sent',
+  );
 });

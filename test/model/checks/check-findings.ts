@@ -1,4 +1,4 @@
-import type { CheckId } from '../../../src/model/basics/check-id.ts';
+import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';

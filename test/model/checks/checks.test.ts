@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckId } from '../../../src/model/basics/check-id.ts';
+import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';

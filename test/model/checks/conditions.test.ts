@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
-import { type Condition, conditionsOf } from '../../../src/model/checks/conditions.ts';
-import { wantedFamilies } from '../../../src/model/metrics/registry.ts';
+import { type ClusterCondition, evaluateConditions } from '../../../src/model/checks/config/conditions.ts';
+import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { total } from '../../../src/model/sample/series-index.ts';
+import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
 import { type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 
@@ -14,13 +14,13 @@ const renewed = 'etcd_debugging_lease_renewed_total';
 /** The conditions of a cluster of three, of which `a` to `c` are as given. */
 function found(members: Parameters<typeof threeAt>[1], ofDistribution?: boolean) {
   const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, members));
-  return conditionsOf(view, ofDistribution);
+  return evaluateConditions(view, ofDistribution);
 }
 const every = (plan: MemberPlan) => ({ a: plan, b: plan, c: plan });
 const shows = (over: Parameters<typeof pageAfter>[1]) => every({ page: pageAfter(0, over) });
 const leases = (count: number) => ({ [granted]: count, [renewed]: 0 });
 
-test.each<[string, Condition, boolean | undefined, Parameters<typeof threeAt>[1]]>([
+test.each<[string, ClusterCondition, boolean | undefined, Parameters<typeof threeAt>[1]]>([
   ['no user was ever made', 'users', false, shows({ [authRevision]: 1 })],
   ['a user was made', 'users', true, shows({ [authRevision]: 4 })],
   ['a release that does not show it', 'users', undefined, {}],
@@ -51,9 +51,9 @@ test.each<[string, Condition, boolean | undefined, Parameters<typeof threeAt>[1]
 ])('%s: %s is %s', (_, condition, expected, members) => expect(found(members)[condition]).toBe(expected));
 
 test.each([...fixturePages])('the metrics page of etcd %s reveals users and leases', (_, text) => {
-  const set = parseMetrics(Buffer.from(text), wantedFamilies);
-  expect(total(set, authRevision)).toBe(1);
-  expect([total(set, granted), total(set, renewed)]).toEqual([expect.any(Number), expect.any(Number)]);
+  const set = parseMetrics(Buffer.from(text), collectedFamilies);
+  expect(sumSeries(set, authRevision)).toBe(1);
+  expect([sumSeries(set, granted), sumSeries(set, renewed)]).toEqual([expect.any(Number), expect.any(Number)]);
 });
 
 test('conditions that depend on etcd flags are unknown unless a distribution sets them', () => {

@@ -1,15 +1,20 @@
 import { expect, test } from 'vitest';
-import { advisories, advisoriesFor, advisoriesReviewed, faultsOfDefrag } from '../../../src/model/checks/advisories.ts';
-import { type Condition, conditionNames } from '../../../src/model/checks/conditions.ts';
-import type { Fault } from '../../../src/model/checks/fault.ts';
-import { harms, knownFaults } from '../../../src/model/checks/known-faults.ts';
-import { knownOf } from '../../../src/model/maintenance/known-faults-text.ts';
-import { compareVersions, minorOf } from '../../../src/model/sample/versions.ts';
+import {
+  advisories,
+  findAdvisories,
+  findDefragBugs,
+  lastAdvisoryReview,
+} from '../../../src/model/checks/config/advisories.ts';
+import type { KnownBug } from '../../../src/model/checks/config/bug.ts';
+import { type ClusterCondition, conditionNames } from '../../../src/model/checks/config/conditions.ts';
+import { bugCategories, findKnownBugs } from '../../../src/model/checks/config/known-bugs.ts';
+import { summarizeKnownBugs } from '../../../src/model/maintenance/upgrade-advice.ts';
+import { compareVersions, toMinorVersion } from '../../../src/model/sample/versions.ts';
 import { everyRelease } from '../releases.ts';
 
-const lists: readonly (readonly [string, readonly Fault[]])[] = [
+const lists: readonly (readonly [string, readonly KnownBug[]])[] = [
   ['advisories', advisories],
-  ...harms.map(({ words, faults }) => [words, faults] as const),
+  ...bugCategories.map(({ label, bugs }) => [label, bugs] as const),
 ];
 
 test.each(lists)('%s: each has releases, a date and a source, newest first', (_, faults) => {
@@ -17,7 +22,7 @@ test.each(lists)('%s: each has releases, a date and a source, newest first', (_,
   expect(dates).toEqual(dates.toSorted().reverse());
   for (const { date, source, releases, text } of faults) {
     expect(date).toMatch(/^\d{4}-\d\d-\d\d$/);
-    expect(date <= advisoriesReviewed.date).toBe(true);
+    expect(date <= lastAdvisoryReview.date).toBe(true);
     expect(source).toMatch(/CVE-|GHSA-|issue|pull request|etcd\.io|CHANGELOG|postmortem|source of etcd/);
     expect(text).toMatch(/^(?:[a-z\d]|--).*[^.]$/);
     expect(releases.length).toBeGreaterThan(0);
@@ -32,11 +37,11 @@ test.each(lists)('%s: the version ranges of a bug ascend and do not overlap', (_
 });
 
 test('every release that fixes a bug was published', () => {
-  const last = ['3.1.20', '3.2.32', '3.3.27', ...advisoriesReviewed.releases];
-  const newest = new Map<string, string>(last.map((release) => [minorOf(release), release]));
+  const last = ['3.1.20', '3.2.32', '3.3.27', ...lastAdvisoryReview.releases];
+  const newest = new Map<string, string>(last.map((release) => [toMinorVersion(release), release]));
   for (const [, faults] of lists)
     for (const [, below] of faults.flatMap(({ releases }) => releases))
-      expect(compareVersions(below, newest.get(minorOf(below)) ?? ''), below).toBeLessThanOrEqual(0);
+      expect(compareVersions(below, newest.get(toMinorVersion(below)) ?? ''), below).toBeLessThanOrEqual(0);
 });
 
 test.each([
@@ -46,10 +51,10 @@ test.each([
   ['3.3.9', 'warning', 'defragmentation can corrupt'],
   ['3.3.27', 'warning', 'not recommended for production'],
 ])('%s raises an alarm, and is not said to have had support until 2026', (version, severity, words) => {
-  const found = advisoriesFor(version, [version]);
+  const found = findAdvisories(version, [version]);
   expect(found[0]?.severity).toBe(severity);
   expect(found.map(({ text }) => text).join()).toContain(words);
-  const known = knownOf(version, {});
+  const known = summarizeKnownBugs(version, {});
   expect(known).toMatchObject({ text: expect.stringContaining('since 2021'), fixed: '3.5.0' });
   expect(known?.text).not.toContain('2026');
 });
@@ -80,13 +85,13 @@ test.each([
   ['3.7.0', 'can exhaust memory', true],
   ['3.7.1', 'can exhaust memory', false],
 ])('%s, "%s": %s', (version, text, expected) => {
-  const texts = knownFaults(version).flatMap(({ faults }) => faults.map((one) => one.text));
+  const texts = findKnownBugs(version).flatMap(({ bugs }) => bugs.map((one) => one.text));
   expect(texts.some((one) => one.includes(text))).toBe(expected);
 });
 
 test('an alarm is raised for a condition only where it is known to be met', () => {
   const losesWrites = (version: string, single: boolean | undefined) =>
-    advisoriesFor(version, [version], () => ({ single })).some(({ text }) => text.includes('acknowledged writes'));
+    findAdvisories(version, [version], () => ({ single })).some(({ text }) => text.includes('acknowledged writes'));
   for (const version of ['3.4.20', '3.5.4']) {
     expect(losesWrites(version, true)).toBe(true);
     expect(losesWrites(version, false)).toBe(false);
@@ -96,15 +101,15 @@ test('an alarm is raised for a condition only where it is known to be met', () =
 });
 
 test('releases that distributions ship raise no alarm, whatever the cluster is', () => {
-  const all = Object.fromEntries(conditionNames.map((one) => [one, true])) as Record<Condition, boolean>;
+  const all = Object.fromEntries(conditionNames.map((one) => [one, true])) as Record<ClusterCondition, boolean>;
   for (const version of everyRelease) {
     const isGood = compareVersions(version, version < '3.5' ? '3.4.22' : '3.5.6') >= 0;
-    expect(advisoriesFor(version, [version], () => all).length === 0, version).toBe(isGood);
+    expect(findAdvisories(version, [version], () => all).length === 0, version).toBe(isGood);
   }
 });
 
 test('lists the defragmentation bugs beforehand, except those that cannot apply', () => {
-  const texts = (several?: boolean) => faultsOfDefrag('3.5.16', { several }).map(({ text }) => text);
+  const texts = (several?: boolean) => findDefragBugs('3.5.16', { several }).map(({ text }) => text);
   expect(texts(true)).toEqual(texts());
   expect(texts()).toEqual([
     expect.stringContaining('a snapshot received'),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckId } from '../../../src/model/basics/check-id.ts';
+import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { idOf, type Page, pageAfter, type threeAt } from '../samples.ts';
 import { every, findingsBy, unmeasuredBy, viewOf } from './check-findings.ts';

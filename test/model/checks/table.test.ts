@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type CheckId, checkIds } from '../../../src/model/basics/check-id.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
+import { type CheckId, checkIds } from '../../../src/model/core/check-id.ts';
 import { ruleSets } from '../../../src/model/rules/rule-sets.ts';
 import { threeAt } from '../samples.ts';
 import { every, viewOf } from './check-findings.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { CheckId } from '../../../src/model/basics/check-id.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
-import { registry } from '../../../src/model/metrics/registry.ts';
+import type { CheckId } from '../../../src/model/core/check-id.ts';
+import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { pageAfter, threeAt } from '../samples.ts';
 
@@ -32,7 +32,7 @@ test('API-only checks do not pass when only metrics are available', () => {
 });
 
 test('a check whose manual names one metric alone shows its values', () => {
-  const alone = checks.filter(({ reads }) => Object.hasOwn(registry, reads));
+  const alone = checks.filter(({ reads }) => Object.hasOwn(metricRegistry, reads));
   expect(alone.length).toBeGreaterThan(10);
   for (const { metric, reads } of alone) expect(metric).toBe(reads);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { advisoriesFor } from '../../../src/model/checks/advisories.ts';
+import { findAdvisories } from '../../../src/model/checks/config/advisories.ts';
 import { beginning, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 import { every, findingsBy, unmeasuredBy } from './check-findings.ts';
 
@@ -217,12 +217,12 @@ describe('version-advisory', () => {
       expect(findingsBy('version-advisory', runs(good, good, good))).toEqual([]);
   });
   test('3.5 before 3.5.26 is bad only beside 3.6', () => {
-    expect(advisoriesFor('3.5.25', ['3.5.25'])).toEqual([]);
-    expect(advisoriesFor('3.5.25', ['3.5.25', '3.6.1'])).toHaveLength(1);
-    expect(advisoriesFor('3.5.19', ['3.5.19', '3.6.1'])).toHaveLength(2);
-    expect(advisoriesFor('3.5.26', ['3.5.26', '3.6.1'])).toEqual([]);
-    expect(advisoriesFor('3.5.25', ['3.5.25', '3.5.26'])).toEqual([]);
-    expect(advisoriesFor('3.6.10', ['3.6.10', '3.7.4'])).toMatchObject([{ severity: 'warning' }]);
-    expect(advisoriesFor('3.6.11', ['3.6.11', '3.7.4'])).toEqual([]);
+    expect(findAdvisories('3.5.25', ['3.5.25'])).toEqual([]);
+    expect(findAdvisories('3.5.25', ['3.5.25', '3.6.1'])).toHaveLength(1);
+    expect(findAdvisories('3.5.19', ['3.5.19', '3.6.1'])).toHaveLength(2);
+    expect(findAdvisories('3.5.26', ['3.5.26', '3.6.1'])).toEqual([]);
+    expect(findAdvisories('3.5.25', ['3.5.25', '3.5.26'])).toEqual([]);
+    expect(findAdvisories('3.6.10', ['3.6.10', '3.7.4'])).toMatchObject([{ severity: 'warning' }]);
+    expect(findAdvisories('3.6.11', ['3.6.11', '3.7.4'])).toEqual([]);
   });
 });

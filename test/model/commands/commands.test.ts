@@ -3,10 +3,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { diagnosticEntries } from '../../../src/diagnostics/diagnostics.ts';
-import { type Step, shortStep, stepText } from '../../../src/model/basics/step.ts';
-import { commandsFor } from '../../../src/model/commands/commands.ts';
-import type { ConnectionSettings } from '../../../src/model/commands/etcdctl.ts';
-import { withExports } from '../../../src/model/commands/exports-command.ts';
+import { createCommands } from '../../../src/model/commands/commands.ts';
+import { type ConnectionSettings, insertExportsStep } from '../../../src/model/commands/etcdctl.ts';
+import { formatStep, type Step, toShortStep } from '../../../src/model/core/step.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { textsOf } from '../steps.ts';
 
@@ -23,14 +22,14 @@ const at = 'ETCDCTL_ENDPOINTS=https://10.0.0.11:2379';
 const byHand = (step: Step) => (typeof step === 'object' ? textsOf(step.byHand) : []);
 
 describe('a command', () => {
-  const { etcdctl, etcdoc } = commandsFor(undefined, { ...pki, user: 'root' }, { members: [one] });
+  const { etcdctl, etcdoc } = createCommands(undefined, { ...pki, user: 'root' }, { members: [one] });
 
   test('for etcdctl notes when etcdctl cannot read the TLS files as they are', () => {
-    const step = commandsFor(undefined, { ...pki, isNotForEtcdctl: true }, { members: [one] }).etcdctl(
+    const step = createCommands(undefined, { ...pki, isNotForEtcdctl: true }, { members: [one] }).etcdctl(
       one,
       'member list',
     );
-    expect(stepText(step)).toContain('with unencrypted copies of the TLS files (see etcdoc env)');
+    expect(formatStep(step)).toContain('with unencrypted copies of the TLS files (see etcdoc env)');
   });
 
   test('names the user and never a password', () => {
@@ -38,35 +37,37 @@ describe('a command', () => {
     const { command } = etcdctl(one, 'member list');
     expect(command).toMatch(/^password=\$\{ETCDCTL_PASSWORD:-.*\}; ETCDCTL_ENDPOINTS=/);
     expect(command).toContain(`; ${at} ${files} ETCDCTL_USER=root ETCDCTL_PASSWORD="$password" etcdctl member list`);
-    expect(commandsFor('kubeadm', { user: 'root' }).etcdctl(one, 'member list').command).toMatch(/^kubectl /);
+    expect(createCommands('kubeadm', { user: 'root' }).etcdctl(one, 'member list').command).toMatch(/^kubectl /);
     expect(etcdoc('diagnose network').command).toBe(`${at} ${files} ETCDCTL_USER=root etcdoc diagnose network`);
   });
 
   test('of etcdoc finds again what discovery found', () => {
-    expect(commandsFor('rke2', pki).etcdoc('diagnose network')).toMatchObject({ command: 'etcdoc diagnose network' });
+    expect(createCommands('rke2', pki).etcdoc('diagnose network')).toMatchObject({
+      command: 'etcdoc diagnose network',
+    });
   });
 
   test('has no certificates for a cluster without TLS', () => {
     const open = member('cp-1', 'http://10.0.0.11:2379');
-    expect(commandsFor(undefined, pki).etcdctl(open, 'member list').command).toBe(
+    expect(createCommands(undefined, pki).etcdctl(open, 'member list').command).toBe(
       'ETCDCTL_ENDPOINTS=http://10.0.0.11:2379 etcdctl member list',
     );
   });
 
   test('quotes untrusted input', () => {
-    const odd = commandsFor(undefined, { ca: "/it's here/ca.crt" });
+    const odd = createCommands(undefined, { ca: "/it's here/ca.crt" });
     expect(odd.etcdctl(member('x', 'https://[fd00::2]:2379'), 'member remove', '1; reboot').command).toBe(
       `ETCDCTL_ENDPOINTS='https://[fd00::2]:2379' ETCDCTL_CACERT='/it'\\''s here/ca.crt' etcdctl member remove '1; reboot'`,
     );
     const hostile = member('x; reboot', 'https://10.0.0.11:2379', { id: '1' });
-    expect(commandsFor('openshift').etcdctl(hostile, 'member list').command).toMatch(/ etcd-NODE -c etcdctl /);
-    expect(commandsFor('rke2').moveLeader(hostile).command).toBe("etcdoc move-leader 'x; reboot'");
+    expect(createCommands('openshift').etcdctl(hostile, 'member list').command).toMatch(/ etcd-NODE -c etcdctl /);
+    expect(createCommands('rke2').moveLeader(hostile).command).toBe("etcdoc move-leader 'x; reboot'");
   });
 
   test('never takes a metrics page for an endpoint: etcdctl is called on the host of the page', () => {
     const page = member('8e9e05c5', 'http://10.0.0.11:2381/metrics');
     const textOf = (of: MemberView, members: readonly MemberView[] = []) =>
-      stepText(commandsFor(undefined, {}, { members }).etcdctl(of, 'alarm disarm'));
+      formatStep(createCommands(undefined, {}, { members }).etcdctl(of, 'alarm disarm'));
     expect(textOf(page)).toBe('on 10.0.0.11: etcdctl alarm disarm');
     expect(textOf(member('8e9e05c5', 'http://127.0.0.1:2381/metrics'))).toBe('etcdctl alarm disarm');
     const beside = [12379, 22379].map((port) => member(`${port}`, `http://127.0.0.1:${port}/metrics`));
@@ -77,7 +78,7 @@ describe('a command', () => {
 });
 
 describe('manual steps', () => {
-  const defragOn = (...given: Parameters<typeof commandsFor>) => byHand(commandsFor(...given).defrag('why'));
+  const defragOn = (...given: Parameters<typeof createCommands>) => byHand(createCommands(...given).defrag('why'));
 
   test('the leader is defragmented last, after one compaction', () => {
     const long = 'ETCDCTL_COMMAND_TIMEOUT=10m';
@@ -93,27 +94,31 @@ describe('manual steps', () => {
   });
 
   test('never use an already compacted revision', () => {
-    const { compact } = commandsFor(undefined, {}, { members: voters, revision: 5000n, compactRevision: 5000 });
+    const { compact } = createCommands(undefined, {}, { members: voters, revision: 5000n, compactRevision: 5000 });
     expect(byHand(compact('why'))).toEqual([]);
   });
 
   test('a loopback address does not choose a node for talosctl', () => {
     const local = member('cp-1', 'https://127.0.0.1:2379');
-    expect(commandsFor('talos').state(local).command).toBe('talosctl -n NODE service etcd');
+    expect(createCommands('talos').state(local).command).toBe('talosctl -n NODE service etcd');
     const sample = { endpoint: 'https://127.0.0.1:2379', peerUrls: ['https://10.0.0.11:2380'] };
-    expect(commandsFor('talos').state({ label: 'cp-1', sample }).command).toBe('talosctl -n 10.0.0.11 service etcd');
+    expect(createCommands('talos').state({ label: 'cp-1', sample }).command).toBe('talosctl -n 10.0.0.11 service etcd');
   });
 
   test('the directories are those that discovery has read', () => {
-    const minikube = commandsFor('minikube', { ca: '/var/lib/minikube/certs/etcd/ca.crt' }).etcdctl(one, 'member list');
+    const minikube = createCommands('minikube', { ca: '/var/lib/minikube/certs/etcd/ca.crt' }).etcdctl(
+      one,
+      'member list',
+    );
     expect(minikube.command).toContain(' --cert=/var/lib/minikube/certs/etcd/server.crt ');
-    const moved = commandsFor('rke2', { dataDir: '/data/rke2/server/db/etcd' }).kubectl('get nodes');
+    const moved = createCommands('rke2', { dataDir: '/data/rke2/server/db/etcd' }).kubectl('get nodes');
     expect(moved.command).toMatch(/^\/data\/rke2\/bin\/kubectl /);
   });
 });
 
 describe('the exports for short commands', () => {
-  const exportsOf = (reach: ConnectionSettings, members = voters) => commandsFor(undefined, reach, { members }).exports;
+  const exportsOf = (reach: ConnectionSettings, members = voters) =>
+    createCommands(undefined, reach, { members }).exports;
 
   test('are printed unless the shell has all voters already', () => {
     expect(exportsOf({ envFlags: "--cacert '/my files/ca.crt'" })).toBe(
@@ -124,7 +129,7 @@ describe('the exports for short commands', () => {
     expect(exportsOf({ exportedEndpoints: 3 })).toBeUndefined();
     // etcdctl would wait for the one that does not answer.
     expect(exportsOf({ exportedEndpoints: 4 })).toBe('eval "$(etcdoc env)"');
-    for (const id of ['kubeadm', 'openshift', 'talos'] as const) expect(commandsFor(id).exports).toBeUndefined();
+    for (const id of ['kubeadm', 'openshift', 'talos'] as const) expect(createCommands(id).exports).toBeUndefined();
   });
 
   test('find the cluster by another member when the one that was given is down', () => {
@@ -141,19 +146,19 @@ describe('the exports for short commands', () => {
 
   test('precede the first command that needs them', () => {
     const envFlags = '--cacert /pki/ca.crt --cert /pki/client.crt --key /pki/client.key';
-    const { rescue, logs, exports } = commandsFor(undefined, { ...pki, envFlags }, ofVoters);
-    const { steps, at: place } = withExports([logs(one), rescue('why')], exports);
+    const { rescue, logs, exports } = createCommands(undefined, { ...pki, envFlags }, ofVoters);
+    const { steps, at: place } = insertExportsStep([logs(one), rescue('why')], exports);
     expect(place).toBe(1);
-    expect(textsOf(steps.map(shortStep)).slice(1)).toEqual([
+    expect(textsOf(steps.map(toShortStep)).slice(1)).toEqual([
       `eval "$(etcdoc env ${envFlags})" (once per shell)`,
       'etcdoc rescue nospace (why)',
     ]);
     // A few flags fit behind the command, and what etcdoc finds by itself it finds again.
-    const few = commandsFor(undefined, { ...pki, envFlags: '--cacert /pki/ca.crt' }, ofVoters).rescue('why');
-    expect(withExports([few], exports).at).toBe(-1);
+    const few = createCommands(undefined, { ...pki, envFlags: '--cacert /pki/ca.crt' }, ofVoters).rescue('why');
+    expect(insertExportsStep([few], exports).at).toBe(-1);
     expect(few.short).toBe('etcdoc rescue nospace --cacert /pki/ca.crt');
     for (const id of ['k3s', undefined] as const)
-      expect(withExports([commandsFor(id, pki, ofVoters).rescue('why')], exports).at).toBe(-1);
+      expect(insertExportsStep([createCommands(id, pki, ofVoters).rescue('why')], exports).at).toBe(-1);
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { peerHostOf, portOf } from '../../../src/model/commands/endpoint.ts';
+import { getPeerHost, parseUrlPort } from '../../../src/model/commands/endpoint.ts';
 import { viewOf } from '../checks/check-findings.ts';
 import { threeAt } from '../samples.ts';
 
@@ -10,7 +10,7 @@ test.each([
   ['https://cp-1', '2379'],
   [undefined, '2379'],
 ])('a command names the port of %s', (url, port) => {
-  expect(portOf(url, 2379)).toBe(port);
+  expect(parseUrlPort(url, 2379)).toBe(port);
 });
 
 test.each([
@@ -20,7 +20,7 @@ test.each([
 ])('a command names the host of %s as ping takes it', (url, host) => {
   const [member] = viewOf([threeAt(0)]).members.filter(({ label }) => label === 'c');
   if (!member) throw new Error('no member c');
-  expect(peerHostOf({ ...member, sample: { ...member.sample, peerUrls: [url] } })).toBe(host);
+  expect(getPeerHost({ ...member, sample: { ...member.sample, peerUrls: [url] } })).toBe(host);
 });
 
 test.each([
@@ -29,5 +29,5 @@ test.each([
 ])('without a peer URL the host is that of %j, and never the name or the id', (endpoint, host) => {
   const [member = expect.fail()] = viewOf([threeAt(0)]).members;
   const sample = { ...member.sample, endpoint, peerUrls: [], clientUrls: [] };
-  expect(peerHostOf({ ...member, label: '333cde09', sample })).toBe(host);
+  expect(getPeerHost({ ...member, label: '333cde09', sample })).toBe(host);
 });

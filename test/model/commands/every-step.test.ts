@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import type { CommandStep, Step } from '../../../src/model/basics/step.ts';
-import { type DistributionId, distributions } from '../../../src/model/commands/distributions.ts';
+import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
+import type { CommandStep, Step } from '../../../src/model/core/step.ts';
 import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
 import { type CauseId, causeIds } from '../../../src/model/view/cause.ts';
 import { incidents } from '../causes/incidents.ts';
@@ -52,7 +52,7 @@ const nodes: Readonly<Record<DistributionId, Node>> = {
   'kube-apiserver': { programs: 'etcdctl kubectl' },
 };
 
-const ids = Object.keys(distributions) as DistributionId[];
+const ids = Object.keys(distributionProfiles) as DistributionId[];
 const reach = { ca: '/pki/ca.crt', cert: '/pki/client.crt', key: '/pki/client.key' };
 
 const names = ['unknown', ...ids];

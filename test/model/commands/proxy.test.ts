@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { stepText } from '../../../src/model/basics/step.ts';
-import { commandsFor } from '../../../src/model/commands/commands.ts';
-import { proxiedHosts, proxyIn } from '../../../src/model/commands/proxy.ts';
+import { createCommands } from '../../../src/model/commands/commands.ts';
+import { listProxiedHosts, readShellProxy } from '../../../src/model/commands/proxy.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { viewAfter } from '../causes/views.ts';
 
 const url = 'http://me:secret@proxy:3128';
@@ -32,27 +32,27 @@ test.each([
   ['https://cp-1.example.org:2379', 'ample.org,cp-1,10.0.0.0/8', true],
   ['https://example.org:2379', '.example.org', true],
 ])('%s with NO_PROXY=%s goes through the proxy: %s', (endpoint, NO_PROXY, isProxied) => {
-  expect(proxiedHosts(proxyIn({ https_proxy: url, NO_PROXY }), [endpoint])).toHaveLength(isProxied ? 1 : 0);
+  expect(listProxiedHosts(readShellProxy({ https_proxy: url, NO_PROXY }), [endpoint])).toHaveLength(isProxied ? 1 : 0);
 });
 
 test('gRPC reads only the HTTPS proxy variable, and prefers the uppercase exclusion list', () => {
-  expect(proxyIn({ HTTP_PROXY: url, ALL_PROXY: url, HTTPS_PROXY: '' })).toBeUndefined();
-  expect(proxyIn({ https_proxy: url, NO_PROXY: 'a', no_proxy: 'b' })).toEqual({
+  expect(readShellProxy({ HTTP_PROXY: url, ALL_PROXY: url, HTTPS_PROXY: '' })).toBeUndefined();
+  expect(readShellProxy({ https_proxy: url, NO_PROXY: 'a', no_proxy: 'b' })).toEqual({
     variable: 'https_proxy',
     exceptions: 'a',
   });
 });
 
 describe('in a shell with a proxy', () => {
-  const reach = { proxy: proxyIn({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
+  const reach = { proxy: readShellProxy({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
   const viewWith = (options: Partial<MonitorOptions>) => viewAfter(4, () => ({}), undefined, options);
 
   test('a notice gives the workaround even if the shell has the other exports', () => {
     const view = viewWith({ reach });
-    const { badge, why, do: steps } = diagnosisOf(view);
-    expect([badge.word, judge(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
+    const { badge, why, do: steps } = getDiagnosis(view);
+    expect([badge.word, assessCluster(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
     expect(why.join()).toMatch(/context deadline exceeded.*does not cover b and c/);
-    expect(steps.map(stepText)).toEqual(['eval "$(etcdoc env)" (adds the members to NO_PROXY)']);
+    expect(steps.map(formatStep)).toEqual(['eval "$(etcdoc env)" (adds the members to NO_PROXY)']);
     expect(JSON.stringify(view.causes)).not.toContain('secret');
   });
 
@@ -62,7 +62,7 @@ describe('in a shell with a proxy', () => {
 
   test('a long command bypasses the proxy for its target member', () => {
     const view = viewWith({});
-    const commands = commandsFor(undefined, reach, view);
+    const commands = createCommands(undefined, reach, view);
     const [a, b] = view.members.map((member) => commands.etcdctl(member, 'member list').command);
     expect([a, b]).toEqual([
       'ETCDCTL_ENDPOINTS=https://a:2379 etcdctl member list',

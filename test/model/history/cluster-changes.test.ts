@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createHistory } from '../../../src/model/history/history.ts';
-import { lastRestart } from '../../../src/model/history/member-history.ts';
+import { findLastRestart } from '../../../src/model/history/member-history.ts';
 import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 
 /** The runs of member c, by version, after samples every two seconds. */
@@ -30,7 +30,7 @@ describe('a version change implies a restart', () => {
   test('and is reported with the restart', () => {
     const history = createHistory();
     history.push(threeAt(0, { c: told('3.5.16', young) }));
-    expect(lastRestart(history.push(threeAt(2, { c: told('3.6.1', young) })), idOf('c'))).toMatchObject({
+    expect(findLastRestart(history.push(threeAt(2, { c: told('3.6.1', young) })), idOf('c'))).toMatchObject({
       sampleNumber: 1,
       versions: ['3.5.16', '3.6.1'],
     });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createHistory, isGapBetween } from '../../../src/model/history/history.ts';
-import { shapeOf } from '../../../src/model/sample/metric-set.ts';
+import { createShape } from '../../../src/model/sample/metric-set.ts';
 import { beginning, sampleOf, threeAt } from '../samples.ts';
 
 describe('history', () => {
@@ -37,7 +37,7 @@ describe('history', () => {
 
   test('stays within its byte limit with large pages', () => {
     const keys = Array.from({ length: 10_000 }, (_, index) => `etcd_a{b="${index}"}`);
-    const shape = shapeOf(keys);
+    const shape = createShape(keys);
     const largest = 20 * 8 * keys.length;
     const history = createHistory(undefined, largest);
     for (let i = 0; i < 100; i++) {

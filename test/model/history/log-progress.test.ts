@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { createCommitWatch } from '../../../src/model/history/log-progress.ts';
+import { createCommitStallDetector } from '../../../src/model/history/write-availability.ts';
 import { viewAfter } from '../causes/views.ts';
 import { beginning, pageAfter, threeAt } from '../samples.ts';
 
 describe('a commit stall on the leader', () => {
   /** Since how many seconds after the beginning nothing is committed, after each of these seconds. */
   const watched = (course: readonly (readonly [index: number, pending: number] | 'down')[]) => {
-    const since = createCommitWatch();
+    const since = createCommitStallDetector();
     return course.map((one, second) => {
       const leader =
         one === 'down'

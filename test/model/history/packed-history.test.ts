@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { Column } from '../../../src/model/history/column.ts';
+import { HistoryColumn } from '../../../src/model/history/column.ts';
 import { SampleStore } from '../../../src/model/history/sample-store.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { threeAt } from '../samples.ts';
@@ -46,7 +46,7 @@ test('a calm cluster reads only a few old samples per poll, however long the his
 
 test('a column computes each value once, and grows to the oldest sample that is read', () => {
   let computed = 0;
-  const column = new Column((number) => {
+  const column = new HistoryColumn((number) => {
     computed += 1;
     return number % 7 === 0 ? undefined : number / 2;
   });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packBlock, unpackValue } from '../../../src/model/history/sample-codec.ts';
-import { shapeOf } from '../../../src/model/sample/metric-set.ts';
+import { createShape } from '../../../src/model/sample/metric-set.ts';
 import { threeAt } from '../samples.ts';
 
 const number = fc.oneof(
@@ -10,7 +10,7 @@ const number = fc.oneof(
   fc.maxSafeInteger(),
   fc.constantFrom(0, -0, 2 ** 50 - 1, 1 - 2 ** 50),
 );
-const shapes = [shapeOf(['a', 'b', 'c']), shapeOf(['a', 'b', 'd'])];
+const shapes = [createShape(['a', 'b', 'c']), createShape(['a', 'b', 'd'])];
 const metricSet = fc.record(
   {
     shape: fc.constantFrom(...shapes),

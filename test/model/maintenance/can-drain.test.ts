@@ -1,14 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { canDrain, drainExitCode, drainsNamed } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains, getDrainExitCode, selectDrainsByName } from '../../../src/model/maintenance/can-drain.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { peersPage, slowPage, viewAfter, viewOf } from '../causes/views.ts';
 import { beginning, idOf, pageAfter, sampleOf } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 
-const answers = (view: ClusterView) => Object.fromEntries(canDrain(view).map(({ label, answer }) => [label, answer]));
+const answers = (view: ClusterView) =>
+  Object.fromEntries(assessDrains(view).map(({ label, answer }) => [label, answer]));
 const reasonsOf = (view: ClusterView, name: string) =>
-  canDrain(view)
+  assessDrains(view)
     .find(({ label }) => label === name)
     ?.reasons.join('; ');
 
@@ -16,7 +17,7 @@ describe('whether a member is safe to stop', () => {
   test('yes for one of three healthy members at a time, and for the leader after a transfer', () => {
     const view = viewAfter(4, () => ({}));
     expect(answers(view)).toEqual({ a: 'after', b: 'yes', c: 'yes' });
-    expect(textsOf(canDrain(view)[0]?.first)).toEqual(['ETCDCTL_ENDPOINTS=https://a:2379 etcdoc move-leader b']);
+    expect(textsOf(assessDrains(view)[0]?.first)).toEqual(['ETCDCTL_ENDPOINTS=https://a:2379 etcdoc move-leader b']);
   });
   test('unknown from metrics pages alone, which do not identify voters', () => {
     const { members, ...view } = viewAfter(4, () => ({ b: 'gone', c: 'gone' }));
@@ -41,7 +42,7 @@ describe('whether a member is safe to stop', () => {
     const fresh = viewAfter(4, (at) => ({
       c: { page: pageAfter(at, { process_start_time_seconds: beginning / 1000 - 20 }) },
     }));
-    expect(canDrain(fresh).map(({ answer }) => answer)).toEqual(['wait', 'wait', 'yes']);
+    expect(assessDrains(fresh).map(({ answer }) => answer)).toEqual(['wait', 'wait', 'yes']);
     expect(reasonsOf(fresh, 'b')).toBe('c started 24s ago (needs 1m00s uptime)');
   });
   test('shortly after all came back: not yet, and no false count of voters', () => {
@@ -50,21 +51,21 @@ describe('whether a member is safe to stop', () => {
     });
     const back = viewAfter(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: young(at, 2) }));
     expect(back.findings).toEqual([]);
-    expect(new Set(canDrain(back).flatMap(({ reasons }) => reasons))).toEqual(
+    expect(new Set(assessDrains(back).flatMap(({ reasons }) => reasons))).toEqual(
       new Set(['a, b, c started 20s to 25s ago (needs 1m00s uptime)']),
     );
-    expect(canDrain(back)[0]?.first).toEqual(['wait until every other voter has been up for 1m00s']);
-    expect(drainExitCode(canDrain(back), true)).toBe(1);
+    expect(assessDrains(back)[0]?.first).toEqual(['wait until every other voter has been up for 1m00s']);
+    expect(getDrainExitCode(assessDrains(back), true)).toBe(1);
     const alsoDown = viewAfter(20, (at) => ({ a: young(at, 5), c: 'down' }));
     expect(reasonsOf(alsoDown, 'b')).toBe('at most 1 healthy voter of 3 would remain, 2 needed: c is unreachable');
     const bothYoung = viewAfter(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: 'down' }));
-    expect(canDrain(bothYoung).find(({ label }) => label === 'c')).toMatchObject({
+    expect(assessDrains(bothYoung).find(({ label }) => label === 'c')).toMatchObject({
       answer: 'wait',
       reasons: ['a, b started 20s to 25s ago (needs 1m00s uptime)'],
     });
     const alarm = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
     const alsoFull = viewAfter(20, (at) => ({ a: { ...young(at, 5), status: alarm }, c: young(at, 2) }));
-    expect(canDrain(alsoFull)[1]?.blockers.map(({ id }) => id)).toEqual(['alarm', 'uptime']);
+    expect(assessDrains(alsoFull)[1]?.blockers.map(({ id }) => id)).toEqual(['alarm', 'uptime']);
   });
   test("no while another's gRPC hangs but its metrics respond", () => {
     const view = viewAfter(4, (at) => ({ c: { status: false, error: 'timeout', page: pageAfter(at) } }));
@@ -91,7 +92,7 @@ describe('whether a member is safe to stop', () => {
     ).toContain('is being defragmented');
   });
   test('never the only voter; always a learner', () => {
-    expect(canDrain(viewOf([sampleOf({ seconds: 0, members: { a: { page: pageAfter(0) } } })]))[0]).toMatchObject({
+    expect(assessDrains(viewOf([sampleOf({ seconds: 0, members: { a: { page: pageAfter(0) } } })]))[0]).toMatchObject({
       answer: 'no',
     });
     expect(answers(viewAfter(4, (at) => ({ d: { learner: true, page: pageAfter(at) } }))).d).toBe('yes');
@@ -120,7 +121,7 @@ describe('whether a member is safe to stop', () => {
       e: { page: pageAfter(at) },
     }));
     expect(answers(view)).toEqual({ a: 'after', b: 'yes', c: 'yes', d: 'yes', e: 'yes' });
-    expect(textsOf(canDrain(view)[0]?.first).join()).toContain('move-leader e');
+    expect(textsOf(assessDrains(view)[0]?.first).join()).toContain('move-leader e');
   });
   test('unknown on a nearly idle cluster, where a hung disk is undetectable', () => {
     const quiet = (until: number, since: number) =>
@@ -173,7 +174,7 @@ describe('whether a member is safe to stop', () => {
 });
 
 describe('waiting helps', () => {
-  const helps = (view: ClusterView) => canDrain(view).find(({ label }) => label === 'b')?.isTransient;
+  const helps = (view: ClusterView) => assessDrains(view).find(({ label }) => label === 'b')?.isTransient;
   const young = (at: number) => ({ page: pageAfter(at, { process_start_time_seconds: beginning / 1000 }) });
   const full = { status: { errors: [`memberID:${BigInt(`0x${idOf('c')}`)} alarm:NOSPACE `] } };
   const blind = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
@@ -194,13 +195,13 @@ describe('waiting helps', () => {
 });
 
 test('selects members by name, id, id prefix or all; exit codes mean yes, no and unknown', () => {
-  const all = canDrain(viewAfter(4, () => ({})));
-  expect(drainsNamed(all, 'b')).toHaveLength(1);
-  expect(drainsNamed(all, idOf('b').toUpperCase())).toHaveLength(1);
-  expect(drainsNamed(all, 'all')).toHaveLength(3);
-  expect(drainsNamed(all, 'nobody')).toEqual([]);
-  expect(drainExitCode(drainsNamed(all, 'b'), false)).toBe(0);
-  expect(drainExitCode(drainsNamed(all, 'a'), false)).toBe(1);
-  expect(drainExitCode(all, true)).toBe(0);
-  expect(drainExitCode(canDrain(viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' }))), true)).toBe(3);
+  const all = assessDrains(viewAfter(4, () => ({})));
+  expect(selectDrainsByName(all, 'b')).toHaveLength(1);
+  expect(selectDrainsByName(all, idOf('b').toUpperCase())).toHaveLength(1);
+  expect(selectDrainsByName(all, 'all')).toHaveLength(3);
+  expect(selectDrainsByName(all, 'nobody')).toEqual([]);
+  expect(getDrainExitCode(selectDrainsByName(all, 'b'), false)).toBe(0);
+  expect(getDrainExitCode(selectDrainsByName(all, 'a'), false)).toBe(1);
+  expect(getDrainExitCode(all, true)).toBe(0);
+  expect(getDrainExitCode(assessDrains(viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' }))), true)).toBe(3);
 });

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { canDrain, drainExitCode } from '../../../src/model/maintenance/can-drain.ts';
-import { whoMayGo } from '../../../src/model/maintenance/who-may-go.ts';
+import { assessDrains, getDrainExitCode, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { viewOf } from '../causes/views.ts';
 import { beginning, idOf, type MemberPlan, pageAfter } from '../samples.ts';
@@ -15,7 +14,8 @@ import {
   type MemberState,
 } from './member-states.ts';
 
-const findDrain = (view: ClusterView, name: string) => canDrain(view).find(({ memberId }) => memberId === idOf(name));
+const findDrain = (view: ClusterView, name: string) =>
+  assessDrains(view).find(({ memberId }) => memberId === idOf(name));
 
 describe('the answer for a healthy follower of three, and whether waiting helps', () => {
   test.each<[MemberState, string, boolean]>([
@@ -129,14 +129,14 @@ test('the lock outlasts a restart until the member has rejoined and caught up', 
 });
 
 test('the exit code is that of the worst answer', () => {
-  const exitCode = (cluster: Cluster) => drainExitCode(canDrain(buildView(cluster)), true);
+  const exitCode = (cluster: Cluster) => getDrainExitCode(assessDrains(buildView(cluster)), true);
   expect(exitCode({ c: 'slow' })).toBe(1);
   expect(exitCode({ c: 'noAddress', d: 'learner' })).toBe(3);
 });
 
 test('the summary names only the members that are safe to take down', () => {
   const listNamed = (cluster: Cluster) =>
-    whoMayGo(buildView(cluster))
+    summarizeSafeToStop(buildView(cluster))
       .text.split(':')[0]
       ?.match(/\b[a-e]\b/g) ?? [];
   expect(listNamed({ c: 'slow' })).toEqual(['c']);
@@ -154,7 +154,7 @@ describe('no member is safe to take down', () => {
 
   test.each(['NOSPACE', 'CORRUPT'] as const)('during a %s alarm, and waiting does not help', (type) => {
     const view = buildView({ ...fiveMembers, c: () => ({ status: { errors: alarmErrors('c', type) } }) });
-    expect(canDrain(view)).toMatchObject(view.members.map(() => ({ answer: 'no', isTransient: false })));
+    expect(assessDrains(view)).toMatchObject(view.members.map(() => ({ answer: 'no', isTransient: false })));
   });
 
   test('while the leader keeps changing', () => {

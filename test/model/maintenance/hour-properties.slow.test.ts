@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { watch } from '../watch-recording.ts';
 import { type Course, hourUntil } from './hour.ts';
 
@@ -18,11 +18,13 @@ test('in any order of steps, GO and yes come only while the other voters are up 
   let goes = 0;
   const holds = fc.asyncProperty(course, course, async (b, c) => {
     for (const view of (await watch(hourUntil(300, { b, c }), 'screen')).views) {
-      const may = canDrain(view).flatMap(({ answer, label }) => (answer === 'yes' || answer === 'after' ? label : []));
+      const may = assessDrains(view).flatMap(({ answer, label }) =>
+        answer === 'yes' || answer === 'after' ? label : [],
+      );
       const busy = view.members.filter(({ access, sample }) => access === 'down' || sample.node?.cordoned);
       for (const { label, access } of view.members)
         if (may.includes(label) && access !== 'down') expect(busy.filter((other) => other.label !== label)).toEqual([]);
-      const { goOn } = diagnosisOf(view);
+      const { goOn } = getDiagnosis(view);
       if (goOn?.word !== 'GO') continue;
       goes += 1;
       expect(may).toContain(/\b[abc]\b/.exec(goOn.text)?.[0]);

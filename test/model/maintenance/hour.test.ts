@@ -1,23 +1,22 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createReplay } from '../../../src/collector/recording/replay.ts';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
-import { whoMayGo } from '../../../src/model/maintenance/who-may-go.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { viewOf } from '../causes/views.ts';
-import { told } from '../happenings/told.ts';
 import { pageAfter, threeAt } from '../samples.ts';
+import { told } from '../timeline/told.ts';
 import { clock, watch } from '../watch-recording.ts';
 import { type Course, type Hour, hourUntil, wallAt, wholeHour } from './hour.ts';
 
 /** Both badges with their sentences, and the exit codes without and with --fail-on warning. */
 function said(view: ClusterView): string {
-  const { badge, headline, goOn } = diagnosisOf(view);
-  const codes = `${judge(view).exitCode}${judge(view, 'warning').exitCode}`;
+  const { badge, headline, goOn } = getDiagnosis(view);
+  const codes = `${assessCluster(view).exitCode}${assessCluster(view, 'warning').exitCode}`;
   return [`${badge.word} ${headline}`, goOn && `${goOn.word} ${goOn.text}`, codes].filter(Boolean).join(' | ');
 }
 const saidAt = (...given: Parameters<typeof hourUntil>): string => said(viewOf(hourUntil(...given)));
@@ -173,7 +172,8 @@ describe('a first sample at second 50,000', () => {
 });
 
 test('line 2 does not offer the member that is just back', () => {
-  const after = (seconds: number) => whoMayGo(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } }))).text;
+  const after = (seconds: number) =>
+    summarizeSafeToStop(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } }))).text;
   expect(after(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
   expect(after(80)).toBe('Safe to take down: b or c. For a, move the leader first.');
 });
@@ -202,7 +202,7 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
         .map(said)[0],
       time,
     ).toContain(wanted);
-  expect(views.filter((view) => judge(view).exitCode !== 0).map(({ at }) => clock(at))).toEqual([]);
+  expect(views.filter((view) => assessCluster(view).exitCode !== 0).map(({ at }) => clock(at))).toEqual([]);
   // Then two disks are slow.
   expect(lines.filter(({ at }) => clock(at) < '19:08:50')).toEqual([]);
 });
@@ -214,7 +214,7 @@ test('there is no yes before the nodes were read; where they cannot be, the yes 
       ...sample,
       members: sample.members.map((one) => ({ ...one, ...unread })),
     }));
-    return canDrain(viewOf(samples))[1];
+    return assessDrains(viewOf(samples))[1];
   };
   expect(answer(true)).toMatchObject({ answer: 'unknown', isTransient: true });
   expect(answer(false)).toMatchObject({
@@ -237,7 +237,7 @@ test.each<[string, Partial<MemberSample>]>([
   );
   expect(said(view)).toMatch(/^AT RISK .*11$/);
   expect(view.events.map(({ step }) => step)).not.toContain('uncordoned');
-  expect(view.happenings?.map(({ text }) => text).join()).not.toMatch(/reboot(ing|ed) as planned/);
+  expect(view.timeline?.map(({ text }) => text).join()).not.toMatch(/reboot(ing|ed) as planned/);
 });
 
 test('the leader is not moved to a node that is cordoned', () => {
@@ -249,7 +249,7 @@ test('the first samples say that they are still checking, not that the cluster i
   const monitor = createMonitor({ windowSeconds: 60 });
   const answers = [0, 2, 4, 6].map((seconds) => {
     const idle = { status: { raftIndex: 100n, appliedIndex: 100n, revision: 50n }, page: pageAfter(0) };
-    return whoMayGo(monitor.push(threeAt(seconds, { a: idle, b: idle, c: idle }))).text;
+    return summarizeSafeToStop(monitor.push(threeAt(seconds, { a: idle, b: idle, c: idle }))).text;
   });
   expect(answers.map((text) => text.startsWith('Checking'))).toEqual([true, true, true, false]);
   expect(answers.at(-1)).toContain('cluster is idle');

@@ -1,4 +1,4 @@
-import type { MemberNode } from '../../../src/model/sample/member-node.ts';
+import type { MemberNode } from '../../../src/model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { beginning, idOf, type MemberPlan, pageAfter, sampleOf } from '../samples.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { decodeLock, encodeLock } from '../../../src/collector/wire/lock-key.ts';
-import { stepText } from '../../../src/model/basics/step.ts';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
-import { describeLock, isLockSpent, toPreparedLock } from '../../../src/model/maintenance/lock.ts';
+import { decodeLock, encodeLock } from '../../../src/collector/transport/lock-key.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
+import { describeLock, isLockObsolete, toPreparedLock } from '../../../src/model/maintenance/lock.ts';
 import type { MaintenanceLock } from '../../../src/model/sample/sample.ts';
 import { viewAfter } from '../causes/views.ts';
 import { beginning, idOf, pageAfter } from '../samples.ts';
@@ -36,11 +36,11 @@ test.each([
 ])('a lock is described with its holder, its end and how to release it: %#', (lock, reason, release) => {
   const described = describeLock(lock, view);
   expect(described.reason).toMatch(reason);
-  expect(stepText(described.release)).toContain(release);
+  expect(formatStep(described.release)).toContain(release);
 });
 
 test('a lock blocks every member except the one that it is for', () => {
-  const listAnswers = (lock: MaintenanceLock) => canDrain({ ...view, lock }).map(({ answer }) => answer);
+  const listAnswers = (lock: MaintenanceLock) => assessDrains({ ...view, lock }).map(({ answer }) => answer);
   expect(listAnswers(defrag)).toEqual(['no', 'no', 'no']);
   expect(listAnswers(prepare())).toEqual(['no', 'yes', 'no']);
 });
@@ -49,7 +49,7 @@ test.each([
   ['denied', false],
   ['unreadable', true],
 ] as const)('there is no yes while the lock is %s', (lockProblem, isTransient) => {
-  expect(canDrain({ ...view, lockProblem })).toMatchObject(
+  expect(assessDrains({ ...view, lockProblem })).toMatchObject(
     view.members.map(() => ({ answer: 'unknown', isTransient })),
   );
 });
@@ -58,25 +58,25 @@ describe('a lock is spent', () => {
   test.each([0, 600, -600])('only by a restart after the yes, with a clock offset of %i s', (offset) => {
     const before = viewWithStart(4, offset);
     for (const lock of [legacy, prepare(before)]) {
-      expect(isLockSpent(lock, before)).toBe(false);
-      expect(isLockSpent(lock, viewWithStart(10, offset))).toBe(true);
+      expect(isLockObsolete(lock, before)).toBe(false);
+      expect(isLockObsolete(lock, viewWithStart(10, offset))).toBe(true);
     }
   });
 
   test('not because the clock of its holder was behind', () => {
     const started = viewWithStart(-60);
-    expect(isLockSpent(prepare(started, since - 600_000), started)).toBe(false);
+    expect(isLockObsolete(prepare(started, since - 600_000), started)).toBe(false);
   });
 
   test('never while its run is in progress', () => {
-    expect(isLockSpent({ ...legacy, phase: 'running' }, viewWithStart(10))).toBe(false);
-    expect(isLockSpent(defrag, viewWithStart(10))).toBe(false);
+    expect(isLockObsolete({ ...legacy, phase: 'running' }, viewWithStart(10))).toBe(false);
+    expect(isLockObsolete(defrag, viewWithStart(10))).toBe(false);
   });
 
   test('when its member was removed, but not when it was only left out by --no-expand', () => {
     const lock = { ...legacy, memberId: idOf('d') };
-    expect(isLockSpent(lock, view)).toBe(true);
-    expect(isLockSpent(lock, { ...view, unasked: [{ id: idOf('d'), name: 'd', learner: false }] })).toBe(false);
+    expect(isLockObsolete(lock, view)).toBe(true);
+    expect(isLockObsolete(lock, { ...view, unasked: [{ id: idOf('d'), name: 'd', learner: false }] })).toBe(false);
   });
 });
 

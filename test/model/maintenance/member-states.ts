@@ -1,4 +1,4 @@
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
@@ -68,4 +68,4 @@ export const buildView = (cluster: Cluster, options?: Partial<MonitorOptions>): 
 
 /** The names of the members that are safe to take down, now or after moving the leader. */
 export const listDrainable = (view: ClusterView): string[] =>
-  canDrain(view).flatMap(({ answer, label }) => (answer === 'yes' || answer === 'after' ? label : []));
+  assessDrains(view).flatMap(({ answer, label }) => (answer === 'yes' || answer === 'after' ? label : []));

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isPlan } from '../../../src/model/actions/plan.ts';
-import { planMoveLeader } from '../../../src/model/actions/single.ts';
-import type { CheckId } from '../../../src/model/basics/check-id.ts';
-import { rulesOptions } from '../../../src/model/basics/rules-option.ts';
-import { ownActionOf } from '../../../src/model/basics/step.ts';
+import { planMoveLeader } from '../../../src/model/actions/single-step.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import type { CheckId } from '../../../src/model/core/check-id.ts';
+import { rulesOptions } from '../../../src/model/core/option-values.ts';
+import { findSuggestedAction } from '../../../src/model/core/step.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import { metricIds } from '../../../src/model/metrics/registry.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { buildView, listDrainable, type MemberState, memberStates } from './member-states.ts';
 
@@ -63,7 +63,7 @@ test('the answers do not depend on --rules, muted checks or thresholds', () => {
     levels.map((all) => ({ thresholds: { metrics: Object.fromEntries(metricIds.map((id) => [id, all])) } })),
     levels.map((all) => ({ thresholds: { checks: Object.fromEntries(checks.map(({ id }) => [id, all])) } })),
   );
-  const listAnswers = (view: ClusterView) => canDrain(view).map(({ answer, isTransient }) => [answer, isTransient]);
+  const listAnswers = (view: ClusterView) => assessDrains(view).map(({ answer, isTransient }) => [answer, isTransient]);
   const property = fc.property(randomCluster(allStates), settings, (cluster, options) => {
     expect(listAnswers(buildView(cluster, options))).toEqual(listAnswers(buildView(cluster)));
   });
@@ -76,8 +76,8 @@ test('all advice names the successor that pickSuccessor picks', () => {
     const plan = planMoveLeader(view, undefined);
     const successor = pickSuccessor(view)?.id;
     if (isPlan(plan)) expect(plan.steps).toMatchObject([{ to: { id: successor } }]);
-    const advice = [...canDrain(view).map(({ first }) => first), ...view.causes.map((cause) => cause.do)];
-    for (const action of advice.map(ownActionOf))
+    const advice = [...assessDrains(view).map(({ first }) => first), ...view.causes.map((cause) => cause.do)];
+    for (const action of advice.map(findSuggestedAction))
       if (action?.id === 'move-leader') expect(action.member).toBe(successor);
   });
   fc.assert(property, { numRuns: 40, examples: [[{ a: 'slow', b: 'cordoned', c: 'healthy' }]] });
@@ -86,8 +86,8 @@ test('all advice names the successor that pickSuccessor picks', () => {
 test('the headline does not say that a failure is tolerated while every member is refused', () => {
   const property = fc.property(randomCluster(allStates), (cluster) => {
     const view = buildView(cluster, muteChecks(checks.map(({ id }) => id)));
-    if (canDrain(view).every(({ answer }) => answer === 'no'))
-      expect(diagnosisOf(view).headline).not.toMatch(/Tolerates/);
+    if (assessDrains(view).every(({ answer }) => answer === 'no'))
+      expect(getDiagnosis(view).headline).not.toMatch(/Tolerates/);
   });
   fc.assert(property, { numRuns: 30, examples: [[{ a: 'healthy', b: 'healthy', c: 'receivingSnapshot' }]] });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { clock, watch } from '../watch-recording.ts';
 import { listDrainable } from './member-states.ts';
@@ -17,13 +17,13 @@ const replayToEnd = async (name: string, thresholds?: Thresholds) =>
 describe('the drain gate', () => {
   test('says no during a snapshot transfer even if that check is muted, and the headline says why', async () => {
     const view = await replayToEnd('snapshot-in-flight', { checks: { 'snapshot-in-flight': false } });
-    expect(canDrain(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'no']);
-    expect(diagnosisOf(view).headline).toContain('snapshot');
+    expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'no']);
+    expect(getDiagnosis(view).headline).toContain('snapshot');
   });
 
   test('says yes once leadership has been stable after a series of elections', async () => {
     const view = await replayToEnd('elections-then-calm');
-    expect(diagnosisOf(view).badge.word).toBe('HEALTHY');
+    expect(getDiagnosis(view).badge.word).toBe('HEALTHY');
     expect(listDrainable(view)).toHaveLength(3);
   });
 
@@ -44,10 +44,10 @@ describe('maintenance on Kubernetes', () => {
 
   test('a drain that a disruption budget blocks gets no GO, and the own node goes last', async () => {
     const views = await replay('kubernetes/blocked-drain');
-    const whileCordoned = views.filter(({ at }) => clock(at) >= '13:52:34' && clock(at) < '13:53:47').map(diagnosisOf);
+    const whileCordoned = views.filter(({ at }) => clock(at) >= '13:52:34' && clock(at) < '13:53:47').map(getDiagnosis);
     expect(new Set(whileCordoned.map(({ goOn }) => goOn?.word))).toEqual(new Set(['WAIT']));
     expect(whileCordoned.filter(({ headline }) => headline.includes('is drained'))).toEqual([]);
-    const diagnoseAt = (time: string) => diagnosisOf(findViewAt(views, time));
+    const diagnoseAt = (time: string) => getDiagnosis(findViewAt(views, time));
     expect(diagnoseAt('13:55:52').goOn).toMatchObject({ word: 'GO', text: expect.stringMatching(/^cp-1 /) });
     expect(diagnoseAt('13:56:00').headline).toContain('at least 3 pods');
     expect(diagnoseAt('13:58:33').goOn?.text).toContain('another node');
@@ -55,8 +55,8 @@ describe('maintenance on Kubernetes', () => {
 
   test('a reboot of more than two minutes is not a crash loop', async () => {
     const views = await replay('kubernetes/long-reboot');
-    const badges = views.filter(({ at }) => clock(at) >= '14:22:44').map((view) => diagnosisOf(view).badge.word);
+    const badges = views.filter(({ at }) => clock(at) >= '14:22:44').map((view) => getDiagnosis(view).badge.word);
     expect(new Set(badges)).toEqual(new Set(['MAINTENANCE']));
-    expect(diagnosisOf(findViewAt(views, '14:25:30')).headline).toContain('cp-1 is back after 2m32s');
+    expect(getDiagnosis(findViewAt(views, '14:25:30')).headline).toContain('cp-1 is back after 2m32s');
   });
 });

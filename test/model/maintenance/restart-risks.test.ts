@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
-import type { PeerCertificate } from '../../../src/model/sample/peer-port-sample.ts';
+import type { CaFile, StartFiles, VolatileData } from '../../../src/model/sample/host-sample.ts';
+import type { PeerCertificate, PeerTlsSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
-import type { CaFile, StartFiles, VolatileData } from '../../../src/model/sample/start-files.ts';
-import type { PeerTlsSample } from '../../../src/model/sample/tls-sample.ts';
 import { viewOf } from '../causes/views.ts';
 import { beginning } from '../samples.ts';
 import { buildSamples, type Cluster } from './member-states.ts';
@@ -46,7 +45,7 @@ function judge(changes: Changes, cluster: Cluster = {}, options?: Partial<Monito
     members: sample.members.map((member) => ({ ...member, ...cert({}), ...changes[member.name] })),
   }));
   const view = viewOf(samples, options);
-  return { view, drain: canDrain(view).find(({ label }) => label === 'b') };
+  return { view, drain: assessDrains(view).find(({ label }) => label === 'b') };
 }
 
 test.each<[string, string, string | undefined, Changes]>([

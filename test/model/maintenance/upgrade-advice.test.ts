@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest';
-import { advisoriesReviewed } from '../../../src/model/checks/advisories.ts';
-import { type Conditions, conditionNames, conditionWords } from '../../../src/model/checks/conditions.ts';
+import { lastAdvisoryReview } from '../../../src/model/checks/config/advisories.ts';
+import {
+  type ClusterConditions,
+  conditionNames,
+  describeCondition,
+} from '../../../src/model/checks/config/conditions.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
-import { knownOf } from '../../../src/model/maintenance/known-faults-text.ts';
-import { withUpgradeAdvice } from '../../../src/model/maintenance/upgrade-advice.ts';
+import { addUpgradeAdvice, summarizeKnownBugs } from '../../../src/model/maintenance/upgrade-advice.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { compareVersions } from '../../../src/model/sample/versions.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { everyRelease } from '../releases.ts';
@@ -18,7 +21,7 @@ function viewOf(...versions: readonly string[]): ClusterView {
 }
 const all = (version: string) => viewOf(version, version, version);
 const added = (view: ClusterView, by?: DistributionId) =>
-  withUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
+  addUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
 const isKnown = ({ text }: Finding) => / known bugs?\b/.test(text);
 const advised = (view: ClusterView, by?: DistributionId) => added(view, by).filter((one) => !isKnown(one));
 const known = (view: ClusterView, by?: DistributionId) => added(view, by).filter(isKnown);
@@ -35,13 +38,13 @@ test('reports 3.6 prerequisites once, with source and date, without degrading he
     },
   ]);
   const same = all('3.5.16');
-  expect(judge(withUpgradeAdvice(same), 'warning')).toEqual({ verdict: 'healthy', exitCode: 0 });
+  expect(assessCluster(addUpgradeAdvice(same), 'warning')).toEqual({ verdict: 'healthy', exitCode: 0 });
   expect(same.alerts).toEqual([]);
 });
 
 test('the brief form counts known bugs and shows the worst', () => {
   const view = all('3.5.16');
-  const texts = withUpgradeAdvice(view, { brief: true }).findings.map(({ text }) => text);
+  const texts = addUpgradeAdvice(view, { brief: true }).findings.map(({ text }) => text);
   expect(texts.at(-1)).toMatch(/^3\.5\.16 has \d+ known bugs$/);
 });
 
@@ -81,40 +84,40 @@ test.each(['3.4.23', '3.5.16', '3.5.35', '3.6.4', '3.6.17', '3.7.3'])(
   (version) => {
     const view = all(version);
     expect(known(view)).toMatchObject([{ severity: 'info', text: expect.stringContaining(version) }]);
-    expect(judge(withUpgradeAdvice(view), 'warning').verdict).toBe('healthy');
+    expect(assessCluster(addUpgradeAdvice(view), 'warning').verdict).toBe('healthy');
   },
 );
 
 test('the newest release has no known bugs, and later ones are reported as newer', () => {
-  expect(known(all(advisoriesReviewed.releases.at(-1) ?? ''))).toEqual([]);
+  expect(known(all(lastAdvisoryReview.releases.at(-1) ?? ''))).toEqual([]);
   for (const version of ['3.5.99', '3.7.99', '3.8.0', '4.0.0']) {
     const view = all(version);
-    const text = `${version} is newer than etcdoc's advisories (${advisoriesReviewed.date})`;
+    const text = `${version} is newer than etcdoc's advisories (${lastAdvisoryReview.date})`;
     expect(added(view).map((one) => one.text)).toContain(text);
     expect(view.unmeasured?.filter(({ check }) => check === 'version-advisory')).toHaveLength(3);
   }
 });
 
 const conditions = conditionNames;
-const none: Conditions = Object.fromEntries(conditions.map((one) => [one, false]));
+const none: ClusterConditions = Object.fromEntries(conditions.map((one) => [one, false]));
 
 test.each(everyRelease)('%s: lists each undeterminable condition once and omits unmet ones', (version) => {
-  const bare = knownOf(version, none)?.text ?? '';
+  const bare = summarizeKnownBugs(version, none)?.text ?? '';
   expect(bare).not.toMatch(/\bif /i);
   for (const condition of conditions) {
-    const words = new RegExp(`\\bif ${conditionWords(condition).replaceAll(/[*]/g, '\\*')}: `, 'gi');
-    const unsure = knownOf(version, { ...none, [condition]: undefined })?.text ?? '';
-    const sure = knownOf(version, { ...none, [condition]: true })?.text ?? '';
+    const words = new RegExp(`\\bif ${describeCondition(condition).replaceAll(/[*]/g, '\\*')}: `, 'gi');
+    const unsure = summarizeKnownBugs(version, { ...none, [condition]: undefined })?.text ?? '';
+    const sure = summarizeKnownBugs(version, { ...none, [condition]: true })?.text ?? '';
     expect(unsure.match(words)?.length ?? 0).toBe(unsure === bare ? 0 : 1);
     expect(sure).not.toMatch(words);
     expect(sure === bare).toBe(unsure === bare);
   }
-  expect((knownOf(version, {})?.text.match(/\bif /gi) ?? []).length).toBeLessThanOrEqual(conditions.length);
+  expect((summarizeKnownBugs(version, {})?.text.match(/\bif /gi) ?? []).length).toBeLessThanOrEqual(conditions.length);
 });
 
 test.each(everyRelease)('%s: the target release has none of the bugs that prompt the upgrade', (version) => {
-  const { fixed, isPatch } = knownOf(version, {}) ?? {};
+  const { fixed, isPatch } = summarizeKnownBugs(version, {}) ?? {};
   if (fixed === undefined) return;
   expect(compareVersions(fixed, version)).toBeGreaterThan(0);
-  if (isPatch) expect(knownOf(fixed, {})?.isPatch ?? false).toBe(false);
+  if (isPatch) expect(summarizeKnownBugs(fixed, {})?.isPatch ?? false).toBe(false);
 });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { healed } from '../../../scripts/incidents/watched.ts';
+import { recoveryEndMark } from '../../../scripts/incidents/cause-tracker.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { isRoundTripOutdated } from '../../../src/model/metrics/evaluate-round-trip.ts';
@@ -49,7 +49,7 @@ describe('round trips are stale for 90 seconds', () => {
       join(import.meta.dirname, '../../fixtures/incidents/followers-apart.ndjson.gz'),
     ))
       samples.push(sample);
-    const over = samples.findIndex(({ marks = [] }) => marks.some(({ text }) => text === healed));
+    const over = samples.findIndex(({ marks = [] }) => marks.some(({ text }) => text === recoveryEndMark));
     const leader = samples[over]?.members.find(({ id, status }) => id === status?.leaderId)?.name ?? '';
     const apart = oldNews(samples.slice(0, over + 5));
     expect(apart).toHaveLength(2);

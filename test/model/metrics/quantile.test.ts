@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { addBuckets, quantileOf, surelyAbove } from '../../../src/model/metrics/quantile.ts';
+import { addBuckets, computeQuantile, countAbove } from '../../../src/model/metrics/quantile.ts';
 
 const bounds = [0.001, 0.002, 0.004, 0.008, 0.016, Number.POSITIVE_INFINITY];
 const anyCounts = fc.array(fc.nat(1000), { minLength: bounds.length, maxLength: bounds.length });
@@ -8,7 +8,7 @@ const anyCounts = fc.array(fc.nat(1000), { minLength: bounds.length, maxLength: 
 describe('quantileOf', () => {
   test('interpolates within the bucket as Prometheus does', () => {
     // histogram_quantile(0.99, {0.001: 0, 0.002: 90, 0.004: 100}): rank 99 of 100, 9 of 10 into (0.002, 0.004].
-    expect(quantileOf({ bounds, counts: [0, 90, 10, 0, 0, 0] }, 0.99)).toEqual({
+    expect(computeQuantile({ bounds, counts: [0, 90, 10, 0, 0, 0] }, 0.99)).toEqual({
       value: expect.closeTo(0.0038, 10),
       observations: 100,
       bucket: [0.002, 0.004],
@@ -16,16 +16,16 @@ describe('quantileOf', () => {
   });
 
   test('starts the first bucket at zero', () =>
-    expect(quantileOf({ bounds, counts: [10, 0, 0, 0, 0, 0] }, 0.5)?.value).toBeCloseTo(0.0005, 10));
+    expect(computeQuantile({ bounds, counts: [10, 0, 0, 0, 0, 0] }, 0.5)?.value).toBeCloseTo(0.0005, 10));
 
   test('returns the highest finite bound for values beyond it', () =>
-    expect(quantileOf({ bounds, counts: [1, 0, 0, 0, 0, 99] }, 0.99)).toMatchObject({
+    expect(computeQuantile({ bounds, counts: [1, 0, 0, 0, 0, 99] }, 0.99)).toMatchObject({
       value: 0.016,
       bucket: [0.016, Number.POSITIVE_INFINITY],
     }));
 
   test('is undefined without observations', () =>
-    expect(quantileOf({ bounds, counts: [0, 0, 0, 0, 0, 0] }, 0.99)).toBeUndefined());
+    expect(computeQuantile({ bounds, counts: [0, 0, 0, 0, 0, 0] }, 0.99)).toBeUndefined());
 
   test('lies in its bucket, grows with q, and its bucket holds observations', () => {
     fc.assert(
@@ -34,8 +34,8 @@ describe('quantileOf', () => {
         fc.double({ min: 0, max: 1, noNaN: true }),
         fc.double({ min: 0, max: 1, noNaN: true }),
         (counts, p, q) => {
-          const low = quantileOf({ bounds, counts }, Math.min(p, q));
-          const high = quantileOf({ bounds, counts }, Math.max(p, q));
+          const low = computeQuantile({ bounds, counts }, Math.min(p, q));
+          const high = computeQuantile({ bounds, counts }, Math.max(p, q));
           if (!low || !high) return counts.every((count) => count === 0);
           const [from, to] = low.bucket;
           expect(low.value).toBeGreaterThanOrEqual(from - 1e-12);
@@ -51,16 +51,16 @@ describe('quantileOf', () => {
 
 describe('surelyAbove', () => {
   test('counts the buckets above a bound, and not the one that holds it', () => {
-    expect(surelyAbove({ bounds, counts: [5, 5, 5, 0, 8, 2] }, 0.012)).toBe(2);
-    expect(surelyAbove({ bounds, counts: [5, 5, 5, 0, 8, 2] }, 0.008)).toBe(10);
+    expect(countAbove({ bounds, counts: [5, 5, 5, 0, 8, 2] }, 0.012)).toBe(2);
+    expect(countAbove({ bounds, counts: [5, 5, 5, 0, 8, 2] }, 0.008)).toBe(10);
   });
 
   test('is all at 0 and never more than all', () => {
     fc.assert(
       fc.property(anyCounts, fc.double({ min: 0, max: 0.02, noNaN: true }), (counts, bound) => {
         const all = counts.reduce((sum, count) => sum + count, 0);
-        const above = surelyAbove({ bounds, counts }, bound);
-        return above >= 0 && above <= all && surelyAbove({ bounds, counts }, 0) === all;
+        const above = countAbove({ bounds, counts }, bound);
+        return above >= 0 && above <= all && countAbove({ bounds, counts }, 0) === all;
       }),
     );
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { checkIds } from '../../../src/model/basics/check-id.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
-import { metricIds, registry, wantedFamilies } from '../../../src/model/metrics/registry.ts';
+import { checkIds } from '../../../src/model/core/check-id.ts';
+import { collectedFamilies, metricIds, metricRegistry } from '../../../src/model/metrics/registry.ts';
 
 describe('the registry', () => {
   test('has the ids that other tools key on', () => {
@@ -11,10 +11,10 @@ describe('the registry', () => {
   });
 
   test('has one header per column and critical beyond warning', () => {
-    const headers = metricIds.flatMap((id) => registry[id].column?.header ?? []);
+    const headers = metricIds.flatMap((id) => metricRegistry[id].column?.header ?? []);
     expect(new Set(headers).size).toBe(headers.length);
     for (const id of metricIds) {
-      const { levels } = registry[id];
+      const { levels } = metricRegistry[id];
       if (levels?.warning === undefined || levels.critical === undefined) continue;
       expect(levels.below ? -levels.critical : levels.critical, id).toBeGreaterThan(
         levels.below ? -levels.warning : levels.warning,
@@ -30,8 +30,8 @@ describe('the registry', () => {
       'etcd_server_id',
       'etcd_server_quota_backend_bytes',
     ])
-      expect(wantedFamilies).toContain(family);
-    expect([...wantedFamilies].filter((family) => /_(bucket|sum|count)$/.test(family))).toEqual([
+      expect(collectedFamilies).toContain(family);
+    expect([...collectedFamilies].filter((family) => /_(bucket|sum|count)$/.test(family))).toEqual([
       'etcd_debugging_lease_ttl_total_sum',
       'etcd_disk_backend_defrag_duration_seconds_sum',
     ]);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { histogramWindow } from '../../../src/model/metrics/histogram-window.ts';
+import { readHistogramWindow } from '../../../src/model/metrics/distributions.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { beginning, idOf, type MemberPlan, type Page, pageAfter, threeAt } from '../samples.ts';
@@ -50,10 +50,10 @@ describe('a page repeated across samples', () => {
   test('counts once in the buckets of the detail', () => {
     const { monitor } = monitored(120);
     const family = 'etcd_disk_wal_fsync_duration_seconds';
-    const found = histogramWindow(monitor, idOf('b'), family, 60, monitor.newest);
+    const found = readHistogramWindow(monitor, idOf('b'), family, 60, monitor.newest);
     expect(found?.seconds).toBe(60);
     expect(found?.buckets.counts.reduce((sum, count) => sum + count, 0)).toBe(60 * 100);
-    expect(histogramWindow(monitor, idOf('b'), family, 5, monitor.newest)?.seconds).toBe(15);
+    expect(readHistogramWindow(monitor, idOf('b'), family, 5, monitor.newest)?.seconds).toBe(15);
   });
 
   test('reports a restart once, dated by when the page was scraped rather than relayed', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { roundTripSpread } from '../../../src/model/metrics/round-trip-spread.ts';
+import { measureRttSpread } from '../../../src/model/metrics/distributions.ts';
 import { idOf, threeAt } from '../samples.ts';
 
 /** Of a that records these round trips to b, two at a time; b is down in the sample `downAt`. */
@@ -10,12 +10,12 @@ function spreadOf(records: readonly number[], downAt?: number) {
     const page = { [series('count')]: 2 * at, [series('sum')]: sum };
     return threeAt(30 * at, { a: { page }, b: at === downAt ? 'down' : {} });
   });
-  return roundTripSpread({ sampleAt: (at) => samples[at] }, records.length, idOf('a'), idOf('b'));
+  return measureRttSpread({ sampleAt: (at) => samples[at] }, records.length, idOf('a'), idOf('b'));
 }
 
 test("the spread covers five minutes of etcd's observations", () => {
-  expect(spreadOf([2, 4, 6])).toEqual({ least: 2, most: 6, deviation: 2 });
-  expect(spreadOf([99, ...Array(10).fill(1)])).toEqual({ least: 1, most: 1, deviation: 0 });
+  expect(spreadOf([2, 4, 6])).toEqual({ min: 2, max: 6, deviation: 2 });
+  expect(spreadOf([99, ...Array(10).fill(1)])).toEqual({ min: 1, max: 1, deviation: 0 });
 });
 
 test('there is no spread for two observations or a peer that was down', () => {

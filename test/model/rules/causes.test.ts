@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { type RuleSetId, rulesOptions } from '../../../src/model/basics/rules-option.ts';
+import { type RuleSetId, rulesOptions } from '../../../src/model/core/option-values.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
-import { causeText } from '../../../src/model/view/cause.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
+import { formatCause } from '../../../src/model/view/cause.ts';
 
 const loudness = { info: 0, warning: 1, critical: 2 } as const;
 const sets = rulesOptions.filter((word): word is RuleSetId => word !== 'etcdoc');
@@ -20,7 +20,9 @@ test.each(
     const view = monitor.push(sample);
     const worst = Math.max(0, ...view.findings.map(({ severity }) => loudness[severity]));
     const loudest = Math.max(0, ...view.causes.map(({ severity }) => loudness[severity]));
-    expect(loudest, `${judge(view).verdict}: ${view.causes.map(causeText).join('; ')}`).toBeLessThanOrEqual(worst);
+    expect(loudest, `${assessCluster(view).verdict}: ${view.causes.map(formatCause).join('; ')}`).toBeLessThanOrEqual(
+      worst,
+    );
     expect(view.rules).toBe(rules);
     causes += view.causes.length;
   }

@@ -1,4 +1,4 @@
-import { lookbackOf } from '../../../src/model/rules/expression.ts';
+import { collectLookbacks } from '../../../src/model/rules/expression.ts';
 import type { Rule } from '../../../src/model/rules/rule.ts';
 import { createRuleAlerts } from '../../../src/model/rules/rule-findings.ts';
 import { createSeriesStore } from '../../../src/model/rules/series-store.ts';
@@ -24,7 +24,7 @@ export const steps = (count: number, of: (step: number) => number | undefined): 
 /** Which alerts each step has, the first at time 0. */
 export function play(rules: readonly Rule[], { series, stepSeconds }: Scene): readonly (readonly PlayedAlert[])[] {
   const reach = new Map<string, number>();
-  for (const { when } of rules) lookbackOf(when, 0, reach);
+  for (const { when } of rules) collectLookbacks(when, 0, reach);
   const store = createSeriesStore(reach);
   const alertsAt = createRuleAlerts(rules);
   const count = Math.max(...series.map(({ values }) => values.length));

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { alarmsIn, alarmsInText } from '../../../src/model/sample/alarms.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { statusLine } from '../../../src/model/summary/status-line.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
-import { alarmWords } from '../../../src/model/view/alarms.ts';
-import { checkReport } from '../../../src/report/check-report.ts';
+import { listActiveAlarms, parseAlarms } from '../../../src/model/sample/alarms.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
+import { formatStatusError } from '../../../src/model/view/alarms.ts';
+import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { checkV1 } from '../../../src/report/schema/check-v1.ts';
 import { viewOf } from '../checks/check-findings.ts';
 import { idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../samples.ts';
@@ -18,28 +18,28 @@ describe('alarms parsed from text', () => {
     ['a type that has a number only', 'alarm:3 ', [{ memberId: '0', type: 'UNKNOWN', calledByEtcd: '3' }]],
     ['a form that nobody knows yet', 'alarm raised: full', [{ memberId: '0', type: 'UNKNOWN' }]],
     ['another error', 'etcdserver: no leader', []],
-  ])('%s', (_, text, alarms) => expect(alarmsInText(text)).toEqual(alarms));
+  ])('%s', (_, text, alarms) => expect(parseAlarms(text)).toEqual(alarms));
 
   test('are found regardless of surrounding text', () => {
     const alarm = fc.record({ id: fc.bigInt(1n, 2n ** 64n - 1n), type: fc.constantFrom('NOSPACE', 'CORRUPT') });
     fc.assert(
       fc.property(fc.array(alarm, { minLength: 1, maxLength: 5 }), fc.constantFrom(' ', '  '), (alarms, gap) => {
         const text = alarms.map(({ id, type }) => `memberID:${id}${gap}alarm:${type}${gap}`).join('');
-        expect(alarmsInText(text)).toEqual(alarms.map(({ id, type }) => ({ memberId: id.toString(16), type })));
+        expect(parseAlarms(text)).toEqual(alarms.map(({ id, type }) => ({ memberId: id.toString(16), type })));
       }),
     );
     fc.assert(
       fc.property(fc.string(), (text) => {
-        expect(alarmsInText(`${text} alarm:CORRUPT`).at(-1)).toMatchObject({ type: 'CORRUPT' });
+        expect(parseAlarms(`${text} alarm:CORRUPT`).at(-1)).toMatchObject({ type: 'CORRUPT' });
       }),
     );
   });
 
   test('name the member for people, if there is one', () => {
     const members = [{ id: '5', label: 'cp-2' }];
-    expect(alarmWords('memberID:5 alarm:NOSPACE ', members)).toBe('alarm NOSPACE of cp-2');
-    expect(alarmWords('alarm:CORRUPT', members)).toBe('alarm CORRUPT');
-    expect(alarmWords('etcdserver: no leader', members)).toBe('etcdserver: no leader');
+    expect(formatStatusError('memberID:5 alarm:NOSPACE ', members)).toBe('alarm NOSPACE of cp-2');
+    expect(formatStatusError('alarm:CORRUPT', members)).toBe('alarm CORRUPT');
+    expect(formatStatusError('etcdserver: no leader', members)).toBe('etcdserver: no leader');
   });
 });
 
@@ -53,22 +53,22 @@ describe('while an alarm is on', () => {
   ])('%s: nothing says that writes work', (error, badge, effect) => {
     const told = withAlarms(error);
     const view = viewOf([threeAt(0, { a: told, b: told, c: told })]);
-    expect(diagnosisOf(view)).toMatchObject({
+    expect(getDiagnosis(view)).toMatchObject({
       badge: { word: badge, level: 'critical' },
       effect: expect.stringMatching(effect),
     });
-    expect(judge(view)).toEqual({ verdict: 'unhealthy', exitCode: 1 });
-    expect(judge({ ...view, findings: [], causes: [] }).exitCode).toBe(1);
-    const report = checkReport(view, { failOn: 'critical' });
+    expect(assessCluster(view)).toEqual({ verdict: 'unhealthy', exitCode: 1 });
+    expect(assessCluster({ ...view, findings: [], causes: [] }).exitCode).toBe(1);
+    const report = buildCheckReport(view, { failOn: 'critical' });
     expect(checkV1.parse(report).cluster.alarms).toMatchObject([{ member: '0', name: '' }]);
     expect(JSON.stringify(report)).not.toMatch(/reads and writes work/i);
     expect(report.maintenance.map(({ answer }) => answer)).toEqual(['no', 'no', 'no']);
-    expect(statusLine(view)).toMatch(/ (NO-WRITES (CORRUPT|NOSPACE)|ALARM-3) /);
+    expect(formatStatusLine(view)).toMatch(/ (NO-WRITES (CORRUPT|NOSPACE)|ALARM-3) /);
   });
 
   test('a member that is down does not make it "Reads and writes work"', () => {
     const view = viewOf([threeAt(0, { a: withAlarms('alarm:CORRUPT'), c: 'down' })]);
-    expect(JSON.stringify(checkReport(view, { failOn: 'critical' }))).not.toMatch(/reads and writes work/i);
+    expect(JSON.stringify(buildCheckReport(view, { failOn: 'critical' }))).not.toMatch(/reads and writes work/i);
   });
 
   test.each([
@@ -79,7 +79,7 @@ describe('while an alarm is on', () => {
   ])('a full database of %s says which deletes work', (version, says) => {
     const view = viewOf([threeAt(0, { b: { status: { version, errors: ['alarm:NOSPACE'] } } })]);
     expect(view.findings.find(({ check }) => check === 'alarm-nospace')?.text).toMatch(says);
-    expect(diagnosisOf(view).effect).toMatch(new RegExp(says, 'i'));
+    expect(getDiagnosis(view).effect).toMatch(new RegExp(says, 'i'));
   });
 });
 
@@ -93,8 +93,8 @@ describe('without Status', () => {
       seconds: 0,
       members: { a: { status: false, error: 'auth', page }, b: { status: false } },
     });
-    expect(alarmsIn(sample)).toEqual([{ memberId: idOf('b'), type: 'NOSPACE' }]);
-    expect(judge(viewOf([sample])).exitCode).toBe(1);
+    expect(listActiveAlarms(sample)).toEqual([{ memberId: idOf('b'), type: 'NOSPACE' }]);
+    expect(assessCluster(viewOf([sample])).exitCode).toBe(1);
   });
 
   test('an alert persists while the state of its alarm is unknown', () => {
@@ -109,6 +109,6 @@ describe('without Status', () => {
   });
 
   test('except when a member reports alarms in Status, as one restored from a snapshot missed the disarm', () => {
-    expect(alarmsIn(sampleOf({ seconds: 0, members: { a: { status: false, page }, b: {} } }))).toEqual([]);
+    expect(listActiveAlarms(sampleOf({ seconds: 0, members: { a: { status: false, page }, b: {} } }))).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { badgeOf } from '../../../src/model/summary/badge.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { getBadge } from '../../../src/model/summary/states.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { playTo } from '../../ui/replay/replay.ts';
 import { scenarios } from '../../ui/scenarios.ts';
@@ -10,7 +10,7 @@ import { clusterView } from '../views.ts';
 
 const scenario = (name: string): ClusterView => scenarios[name] ?? clusterView([]);
 const told = (view: ClusterView) => {
-  const { word, level, why } = badgeOf(view);
+  const { word, level, why } = getBadge(view);
   return [word, level, ...(why === undefined ? [] : [why])].join(', ');
 };
 
@@ -53,7 +53,7 @@ describe('shows the worst state', () => {
     const view = createMonitor({ windowSeconds: 60 }).push(sampleOf({ seconds: 0, members }));
     expect(view.quorum.state).toBe('unknown');
     expect(told(view)).toBe('NO WRITES, critical, no leader');
-    expect(badgeOf({ ...view, clusterId: undefined }).word).not.toBe('NO WRITES');
+    expect(getBadge({ ...view, clusterId: undefined }).word).not.toBe('NO WRITES');
   });
 });
 
@@ -62,14 +62,14 @@ test('reports a member that just went down, even if two of five may fail', () =>
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 60; at += 2)
     monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name === 'e' && at > 50 ? 'down' : {}]))));
-  const { badge, headline, others, dont } = diagnosisOf(monitor.latest ?? clusterView([]));
+  const { badge, headline, others, dont } = getDiagnosis(monitor.latest ?? clusterView([]));
   expect([badge.word, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable: restarting or failed.', []]);
   expect(dont).toContain('take another voter down');
 });
 
 test('never claims that writes work while less than a quorum responds', async () => {
   const { latest } = await playTo('quorum-lost-and-regained', 10);
-  const { badge, headline, effect } = diagnosisOf(latest ?? clusterView([]));
+  const { badge, headline, effect } = getDiagnosis(latest ?? clusterView([]));
   expect([latest?.quorum.state, badge.word]).toEqual(['unknown', 'AT RISK']);
   expect([headline, effect]).toEqual(['Only 1 of 3 voters is healthy, 2 needed.', 'Whether writes work is unknown.']);
 });
@@ -79,7 +79,7 @@ test('several members that do not answer are named in one sentence, and not once
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 60; at += 2)
     monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name > 'c' && at > 40 ? 'down' : {}]))));
-  const { badge, headline, others } = diagnosisOf(monitor.latest ?? clusterView([]));
+  const { badge, headline, others } = getDiagnosis(monitor.latest ?? clusterView([]));
   expect([badge.word, headline, others]).toEqual(['AT RISK', 'd and e are unreachable.', []]);
 });
 
@@ -94,7 +94,7 @@ test.each([
     const members = sample.members.map((one) => (one.statusError ? { ...one, statusError: error } : one));
     monitor.push({ ...sample, members });
   }
-  const { headline } = diagnosisOf(monitor.latest ?? clusterView([]));
+  const { headline } = getDiagnosis(monitor.latest ?? clusterView([]));
   expect(monitor.latest?.causes.map(({ cause }) => cause)).toContain('certificate');
   expect(headline).toMatch(/TLS|certificate/);
 });

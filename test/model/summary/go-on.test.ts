@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { viewOf } from '../causes/views.ts';
 import { type Course, hourUntil, wallAt } from '../maintenance/hour.ts';
 import { alarmErrors } from '../maintenance/member-states.ts';
@@ -23,7 +23,7 @@ function diagnoseLastStep(changes: Readonly<Record<string, MemberPlan>>) {
         : member;
     }),
   }));
-  const { badge, goOn } = diagnosisOf(viewOf([...samples.slice(0, -1), ...changed]));
+  const { badge, goOn } = getDiagnosis(viewOf([...samples.slice(0, -1), ...changed]));
   return [badge.word, goOn?.word];
 }
 
@@ -46,22 +46,22 @@ test.each<[string, Course['node'] & object, string]>([
   ['no pod is known to be left, but not all were read', () => ({ podsLeft: 0, evictedAt: wallAt(2) }), 'WAIT'],
   ['no pod is left', () => ({ podsLeft: 0, hasAllPods: true, evictedAt: wallAt(2) }), 'GO'],
 ])('the reboot of a cordoned node when %s', (_, node, word) => {
-  expect(diagnosisOf(viewOf(hourUntil(20, { b: { cordoned: 2, node } }))).goOn?.word).toBe(word);
+  expect(getDiagnosis(viewOf(hourUntil(20, { b: { cordoned: 2, node } }))).goOn?.word).toBe(word);
 });
 
 test('the reboot waits right after a cordon, while evictions may still show in the WAL', () => {
   const samples = hourUntil(6, { b: { cordoned: 4 } }).map((sample) => ({ ...sample, writes: writesOf([]) }));
-  expect(diagnosisOf(viewOf(samples)).goOn?.word).toBe('WAIT');
+  expect(getDiagnosis(viewOf(samples)).goOn?.word).toBe('WAIT');
 });
 
 test('the last node is not uncordoned before it is ready', () => {
   const samples = hourUntil(24, { ...threeReboots, c: { ...threeReboots.c, node: (at) => ({ ready: at < 22 }) } });
-  expect(diagnosisOf(viewOf(samples)).goOn?.word).toBe('WAIT');
+  expect(getDiagnosis(viewOf(samples)).goOn?.word).toBe('WAIT');
 });
 
 test('the maintenance stops when the next member is down, although five members tolerate that', () => {
   const samples = hourUntil(16, { b: threeReboots.b, c: { down: 12 }, d: {}, e: {} });
-  expect(diagnosisOf(viewOf(samples)).goOn?.word).toBe('STOP');
+  expect(getDiagnosis(viewOf(samples)).goOn?.word).toBe('STOP');
 });
 
 test.each([
@@ -74,6 +74,6 @@ test.each([
     ...sample,
     members: sample.members.map((member) => (member.name === 'c' ? { ...member, ...encrypted } : member)),
   }));
-  const { goOn } = diagnosisOf(viewOf([...samples.slice(0, -1), ...changed]));
+  const { goOn } = getDiagnosis(viewOf([...samples.slice(0, -1), ...changed]));
   expect(goOn).toEqual({ word: 'STOP', text: expect.stringContaining('encrypted') });
 });

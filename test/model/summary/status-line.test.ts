@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { statusLine } from '../../../src/model/summary/status-line.ts';
+import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { scenarios } from '../../ui/scenarios.ts';
 import { sampleOf } from '../samples.ts';
 import { clusterView } from '../views.ts';
@@ -11,13 +11,13 @@ test.each([
   ['nospace', '9c1f2b71 3/3 OK L=cp-2 t42 NO-WRITES NOSPACE fsync 4.1 quota 100%!!cp-3 1 crit'],
   ['quorum-lost', '9c1f2b71 1/3 LOST no-leader t42 NO-WRITES fsync 4.1 quota 26% 1 crit'],
 ])('%s in one line', (name, expected) => {
-  expect(statusLine(scenarios[name] ?? clusterView([]))).toBe(expected);
+  expect(formatStatusLine(scenarios[name] ?? clusterView([]))).toBe(expected);
 });
 
 test('an empty cluster has a line', () => {
   const quorum = { state: 'unknown', voters: 0, healthy: 0, needed: 0, canLose: 0 } as const;
   const view = clusterView([], { clusterId: undefined, term: undefined, quorum });
-  expect(statusLine(view)).toBe('etcd 0/0 ? L=?');
+  expect(formatStatusLine(view)).toBe('etcd 0/0 ? L=?');
 });
 
 test('a metrics page alone shows that a leader exists, but not which one or the member count', () => {
@@ -26,21 +26,21 @@ test('a metrics page alone shows that a leader exists, but not which one or the 
     const members = told.members.map((member) => ({ ...member, status: undefined }));
     return createMonitor({ windowSeconds: 60 }).push({ ...told, clusterId: undefined, members });
   };
-  expect(statusLine(viewOf(1))).toBe('etcd 1/? OK L=?');
-  expect(viewOf(1).members[0]).toMatchObject({ health: 'ok', trouble: 'only its metrics are queried' });
-  expect(statusLine(viewOf(0))).toContain(' no-leader');
+  expect(formatStatusLine(viewOf(1))).toBe('etcd 1/? OK L=?');
+  expect(viewOf(1).members[0]).toMatchObject({ health: 'ok', problem: 'only its metrics are queried' });
+  expect(formatStatusLine(viewOf(0))).toContain(' no-leader');
 });
 
 test('reports a lack of responses', () => {
   const stale = { ...(scenarios['quorum-lost'] ?? clusterView([])), freshness: { state: 'stale' } as const };
-  expect(statusLine(stale)).toContain('1/3 LOST STALE no-leader');
+  expect(formatStatusLine(stale)).toContain('1/3 LOST STALE no-leader');
 });
 
 test('the likeliest cause is named with its subject, unless the line tells it anyway', () => {
   const view = scenarios['slow-disk'] ?? clusterView([]);
   const [cause] = view.causes;
   if (!cause) throw new Error('the scenario has a cause');
-  const lineWith = (...causes: (typeof cause)[]) => statusLine({ ...view, causes });
+  const lineWith = (...causes: (typeof cause)[]) => formatStatusLine({ ...view, causes });
   expect(lineWith({ ...cause, confidence: 'low' })).toMatch(/ slow disk\? cp-3$/);
   expect(lineWith({ ...cause, cause: 'slow-network', subject: 'cluster', subjectName: 'cluster' })).toMatch(
     / 2 warn slow network$/,

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { checkReport } from '../../../src/report/check-report.ts';
-import { checkText } from '../../../src/report/check-text.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { buildCheckReport } from '../../../src/report/check-json.ts';
+import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { incidents } from '../causes/incidents.ts';
 import { namedAlike } from '../causes/troubles/same-name.ts';
 import { all, samplesUntil, slowPage, viewAfter, viewOf } from '../causes/views.ts';
@@ -14,7 +14,7 @@ import { idOf, pageAfter } from '../samples.ts';
 /** The words of line 1, each once for as long as it stood. */
 function wordsOf(samples: readonly ClusterSample[]): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const words = samples.map((sample) => diagnosisOf(monitor.push(sample)).badge.word);
+  const words = samples.map((sample) => getDiagnosis(monitor.push(sample)).badge.word);
   return words.filter((word, at) => word !== words[at - 1]);
 }
 
@@ -43,7 +43,7 @@ test('four manual restarts 30 seconds apart are not a crash loop', async () => {
   )) {
     const second = (sample.at - (monitor.sampleAt(0)?.at ?? sample.at)) / 1000;
     if (second > 2650) break;
-    if (second === 0 || second > 2200) said.add(diagnosisOf(monitor.push(sample)).headline);
+    if (second === 0 || second > 2200) said.add(getDiagnosis(monitor.push(sample)).headline);
   }
   expect([...said]).toContain('cp-1 is unreachable: restarting or failed.');
   expect([...said].join()).not.toContain('keeps restarting');
@@ -61,13 +61,13 @@ describe('the start time', () => {
       ({ kind, subjectName }) => kind === 'OK' && subjectName === 'c',
     )?.text;
   test('is unknown for a preexisting problem', () => {
-    expect(diagnosisOf(fullFrom(0)).effect).toMatch(/^No writes for at least 30s\. /);
-    expect(fullFrom(0).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBe(true);
+    expect(getDiagnosis(fullFrom(0)).effect).toMatch(/^No writes for at least 30s\. /);
+    expect(fullFrom(0).timeline?.find(({ kind }) => kind === 'trouble')?.preexisting).toBe(true);
     expect(endOfAbsence(0, 20)).toBe('reachable again after at least 20s');
   });
   test('is known for a problem that began later', () => {
-    expect(diagnosisOf(fullFrom(10)).effect).toMatch(/^No writes since \d\d:\d\d:10 \(20s\)\. /);
-    expect(fullFrom(10).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBeUndefined();
+    expect(getDiagnosis(fullFrom(10)).effect).toMatch(/^No writes since \d\d:\d\d:10 \(20s\)\. /);
+    expect(fullFrom(10).timeline?.find(({ kind }) => kind === 'trouble')?.preexisting).toBeUndefined();
     expect(endOfAbsence(2, 20)).toBe('reachable again after 18s');
   });
 });
@@ -76,21 +76,21 @@ test('hides minor findings while a member is down', () => {
   const slow = (at: number) => ({ page: pageAfter(at, { etcd_server_heartbeat_send_failures_total: at * 0.15 }) });
   const view = viewAfter(40, (at) => ({ a: slow(at), ...(at >= 10 && { c: 'down' }) }));
   expect(view.findings).toContainEqual(expect.objectContaining({ check: 'heartbeat-failures', severity: 'warning' }));
-  expect(diagnosisOf(view)).toMatchObject({ headline: 'c is down.', others: [] });
+  expect(getDiagnosis(view)).toMatchObject({ headline: 'c is down.', others: [] });
 });
 
 test('check starts a line with the same label as top for every cause', () => {
   for (const samples of Object.values(incidents).flat()) {
     const view = viewOf(samples);
-    const { word } = diagnosisOf(view).badge;
-    expect(checkText(view, { failOn: 'critical' }).split('\n').slice(0, 3).join('\n')).toMatch(
+    const { word } = getDiagnosis(view).badge;
+    expect(formatCheckReport(view, { failOn: 'critical' }).split('\n').slice(0, 3).join('\n')).toMatch(
       new RegExp(`^${word}[:,]`, 'm'),
     );
   }
 });
 
 test('check says up front what its window was too short to measure', () => {
-  const lines = checkText(
+  const lines = formatCheckReport(
     viewAfter(4, () => ({})),
     { failOn: 'critical' },
   ).split('\n');
@@ -99,9 +99,9 @@ test('check says up front what its window was too short to measure', () => {
 
 test('duplicate member names are disambiguated in text and unchanged in machine output', () => {
   const view = viewOf(namedAlike(samplesUntil(30, (at) => (at < 10 ? {} : { c: 'down' }))));
-  expect(diagnosisOf(view).headline).toBe(`default:${idOf('c')} is down.`);
+  expect(getDiagnosis(view).headline).toBe(`default:${idOf('c')} is down.`);
   expect(view.findings.map(({ text }) => text)).toContain('3 members are named default');
-  expect(checkReport(view, { failOn: 'critical' }).members.map(({ name }) => name)).toEqual([
+  expect(buildCheckReport(view, { failOn: 'critical' }).members.map(({ name }) => name)).toEqual([
     'default',
     'default',
     'default',

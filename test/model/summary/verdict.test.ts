@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { viewAfter } from '../causes/views.ts';
 
 const incidents = join(import.meta.dirname, '../../fixtures/incidents');
@@ -15,7 +15,7 @@ test.each(['furious-client', 'large-reads', 'one-way-partition'].map((name) => `
     const monitor = createMonitor({ windowSeconds: 5 });
     for await (const sample of readSamples(join(incidents, file))) {
       const view = monitor.push(sample);
-      const { verdict, exitCode } = judge(view, 'warning');
+      const { verdict, exitCode } = assessCluster(view, 'warning');
       for (const { cause, severity } of view.causes) {
         expect(mildness[verdict], `${verdict} beside ${severity} ${cause}`).toBeLessThanOrEqual(allowed[severity]);
         if (severity !== 'info') expect(exitCode).toBe(view.members.some(({ access }) => access !== 'down') ? 1 : 3);
@@ -28,8 +28,8 @@ test('an all-NaN page is not healthy', () => {
   const page = { etcd_server_has_leader: Number.NaN, etcd_server_is_leader: Number.NaN };
   const view = (numbers: Record<string, number>) =>
     viewAfter(2, () => ({ a: { status: false, page: numbers }, b: 'gone', c: 'gone' }));
-  expect(judge(view(page))).toEqual({ verdict: 'unknown', exitCode: 3 });
-  expect(judge(view({ ...page, etcd_server_has_leader: 1 })).exitCode).not.toBe(3);
+  expect(assessCluster(view(page))).toEqual({ verdict: 'unknown', exitCode: 3 });
+  expect(assessCluster(view({ ...page, etcd_server_has_leader: 1 })).exitCode).not.toBe(3);
 });
 
 test('members that etcdoc cannot query are not reported as dead', () => {
@@ -53,6 +53,6 @@ test('members that etcdoc cannot query count as neither healthy nor lost', () =>
   expect(five.findings.find(({ check }) => check === 'quorum-margin')?.text).toBe(
     'one more failure stops all writes: 2 of 5 voters healthy, 1 unknown',
   );
-  expect(judge(one)).toEqual({ verdict: 'degraded', exitCode: 0 });
-  expect(judge(two)).toEqual({ verdict: 'unknown', exitCode: 3 });
+  expect(assessCluster(one)).toEqual({ verdict: 'degraded', exitCode: 0 });
+  expect(assessCluster(two)).toEqual({ verdict: 'unknown', exitCode: 3 });
 });

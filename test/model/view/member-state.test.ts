@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
-import { judge } from '../../../src/model/summary/verdict.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { viewOf } from '../causes/views.ts';
 import { buildSample, buildSamples, buildView, type Cluster, listDrainable } from '../maintenance/member-states.ts';
@@ -46,7 +46,7 @@ describe('divergence', () => {
   test.each([899n, 901n, 600n])('revision %i against 900 at the same index is critical', (revision) => {
     const view = buildView(withStatus(() => ({ revision })));
     expect(findState(view)).toEqual(degraded('diverged'));
-    expect([judge(view).exitCode, view.quorum.healthy, listDrainable(view)]).toEqual([1, 2, ['c']]);
+    expect([assessCluster(view).exitCode, view.quorum.healthy, listDrainable(view)]).toEqual([1, 2, ['c']]);
     expect(view.causes[0]).toMatchObject({ cause: 'data-differs', subjectName: 'c', severity: 'critical' });
   });
 
@@ -70,6 +70,6 @@ test('voters that were not asked count towards the quorum, and make the answer u
   const unasked = ['d', 'e'].map((name) => ({ id: idOf(name), name, learner: false }));
   const view = viewOf(buildSamples({}).map((sample) => ({ ...sample, unasked })));
   expect(view.quorum).toMatchObject({ voters: 5, needed: 3, healthy: 3 });
-  expect(canDrain(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
-  expect(judge(view).exitCode).toBe(3);
+  expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
+  expect(assessCluster(view).exitCode).toBe(3);
 });

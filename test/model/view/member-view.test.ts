@@ -60,20 +60,20 @@ describe('health', () => {
 
 describe('the problem text', () => {
   test('says why a member is down', () => {
-    expect(memberC('down').trouble).toBe('unreachable: connect ECONNREFUSED 10.0.0.1:2379');
-    expect(memberC('hung').trouble).toBe(
+    expect(memberC('down').problem).toBe('unreachable: connect ECONNREFUSED 10.0.0.1:2379');
+    expect(memberC('hung').problem).toBe(
       'not responding: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
     );
-    expect(memberC({ status: false, error: 'timeout', page: pageAfter(0) }).trouble).toBe(
+    expect(memberC({ status: false, error: 'timeout', page: pageAfter(0) }).problem).toBe(
       'not responding: it still serves metrics, so it is overloaded or waiting for its disk (timeout after 2s)',
     );
   });
   test('says what is missing and how to get it', () => {
-    const { trouble, access } = memberC({ page: false });
+    const { problem, access } = memberC({ page: false });
     expect(access).toBe('api-only');
-    expect(trouble).toMatch(/no metrics \(connect ECONNREFUSED .*--listen-metrics-urls.*etcd-expose-metrics: true/);
+    expect(problem).toMatch(/no metrics \(connect ECONNREFUSED .*--listen-metrics-urls.*etcd-expose-metrics: true/);
   });
-  test('is absent where all is well', () => expect(memberC({}).trouble).toBeUndefined());
+  test('is absent where all is well', () => expect(memberC({}).problem).toBeUndefined());
 });
 
 test.each<[ErrorKind, string]>([

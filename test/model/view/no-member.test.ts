@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { ErrorKind } from '../../../src/model/sample/sample.ts';
-import { whyNoMember } from '../../../src/model/view/no-member.ts';
+import { explainNoMember } from '../../../src/model/view/members.ts';
 import { healthyView } from '../views.ts';
 
 const whyWith = (...kinds: ErrorKind[]) =>
-  whyNoMember(
+  explainNoMember(
     { ...healthyView(), endpoints: kinds.map((kind) => ({ endpoint: 'a', error: { kind, text: kind } })) },
     [],
   );
@@ -15,5 +15,5 @@ test('an endpoint that rejects the password counts as reached', () => {
 });
 
 test('without a sample the endpoints are named', () => {
-  expect(whyNoMember(undefined, ['a', 'b'])).toBe('all members are unreachable: a, b');
+  expect(explainNoMember(undefined, ['a', 'b'])).toBe('all members are unreachable: a, b');
 });

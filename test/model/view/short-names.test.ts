@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { shortNames } from '../../../src/model/view/short-names.ts';
-import { width } from '../../../src/text/width.ts';
+import { shortenNames } from '../../../src/model/view/short-names.ts';
+import { measureWidth } from '../../../src/text/width.ts';
 
 const shortOf = (names: readonly string[]) => {
-  const short = shortNames(names);
+  const short = shortenNames(names);
   return names.map((name) => short.get(name));
 };
 
@@ -54,7 +54,7 @@ describe('short names', () => {
       fc.property(fc.uniqueArray(name, { maxLength: 12 }), (names) => {
         const short = shortOf(names);
         expect(new Set(short).size).toBe(names.length);
-        expect(short.filter((one) => width(one ?? '') > 10)).toEqual([]);
+        expect(short.filter((one) => measureWidth(one ?? '') > 10)).toEqual([]);
       }),
       { numRuns: 2000 },
     );

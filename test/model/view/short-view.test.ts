@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { inShortNames, withShortNames } from '../../../src/model/view/short-view.ts';
+import { shortenNamesInText, shortenViewNames } from '../../../src/model/view/short-names.ts';
 import { textsOf } from '../steps.ts';
 import { clusterView, memberView, troubledView } from '../views.ts';
 
@@ -11,19 +11,19 @@ test.each([
   [`${node} leads, k8s-control-plane-10: down (${node})`, 'plane-1 leads, plane-10: down (plane-1)'],
   // No name of a member, but part of an address, a pod or another name.
   [`https://${node}:2379 ${node}:2380 etcd-${node} ${node}.example.com ${node}0x`, undefined],
-])('%s', (text, expected = text) => expect(inShortNames(text, view)).toBe(expected));
+])('%s', (text, expected = text) => expect(shortenNamesInText(text, view)).toBe(expected));
 
 test('a step names the member briefly and keeps its command', () => {
   const [cause] = troubled.causes;
   if (!cause) throw new Error('the view has a cause');
   const next = [{ where: `on ${node}`, command: `ping -c 20 ${node}` }, `bring ${node} back first`];
-  const [short] = withShortNames({ ...view, causes: [{ ...cause, next, do: next }] }).causes;
+  const [short] = shortenViewNames({ ...view, causes: [{ ...cause, next, do: next }] }).causes;
   expect(textsOf(short?.next)).toEqual([`on plane-1: ping -c 20 ${node}`, 'bring plane-1 back first']);
   expect(short?.do).toEqual(short?.next);
 });
 
 test('a cause goes on to explain the findings of the view', () => {
-  const { findings, causes } = withShortNames({ ...troubled, members: view.members });
+  const { findings, causes } = shortenViewNames({ ...troubled, members: view.members });
   expect(findings).not.toBe(troubled.findings);
   const explained = causes.flatMap(({ explains }) => explains);
   expect(explained.length).toBeGreaterThan(0);
@@ -31,5 +31,5 @@ test('a cause goes on to explain the findings of the view', () => {
 });
 
 test('a view whose names are short is left as it is', () => {
-  expect(withShortNames(troubled)).toBe(troubled);
+  expect(shortenViewNames(troubled)).toBe(troubled);
 });

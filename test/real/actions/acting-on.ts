@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Ended, type RunOptions, runProgram } from '../../cli/program.ts';
-import { etcdBinary } from '../../lab/binaries.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 
 /** A member as etcdctl tells of it. */
@@ -24,7 +24,7 @@ export function actingOn(cluster: LabCluster) {
   const files = tls && { ETCDCTL_CACERT: tls.ca, ETCDCTL_CERT: tls.cert, ETCDCTL_KEY: tls.key };
   const env = { ETCDCTL_ENDPOINTS: endpoints[0] ?? '', ...files };
   const etcdctl = async (...words: string[]): Promise<string> => {
-    const binary = await etcdBinary(cluster.members[0]?.version ?? '3.4');
+    const binary = await resolveEtcdBinary(cluster.members[0]?.version ?? '3.4');
     const exported = { ...env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: cluster.endpoints.join() };
     // From 3.6 on etcdutl tells of a snapshot file, not etcdctl.
     const etcdutl = join(dirname(binary.etcdctl), 'etcdutl');

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { runPlan } from '../../../src/actions/run-plan.ts';
+import { runPlan } from '../../../src/actions/run-action.ts';
 import type { ActionEvent } from '../../../src/model/actions/outcome.ts';
 import type { ActionPlan } from '../../../src/model/actions/plan.ts';
 import { startCluster } from '../../lab/cluster.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
-import { currentLeader, moveLeader } from '../../lab/leadership.ts';
+import { toLabConnection } from '../../lab/connection.ts';
+import { moveLeader, waitForLeader } from '../../lab/leadership.ts';
 import { addMember } from '../../lab/membership.ts';
 
 const plan: ActionPlan = {
@@ -18,9 +18,9 @@ const plan: ActionPlan = {
 test('a step can use a member that was added after the first one, and leads by now', async () => {
   const cluster = await startCluster({ members: 3 });
   try {
-    const { api } = await currentLeader(cluster);
+    const { api } = await waitForLeader(cluster);
     await api.put('key', 'value');
-    const connection = connectionTo(cluster, { endpoints: [...cluster.endpoints] });
+    const connection = toLabConnection(cluster, { endpoints: [...cluster.endpoints] });
     const clusterId = (await api.status()).clusterId;
     const events: ActionEvent[] = [];
     for await (const event of runPlan(plan, clusterId, connection, {})(new AbortController().signal)) {
@@ -30,8 +30,8 @@ test('a step can use a member that was added after the first one, and leads by n
     }
     const steps = events.flatMap((event) => (event.kind === 'step' ? [event.outcome] : []));
     expect(steps).toMatchObject([
-      { step: { kind: 'compact' }, how: 'done' },
-      { step: { kind: 'try-write' }, how: 'done' },
+      { step: { kind: 'compact' }, status: 'done' },
+      { step: { kind: 'try-write' }, status: 'done' },
     ]);
   } finally {
     await cluster.stop();

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { actingOn } from './acting-on.ts';
 
 /** The id of no member, as etcd has it in the alarm CORRUPT. */
@@ -30,7 +30,7 @@ describe('alarms without a member, and no quota', () => {
   });
 
   test('check never passes while puts are rejected, and only actions that clear the alarm run', async () => {
-    const { api } = await currentLeader(cluster);
+    const { api } = await waitForLeader(cluster);
     await api.raiseAlarm(noMember, 'CORRUPT');
     await expect(api.put('key', 'value')).rejects.toThrow('corrupt cluster');
     const { code, report } = await check();
@@ -52,7 +52,7 @@ describe('alarms without a member, and no quota', () => {
     ['nospace', 'alarm:CORRUPT'],
     ['corrupt', 'alarm:NOSPACE'],
   ])('with both alarms on, no write is taken after disarm %s', async (named, other) => {
-    const { api } = await currentLeader(cluster);
+    const { api } = await waitForLeader(cluster);
     for (const type of ['NOSPACE', 'CORRUPT'] as const) await api.raiseAlarm(noMember, type);
     const { code } = await program.run(['disarm', named, '--yes']);
     await expect(api.put('key', 'value')).rejects.toThrow('etcdserver');

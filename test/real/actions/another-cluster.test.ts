@@ -1,28 +1,28 @@
 import { expect, test } from 'vitest';
-import { prepareAction } from '../../../src/actions/prepare-action.ts';
+import { prepareAction } from '../../../src/actions/run-action.ts';
 import type { ActionResult } from '../../../src/model/actions/outcome.ts';
-import { planCompaction } from '../../../src/model/actions/single.ts';
+import { planCompaction } from '../../../src/model/actions/single-step.ts';
 import { startCluster } from '../../lab/cluster.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
-import { forward } from '../../lab/forward.ts';
+import { toLabConnection } from '../../lab/connection.ts';
+import { startTcpProxy } from '../../lab/forward.ts';
 
 test('a plan confirmed for one cluster does not run on another at the same address', async () => {
   const [first, second] = await Promise.all([startCluster(), startCluster()]);
-  const address = await forward(first.endpoints[0] ?? '');
+  const address = await startTcpProxy(first.endpoints[0] ?? '');
   try {
     const other = second.members[0]?.api ?? expect.fail('it has a member');
     for (const value of ['1', '2', '3']) await other.put('often', value);
     await first.members[0]?.api.put('often', '1');
-    const connection = connectionTo({ endpoints: [address.url], tls: undefined }, { expand: false });
+    const connection = toLabConnection({ endpoints: [address.url], tls: undefined }, { expand: false });
     const { signal } = new AbortController();
     const prepared = await prepareAction((view) => planCompaction(view, undefined), connection, signal);
-    if (!('plan' in prepared)) throw new Error(prepared.because);
-    const run = await prepared.agree(async () => true);
-    address.leadTo(second.endpoints[0] ?? '');
+    if (!('plan' in prepared)) throw new Error(prepared.reason);
+    const run = await prepared.confirm(async () => true);
+    address.retarget(second.endpoints[0] ?? '');
     let result: ActionResult | undefined;
     for await (const event of run?.(signal) ?? []) if (event.kind === 'result') result = event.result;
     expect(result).toMatchObject({
-      how: 'stopped',
+      status: 'stopped',
       summary: expect.stringContaining('a different cluster is responding now'),
     });
     // Nothing was compacted: the first revision can still be read.

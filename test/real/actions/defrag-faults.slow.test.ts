@@ -4,9 +4,9 @@ import { programCommand } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, pause, restart, resume } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader, moveLeader } from '../../lab/leadership.ts';
+import { moveLeader, waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
 import { actingOn, defragmentedIn, leaveUnusedSpace } from './acting-on.ts';
 
@@ -21,13 +21,13 @@ afterAll(() => cluster?.stop());
 
 /** The followers in the order in which they are defragmented, then the leader. */
 async function inTurn(): Promise<LabMember[]> {
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   return [...cluster.members.filter((member) => member !== leader), leader];
 }
 
 /** Runs the program until a member with a slow disk is being defragmented, does something then, and gives how it ended. */
 async function during(member: LabMember, then: (child: { readonly signal: () => void }) => Promise<void>) {
-  const heal = await slowDisk(member, 1500);
+  const heal = await slowDownDisk(member, 1500);
   const [file, ...words] = await programCommand('defrag', '--cluster', '--compaction=false');
   const child = spawn(file, words, { env: { PATH: process.env.PATH, HOME: '/nonexistent', ...program.env } });
   let [stdout, stderr] = ['', ''];
@@ -42,8 +42,8 @@ async function during(member: LabMember, then: (child: { readonly signal: () => 
     await eventually(
       async () => /etcd_disk_defrag_inflight 1/.test(await (await fetch(`${member.clientUrl}/metrics`)).text()),
       {
-        what: `${member.name} is being defragmented`,
-        everyMs: 100,
+        label: `${member.name} is being defragmented`,
+        intervalMs: 100,
       },
     );
     await then({ signal: () => child.kill('SIGINT') });
@@ -65,11 +65,11 @@ test('Ctrl-C stops after the current member and reports what was not done', asyn
 });
 
 test('Ctrl-C in the pause after the leadership transfer stops there', async () => {
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const flags = ['--endpoints', leader.clientUrl, '--move-leader', '--wait-between-defrags=60s', '-o', 'json'];
   const ending = new AbortController();
   const running = program.run(['defrag', '--compaction=false', ...flags], { signal: ending.signal });
-  await eventually(async () => (await currentLeader(cluster)) !== leader, { what: 'could start an election' });
+  await eventually(async () => (await waitForLeader(cluster)) !== leader, { label: 'could start an election' });
   ending.abort();
   const { code, stdout } = await running;
   expect(code).toBe(130);

@@ -72,7 +72,7 @@ test('warns that a member will exit on the next write after a failed defragmenta
     /FAILED defrag: m2 could not be defragmented: .*no space left on device; m2 runs 3\.4\.\d+ and will crash on the next write: free disk space, remove member\/snap\/db\.tmp\.\* in its data directory and restart it/,
   );
   await cluster.members[0]?.api.put('next', 'write');
-  await eventually(() => !isRunning(member), { what: 'the end of m2' });
+  await eventually(() => !isRunning(member), { label: 'the end of m2' });
   rmSync(other(member));
   execFileSync('sh', ['-c', 'rm -f "$0"/member/snap/db.tmp.*', member.dataDir]);
   await restart(cluster, member);

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
-import { forward } from '../../lab/forward.ts';
+import { startTcpProxy } from '../../lab/forward.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import { addLearner, removeMember } from '../../lab/membership.ts';
 import { actingOn, defragmentedIn, leaveUnusedSpace } from './acting-on.ts';
@@ -27,7 +27,7 @@ test('a dry run shows the plan and changes nothing, not even the raft index', as
 });
 
 test('a connection that is slow to be made has the time that --dial-timeout gives it', async () => {
-  const slow = await forward(cluster.endpoints[0] ?? '', 2000);
+  const slow = await startTcpProxy(cluster.endpoints[0] ?? '', 2000);
   onTestFinished(slow.close);
   const flags = ['--endpoints', `https://127.0.0.1:${slow.port}`, '--dial-timeout', '20s', '--max-recv-bytes', '1'];
   const { stdout } = await program.run(['defrag', '--cluster', '--dry-run', ...flags], {
@@ -39,7 +39,7 @@ test('a connection that is slow to be made has the time that --dial-timeout give
 test('without a terminal the command is enough: it compacts, makes every file smaller, and the leader comes last, while clients write', async () => {
   await leaveUnusedSpace(cluster, 12);
   const before = await sizes();
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const load = startLoad(cluster, { putsPerSecond: 50, seconds: 120 });
   try {
     const { code, stdout, stderr } = await program.run(['defrag', '--cluster', '--move-leader']);
@@ -54,7 +54,7 @@ test('without a terminal the command is enough: it compacts, makes every file sm
     expect(defragmentedIn(stdout).at(-1)).toBe(leader.name);
     expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in .*: [\d.]+M before, \d+\S* now\n$/);
     for (const [at, size] of (await sizes()).entries()) expect(size).toBeLessThan((before[at] ?? 0) / 4);
-    expect(await currentLeader(cluster)).not.toBe(leader);
+    expect(await waitForLeader(cluster)).not.toBe(leader);
   } finally {
     await load.stop();
   }
@@ -97,7 +97,7 @@ test('etcd-defrag variables work too, and the result is available as JSON', asyn
     notDone: [],
   });
   const { before, after } = JSON.parse(stdout).members;
-  const { id: leader } = await currentLeader(cluster);
+  const { id: leader } = await waitForLeader(cluster);
   expect(before).toHaveLength(3);
   for (const { id, name, clientUrl } of cluster.members) {
     const revision = String((await program.told()).get(clientUrl)?.header.revision);

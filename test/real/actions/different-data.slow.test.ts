@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import { restart } from '../../lab/faults.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { addMember, removeMember } from '../../lab/membership.ts';
 import { patiently } from '../check/cluster.ts';
 import { actingOn } from './acting-on.ts';
@@ -9,7 +9,7 @@ import { actingOn } from './acting-on.ts';
 test('the alarm CORRUPT stays while a member holds other data, and ends when that one is replaced', async () => {
   const cluster = await startCluster({ version: '3.5', members: 3 });
   onTestFinished(() => cluster.stop());
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const { api } = leader;
   const odd = cluster.members.find((member) => member !== leader);
   if (odd === undefined) throw new Error('a follower');

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { actingOn } from './acting-on.ts';
 
 const startedAt = performance.now();
@@ -32,13 +32,13 @@ test('low uptime alone is not a return, and a restart before the wait counts onl
 
 // This file runs the released timings, so the test waits a real minute for the uptime of the other voters.
 test('a member is prepared to be taken down, and its return is waited for', async () => {
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const ready = await program.run(['drain-ready', leader.name, '--yes']);
   expect(ready.code, ready.stdout).toBe(0);
   // The kernel reports the start time of a process up to a second too early.
   expect(performance.now() - startedAt).toBeGreaterThan(58_000);
   expect(ready.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} is safe to take down now`));
-  expect(await currentLeader(cluster)).not.toBe(leader);
+  expect(await waitForLeader(cluster)).not.toBe(leader);
   const killedAt = new Date().toISOString();
   await kill9(leader);
   const others = cluster.members.filter((member) => member !== leader);

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runPlan } from '../../../src/actions/run-plan.ts';
+import { runPlan } from '../../../src/actions/run-action.ts';
 import type { ActionResult } from '../../../src/model/actions/outcome.ts';
 import type { ActionPlan } from '../../../src/model/actions/plan.ts';
 import { startCluster } from '../../lab/cluster.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
+import { toLabConnection } from '../../lab/connection.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { eventually } from '../../lab/wait.ts';
 import { openProgram } from '../../terminal/program.ts';
@@ -31,7 +31,7 @@ test('a compaction that etcd accepted counts as done even if the wait was interr
       () => false,
       (error) => String(error).includes('compacted'),
     );
-  await eventually(isCompacted, { what: 'the compaction', everyMs: 20 });
+  await eventually(isCompacted, { label: 'the compaction', intervalMs: 20 });
   ending.abort();
   const { code, stdout } = await running;
   expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
@@ -93,12 +93,12 @@ test('a canceled snapshot leaves no file and is not reported as failed', async (
   const { clusterId } = await api.status();
   const ending = new AbortController();
   let result: ActionResult | undefined;
-  for await (const event of runPlan(plan, clusterId, connectionTo(cluster), {})(ending.signal)) {
+  for await (const event of runPlan(plan, clusterId, toLabConnection(cluster), {})(ending.signal)) {
     if (event.kind === 'progress' && event.text.startsWith('writing ')) ending.abort();
     if (event.kind === 'result') result = event.result;
   }
   expect(result).toMatchObject({
-    how: 'cancelled',
+    status: 'cancelled',
     summary: `cancelled; ${file} was not written; not done: the snapshot of ${name}`,
   });
   expect(readdirSync(cluster.directory).filter((one) => one.includes('ended.db'))).toEqual([]);

@@ -24,7 +24,7 @@ test('a rescue that is undone by a writer has failed: it says who writes, and to
     }
   });
   const alarms = () => program.etcdctl('alarm', 'list');
-  await eventually(async () => (await alarms()).includes('NOSPACE'), { what: 'a full database' });
+  await eventually(async () => (await alarms()).includes('NOSPACE'), { label: 'a full database' });
   try {
     const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
     expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({

@@ -3,7 +3,7 @@ import type { RunOptions } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
@@ -49,14 +49,14 @@ async function bringBack(member: LabMember): Promise<void> {
       .catch(() => undefined);
     return (await alarms()).includes('NOSPACE');
   };
-  await eventually(writes, { what: 'the alarm of the member that is back' });
+  await eventually(writes, { label: 'the alarm of the member that is back' });
   const { code, stdout } = await run(['rescue', 'nospace', '--yes']);
   expect(code, stdout).toBe(0);
   expect(await alarms()).toBe('');
 }
 
 test('with a member down, both the refusal and check print the command that clears the others', async () => {
-  const dead = await someFollower(cluster);
+  const dead = await pickFollower(cluster);
   await kill9(dead);
   const at = [
     '--endpoints',
@@ -83,7 +83,7 @@ test('with a member down, both the refusal and check print the command that clea
 });
 
 test('prints the command to continue when a member dies midway', async () => {
-  const dead = await someFollower(cluster);
+  const dead = await pickFollower(cluster);
   let killed: Promise<void> | undefined;
   const { code, stdout } = await run(['rescue', 'nospace', '--yes'], {
     onStdout: (text) => {

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runPlan } from '../../../src/actions/run-plan.ts';
+import { runPlan } from '../../../src/actions/run-action.ts';
 import type { ActionPlan } from '../../../src/model/actions/plan.ts';
 import { startCluster } from '../../lab/cluster.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
+import { toLabConnection } from '../../lab/connection.ts';
 import { restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { openProgram } from '../../terminal/program.ts';
 import { actingOn } from './acting-on.ts';
 
@@ -19,18 +19,18 @@ afterAll(() => cluster?.stop());
 
 describe('consent', () => {
   test('without a terminal shows the plan and requires --yes', async () => {
-    const leader = await currentLeader(cluster);
+    const leader = await waitForLeader(cluster);
     const { code, stdout, stderr } = await program.run(['move-leader']);
     expect(code).toBe(2);
     expect(stdout).toMatch(new RegExp(`^Plan: move the leader from ${leader.name} to m\\d\n`));
     expect(stderr).toMatch(
       /^etcdoc: there is no terminal to prompt on: add --yes to confirm: Move the leader from .*\n$/,
     );
-    expect(await currentLeader(cluster)).toBe(leader);
+    expect(await waitForLeader(cluster)).toBe(leader);
   });
 
   test('on a terminal the name of the member has to be typed, and nothing else will do', async () => {
-    const target = await someFollower(cluster);
+    const target = await pickFollower(cluster);
     const typed = async (word: string) => {
       const env = {
         ETCDOC_HOST_ROOT: '/nonexistent',
@@ -51,14 +51,14 @@ describe('consent', () => {
         await terminal.close();
       }
     };
-    const before = await currentLeader(cluster);
+    const before = await waitForLeader(cluster);
     expect(await typed('y')).toMatchObject({ code: 1, screen: expect.stringContaining('Nothing was changed.') });
-    expect(await currentLeader(cluster)).toBe(before);
+    expect(await waitForLeader(cluster)).toBe(before);
     expect(await typed(target.name)).toMatchObject({
       code: 0,
       screen: expect.stringContaining(`to ${target.name}`),
     });
-    expect(await currentLeader(cluster)).toBe(target);
+    expect(await waitForLeader(cluster)).toBe(target);
   });
 });
 
@@ -90,7 +90,7 @@ test('members that share one name are told apart by the first digits of their id
   };
   const { clusterId } = await first.api.status();
   const told: string[] = [];
-  for await (const event of runPlan(plan, clusterId, connectionTo(cluster), {})(new AbortController().signal)) {
+  for await (const event of runPlan(plan, clusterId, toLabConnection(cluster), {})(new AbortController().signal)) {
     if (event.kind === 'progress') told.push(event.text);
   }
   for (const { id } of [first, second])

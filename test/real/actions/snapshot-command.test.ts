@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { actingOn } from './acting-on.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-snapshot-'));
@@ -24,7 +24,7 @@ test('a snapshot comes from a follower, is owner-only and is accepted by etcdctl
   const file = join(directory, 'one.db');
   const { code, stdout } = await program.run(['snapshot', file]);
   expect(code, stdout).toBe(0);
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   expect(stdout).toMatch(/^Plan: write a snapshot of m\d/);
   expect(stdout).not.toContain(`snapshot of ${leader.name}`);
   expect(statSync(file).mode & 0o777).toBe(0o600);

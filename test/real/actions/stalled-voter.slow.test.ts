@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { actingOn } from './acting-on.ts';
 
 // Nobody writes, so that the voter that stores nothing looks like the others until an entry passes through the log.
 
 const faults: Readonly<Record<string, (cluster: LabCluster, member: LabMember) => Promise<() => Promise<void>>>> = {
-  'whose disk hangs': (_, member) => slowDisk(member, 600_000),
+  'whose disk hangs': (_, member) => slowDownDisk(member, 600_000),
   'that only small packets reach': async ({ links }, member) => {
-    links?.loseLargePackets([member]);
+    links?.dropLargePackets([member]);
     return async () => links?.healAll();
   },
 };
@@ -23,7 +23,7 @@ test.each(Object.entries(faults))('with a voter %s no action runs, and it is not
     const { code, stdout } = await program.run(words);
     return { code, said: stdout.replaceAll(/\s+/g, ' ') };
   };
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const stalled = cluster.members.find((member) => member !== leader) ?? leader;
   const heal = await begin(cluster, stalled);
   try {
@@ -36,7 +36,7 @@ test.each(Object.entries(faults))('with a voter %s no action runs, and it is not
     const move = await run('move-leader', stalled.name, '--yes');
     expect(move.said).toMatch(why);
     expect(move.code).toBe(1);
-    expect(await currentLeader(cluster)).toBe(leader);
+    expect(await waitForLeader(cluster)).toBe(leader);
     await leader.api.put('still', 'works');
   } finally {
     await heal();

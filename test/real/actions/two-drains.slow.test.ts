@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader, moveLeader } from '../../lab/leadership.ts';
+import { moveLeader, waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn } from './acting-on.ts';
@@ -15,7 +15,7 @@ let followers: LabMember[];
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.6', inMemory: true });
   program = actingOn(cluster);
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   followers = cluster.members.filter((member) => member !== leader);
 });
 afterAll(() => cluster?.stop());
@@ -76,7 +76,7 @@ test('the leader stays where it is when the others do not reach each other', asy
       code: 1,
       stdout: expect.stringMatching(/FAILED drain-ready: .*m2 and m3 cannot reach each other/),
     });
-    expect(await currentLeader(split)).toBe(leader);
+    expect(await waitForLeader(split)).toBe(leader);
   } finally {
     await split.stop();
   }

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
 import { othersOf } from '../scenarios/lab.ts';
 import { connectionFlags, runOn } from '../scenarios/program.ts';
@@ -22,22 +22,22 @@ const ask = (name: string, ...more: string[]) => checkedJson(...connectionFlags(
 
 test('in a quiet cluster the answer is not known, and with a write test it is yes', async () => {
   const isYes = async () => {
-    const report = await ask((await someFollower(cluster)).name, '--write-test');
+    const report = await ask((await pickFollower(cluster)).name, '--write-test');
     expect(report).toMatchObject({ exitCode: 0, maintenance: [{ answer: 'yes' }] });
     return true;
   };
-  await eventually(isYes, { timeoutMs: 150_000, everyMs: 1000, what: 'a member that may go' });
+  await eventually(isYes, { timeoutMs: 150_000, intervalMs: 1000, label: 'a member that may go' });
   await patiently(async () => {
-    const report = await ask((await someFollower(cluster)).name);
+    const report = await ask((await pickFollower(cluster)).name);
     expect(report).toMatchObject({ exitCode: 3, maintenance: [{ answer: 'unknown' }] });
     expect(JSON.stringify(report.maintenance)).toContain('--write-test');
   });
 });
 
 test('beside a voter whose disk hangs the answer is no, and check says which disk', async () => {
-  const [one, other] = othersOf(cluster, await currentLeader(cluster));
+  const [one, other] = othersOf(cluster, await waitForLeader(cluster));
   if (one === undefined || other === undefined) throw new Error('the cluster has two followers');
-  const heal = await slowDisk(other, 600_000);
+  const heal = await slowDownDisk(other, 600_000);
   try {
     const refusal = await ask(one.name, '--write-test');
     expect(refusal).toMatchObject({ exitCode: 1, maintenance: [{ answer: 'no' }] });

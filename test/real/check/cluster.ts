@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { type MetricEntry, registry } from '../../../src/model/metrics/registry.ts';
-import { width } from '../../../src/text/width.ts';
+import { type MetricEntry, metricRegistry } from '../../../src/model/metrics/registry.ts';
+import { measureWidth } from '../../../src/text/width.ts';
 import { type Ended, runProgram } from '../../cli/program.ts';
 import { eventually } from '../../lab/wait.ts';
 import { checkReportShape } from '../../report/check-shape.ts';
@@ -12,7 +12,7 @@ export async function checkedText(...args: string[]): Promise<Ended> {
   const ended = await runProgram(['check', ...args]);
   expect(ended.stderr).toBe('');
   // An address that is longer than a line is not broken.
-  const wide = ended.stdout.split('\n').filter((line) => width(line) > 80 && /\S\s+\S/.test(line.trim()));
+  const wide = ended.stdout.split('\n').filter((line) => measureWidth(line) > 80 && /\S\s+\S/.test(line.trim()));
   expect(wide).toEqual([]);
   expect(ended.stdout).not.toContain('\x1b');
   return ended;
@@ -41,7 +41,7 @@ export async function checkedJson(...args: string[]): Promise<any> {
 /** A config file without bounds that the machine which runs the tests could reach by itself, but for those given. */
 export function roomyConfig(directory: string, metrics: Readonly<Record<string, unknown>> = {}): string {
   const path = join(directory, `config-${Object.keys(metrics).join('-') || 'roomy'}.yaml`);
-  const bounded = Object.entries<MetricEntry>(registry).filter(([, { levels }]) => levels !== undefined);
+  const bounded = Object.entries<MetricEntry>(metricRegistry).filter(([, { levels }]) => levels !== undefined);
   const never = bounded.map(([id, { levels }]) => [
     id,
     levels?.below ? { warning: 0 } : { warning: 1e12, critical: 1e12 },
@@ -54,6 +54,6 @@ export function roomyConfig(directory: string, metrics: Readonly<Record<string, 
 /** Tries again what a busy machine spoils, such as a member that got no time to answer within a window of a second. */
 export async function patiently<T>(work: () => Promise<T>): Promise<T> {
   const once = async () => ({ result: await work() });
-  const what = 'a run that the machine did not spoil';
-  return (await eventually(once, { timeoutMs: 90_000, everyMs: 250, what })).result;
+  const label = 'a run that the machine did not spoil';
+  return (await eventually(once, { timeoutMs: 90_000, intervalMs: 250, label })).result;
 }

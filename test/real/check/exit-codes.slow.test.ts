@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
-import { refusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
+import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
 import { checkedJson, checkedText, checkUntilVerdict, patiently, roomyConfig } from './cluster.ts';
 
@@ -86,7 +86,7 @@ describe('--fail-on', () => {
 
 describe('1: a critical finding', () => {
   test('a member that is gone', async () => {
-    const gone = await someFollower(cluster);
+    const gone = await pickFollower(cluster);
     await kill9(gone);
     try {
       await patiently(async () => {
@@ -137,7 +137,7 @@ describe('2: wrong usage or configuration', () => {
 
 describe('3: nothing could be measured', () => {
   test('nobody listens', async () => {
-    const url = await refusedUrl();
+    const url = await pickRefusedUrl();
     const { code, stdout } = await checkedText('--endpoints', url, '--window', '0.5');
     expect(code).toBe(3);
     expect(stdout).toMatch(/^UNKNOWN: /);

@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { disableAuth, enableAuth } from '../../lab/auth.ts';
-import { clientCertificate, createAuthority, writePem } from '../../lab/certificates.ts';
+import { createAuthority, issueClientCert, writePem } from '../../lab/certificates.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, pause, resume } from '../../lab/faults.ts';
-import { refusedUrl } from '../../lab/hostile-tcp.ts';
+import { pickRefusedUrl } from '../../lab/hostile-tcp.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { addLearner, removeMember } from '../../lab/membership.ts';
 import { fillQuota } from '../../lab/quota.ts';
 import { checkedJson, checkedText, checkUntilVerdict, patiently } from './cluster.ts';
@@ -72,11 +72,7 @@ test('with authentication on it logs in', async () => {
 });
 
 test('a certificate of another authority is named, and nothing is said of the cluster', async () => {
-  const stranger = writePem(
-    cluster.directory,
-    'stranger',
-    await clientCertificate(await createAuthority('another CA')),
-  );
+  const stranger = writePem(cluster.directory, 'stranger', await issueClientCert(await createAuthority('another CA')));
   const others = ['--cert', join(stranger.cert), '--key', join(stranger.key)];
   const { code, stdout } = await runProgram(['check', ...reach.slice(0, 5), ...others]);
   expect({ code, first: stdout.split(':')[0] }).toEqual({ code: 3, first: 'UNKNOWN' });
@@ -84,7 +80,7 @@ test('a certificate of another authority is named, and nothing is said of the cl
 });
 
 test('where no etcd is it says so, with the exit code of check', async () => {
-  const { code, stdout } = await checkedText('--quick', '--endpoints', await refusedUrl());
+  const { code, stdout } = await checkedText('--quick', '--endpoints', await pickRefusedUrl());
   expect({ code, first: stdout.split(':')[0] }).toEqual({ code: 3, first: 'UNKNOWN' });
   expect(stdout).toContain('connection refused');
 });
@@ -113,7 +109,7 @@ test.each([
 });
 
 test('a frozen member is named with how long was waited, which is less than the command timeout', async () => {
-  const frozen = await someFollower(cluster);
+  const frozen = await pickFollower(cluster);
   pause(frozen);
   try {
     await patiently(async () => {
@@ -149,14 +145,14 @@ test('an alarm makes it unhealthy', async () => {
 });
 
 test('a member that is down, and then a quorum that is lost', async () => {
-  const first = await someFollower(cluster);
+  const first = await pickFollower(cluster);
   await kill9(first);
   await patiently(async () => {
     const report = await checkedJson(...reach, '--endpoints', endpointsBut(first));
     expect(report).toMatchObject({ exitCode: 1, cluster: { reachable: 2, canLose: 0 } });
     expect(report.members).toContainEqual(expect.objectContaining({ name: first.name, health: 'DOWN' }));
   });
-  const second = await currentLeader(cluster);
+  const second = await waitForLeader(cluster);
   await kill9(second);
   await patiently(async () => {
     const report = await checkedJson(...reach, '--endpoints', endpointsBut(first, second));

@@ -7,7 +7,7 @@ import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
 import { eventually } from '../../lab/wait.ts';
 import { checkedJson, checkedText, patiently, roomyConfig } from './cluster.ts';
@@ -50,7 +50,7 @@ test('a recording gets the diagnosis that the live cluster got; --at the one of 
     expect(report.verdict).toBe('healthy');
     return report.at;
   });
-  const gone = await someFollower(cluster);
+  const gone = await pickFollower(cluster);
   await kill9(gone);
   const taken = await samplesIn(0);
   // So long a member is gone that a check which looks only now sees the same as one that has looked on.
@@ -85,5 +85,5 @@ function samplesIn(least: number): Promise<number> {
     for await (const _ of readSamples(file)) samples += 1;
     return samples >= least ? samples : undefined;
   };
-  return eventually(count, { what: `${least} samples`, everyMs: 200 });
+  return eventually(count, { label: `${least} samples`, intervalMs: 200 });
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { type EtcdVersion, testedHere } from '../../lab/binaries.ts';
+import { type EtcdVersion, filterTestable } from '../../lab/binaries.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
@@ -88,7 +88,7 @@ const settings: readonly {
   },
 ];
 
-test.each(settings.filter(({ version }) => testedHere(version).length > 0))(
+test.each(settings.filter(({ version }) => filterTestable(version).length > 0))(
   'etcd $version with $what is reported healthy',
   async ({ version, options, change, told }) => {
     const lab = await startCluster({ version, ...options });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
-import { refusedUrl } from '../../lab/hostile-tcp.ts';
+import { pickRefusedUrl } from '../../lab/hostile-tcp.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
 import { checkedJson, checkUntilVerdict, patiently, roomyConfig } from './cluster.ts';
@@ -30,7 +30,7 @@ describe('only a metrics URL: a node whose certificates one cannot read', () => 
   });
 
   test.each([
-    ['nobody listens at the endpoint', async () => await refusedUrl(), 'nothing is listening on'],
+    ['nobody listens at the endpoint', async () => await pickRefusedUrl(), 'nothing is listening on'],
     ['the endpoint wants a certificate', async () => cluster.endpoints[0] ?? '', 'certificate'],
   ])('%s', async (_, endpoint, why) => {
     const asked = ['--metrics-urls', page, '--endpoints', await endpoint(), ...config];
@@ -55,7 +55,7 @@ describe('only a metrics URL: a node whose certificates one cannot read', () => 
 
   test('a finding of the page alone fails the check', async () => {
     const bounds = roomyConfig(directory, { dbSizeBytes: { critical: 1 } });
-    const asked = ['--metrics-urls', page, '--endpoints', await refusedUrl(), '--window', '1', '--config', bounds];
+    const asked = ['--metrics-urls', page, '--endpoints', await pickRefusedUrl(), '--window', '1', '--config', bounds];
     await patiently(async () =>
       expect(await checkedJson(...asked)).toMatchObject({ verdict: 'unhealthy', exitCode: 1 }),
     );

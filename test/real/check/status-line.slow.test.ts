@@ -4,7 +4,7 @@ import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { startLoad } from '../../lab/load.ts';
 import { fillQuotaUpTo } from '../../lab/quota.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { patiently } from './cluster.ts';
 
 // The line that tmux asks for every few seconds is the only thing that some people look at.
@@ -22,7 +22,7 @@ describe.each(['3.4', '3.5'] as const)('a single line of etcd %s', (version) => 
 
   test('warns of a slow disk, also where little is written', async () => {
     const load = startLoad(cluster, { putsPerSecond: 3, seconds: 600 });
-    const heal = await slowDisk(cluster.members[0] ?? expect.fail('it has a member'), 600);
+    const heal = await slowDownDisk(cluster.members[0] ?? expect.fail('it has a member'), 600);
     try {
       await patiently(async () => {
         const { code, stdout } = await line();

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dump } from 'js-yaml';
 import { write } from '../../collector/discovery/lay-out.ts';
-import { etcdBinary } from '../../lab/binaries.ts';
-import { clientCertificate, createAuthority, serverCertificate } from '../../lab/certificates.ts';
-import { endChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
-import { freePort } from '../../lab/ports.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
+import { createAuthority, issueClientCert, issueServerCert } from '../../lab/certificates.ts';
+import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
 export type ConfigFileCluster = {
@@ -31,12 +31,12 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
     root: join(directory, `host-${index + 1}`),
   }));
   const hosts = nodes.map(({ host }) => host);
-  const [clientPort, peerPort] = [await freePort(['127.0.0.1', ...hosts]), await freePort(hosts)];
+  const [clientPort, peerPort] = [await findFreePort(['127.0.0.1', ...hosts]), await findFreePort(hosts)];
   const authority = await createAuthority();
-  const [server, client] = [await serverCertificate(authority, { names: hosts }), await clientCertificate(authority)];
+  const [server, client] = [await issueServerCert(authority, { names: hosts }), await issueClientCert(authority)];
   const tls = `${data}/server/tls/etcd`;
   const config = `${data}/server/db/etcd/config`;
-  const { etcd } = await etcdBinary('3.5');
+  const { etcd } = await resolveEtcdBinary('3.5');
   const children: ReturnType<typeof startChild>[] = [];
   for (const { host, name, root } of nodes) {
     for (const ca of ['server-ca', 'peer-ca']) write(join(root, tls, `${ca}.crt`), authority.pem);
@@ -58,8 +58,8 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
       name,
       'data-dir': `${data}/server/db/etcd`,
       'listen-client-urls': clientUrls.join(','),
-      'listen-client-http-urls': `https://${own}:${await freePort([own])}`,
-      'listen-metrics-urls': `http://${own}:${await freePort([own])}`,
+      'listen-client-http-urls': `https://${own}:${await findFreePort([own])}`,
+      'listen-metrics-urls': `http://${own}:${await findFreePort([own])}`,
       'listen-peer-urls': `https://${host}:${peerPort}`,
       'advertise-client-urls': `https://${host}:${clientPort}`,
       'initial-advertise-peer-urls': `https://${host}:${peerPort}`,
@@ -79,13 +79,13 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
     children.push(startChild(etcd, ['--config-file', started], join(directory, `${name}.log`)));
   }
   const stop = async () => {
-    await Promise.all(children.map((child) => endChild(child)));
+    await Promise.all(children.map((child) => killChild(child)));
     removeDirectory(directory);
   };
   try {
     const ready = ({ name }: { name: string }) =>
       /ready to serve client requests/.test(readFileSync(join(directory, `${name}.log`), 'utf8'));
-    await eventually(() => nodes.every(ready), { what: 'three members serve' });
+    await eventually(() => nodes.every(ready), { label: 'three members serve' });
   } catch (error) {
     await stop();
     throw error;

@@ -5,8 +5,8 @@ import { dump } from 'js-yaml';
 import { afterEach, describe, expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { write } from '../../collector/discovery/lay-out.ts';
-import { createAuthority, expiresSoon, serverCertificate } from '../../lab/certificates.ts';
-import { endChild } from '../../lab/children.ts';
+import { createAuthority, expiresSoon, issueServerCert } from '../../lab/certificates.ts';
+import { killChild } from '../../lab/children.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { roomForTheMachine } from '../scenarios/room.ts';
@@ -95,7 +95,7 @@ describe('while the local member does not respond', () => {
 
   test('the peers are not used with --no-expand, or if they do not list the local member', async () => {
     const { hostRoot, local } = keep(await startFromConfigFiles(data));
-    if (local !== undefined) await endChild(local);
+    if (local !== undefined) await killChild(local);
     expect((await report(hostRoot, '--no-expand')).members).toEqual([]);
     const config = join(hostRoot, data, 'server/db/etcd/config');
     writeFileSync(config, readFileSync(config, 'utf8').replace('cp-1=https://127.78.0.11', 'cp-1=https://127.78.0.99'));
@@ -138,7 +138,7 @@ test('a control plane of kubeadm is found by the flags of its static pod', async
   ]);
 
   // A file that is never seen on a client's wire, but is beside the others.
-  const { cert } = await serverCertificate(cluster.authority ?? (await createAuthority()), expiresSoon(3));
+  const { cert } = await issueServerCert(cluster.authority ?? (await createAuthority()), expiresSoon(3));
   write(join(root, pki, 'peer.crt'), cert);
   const { code, stdout } = await runProgram(['check', '-o', 'json', '-w', '1', '--host-root', root]);
   expect(code).toBe(1);

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
-import { forward } from '../../lab/forward.ts';
+import { startTcpProxy } from '../../lab/forward.ts';
 import { startLoad } from '../../lab/load.ts';
 import { openTop } from '../screen/top.ts';
 import { twoEtcds } from './two-etcds.ts';
@@ -36,7 +36,7 @@ test('shows writers from a separate WAL directory given only the endpoint', asyn
 
 test('behind a proxy selects the instance whose WAL matches the responding cluster', async () => {
   const { apart } = etcds();
-  const proxy = await forward(apart.member.clientUrl);
+  const proxy = await startTcpProxy(apart.member.clientUrl);
   onTestFinished(() => proxy.close());
   const [logs] = await diagnose(proxy.url, ['logs'], '--no-expand');
   expect(logs?.notes.join('\n')).toContain(`Read: ${apart.member.logFile}: `);

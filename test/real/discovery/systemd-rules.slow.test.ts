@@ -56,7 +56,7 @@ for at in $(seq 0 ${units.length - 1}); do printf '%s\\002' "$(cat /run/said/cas
       compared += 1;
       const unit = readUnit(read, `case${index}.service`);
       const { A = 'unset', B = 'unset' } = unit?.environment ?? {};
-      const expected = [...(unit?.words.slice(1) ?? []), `A=${A}`, `B=${B}`, ''].join('\x01');
+      const expected = [...(unit?.args.slice(1) ?? []), `A=${A}`, `B=${B}`, ''].join('\x01');
       expect.soft(expected, JSON.stringify(units[index], null, 1)).toBe(one);
     }
     expect(compared).toBeGreaterThan(units.length / 3);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, type TestContext } from 'vitest';
 import type { CauseId } from '../../../src/model/view/cause.ts';
 import { startCluster } from '../../lab/cluster.ts';
-import { kubernetesIn } from '../../lab/kubernetes-nodes.ts';
+import { createFakeKubernetes } from '../../lab/kubernetes-nodes.ts';
 import { moveLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import type { LabMember } from '../../lab/member.ts';
@@ -27,7 +27,7 @@ export async function startControlPlane({ remote, ...options }: PlaneOptions, { 
   await moveLeader(cluster, members[0]);
   const load = startLoad(cluster, { putsPerSecond: 3, rangesPerSecond: 3, seconds: 600 });
   onTestFinished(async () => void (await load.stop()));
-  const kubernetes = kubernetesIn(cluster);
+  const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes(nodes);
   const emptyHost = join(cluster.directory, 'host');
   mkdirSync(emptyHost);

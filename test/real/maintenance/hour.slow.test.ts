@@ -80,7 +80,7 @@ test.concurrent.for<[number, string, PlaneOptions, TerminalOptions]>([
   if (reboots < nodes.length) return;
   await shows('HEALTHY');
   const countReboots = () => readFileSync(page, 'utf8').match(/rebooted as planned: down/g)?.length;
-  await eventually(() => countReboots() === 3, { what: 'three reboots in the report' });
+  await eventually(() => countReboots() === 3, { label: 'three reboots in the report' });
   const maintenanceLines = daemon.lines.filter(({ msg }) => msg === 'ETCD_MAINTENANCE');
   expect(maintenanceLines.map(({ level }) => level)).toEqual(['info', 'info', 'info']);
   expect(daemon.lines.filter(({ check: id }) => id === 'member-down' || id === 'nodes-cordoned')).toEqual([]);

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
 import { shortTimings } from '../../cli/short-timings.ts';
 import { kill9, restart } from '../../lab/faults.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { sleep } from '../../lab/wait.ts';
 import { programsInPath } from '../programs-in-path.ts';
@@ -44,7 +44,7 @@ test('the loop of the README reboots three nodes as it is written', async (conte
     expect(down).toBeUndefined();
     if (what === 'ssh') {
       down = members.find(({ name }) => name.startsWith(node)) as LabMember;
-      expect((await currentLeader(cluster)).name).not.toBe(down.name);
+      expect((await waitForLeader(cluster)).name).not.toBe(down.name);
       expect(Date.now() - startedAt).toBeGreaterThan((shortTimings.minVoterUptimeSeconds - 2) * 1000);
       await kill9(down);
     } else await kubernetes.putNode(node, what === 'kubectl drain' ? 'cordoned' : 'ready');

@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unpackFromSuite } from '../../lab/apt.ts';
 import { resolveCachePath } from '../../lab/cache.ts';
-import { endChild, startChild } from '../../lab/children.ts';
+import { killChild, startChild } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import type { LocalImage } from './local-image.ts';
 import { type Ended, runToEnd } from './run-to-end.ts';
@@ -28,9 +28,9 @@ export async function startCompose(image: LocalImage): Promise<Compose> {
   const service = [`CONTAINERS_CONF=${settings}`, file, ...args];
   const child = startChild('env', service, join(image.directory, 'engine.log'));
   try {
-    await eventually(() => existsSync(socket), { what: 'the engine listens' });
+    await eventually(() => existsSync(socket), { label: 'the engine listens' });
   } catch (error) {
-    await endChild(child);
+    await killChild(child);
     throw error;
   }
   return {
@@ -38,6 +38,6 @@ export async function startCompose(image: LocalImage): Promise<Compose> {
       const variables = Object.entries({ ...env, DOCKER_HOST: `unix://${socket}` }).map((pair) => pair.join('='));
       return runToEnd('env', [...variables, compose, '--file', project, ...args]);
     },
-    stop: () => endChild(child, 'SIGTERM'),
+    stop: () => killChild(child, 'SIGTERM'),
   };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { unpackFromSuite } from '../../lab/apt.ts';
 import { resolveCachePath } from '../../lab/cache.ts';
-import { endChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
+import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import { runToEnd } from './run-to-end.ts';
 
@@ -40,13 +40,13 @@ export async function startContainerd(): Promise<Containerd> {
   const child = startChild('env', [path, 'containerd', '--config', config], join(directory, 'log'));
   const ctr = [join(programs, 'ctr'), '--address', socket, '--namespace', 'k8s.io'];
   const stop = async () => {
-    await endChild(child, 'SIGTERM');
+    await killChild(child, 'SIGTERM');
     removeDirectory(directory);
   };
   const [file = '', ...words] = ctr;
   const answers = async () => (await runToEnd(file, [...words, 'version'])).code === 0;
   try {
-    await eventually(answers, { what: 'containerd answers' });
+    await eventually(answers, { label: 'containerd answers' });
   } catch (error) {
     await stop();
     throw error;

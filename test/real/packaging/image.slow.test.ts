@@ -5,7 +5,7 @@ import { resolveBuildVersion } from '../../../scripts/release/released-versions.
 import { programFile } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { freePort } from '../../lab/ports.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 import { startFromConfigFiles } from '../discovery/config-file-cluster.ts';
 import { startCompose } from './compose.ts';
@@ -105,7 +105,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     });
 
     test('is brought up and down by the compose file, with its limits', async () => {
-      const [compose, port] = [await startCompose(image), await freePort()];
+      const [compose, port] = [await startCompose(image), await findFreePort()];
       const configured = mkdtempSync(join(image.directory, 'etc-'));
       const variables = {
         ETCDOC_ENDPOINTS: cluster.endpoints.join(','),
@@ -119,7 +119,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
         const up = await compose.run(variables, ...own, 'up', '--no-build', '--detach');
         expect(up.code, up.stderr).toBe(0);
         await eventually(async () => (await healthAt(port)) === 'healthy', {
-          what: 'it is healthy',
+          label: 'it is healthy',
         });
         const { stdout } = await podman('container', 'inspect', `etcdoc-${port}-etcdoc-1`);
         const [{ EffectiveCaps, HostConfig }] = JSON.parse(stdout);
@@ -140,7 +140,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     });
 
     test('serves, can be asked from inside, and ends on SIGTERM', async () => {
-      const port = await freePort();
+      const port = await findFreePort();
       const name = `etcdoc-${port}`;
       const serving = run(
         [...mounted, '--user=0:0', `--name=${name}`],
@@ -151,7 +151,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       );
       try {
         await eventually(async () => (await healthAt(port)) === 'healthy', {
-          what: 'it is healthy',
+          label: 'it is healthy',
         });
         const inside = await podman('exec', name, 'etcdoc', '--once', '--window', '1', ...connection);
         expect({ code: inside.code, stderr: inside.stderr }).toEqual({ code: 0, stderr: '' });

@@ -8,9 +8,9 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { unpackFromSuite } from '../../lab/apt.ts';
 import { resolveCachePath } from '../../lab/cache.ts';
-import { createAuthority, serverCertificate, writePem } from '../../lab/certificates.ts';
-import { endChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
-import { freePort } from '../../lab/ports.ts';
+import { createAuthority, issueServerCert, writePem } from '../../lab/certificates.ts';
+import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
 const unpacked = resolveCachePath('docker-registry');
@@ -42,8 +42,8 @@ const run = (file: string, ...args: readonly string[]) =>
 beforeAll(async () => {
   removeAtExit(directory);
   if (!existsSync(unpacked)) await unpackFromSuite('bookworm', ['docker-registry'], unpacked);
-  host = `127.0.0.1:${await freePort()}`;
-  const { cert, key } = writePem(directory, 'registry', await serverCertificate(authority));
+  host = `127.0.0.1:${await findFreePort()}`;
+  const { cert, key } = writePem(directory, 'registry', await issueServerCert(authority));
   writeFileSync(join(directory, 'ca.crt'), authority.pem);
   const [root, runRoot, images] = ['root', 'run', 'images'].map((name) => join(directory, name));
   const storage = { driver: 'vfs', graphroot: root, runroot: runRoot };
@@ -59,7 +59,7 @@ beforeAll(async () => {
         () => true,
         () => false,
       ),
-    { what: 'the registry answers' },
+    { label: 'the registry answers' },
   );
 
   const context = join(directory, 'base');
@@ -75,7 +75,7 @@ beforeAll(async () => {
   await run('buildah', 'manifest', 'push', '--all', 'base', `docker://${host}/base:1`);
 });
 afterAll(async () => {
-  if (registry !== undefined) await endChild(registry);
+  if (registry !== undefined) await killChild(registry);
   removeDirectory(directory);
 });
 

@@ -72,8 +72,8 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
   };
   try {
     await eventually(async () => (await run('systemctl', 'is-active', 'basic.target')).code === 0, {
-      what: 'systemd has booted',
-      unless: () => {
+      label: 'systemd has booted',
+      failFast: () => {
         if (hasExited(child)) throw new Error(`systemd-nspawn ended: ${readFileSync(log, 'utf8').trim()}`);
       },
     });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { freePort } from '../../lab/ports.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 import { isolationRefused } from './isolation.ts';
 import { bootHost, type SystemdHost } from './systemd-host.ts';
@@ -14,7 +14,7 @@ let port: number;
 
 beforeAll(async () => {
   if (isolationRefused !== undefined) return;
-  [cluster, port] = [await startCluster({ members: 1, version: '3.7', tls: 'mtls' }), await freePort()];
+  [cluster, port] = [await startCluster({ members: 1, version: '3.7', tls: 'mtls' }), await findFreePort()];
   if (cluster.tls === undefined) throw new Error('the cluster has no certificates');
   const settings = [`ETCDOC_ENDPOINTS=${cluster.endpoints.join(',')}`, `ETCDOC_LISTEN=127.0.0.1:${port}`];
   host = await bootHost(cluster.tls, `${settings.join('\n')}\n`, cluster.members[0]?.dataDir ?? '');
@@ -30,7 +30,7 @@ async function healthy(): Promise<boolean> {
 }
 
 async function untilHealthy(): Promise<void> {
-  await eventually(healthy, { what: 'it is healthy' }).catch(async (error) => {
+  await eventually(healthy, { label: 'it is healthy' }).catch(async (error) => {
     throw new Error((await host.run('journalctl', '--unit=etcdoc', '--output=cat')).stdout, { cause: error });
   });
 }
@@ -67,7 +67,7 @@ onHost('a new certificate starts it again, and it stops when asked', async () =>
   const file = join(host.pki, 'client.crt');
   writeFileSync(file, readFileSync(file));
   const again = async () => !['0', before].includes(await property('MainPID')) && (await healthy());
-  await eventually(again, { what: 'it serves again' });
+  await eventually(again, { label: 'it serves again' });
   expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
   expect([await property('Result'), await property('ExecMainStatus')]).toEqual(['success', '0']);
 });
@@ -91,7 +91,7 @@ onHost('with the drop-in for who writes it reads the log of another user, with t
     const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
     return /^etcdoc_resource_writes_per_second\{resource="\/app\/"\}/m.test(page);
   };
-  await eventually(written, { what: 'who writes is told' });
+  await eventually(written, { label: 'who writes is told' });
   expect((await host.run('rm', '/run/systemd/system/etcdoc.service.d/who-writes.conf')).code).toBe(0);
   expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
 });

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { getOrCreate } from '../../../src/model/basics/get-or-create.ts';
 import { mixinRules } from '../../../src/model/rules/mixin.ts';
 import { platform9Rules } from '../../../src/model/rules/platform9.ts';
+import { getOrCreate } from '../../../src/util/collections.ts';
 import { play } from '../../model/rules/play.ts';
 import { promtoolObjects } from './promtool.ts';
 import { randomScene } from './random-scene.ts';

@@ -1,15 +1,15 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import {
-  clientCertificate,
   createAuthority,
   expired,
-  serverCertificate,
+  issueClientCert,
+  issueServerCert,
+  issueWrongNameCert,
   writeAuthority,
   writePem,
-  wrongNameCertificate,
 } from '../../lab/certificates.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { patiently } from '../check/cluster.ts';
@@ -32,7 +32,7 @@ describe.each(
     const { authority, client } = pkiOf(cluster);
     const watched = await lab.watch(cluster);
     const before = watched.views.length;
-    const next = await clientCertificate(authority, { commonName: 'etcdoc-next' });
+    const next = await issueClientCert(authority, { commonName: 'etcdoc-next' });
     // Half written: the new certificate with the old key is no pair.
     writeFileSync(client.cert, next.cert);
     await watched.expectView((view) => {
@@ -47,14 +47,14 @@ describe.each(
     }
 
     // One that is over is not accepted: so what lies on disk is what is used.
-    writePem(cluster.directory, 'late', await clientCertificate(authority, expired(1)));
+    writePem(cluster.directory, 'late', await issueClientCert(authority, expired(1)));
     copyPair(join(cluster.directory, 'late'), client);
     await watched.expectView((view) => {
       expect(view.members.map(({ access }) => access)).toEqual(['down', 'down', 'down']);
       expect(rowOf(view, 'm1').sample.statusError?.kind).toBe('tls');
-      expect(rowOf(view, 'm1').trouble).toContain(client.cert);
+      expect(rowOf(view, 'm1').problem).toContain(client.cert);
     });
-    const third = await clientCertificate(authority);
+    const third = await issueClientCert(authority);
     writeFileSync(client.cert, third.cert);
     writeFileSync(client.key, third.key);
     await watched.untilView('all well', (view) => isWell(view, 3));
@@ -64,15 +64,15 @@ describe.each(
     const cluster = await lab.cluster(options);
     const { authority, client, server } = pkiOf(cluster);
     const pki = join(cluster.directory, 'pki');
-    writePem(pki, 'peer', await serverCertificate(authority, expired(1)));
+    writePem(pki, 'peer', await issueServerCert(authority, expired(1)));
     const watched = lab.keep(watch(cluster));
     await watched.expectView((view) => {
       expect(view.causes.map(({ cause }) => cause)).toContain('peer-certificate');
-      for (const { blockers } of canDrain(view)) expect(blockers.map(({ id }) => id)).toContain('peer-certificate');
+      for (const { blockers } of assessDrains(view)) expect(blockers.map(({ id }) => id)).toContain('peer-certificate');
     });
 
     const next = await createAuthority('next CA');
-    writePem(pki, 'next', await serverCertificate(next));
+    writePem(pki, 'next', await issueServerCert(next));
     for (const pair of [server, client]) copyPair(join(pki, 'next'), pair);
     writeAuthority(pki, next);
     await watched.expectView((view) => expect(rowOf(view, 'm1').sample.statusError?.code).toBe('shared-ca-unknown'));
@@ -84,14 +84,14 @@ describe.each(
     const ca = writeAuthority(cluster.directory, await createAuthority('another CA'), 'other-ca');
     await expectTlsError(cluster, { ca }, [ca, 'CN=etcdoc lab CA', '--cacert']);
 
-    const over = writePem(cluster.directory, 'over', await clientCertificate(authority, expired(1)));
+    const over = writePem(cluster.directory, 'over', await issueClientCert(authority, expired(1)));
     await expectTlsError(cluster, over, [over.cert, yesterday()]);
 
-    writePem(cluster.directory, 'server-over', await serverCertificate(authority, expired(1)));
+    writePem(cluster.directory, 'server-over', await issueServerCert(authority, expired(1)));
     copyPair(join(cluster.directory, 'server-over'), server);
     await expectTlsError(cluster, {}, ['CN=etcd', yesterday()]);
 
-    writePem(cluster.directory, 'elsewhere', await wrongNameCertificate(authority));
+    writePem(cluster.directory, 'elsewhere', await issueWrongNameCert(authority));
     copyPair(join(cluster.directory, 'elsewhere'), server);
     await expectTlsError(cluster, {}, ['CN=elsewhere', 'elsewhere.invalid', '192.0.2.1']);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { kill9, restart } from '../../lab/faults.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { clustersHere, labOfFile, untilLeaderShown } from './lab.ts';
 import { foundIn, hasResolved, isWell, rowOf } from './view-words.ts';
 
@@ -24,7 +24,7 @@ describe.each(
     });
     await untilLeaderShown(watched, cluster);
 
-    const leader = await currentLeader(cluster);
+    const leader = await waitForLeader(cluster);
     await kill9(leader);
     await watched.expectView((view) => {
       expect(rowOf(view, leader.name)).toMatchObject({ role: 'unknown', health: 'DOWN' });
@@ -42,7 +42,7 @@ describe.each(
 
   test('reports a killed follower, and its restart without a spike in the rates', async () => {
     const cluster = await lab.cluster(options);
-    const follower = await someFollower(cluster);
+    const follower = await pickFollower(cluster);
     // These writes are what the counters hold before and after the restart.
     const puts = Array.from({ length: 100 }, (_, index) => [`key/${index}`, 'x'.repeat(1000)] as const);
     for (let batch = 0; batch < 9; batch += 1) await follower.api.putAll(puts);

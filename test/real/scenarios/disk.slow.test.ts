@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import { fillQuota, recoverQuota } from '../../lab/quota.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
 import { clustersHere, labOfFile, othersOf } from './lab.ts';
 import { foundIn, getFinding, hasResolved, isWell, rowOf } from './view-words.ts';
@@ -20,13 +20,16 @@ describe.each(
     const cluster = await lab.cluster(options);
     lab.keep(startLoad(cluster, { putsPerSecond: 20, seconds: 120 }));
     const watched = await lab.watch(cluster, { windowSeconds: 6 });
-    const follower = await someFollower(cluster);
-    const heal = await slowDisk(follower, 150);
+    const follower = await pickFollower(cluster);
+    const heal = await slowDownDisk(follower, 150);
     await watched.expectView((view) => {
       const { health, readings } = rowOf(view, follower.name);
       expect(health).toBe('SLOW');
       for (const check of ['wal-fsync-p99', 'backend-commit-p99'])
-        expect(getFinding(view, `${check} ${follower.name}`)).toMatchObject({ threshold: 0.128, isOwnLimit: true });
+        expect(getFinding(view, `${check} ${follower.name}`)).toMatchObject({
+          threshold: 0.128,
+          isCustomThreshold: true,
+        });
       expect(readings.walFsyncP99.level).toBe('warning');
       expect(readings.walFsyncP99.value).toBeGreaterThan(0.128);
       expect(readings.walFsyncP99.observations).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { kill9 } from '../../lab/faults.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { labOfFile } from './lab.ts';
 import { foundIn, healthWords } from './view-words.ts';
 import { watch } from './watch.ts';
@@ -35,7 +35,7 @@ test('an endpoint of another cluster is reported and adds no member', async () =
 test('the members go on being seen when the only endpoint given is down', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'none' });
   // Without their leader the others would be NOLEADER for a moment.
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   const watched = await lab.watch(cluster, { connection: { endpoints: [member.clientUrl] } });
   await kill9(member);
   await watched.expectView((view) => {

@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { disk } from '../../../src/diagnostics/disk.ts';
+import { diskDiagnostic } from '../../../src/diagnostics/disk.ts';
 import type { DiskWriter } from '../../../src/diagnostics/host/disk-writers.ts';
 import { runProgram } from '../../cli/program.ts';
 import { runPrepared } from '../../diagnostics/run-prepared.ts';
-import { endChild, startChild } from '../../lab/children.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
+import { killChild, startChild } from '../../lab/children.ts';
+import { toLabConnection } from '../../lab/connection.ts';
 import { kill9 } from '../../lab/faults.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { fillQuota } from '../../lab/quota.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
 import { clustersHere, labOfFile, othersOf } from './lab.ts';
 
@@ -22,7 +22,7 @@ describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host 
   test('has a server log that shows a slow disk, a full quota and a lost leader', async () => {
     const cluster = await lab.cluster({ members: 3, version, quotaBytes: 16 * 1024 * 1024 });
     const says = (member: LabMember, words: RegExp) =>
-      eventually(() => words.test(readFileSync(member.logFile, 'utf8')), { what: `${words} in the log` });
+      eventually(() => words.test(readFileSync(member.logFile, 'utf8')), { label: `${words} in the log` });
     const kindsOf = async ({ logFile }: LabMember) => {
       const endpoint = cluster.members.at(-1)?.clientUrl ?? '';
       const args = [
@@ -42,8 +42,8 @@ describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host 
     };
 
     const load = lab.keep(startLoad(cluster, { putsPerSecond: 10, seconds: 60 }));
-    const slow = await currentLeader(cluster);
-    const heal = await slowDisk(slow, 1200);
+    const slow = await waitForLeader(cluster);
+    const heal = await slowDownDisk(slow, 1200);
     await says(slow, /slow fdatasync/);
     await says(slow, /apply request took too long/);
     await heal();
@@ -54,7 +54,7 @@ describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host 
     expect(fsync.longestSeconds).toBeGreaterThan(1.2);
 
     await fillQuota(cluster);
-    const leader = await currentLeader(cluster);
+    const leader = await waitForLeader(cluster);
     const [other] = othersOf(cluster, leader);
     if (other === undefined) throw new Error('a cluster of three');
     // From 3.6 on etcd writes of an alarm only when it is asked for its health, as a kubelet does.
@@ -75,14 +75,14 @@ describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host 
     const ready = `${member.logFile}.clients`;
     const script = `exec 3${socket} 4${socket} 5${socket}; echo connected; sleep 60; true`;
     const client = startChild('bash', ['-c', script], ready);
-    lab.keep({ stop: () => endChild(client) });
-    await eventually(() => readFileSync(ready, 'utf8').includes('connected'), { what: 'three connections' });
-    const heal = await slowDisk(member, 400);
+    lab.keep({ stop: () => killChild(client) });
+    await eventually(() => readFileSync(ready, 'utf8').includes('connected'), { label: 'three connections' });
+    const heal = await slowDownDisk(member, 400);
     const isTold = async () => {
       await member.api.put('/registry/pods/default/web', new Uint8Array(64));
       return /apply request took too long|request stats/.test(readFileSync(member.logFile, 'utf8'));
     };
-    await eventually(isTold, { what: 'a slow put' });
+    await eventually(isTold, { label: 'a slow put' });
     await heal();
 
     const log = ['--log-file', member.logFile, '-o', 'json'];
@@ -110,10 +110,10 @@ describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host 
       ['if=/dev/zero', `of=${file}`, 'bs=32k', 'count=20000', 'oflag=dsync'],
       `${file}.log`,
     );
-    lab.keep({ stop: () => endChild(writer) });
+    lab.keep({ stop: () => killChild(writer) });
 
-    const connection = connectionTo(cluster, { dataDir: member.dataDir });
-    const { result } = await runPrepared(disk, { view: undefined, connection });
+    const connection = toLabConnection(cluster, { dataDir: member.dataDir });
+    const { result } = await runPrepared(diskDiagnostic, { view: undefined, connection });
     await load.stop();
     if (result === undefined) throw new Error('it returned no result');
     if (/is not on a local disk/.test(result.summary)) return skip(result.summary);

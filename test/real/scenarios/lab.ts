@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { afterEach, inject } from 'vitest';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { testedHere } from '../../lab/binaries.ts';
+import { filterTestable } from '../../lab/binaries.ts';
 import type { Authority, PemFiles } from '../../lab/certificates.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
 import { eventually } from '../../lab/wait.ts';
@@ -21,7 +21,7 @@ declare module 'vitest' {
 /** The clusters on which this run plays a scenario. `npm test` and the run on the newest etcd use only the first. */
 export function clustersHere<const Cluster extends ClusterOptions>(clusters: readonly Cluster[]): readonly Cluster[] {
   if (inject('scenarioClusters') === 'first') return clusters.slice(0, 1);
-  return clusters.filter(({ version = '3.4' }) => testedHere(version).length > 0);
+  return clusters.filter(({ version = '3.4' }) => filterTestable(version).length > 0);
 }
 
 /** Clusters and watches that are stopped after each test of the file that asks for it. */
@@ -49,11 +49,11 @@ export function labOfFile() {
 /** Waits until the view names the same leader as etcd does, whichever member wins the election. */
 export function untilLeaderShown(watched: Watch, cluster: LabCluster): Promise<ClusterView> {
   const compare = async () => {
-    const { name } = await currentLeader(cluster);
+    const { name } = await waitForLeader(cluster);
     const view = await watched.nextSamples(1);
     return view.leader.name === name && rowOf(view, name).role === 'leader' && view;
   };
-  return eventually(compare, { what: 'the leader in the view' });
+  return eventually(compare, { label: 'the leader in the view' });
 }
 
 /** The members but these. */

@@ -2,9 +2,9 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { kill9 } from '../../lab/faults.ts';
-import { someFollower } from '../../lab/leadership.ts';
-import { messages } from '../../lab/protobuf.ts';
-import { startAdded, startWith } from '../../lab/restore.ts';
+import { pickFollower } from '../../lab/leadership.ts';
+import { getMessages } from '../../lab/protobuf.ts';
+import { restartWithData, startAndPromote } from '../../lab/restore.ts';
 import { eventually } from '../../lab/wait.ts';
 import { commandOf } from '../../model/steps.ts';
 import { programsInPath } from '../programs-in-path.ts';
@@ -17,7 +17,7 @@ test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
   'when two of three members are gone with their disks, the steps that are printed keep every key ($version)',
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
-    const left = await someFollower(cluster);
+    const left = await pickFollower(cluster);
     const keys = Array.from({ length: 20 }, (_, index) => `key/${index}`);
     for (const key of keys) await left.api.put(key, 'x');
     const watched = await lab.watch(cluster);
@@ -39,8 +39,8 @@ test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
       expect(ended, ended.stderr).toMatchObject({ code: 0 });
     }
     const { revision } = await left.api.status();
-    await startWith(left, join(cluster.directory, 'restored.etcd'));
-    for (const key of keys) expect(messages(await left.api.range(key), 2)).toHaveLength(1);
+    await restartWithData(left, join(cluster.directory, 'restored.etcd'));
+    for (const key of keys) expect(getMessages(await left.api.range(key), 2)).toHaveLength(1);
     await left.api.put('written/again', 'x');
     const bump = commands.some((command) => command.includes('--bump-revision')) ? 1_000_000_000n : 0n;
     expect((await left.api.status()).revision).toBeGreaterThan(revision + bump);
@@ -48,8 +48,8 @@ test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
     const add = steps.map(commandOf).find((command) => command?.includes(' member add ')) ?? expect.fail();
     const next = cluster.members.find(({ peerUrl }) => add.endsWith(peerUrl)) ?? expect.fail();
     const added = async () => (await runLine(add, { PATH: path })).stdout.includes('INITIAL_CLUSTER_STATE="existing"');
-    await eventually(added, { what: 'the first of the others added' });
-    await startAdded(cluster, next);
-    for (const key of keys) expect(messages(await next.api.range(key), 2)).toHaveLength(1);
+    await eventually(added, { label: 'the first of the others added' });
+    await startAndPromote(cluster, next);
+    for (const key of keys) expect(getMessages(await next.api.range(key), 2)).toHaveLength(1);
   },
 );

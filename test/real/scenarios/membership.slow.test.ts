@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { restart } from '../../lab/faults.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { addLearner, addMember, promote, removeMember } from '../../lab/membership.ts';
 import { clustersHere, labOfFile } from './lab.ts';
@@ -40,7 +40,7 @@ describe.each(
   test('follows a member that is removed and another that is added', async () => {
     const cluster = await lab.cluster(options);
     const watched = await lab.watch(cluster);
-    const leaving = await someFollower(cluster);
+    const leaving = await pickFollower(cluster);
     await removeMember(cluster, leaving);
     await watched.expectView((view) => {
       expect(view.members.map(({ id }) => id)).not.toContain(leaving.id);

@@ -1,11 +1,11 @@
 import { delimiter, dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { etcdBinary } from '../../lab/binaries.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import { terminate } from '../../lab/faults.ts';
-import { someFollower } from '../../lab/leadership.ts';
-import { launchMember, untilReady } from '../../lab/member.ts';
-import { freePort } from '../../lab/ports.ts';
+import { pickFollower } from '../../lab/leadership.ts';
+import { launchMember, waitUntilReady } from '../../lab/member.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { commandOf } from '../../model/steps.ts';
 import { runLine } from '../run-line.ts';
 import { labOfFile } from './lab.ts';
@@ -16,14 +16,14 @@ const lab = labOfFile();
 test('a member that listens for its peers elsewhere is reached again by the command that is printed', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.6' });
   const watched = await lab.watch(cluster);
-  const moved = await someFollower(cluster);
+  const moved = await pickFollower(cluster);
   await terminate(moved);
-  const port = await freePort();
+  const port = await findFreePort();
   const url = `http://127.0.0.1:${port}`;
   const again = { ...moved, listenPeerUrl: url, peerUrl: url };
   cluster.members.splice(cluster.members.indexOf(moved), 1, again);
   await launchMember(again, { initialCluster: `${again.name}=${url}`, state: 'existing' });
-  await untilReady([again]);
+  await waitUntilReady([again]);
   const causeIn = ({ causes }: ClusterView) =>
     causes.find(({ next }) => next.some((step) => / member update /.test(commandOf(step) ?? '')));
   const view = await watched.untilView('its address', (now) => causeIn(now) !== undefined);
@@ -33,7 +33,7 @@ test('a member that listens for its peers elsewhere is reached again by the comm
       ?.next.flatMap((step) => commandOf(step) ?? [])
       .at(-1) ?? '';
   expect(update).toContain(`member update ${rowOf(view, moved.name).id} `);
-  const env = { PATH: [dirname((await etcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
+  const env = { PATH: [dirname((await resolveEtcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
   expect(await runLine(update.replace('PEER_URL', url).replace(':PORT', `:${port}`), env)).toMatchObject({ code: 0 });
   await watched.untilView('a cluster that is well', (now) => isWell(now, 3));
 });

@@ -1,6 +1,6 @@
 import { delimiter, dirname } from 'node:path';
 import { expect, test } from 'vitest';
-import { etcdBinary } from '../../lab/binaries.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import { addLearner } from '../../lab/membership.ts';
 import { eventually } from '../../lab/wait.ts';
 import { commandOf } from '../../model/steps.ts';
@@ -22,8 +22,8 @@ test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
     expect(findingIn(view)?.text).toContain(forgotten.peerUrl);
     const remove = commandOf(findingIn(view)?.remedy ?? '') ?? '';
     expect(remove).toMatch(new RegExp(` member remove ${forgotten.id}$`));
-    const env = { PATH: [dirname((await etcdBinary(version)).etcdctl), process.env.PATH].join(delimiter) };
-    await eventually(async () => (await runLine(remove, env)).code === 0, { what: 'it removed' });
+    const env = { PATH: [dirname((await resolveEtcdBinary(version)).etcdctl), process.env.PATH].join(delimiter) };
+    await eventually(async () => (await runLine(remove, env)).code === 0, { label: 'it removed' });
     cluster.members.splice(cluster.members.indexOf(forgotten), 1);
     await addLearner(cluster, 'late');
     const joined = await watched.untilView('another learner', ({ members }) =>

@@ -2,11 +2,11 @@ import { rmSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { etcdBinary } from '../../lab/binaries.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import { kill9, terminate } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
-import { joinCluster, launchMember, untilReady } from '../../lab/member.ts';
+import { pickFollower } from '../../lab/leadership.ts';
+import { joinCluster, launchMember, waitUntilReady } from '../../lab/member.ts';
 import { addLearner } from '../../lab/membership.ts';
 import { eventually } from '../../lab/wait.ts';
 import { commandOf, textsOf } from '../../model/steps.ts';
@@ -18,7 +18,7 @@ import { type Watch, watch } from './watch.ts';
 const lab = labOfFile();
 
 const watchGiven = (cluster: LabCluster, endpoints: readonly string[]): Watch =>
-  lab.keep(watch(cluster, { connection: { endpoints, endpointsGiven: true } }));
+  lab.keep(watch(cluster, { connection: { endpoints, hasExplicitEndpoints: true } }));
 
 const loudFindings = ({ findings }: ClusterView) =>
   findings.filter(({ severity }) => severity !== 'info').map(({ check, subject }) => `${check} ${subject}`);
@@ -67,7 +67,7 @@ test.each(versions)(
     await cluster.members[0]?.api.put('a', '1');
     const late = await addLearner(cluster, 'late', { start: false });
     await launchMember(late, { initialCluster: `late=${late.peerUrl}`, state: 'new' });
-    await untilReady([late]);
+    await waitUntilReady([late]);
     const watched = watchGiven(cluster, cluster.endpoints);
     const view = await untilMismatch(watched, [`cluster-mismatch ${late.clientUrl}`]);
     const [empty, start = ''] = textsOf(view.causes[0]?.next);
@@ -89,7 +89,7 @@ test.each(versions)(
     await cluster.members[0]?.api.put('a', '1');
     const watched = watchGiven(cluster, cluster.endpoints);
     await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
-    const lost = await someFollower(cluster);
+    const lost = await pickFollower(cluster);
     await kill9(lost);
     rmSync(lost.dataDir, { recursive: true });
     await launchMember(lost, { initialCluster: `${lost.name}=${lost.peerUrl}`, state: 'new' });
@@ -100,13 +100,13 @@ test.each(versions)(
     expect(loudFindings(view).join()).not.toContain('cluster-mismatch');
     const steps = view.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next ?? [];
     const [remove = '', add = ''] = steps.flatMap((step) => commandOf(step) ?? []);
-    const env = { PATH: [dirname((await etcdBinary(lost.version)).etcdctl), process.env.PATH].join(delimiter) };
+    const env = { PATH: [dirname((await resolveEtcdBinary(lost.version)).etcdctl), process.env.PATH].join(delimiter) };
     // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
-    await eventually(async () => (await runLine(remove, env)).code === 0, { what: 'the member removed' });
+    await eventually(async () => (await runLine(remove, env)).code === 0, { label: 'the member removed' });
     await terminate(lost);
     rmSync(lost.dataDir, { recursive: true });
     const printed = async () => /ETCD_INITIAL_CLUSTER="(.*)"/.exec((await runLine(add, env)).stdout)?.[1];
-    const initialCluster = await eventually(printed, { what: 'the member added' });
+    const initialCluster = await eventually(printed, { label: 'the member added' });
     await joinCluster(lost, initialCluster);
     await watched.untilView('the member back', ({ members }) =>
       members.some(({ label, role, health }) => label === lost.name && role === 'learner' && health === 'ok'),
@@ -119,11 +119,11 @@ test.each(versions)(
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
     await cluster.members[0]?.api.put('a', '1');
-    const forced = await someFollower(cluster);
+    const forced = await pickFollower(cluster);
     await terminate(forced);
     forced.flags = [...forced.flags, '--force-new-cluster'];
     await launchMember(forced, { initialCluster: `${forced.name}=${forced.peerUrl}`, state: 'existing' });
-    await untilReady([forced]);
+    await waitUntilReady([forced]);
     await Promise.all(cluster.members.filter((member) => member !== forced).map(kill9));
     const watched = watchGiven(cluster, cluster.endpoints);
     const flagFinding = `force-new-cluster ${forced.id}`;

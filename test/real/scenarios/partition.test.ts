@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { clustersHere, labOfFile, othersOf } from './lab.ts';
 import { foundIn, isWell, rowOf } from './view-words.ts';
 
@@ -15,8 +15,8 @@ test.each(
   async ({ cutOff, ...options }) => {
     const cluster = await lab.cluster({ ...options, proxyPeers: true });
     const watched = await lab.watch(cluster);
-    const first = await currentLeader(cluster);
-    const apart = cutOff === 'leader' ? first : await someFollower(cluster);
+    const first = await waitForLeader(cluster);
+    const apart = cutOff === 'leader' ? first : await pickFollower(cluster);
     const others = othersOf(cluster, apart);
     cluster.links?.partition([apart], others);
     await watched.expectView((view) => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { kill9, pause, restart, resume } from '../../lab/faults.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { clustersHere, labOfFile, othersOf, untilLeaderShown } from './lab.ts';
 import { foundIn, getFinding, hasResolved, isWell, rowOf } from './view-words.ts';
 
@@ -15,7 +15,7 @@ describe.each(
   test('reports a frozen follower as HUNG and keeps reading the other members', async () => {
     const cluster = await lab.cluster(options);
     const watched = await lab.watch(cluster);
-    const follower = await someFollower(cluster);
+    const follower = await pickFollower(cluster);
     pause(follower);
     await watched.expectView((view) => {
       expect(rowOf(view, follower.name)).toMatchObject({ health: 'HUNG', level: 'critical', access: 'down' });
@@ -38,7 +38,7 @@ describe.each(
   test('reports a frozen leader as HUNG and names its successor', async () => {
     const cluster = await lab.cluster(options);
     const watched = await lab.watch(cluster);
-    const leader = await currentLeader(cluster);
+    const leader = await waitForLeader(cluster);
     pause(leader);
     await watched.untilView('HUNG', (view) => rowOf(view, leader.name).health === 'HUNG');
     const led = await untilLeaderShown(watched, { ...cluster, members: othersOf(cluster, leader) });
@@ -51,7 +51,7 @@ describe.each(
   test('reports a lost quorum while a minority still answers, and its return', async () => {
     const cluster = await lab.cluster(options);
     const watched = await lab.watch(cluster);
-    const survivors = othersOf(cluster, await currentLeader(cluster)).slice(0, (options.members - 1) / 2);
+    const survivors = othersOf(cluster, await waitForLeader(cluster)).slice(0, (options.members - 1) / 2);
     const dead = othersOf(cluster, ...survivors);
     await Promise.all(dead.map(kill9));
     const early = await watched.untilView('the dead members', (view) =>

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import type { LabMember } from '../../lab/member.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { clustersHere, labOfFile, othersOf } from './lab.ts';
 import { foundIn, healthWords, isWell } from './view-words.ts';
 
@@ -26,8 +26,8 @@ test.each(clusters)(
     const cluster = await lab.cluster(options);
     lab.keep(startLoad(cluster, load));
     const watched = await lab.watch(cluster);
-    const hung = await someFollower(cluster);
-    lab.keep({ stop: await slowDisk(hung, 600_000) });
+    const hung = await pickFollower(cluster);
+    lab.keep({ stop: await slowDownDisk(hung, 600_000) });
     await watched.expectView((view) => {
       expect(findStalledCause(view, hung)?.why.join()).toContain('fdatasync');
       // It hangs for its clients, too, when its database has something to store.
@@ -42,8 +42,8 @@ test.each(clusters)('a voter that only small packets reach is STALLED, and well 
   const cluster = await lab.cluster({ ...options, proxyPeers: true });
   lab.keep(startLoad(cluster, load));
   const watched = await lab.watch(cluster);
-  const far = await someFollower(cluster);
-  cluster.links?.loseLargePackets([far]);
+  const far = await pickFollower(cluster);
+  cluster.links?.dropLargePackets([far]);
   await watched.expectView((view) => {
     expect(findStalledCause(view, far)?.why.join()).toContain('MTU');
     expect(healthWords(view)[far.name]).toBe('STALLED');
@@ -59,10 +59,10 @@ test.each(clusters)(
     const cluster = await lab.cluster({ ...options, proxyPeers: true });
     lab.keep(startLoad(cluster, load));
     const watched = await lab.watch(cluster);
-    cluster.links?.loseLargePackets(othersOf(cluster, await currentLeader(cluster)));
-    const stuck = await watched.untilView('nothing committed', (view) => view.commitsNothingSince !== undefined);
+    cluster.links?.dropLargePackets(othersOf(cluster, await waitForLeader(cluster)));
+    const stuck = await watched.untilView('nothing committed', (view) => view.commitsStalledSince !== undefined);
     expect(foundIn(stuck)).toContain('nothing-committed cluster');
     cluster.links?.healAll();
-    await watched.untilView('commits', (view) => view.commitsNothingSince === undefined);
+    await watched.untilView('commits', (view) => view.commitsStalledSince === undefined);
   },
 );

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { restart } from '../../lab/faults.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { labOfFile } from './lab.ts';
 import { foundIn, isWell, rowOf } from './view-words.ts';
 
@@ -9,7 +9,7 @@ const lab = labOfFile();
 test('names the versions when a member comes back with a newer one', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls' });
   const watched = await lab.watch(cluster);
-  const follower = await someFollower(cluster);
+  const follower = await pickFollower(cluster);
   const before = rowOf(watched.latest(), follower.name).version ?? '';
   await restart(cluster, follower, { version: '3.5' });
   await watched.expectView((view) => {
@@ -22,7 +22,7 @@ test('names the versions when a member comes back with a newer one', async () =>
   for (const member of cluster.members) {
     if (member !== follower) await restart(cluster, member, { version: '3.5' });
   }
-  await currentLeader(cluster);
+  await waitForLeader(cluster);
   const well = await watched.untilView(
     'all well and of one version',
     (view) => isWell(view, 3) && view.versions.length === 1,

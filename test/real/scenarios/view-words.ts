@@ -1,9 +1,9 @@
-import type { CheckId } from '../../../src/model/basics/check-id.ts';
+import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
-import type { ClusterView, HealthWord, MemberView } from '../../../src/model/view/view.ts';
+import type { ClusterView, HealthLabel, MemberView } from '../../../src/model/view/view.ts';
 
 /** The HEALTH column: word by member label. */
-export function healthWords(view: ClusterView): Record<string, HealthWord> {
+export function healthWords(view: ClusterView): Record<string, HealthLabel> {
   return Object.fromEntries(view.members.map(({ label, health }) => [label, health]));
 }
 
@@ -52,7 +52,7 @@ export function summary(view: ClusterView | undefined): string {
   if (view === undefined) return 'waiting for';
   const { quorum, leader, freshness, endpoints } = view;
   const said = { quorum, leader: leader.name, freshness: freshness.state, health: healthWords(view), endpoints };
-  const trouble = view.members.flatMap(({ label, trouble }) => (trouble === undefined ? [] : [`${label} ${trouble}`]));
+  const trouble = view.members.flatMap(({ label, problem }) => (problem === undefined ? [] : [`${label} ${problem}`]));
   const findings = view.findings.map(({ check, subjectName, text }) => `${check} ${subjectName}: ${text}`);
   return JSON.stringify({ ...said, trouble, findings, events: eventLines(view).slice(0, 12) }, null, 1);
 }

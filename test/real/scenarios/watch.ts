@@ -1,8 +1,8 @@
 import { createPoller, type Poller } from '../../../src/collector/poll/poller.ts';
-import type { Connection } from '../../../src/collector/wire/connection.ts';
+import type { Connection } from '../../../src/collector/transport/connection.ts';
 import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
+import { toLabConnection } from '../../lab/connection.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { sampleDeadlineMs } from '../collector-polling.ts';
 import { roomForTheMachine } from './room.ts';
@@ -34,8 +34,8 @@ const patienceMs = 60_000;
 /** Starts watching in the background. */
 export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
   const { windowSeconds = 10 } = options;
-  const connection = connectionTo(cluster, { dialTimeoutMs: sampleDeadlineMs, ...options.connection });
-  const poller = createPoller(connection, { intervalSeconds: 1, leastDeadlineMs: sampleDeadlineMs });
+  const connection = toLabConnection(cluster, { dialTimeoutMs: sampleDeadlineMs, ...options.connection });
+  const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs: sampleDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: roomForTheMachine });
   const views: ClusterView[] = [];
   let arrived = () => {};

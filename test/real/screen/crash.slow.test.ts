@@ -1,6 +1,6 @@
 import { test } from 'vitest';
 import { kill9, pause, restart, resume } from '../../lab/faults.ts';
-import { currentLeader, someFollower } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { labOfFile, othersOf } from '../scenarios/lab.ts';
 import { event, healthy, openTop, row, verdict } from './top.ts';
 
@@ -10,7 +10,7 @@ test('a killed follower shows as down with a reason, and healthy once back', asy
   const cluster = await lab.cluster({ members: 5, version: '3.4', tls: 'none' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));
-  const follower = await someFollower(cluster);
+  const follower = await pickFollower(cluster);
   await kill9(follower);
   await top.shows(
     row(follower.name, 'down', '.*connection (refused|reset)'),
@@ -28,7 +28,7 @@ test('a killed leader is down, and the new one is in the table', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   await kill9(leader);
   await top.shows(row(leader.name, 'down'));
   await top.keysAnswer();
@@ -43,7 +43,7 @@ test('a frozen member hangs, and keys answer meanwhile', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'none' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));
-  const follower = await someFollower(cluster);
+  const follower = await pickFollower(cluster);
   pause(follower);
   const others = othersOf(cluster, follower).map(({ name }) => row(name, 'well'));
   await top.shows(verdict('AT RISK'), row(follower.name, 'down'), ...others);
@@ -57,7 +57,7 @@ test('a lost quorum means no writes and no leader, until the members are back', 
   const cluster = await lab.cluster({ members: 5, version: '3.5', tls: 'mtls' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const dead = [leader, ...othersOf(cluster, leader).slice(0, 2)];
   await Promise.all(dead.map(kill9));
   await top.shows(

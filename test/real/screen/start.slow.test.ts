@@ -1,14 +1,14 @@
 import { copyFileSync } from 'node:fs';
 import { test } from 'vitest';
 import {
-  clientCertificate,
   createAuthority,
   expired,
+  issueClientCert,
+  issueWrongNameCert,
   writeAuthority,
   writePem,
-  wrongNameCertificate,
 } from '../../lab/certificates.ts';
-import { refusedUrl } from '../../lab/hostile-tcp.ts';
+import { pickRefusedUrl } from '../../lab/hostile-tcp.ts';
 import { showsHelp, wordsOn } from '../../terminal/screen-words.ts';
 import { labOfFile, pkiOf } from '../scenarios/lab.ts';
 import { openTop, type Top } from './top.ts';
@@ -17,7 +17,7 @@ const lab = labOfFile();
 
 test('nobody listens: the screen says so, keys answer', async () => {
   const cluster = await lab.cluster({ members: 1, version: '3.4', tls: 'none' });
-  const url = await refusedUrl();
+  const url = await pickRefusedUrl();
   const top = lab.keep(await openTop(cluster, ['--endpoints', url]));
   await showsError(top, new URL(url).host);
   await helpAnswers(top);
@@ -33,13 +33,13 @@ test('reports a wrong CA, an expired client certificate and a wrong name before 
   await helpAnswers(wrongCa);
   await wrongCa.quits();
 
-  const over = writePem(cluster.directory, 'over', await clientCertificate(authority, expired(1)));
+  const over = writePem(cluster.directory, 'over', await issueClientCert(authority, expired(1)));
   const late = lab.keep(await openTop(cluster, ['--cert', over.cert, '--key', over.key]));
   const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
   await showsError(late, over.cert, yesterday);
   await late.quits();
 
-  const elsewhere = writePem(cluster.directory, 'elsewhere', await wrongNameCertificate(authority));
+  const elsewhere = writePem(cluster.directory, 'elsewhere', await issueWrongNameCert(authority));
   copyFileSync(elsewhere.cert, server.cert);
   copyFileSync(elsewhere.key, server.key);
   const wrongName = lab.keep(await openTop(cluster));

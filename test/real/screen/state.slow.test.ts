@@ -1,9 +1,9 @@
 import { test } from 'vitest';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import { addLearner, promote } from '../../lab/membership.ts';
 import { fillQuota, recoverQuota } from '../../lab/quota.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { pressAll } from '../../terminal/press.ts';
 import { showsFrame } from '../../terminal/screen-words.ts';
 import { labOfFile, othersOf } from '../scenarios/lab.ts';
@@ -16,8 +16,8 @@ test("a slow disk is marked only in its member's columns and chart", async () =>
   lab.keep(startLoad(cluster, { putsPerSecond: 20, seconds: 120 }));
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));
-  const follower = await someFollower(cluster);
-  const heal = await slowDisk(follower, 150);
+  const follower = await pickFollower(cluster);
+  const heal = await slowDownDisk(follower, 150);
   const { name } = follower;
   await top.shows(
     new RegExp(`^ DEGRADED .*${name}`),

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { badgeWords } from '../../../src/model/summary/badge-row.ts';
+import type { badgeWords } from '../../../src/model/summary/state-definition.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
 import { openProgram } from '../../terminal/program.ts';
 import { heldOn, showsFrame, showsHelp, showsLog } from '../../terminal/screen-words.ts';
@@ -46,8 +46,8 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
   return Object.assign(terminal, {
     shows,
     showsLeader: async () => {
-      const isShown = async () => row((await currentLeader(cluster)).name, 'well', 'leader ').test(terminal.screen());
-      await eventually(isShown, { what: 'the leader on the screen', everyMs: 250 });
+      const isShown = async () => row((await waitForLeader(cluster)).name, 'well', 'leader ').test(terminal.screen());
+      await eventually(isShown, { label: 'the leader on the screen', intervalMs: 250 });
     },
     logs: async (...wanted: readonly (string | RegExp)[]) => {
       await key('l', showsLog, 'the event log');

@@ -30,8 +30,8 @@ export async function waitForSamples(daemon: RunningDaemon, count: number): Prom
   };
   const wanted = (await readTotal()) + count;
   await eventually(async () => (await readTotal()) >= wanted, {
-    what: `${count} samples`,
-    everyMs: 250,
+    label: `${count} samples`,
+    intervalMs: 250,
   });
 }
 
@@ -39,7 +39,7 @@ export async function waitForSamples(daemon: RunningDaemon, count: number): Prom
 export async function pagesSay(daemon: RunningDaemon, check: string, member: string, fires: boolean): Promise<void> {
   // The two are asked one after the other: what comes between them is in one of them alone.
   const together = () => pagesAgree(daemon, check, member, fires).then(() => true);
-  await eventually(together, { what: `${check} of ${member} on the pages: ${fires}` });
+  await eventually(together, { label: `${check} of ${member} on the pages: ${fires}` });
 }
 
 async function pagesAgree(daemon: RunningDaemon, check: string, member: string, fires: boolean): Promise<void> {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kill9, restart } from '../../lab/faults.ts';
 import { startLoad } from '../../lab/load.ts';
 import { fillQuota, recoverQuota } from '../../lab/quota.ts';
-import { slowDisk } from '../../lab/slow-disk.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { daemonsOfFile, pagesSay, told } from './daemons.ts';
 import { startWatchedCluster, type WatchedCluster } from './watched-cluster.ts';
 
@@ -20,7 +20,7 @@ afterAll(() => cluster?.stop());
 
 test('a slow disk logs one line with cause and advice, and one on recovery', async () => {
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 180 });
-  const heal = await slowDisk(one, 130);
+  const heal = await slowDownDisk(one, 130);
   try {
     const line = await said('wal-fsync-p99', one.name, 'firing');
     expect(line).toMatchObject({ metric: 'walFsyncP99', cause: 'slow-disk', next: expect.stringMatching(/./) });

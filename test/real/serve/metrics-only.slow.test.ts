@@ -2,10 +2,10 @@ import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { askAgainMs } from '../../../src/daemon/peers/ask-daemon.ts';
+import { probeIntervalMs } from '../../../src/daemon/peers/peer-liveness.ts';
 import { programCommand } from '../../cli/program.ts';
 import type { Line } from '../../daemon/start-daemon.ts';
-import { endChild } from '../../lab/children.ts';
+import { killChild } from '../../lab/children.ts';
 import { type LabHosts, openHosts } from '../../lab/hosts.ts';
 import { eventually } from '../../lab/wait.ts';
 
@@ -43,10 +43,10 @@ beforeAll(async () => {
   });
   for (const host of lab.hosts)
     await eventually(() => host.output('daemon').includes('ETCD_HEARTBEAT'), {
-      what: 'a heartbeat',
+      label: 'a heartbeat',
     });
   // A daemon that started before the others has to ask them again.
-  await waitForScrapes(lab.hosts, askAgainMs / 1000 + 2);
+  await waitForScrapes(lab.hosts, probeIntervalMs / 1000 + 2);
 });
 afterAll(() => lab?.stop());
 
@@ -57,7 +57,7 @@ async function waitForScrapes(hosts: LabHosts['hosts'], count: number): Promise<
   const countScrapes = () => hosts.map((host) => host.output('page').match(/^\/metrics$/gm)?.length ?? 0);
   const before = countScrapes();
   await eventually(() => countScrapes().every((now, index) => now >= (before[index] ?? 0) + count), {
-    what: `${count} scrapes`,
+    label: `${count} scrapes`,
   });
 }
 
@@ -71,13 +71,13 @@ const told = () =>
 
 test('one metrics-only daemon reports for the cluster, and the next takes over when it dies', async () => {
   writeFileSync(leaderless(), '');
-  await eventually(() => told()[0]?.length === 1, { what: 'no leader' });
+  await eventually(() => told()[0]?.length === 1, { label: 'no leader' });
   await waitForScrapes(lab.hosts, 2);
   expect(told()).toEqual([['raised'], [], []]);
 
   const [low] = daemons;
-  if (low) await endChild(low);
-  await eventually(() => told()[1]?.length === 1, { what: 'no leader, by the next' });
+  if (low) await killChild(low);
+  await eventually(() => told()[1]?.length === 1, { label: 'no leader, by the next' });
   await waitForScrapes(lab.hosts.slice(1), 2);
   expect(told()).toEqual([['raised'], ['raised'], []]);
 });

@@ -7,9 +7,9 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
 import { programCommand } from '../../cli/program.ts';
-import { endChild } from '../../lab/children.ts';
+import { killChild } from '../../lab/children.ts';
 import type { LabHost } from '../../lab/hosts.ts';
-import { type Rke2, startRke2 } from '../../lab/rke2.ts';
+import { type Rke2Cluster, startRke2 } from '../../lab/rke2.ts';
 import { eventually } from '../../lab/wait.ts';
 import { openTerminal } from '../../terminal/terminal.ts';
 import { patiently } from '../check/cluster.ts';
@@ -20,7 +20,7 @@ const run = promisify(execFile);
 const emptyHost = mkdtempSync(join(tmpdir(), 'etcdoc-empty-'));
 const env = { PATH: process.env.PATH, HOME: emptyHost, XDG_CONFIG_HOME: emptyHost, ETCDOC_HOST_ROOT: emptyHost };
 
-let rke2: Rke2;
+let rke2: Rke2Cluster;
 let daemons: ChildProcess[];
 let program: readonly string[];
 const open: { stop: () => unknown }[] = [];
@@ -47,18 +47,18 @@ function serve(host: LabHost, flags: readonly string[], name = 'daemon'): ChildP
 }
 
 /** Resolves when the daemon on a host has a page of its member. */
-async function untilGives({ enter: [into = '', ...where], output }: LabHost, port = 8080): Promise<void> {
+async function untilGives({ commandPrefix: [into = '', ...where], output }: LabHost, port = 8080): Promise<void> {
   const ask = `fetch('http://127.0.0.1:${port}/member').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
   const answers = () => run(into, [...where, process.execPath, '-e', ask]).then(() => true);
-  await eventually(answers, { everyMs: 300, what: 'a page' }).catch((error) => {
+  await eventually(answers, { intervalMs: 300, label: 'a page' }).catch((error) => {
     throw new Error(`${error}; the daemon said: ${output('daemon')}`);
   });
 }
 
 const first = () => rke2.hosts[0] as LabHost;
 const [command, args] = [
-  () => first().enter[0] ?? '',
-  (...words: string[]) => [...first().enter.slice(1), ...program, ...words, ...rke2.flags],
+  () => first().commandPrefix[0] ?? '',
+  (...words: string[]) => [...first().commandPrefix.slice(1), ...program, ...words, ...rke2.flags],
 ];
 
 /** The blocks of `etcdoc top` on the first host; `until` waits for one that looks as it should. */
@@ -67,7 +67,7 @@ function topOnFirst(...flags: string[]) {
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  open.push({ stop: () => endChild(top) });
+  open.push({ stop: () => killChild(top) });
   const blocks = createInterface({ input: top.stdout })[Symbol.asyncIterator]();
   return async (what: string, wanted: (members: CheckV1['members']) => boolean): Promise<CheckV1['members']> => {
     const deadline = performance.now() + 60_000;
@@ -124,7 +124,7 @@ test('top on one host shows the disks of all three by their daemons, and says so
 
   const [, second] = daemons;
   if (second === undefined) throw new Error('no second daemon');
-  await endChild(second);
+  await killChild(second);
   const without = await until(
     'cp-2 without metrics',
     (members) =>
@@ -171,7 +171,7 @@ test('queries daemons with TLS and a token when required, and reports denied acc
         throw new Error(`${JSON.stringify(seen)}; the daemon said: ${rke2.hosts[1]?.output('secured')}`);
       return members;
     },
-    { timeoutMs: 90_000, what: 'fsync p99 within one run of check' },
+    { timeoutMs: 90_000, label: 'fsync p99 within one run of check' },
   );
   expect(read.map(({ metricsFrom }) => metricsFrom)).toEqual([
     'https://10.77.0.12:8443/member',
@@ -193,7 +193,7 @@ test('a member that dies is down at once, whatever its daemon read a moment befo
   await until('cp-3 by its daemon', (members) => sourceOf(members) === 'full');
   const [, , etcd] = rke2.etcds;
   if (etcd === undefined) throw new Error('no third etcd');
-  await endChild(etcd);
+  await killChild(etcd);
   const seen: (string | undefined)[] = [];
   await until('some blocks after it', (members) => {
     const source = sourceOf(members);

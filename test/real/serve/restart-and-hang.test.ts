@@ -35,10 +35,10 @@ test('a healthy cluster gives a heartbeat and no alert', async () => {
 
 test('a quick restart of a member gives no alert', async () => {
   await kill9(one);
-  await eventually(async () => !(await isUp(one)), { what: 'the member down', everyMs: 250 });
+  await eventually(async () => !(await isUp(one)), { label: 'the member down', intervalMs: 250 });
   await waitForSamples(daemon, 2);
   await restart(cluster, one);
-  await eventually(() => isUp(one), { what: 'the member up', everyMs: 250 });
+  await eventually(() => isUp(one), { label: 'the member up', intervalMs: 250 });
   await waitForSamples(daemon, 2);
   expect(listAlerts()).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { askAgainMs } from '../../../src/daemon/peers/ask-daemon.ts';
+import { probeIntervalMs } from '../../../src/daemon/peers/peer-liveness.ts';
 import type { RunningDaemon } from '../../daemon/start-daemon.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import type { LabMember } from '../../lab/member.ts';
-import { freePort } from '../../lab/ports.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 import { roomyConfig } from '../check/cluster.ts';
 import { daemonsOfFile, told, waitForSamples } from './daemons.ts';
@@ -19,7 +19,7 @@ let startOn: (member: LabMember) => Promise<RunningDaemon>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.7', advertise: 'loopback' });
   const hosts = cluster.members.map(({ clientUrl }) => new URL(clientUrl).hostname);
-  const port = await freePort(hosts);
+  const port = await findFreePort(hosts);
   const config = roomyConfig(cluster.directory);
   startOn = ({ clientUrl, name }) => {
     const listen = `${new URL(clientUrl).hostname}:${port}`;
@@ -31,7 +31,7 @@ beforeAll(async () => {
   for (const member of byId) beside.push({ member, daemon: await startOn(member) });
   for (const { daemon } of beside) await daemon.until('the heartbeat', ({ msg }) => msg === 'ETCD_HEARTBEAT');
   // A daemon that started before the others has to ask them again.
-  await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, askAgainMs / 1000 + 2)));
+  await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, probeIntervalMs / 1000 + 2)));
 });
 afterAll(() => cluster?.stop());
 
@@ -56,7 +56,7 @@ test('one of three daemons reports the cluster, each reports its member, and all
       const checks = alerts.map(({ check }) => check);
       return checks.includes('member-down') && checks.includes('quorum-margin');
     };
-    await eventually(shows, { what: 'both on the page' });
+    await eventually(shows, { label: 'both on the page' });
   }
 });
 
@@ -70,11 +70,11 @@ test('the next daemon reports firing alerts once on failover, and failback resol
   low.daemon = await startOn(low.member);
   await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
   // The others ask it again, a second time if it answers late, and speak for two intervals more.
-  await waitForSamples(middle.daemon, (2 * askAgainMs) / 1000 + 3);
+  await waitForSamples(middle.daemon, (2 * probeIntervalMs) / 1000 + 3);
   expect(margins()).toEqual([['raised'], ['raised'], []]);
 
   await restart(cluster, at(2).member);
   await low.daemon.until('the end', ({ check, state }) => check === 'quorum-margin' && state === 'resolved');
-  await eventually(() => told(at(2).daemon, 'member-down', at(2).member.name).length === 2, { what: 'its own end' });
+  await eventually(() => told(at(2).daemon, 'member-down', at(2).member.name).length === 2, { label: 'its own end' });
   expect(margins()).toEqual([['raised', 'cleared'], ['raised'], []]);
 });

@@ -1,7 +1,7 @@
 import type { Line, RunningDaemon } from '../../daemon/start-daemon.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { roomyConfig } from '../check/cluster.ts';
 import { connectionFlags } from '../scenarios/program.ts';
@@ -19,7 +19,7 @@ export type WatchedCluster = {
 
 export async function startWatchedCluster(start: ReturnType<typeof daemonsOfFile>): Promise<WatchedCluster> {
   const cluster = await startCluster({ members: 3, quotaBytes: 24 * 1024 * 1024 });
-  const leader = await currentLeader(cluster);
+  const leader = await waitForLeader(cluster);
   const [one, other] = cluster.members.filter((member) => member !== leader) as [LabMember, LabMember];
   const disk = { warning: 0.128, critical: 30 };
   const config = roomyConfig(cluster.directory, { walFsyncP99: disk });

@@ -2,20 +2,20 @@ import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { advertise, balance, closedUrl } from '../../lab/addresses.ts';
-import { connectionTo } from '../../lab/connection-to.ts';
+import { advertiseClientUrls, pickClosedUrl, startLoadBalancer } from '../../lab/addresses.ts';
+import { toLabConnection } from '../../lab/connection.ts';
 import { kill9, pause, restart, resume } from '../../lab/faults.ts';
-import { forward } from '../../lab/forward.ts';
+import { startTcpProxy } from '../../lab/forward.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
-import { type Listening, listen } from '../../lab/listen.ts';
+import { pickFollower } from '../../lab/leadership.ts';
+import { type ListeningServer, listen } from '../../lab/listen.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { patiently } from '../check/cluster.ts';
 import { pollingOfFile } from '../collector-polling.ts';
 
 const { clusterOf, polling, open } = pollingOfFile();
 
-async function opened<T extends Listening>(opening: Promise<T>): Promise<T> {
+async function opened<T extends ListeningServer>(opening: Promise<T>): Promise<T> {
   const one = await opening;
   open.push({ stop: one.close });
   return one;
@@ -23,7 +23,7 @@ async function opened<T extends Listening>(opening: Promise<T>): Promise<T> {
 
 /** Watches a cluster through one endpoint; `statusOnly` as `check --quick` does. */
 function watch(cluster: LabCluster, endpoint: string, statusOnly = false) {
-  const { until, samples, stop } = polling(connectionTo(cluster, { endpoints: [endpoint] }), {
+  const { until, samples, stop } = polling(toLabConnection(cluster, { endpoints: [endpoint] }), {
     intervalSeconds: 0.5,
     statusOnly,
   });
@@ -56,54 +56,54 @@ const areAllRead = ({ members }: ClusterView) => members.every(({ access }) => a
 
 test('behind a load balancer each member has its row; one that ends is down, and one that freezes hangs', async () => {
   const cluster = await clusterOf({ members: 3, tls: 'mtls' });
-  await advertise(cluster, closedUrl);
-  const { url } = await opened(balance(cluster.endpoints));
+  await advertiseClientUrls(cluster, pickClosedUrl);
+  const { url } = await opened(startLoadBalancer(cluster.endpoints));
   const { when } = watch(cluster, url);
   await when((view) => areAllRead(view) && causeIn(view)?.severity === 'info');
 
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   await kill9(member);
   await when((view) => healthOf(view, member) === 'DOWN');
   await restart(cluster, member);
   await when(areAllRead);
 
-  const frozen = await someFollower(cluster);
+  const frozen = await pickFollower(cluster);
   pause(frozen);
   await when((view) => healthOf(view, frozen) === 'HUNG');
   resume(frozen);
   await when(areAllRead);
 
-  await advertise(cluster, ({ clientUrl }) => clientUrl);
+  await advertiseClientUrls(cluster, ({ clientUrl }) => clientUrl);
   await when((view) => areAllRead(view) && causeIn(view) === undefined);
 });
 
 // Without TLS: a single sample searches for one second, which is too short for the handshakes on a busy machine.
 test('a single sample finds all members behind a load balancer, and the one that is down', async () => {
   const cluster = await clusterOf({ members: 3 });
-  await advertise(cluster, closedUrl);
-  const { url } = await opened(balance(cluster.endpoints));
+  await advertiseClientUrls(cluster, pickClosedUrl);
+  const { url } = await opened(startLoadBalancer(cluster.endpoints));
   await untilQuickView(cluster, url, ({ quorum }) => expect(quorum).toMatchObject({ state: 'ok', healthy: 3 }));
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   await kill9(member);
   await untilQuickView(cluster, url, (view) => expect(healthOf(view, member)).toBe('DOWN'));
 });
 
 test('a load balancer is no finding where the members answer at their own addresses', async () => {
   const cluster = await clusterOf({ members: 3 });
-  const { url } = await opened(balance(cluster.endpoints));
+  const { url } = await opened(startLoadBalancer(cluster.endpoints));
   expect(causeIn(await watch(cluster, url).when(areAllRead))).toBeUndefined();
 });
 
 test.each([
-  ['refuse', closedUrl],
+  ['refuse', pickClosedUrl],
   ['are silent', async () => (await opened(listen(createServer()))).url],
   ['are 0.0.0.0', undefined],
 ])('a port that is forwarded to one member, while the advertised addresses %s', async (_, urlOf) => {
   const cluster = await clusterOf({ members: 3 });
   const [first, , third] = cluster.members;
   if (!first || !third) throw new Error('there are three members');
-  await advertise(cluster, urlOf ?? (() => first.clientUrl.replace('127.0.0.1', '0.0.0.0')));
-  const { url } = await opened(forward(first.clientUrl));
+  await advertiseClientUrls(cluster, urlOf ?? (() => first.clientUrl.replace('127.0.0.1', '0.0.0.0')));
+  const { url } = await opened(startTcpProxy(first.clientUrl));
   const top = watch(cluster, url);
   const expectTwoUnknown = (view: ClusterView) => {
     expect([unknownIn(view), critical(view), view.quorum.state]).toEqual([2, [], 'ok']);
@@ -132,7 +132,10 @@ test('the advertised URLs that are advised end the finding', async () => {
   const { when } = watch(cluster, cluster.members[0]?.advertisedUrl ?? '');
   const cause = causeIn(await when((view) => areAllRead(view) && causeIn(view)?.severity === 'info'));
   const steps = cause?.do.filter((step) => typeof step === 'string') ?? [];
-  await advertise(cluster, ({ name }) => steps.find((step) => step.endsWith(` on ${name}`))?.split(/[= ]/)[2] ?? '');
+  await advertiseClientUrls(
+    cluster,
+    ({ name }) => steps.find((step) => step.endsWith(` on ${name}`))?.split(/[= ]/)[2] ?? '',
+  );
   const advertisesOwn = ({ members }: ClusterView) =>
     members.every(({ sample }) => cluster.endpoints.includes(sample.clientUrls.join()));
   expect(causeIn(await when((view) => areAllRead(view) && advertisesOwn(view)))).toBeUndefined();

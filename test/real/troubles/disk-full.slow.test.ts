@@ -1,14 +1,14 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { moveToSmallDisk } from '../../lab/small-disk.ts';
 import { checkedJson, patiently } from '../check/cluster.ts';
 
 test.runIf(process.getuid?.() === 0)('a full disk is seen while its member runs, and when that is down', async () => {
   const cluster = await startCluster({ members: 3, version: '3.5' });
   onTestFinished(cluster.stop);
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   const disk = await moveToSmallDisk(cluster, member);
   onTestFinished(disk.close);
   const flags = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
@@ -23,6 +23,6 @@ test.runIf(process.getuid?.() === 0)('a full disk is seen while its member runs,
   await expectHeadline(/disk.* full/, '--window', '0.5');
   await kill9(member);
   await expectHeadline(/disk.* full/, '--quick', '--data-dir', disk.dataDir);
-  disk.makeRoom();
+  disk.freeSpace();
   await expectHeadline(/^(?!.*disk)/, '--quick', '--data-dir', disk.dataDir);
 });

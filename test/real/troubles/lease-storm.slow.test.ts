@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
-import { memberAt } from '../../lab/troubled-clients.ts';
+import { pickMember } from '../../lab/misbehaving-clients.ts';
 import { labOfFile } from '../scenarios/lab.ts';
 
 const lab = labOfFile();
 
 test('attributes space to leases and estimates its size', async () => {
-  const { api, clientUrl } = memberAt(await lab.cluster({ version: '3.5' }), 0);
+  const { api, clientUrl } = pickMember(await lab.cluster({ version: '3.5' }), 0);
   for (let round = 0; round < 30; round += 1)
     await Promise.all(Array.from({ length: 100 }, () => api.leaseGrant(36_000)));
   await api.hash();

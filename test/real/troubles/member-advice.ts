@@ -1,6 +1,6 @@
 import { delimiter, dirname } from 'node:path';
 import type { Cause, CauseId } from '../../../src/model/view/cause.ts';
-import { etcdBinary } from '../../lab/binaries.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { eventually } from '../../lab/wait.ts';
 import { commandOf } from '../../model/steps.ts';
@@ -19,11 +19,11 @@ export const commandWith = ({ next }: Cause, words: string): string =>
 
 /** What a command prints once it succeeds: etcd refuses to change members until its peers have been connected for five seconds. */
 export async function outputOf({ options }: LabCluster, command: string): Promise<string> {
-  const { etcdctl } = await etcdBinary(options.version ?? '3.4');
+  const { etcdctl } = await resolveEtcdBinary(options.version ?? '3.4');
   const env = { PATH: [dirname(etcdctl), process.env.PATH].join(delimiter) };
   const run = async () => {
     const { code, stdout } = await runLine(command, env);
     return code === 0 ? stdout : undefined;
   };
-  return eventually(run, { what: command, everyMs: 500 });
+  return eventually(run, { label: command, intervalMs: 500 });
 }

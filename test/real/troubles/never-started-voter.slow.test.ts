@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { forceNewCluster } from '../../../scripts/faults/membership.ts';
 import { restart } from '../../lab/faults.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { waitForLeader } from '../../lab/leadership.ts';
 import { launchMember } from '../../lab/member.ts';
 import { addMember } from '../../lab/membership.ts';
 import { textsOf } from '../../model/steps.ts';
@@ -15,7 +15,7 @@ const lab = labOfFile();
 /** The only voter has lost its quorum to one that was added. */
 async function withoutQuorum() {
   const cluster = await lab.cluster({ version: '3.5' });
-  const voter = await currentLeader(cluster);
+  const voter = await waitForLeader(cluster);
   await voter.api.put('a', '1');
   const late = await addMember(cluster, 'late', { start: false });
   const watched = lab.keep(watch(cluster, { connection: { endpoints: [voter.clientUrl] } }));

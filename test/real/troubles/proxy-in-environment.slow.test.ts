@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { freePort } from '../../lab/ports.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { programsInPath } from '../programs-in-path.ts';
 import { runLine } from '../run-line.ts';
 
@@ -16,7 +16,7 @@ beforeAll(async () => {
     ETCDOC_DAEMON_PORT: '0',
     // Go asks no loopback address through a proxy, but this one, which leads to the same place.
     ETCDCTL_ENDPOINTS: cluster.endpoints.join().replace('127.0.0.1', '0.0.0.0'),
-    https_proxy: `http://me:secret@127.0.0.1:${await freePort()}`,
+    https_proxy: `http://me:secret@127.0.0.1:${await findFreePort()}`,
     no_proxy: '.example.org',
   };
 });

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { joinCluster } from '../../lab/member.ts';
 import { supervise } from '../../lab/supervisor.ts';
 import { eventually } from '../../lab/wait.ts';
@@ -13,7 +13,7 @@ import { runLine } from '../run-line.ts';
 test('a member without its WAL crash-loops, and rejoins after the printed steps', async () => {
   const cluster = await startCluster({ members: 3, version: '3.5', tls: 'mtls' });
   onTestFinished(cluster.stop);
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   const other = cluster.members.find((one) => one !== member);
   const { ca = '', cert = '', key = '' } = cluster.tls ?? {};
   const flags = [
@@ -40,7 +40,10 @@ test('a member without its WAL crash-loops, and rejoins after the printed steps'
     const { stdout } = await runProgram(['check', '--window', '3', ...flags]);
     return /^AT RISK/m.test(stdout) && commandsIn(stdout).length === 2 ? stdout : undefined;
   };
-  const report = await eventually(keepsRestarting, { timeoutMs: 90_000, what: 'the commands that replace the member' });
+  const report = await eventually(keepsRestarting, {
+    timeoutMs: 90_000,
+    label: 'the commands that replace the member',
+  });
   await stop();
   await kill9(member);
   const logs = await runProgram(['diagnose', 'logs', '--log-file', member.logFile, ...flags]);
@@ -54,11 +57,11 @@ test('a member without its WAL crash-loops, and rejoins after the printed steps'
   // etcd changes no member until its peers have been connected for five seconds.
   for (const command of commandsIn(report))
     await eventually(async () => (await runLine(command, env)).code === 0, {
-      what: command,
-      everyMs: 500,
+      label: command,
+      intervalMs: 500,
     });
   const [, initialCluster = ''] =
     /--initial-cluster-state\s+existing\s.*?--initial-cluster\s+(\S+)/s.exec(report) ?? [];
   await joinCluster(member, initialCluster);
-  await eventually(async () => (await member.api.status()).revision > 1n, { what: 'its data' });
+  await eventually(async () => (await member.api.status()).revision > 1n, { label: 'its data' });
 });

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { addUser } from '../../lab/auth.ts';
-import { testedHere } from '../../lab/binaries.ts';
-import { etcdApi } from '../../lab/etcd-api.ts';
+import { filterTestable } from '../../lab/binaries.ts';
+import { createEtcdApi } from '../../lab/etcd-api.ts';
 import { openChannel } from '../../lab/grpc.ts';
 import type { LabMember } from '../../lab/member.ts';
+import { pickMember, type RepeatingClient, repeatCall, sendOversizedWrites } from '../../lab/misbehaving-clients.ts';
 import { encodeMessage } from '../../lab/protobuf.ts';
-import { memberAt, type Repeating, repeat, writeTooMuch } from '../../lab/troubled-clients.ts';
 import { eventually } from '../../lab/wait.ts';
 import { patiently } from '../check/cluster.ts';
 import { labOfFile } from '../scenarios/lab.ts';
 
 const lab = labOfFile();
-const versions = testedHere('3.4', '3.7');
+const versions = filterTestable('3.4', '3.7');
 
 /** What a command prints of the cluster of this member, in one line. */
 async function printed({ clientUrl }: LabMember, ...words: readonly string[]): Promise<string> {
@@ -29,7 +29,12 @@ async function printed({ clientUrl }: LabMember, ...words: readonly string[]): P
 }
 
 /** Waits until a check has these words, and each error that the clients have got. */
-const untilChecked = (member: LabMember, clients: readonly Repeating[], words: readonly RegExp[], ...flags: string[]) =>
+const untilChecked = (
+  member: LabMember,
+  clients: readonly RepeatingClient[],
+  words: readonly RegExp[],
+  ...flags: string[]
+) =>
   eventually(
     async () => {
       const said = await printed(member, 'check', ...flags);
@@ -37,7 +42,7 @@ const untilChecked = (member: LabMember, clients: readonly Repeating[], words: r
       for (const error of clients.flatMap(({ errors }) => [...errors])) expect(said).toContain(`"${error}"`);
       return true;
     },
-    { what: 'the refusals in a check', timeoutMs: 90_000 },
+    { label: 'the refusals in a check', timeoutMs: 90_000 },
   );
 
 function channelTo({ clientUrl }: LabMember) {
@@ -49,7 +54,7 @@ function channelTo({ clientUrl }: LabMember) {
 test.each(versions)(
   'etcd %s: reports oversized requests, compacted revisions and missing leases with the client-facing error',
   async (version) => {
-    const member = memberAt(await lab.cluster({ version }), 0);
+    const member = pickMember(await lab.cluster({ version }), 0);
     for (const value of 'abc') await member.api.put('key', value);
     await member.api.compact(4n);
     const channel = channelTo(member);
@@ -61,13 +66,14 @@ test.each(versions)(
       [1, 'key'],
       [3, 2],
     ]);
-    const clients = [writeTooMuch(member), repeat(9, () => channel.call('etcdserverpb.KV/Range', oldRead))].map(
-      lab.keep,
-    );
-    lab.keep(repeat(9, () => member.api.leaseKeepAlive(77n)));
+    const clients = [
+      sendOversizedWrites(member),
+      repeatCall(9, () => channel.call('etcdserverpb.KV/Range', oldRead)),
+    ].map(lab.keep);
+    lab.keep(repeatCall(9, () => member.api.leaseKeepAlive(77n)));
     const watches = channelTo(member);
     lab.keep(
-      repeat(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
+      repeatCall(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
     );
 
     await untilChecked(member, clients, [/\[requests-refused/, /compacted revision/, /lease not found/, /watches/]);
@@ -77,14 +83,14 @@ test.each(versions)(
 
 test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own calls", async (version) => {
   const cluster = await lab.cluster({ version, auth: { password: 'secret' } });
-  const member = memberAt(cluster, 0);
+  const member = pickMember(cluster, 0);
   await addUser(cluster, 'guest', 'secret');
   expect(await printed(member, 'check')).not.toContain('[requests-refused');
 
   const token = await member.api.authenticate('guest', 'secret');
   const channel = channelTo(member);
   const clients = [undefined, token, 'unknown.1'].map((one) =>
-    lab.keep(repeat(9, () => etcdApi(channel, () => one).put('/app/config/a', 'v'))),
+    lab.keep(repeatCall(9, () => createEtcdApi(channel, () => one).put('/app/config/a', 'v'))),
   );
   await untilChecked(
     member,
@@ -108,7 +114,7 @@ test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own
 
 test('reports rejections from all members without access to any host', async () => {
   const cluster = await lab.cluster({ members: 3 });
-  const { api, name } = memberAt(cluster, 1);
+  const { api, name } = pickMember(cluster, 1);
   await expect(api.put('large', new Uint8Array(1_700_000))).rejects.toThrow();
   const endpoints = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
   await patiently(async () => {

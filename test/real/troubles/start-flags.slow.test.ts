@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
 import { runProgram } from '../../cli/program.ts';
-import { testedHere } from '../../lab/binaries.ts';
+import { filterTestable } from '../../lab/binaries.ts';
 import { restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
 import { labOfFile } from '../scenarios/lab.ts';
 
@@ -17,19 +17,22 @@ function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<CheckV1['f
     const { stdout } = await runProgram(['check', '-w', '1', '-o', 'json', '--endpoints', endpoints.join(), ...files]);
     return (JSON.parse(stdout) as CheckV1).findings.find(({ check }) => check === id);
   };
-  return eventually(look, { what: id });
+  return eventually(look, { label: id });
 }
 
-test.each(testedHere('3.4', '3.5', '3.7'))('etcd %s: timeouts that differ are found by the flags', async (version) => {
-  const cluster = await lab.cluster({ members: 3, version, tls: 'mtls', heartbeatMs: 600, electionMs: 3000 });
-  const member = await someFollower(cluster);
-  member.flags = [...member.flags, '--heartbeat-interval=100', '--election-timeout=1000'];
-  await restart(cluster, member);
-  expect(await foundIn(cluster, 'election-timeout')).toMatchObject({
-    subject: member.name,
-    text: expect.stringMatching(/1000 ms.*600 ms/),
-  });
-});
+test.each(filterTestable('3.4', '3.5', '3.7'))(
+  'etcd %s: timeouts that differ are found by the flags',
+  async (version) => {
+    const cluster = await lab.cluster({ members: 3, version, tls: 'mtls', heartbeatMs: 600, electionMs: 3000 });
+    const member = await pickFollower(cluster);
+    member.flags = [...member.flags, '--heartbeat-interval=100', '--election-timeout=1000'];
+    await restart(cluster, member);
+    expect(await foundIn(cluster, 'election-timeout')).toMatchObject({
+      subject: member.name,
+      text: expect.stringMatching(/1000 ms.*600 ms/),
+    });
+  },
+);
 
 test('--force-new-cluster is found at the one member that is left', async () => {
   const cluster = await lab.cluster({ members: 1, version: '3.5' });

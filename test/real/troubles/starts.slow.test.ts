@@ -1,20 +1,20 @@
 import { delimiter, dirname } from 'node:path';
 import { expect, test } from 'vitest';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { etcdBinary } from '../../lab/binaries.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import { createAuthority, expired } from '../../lab/certificates.ts';
 import { pause, resume } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { someFollower } from '../../lab/leadership.ts';
+import { pickFollower } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
 import {
-  givePeerCertificate,
+  installPeerCertificate,
   moveToOtherHost,
-  type PeerPair,
+  type PeerCertificateOptions,
   startAlone,
   startWithPeerCertificate,
-} from '../../lab/starts.ts';
+} from '../../lab/startup-faults.ts';
 import { commandOf } from '../../model/steps.ts';
 import { runLine } from '../run-line.ts';
 import { labOfFile } from '../scenarios/lab.ts';
@@ -32,20 +32,20 @@ async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
   return cluster.members.every(isUsual) ? cluster : withUsualPorts(options);
 }
 
-test.each<[string, () => Promise<PeerPair>, string]>([
+test.each<[string, () => Promise<PeerCertificateOptions>, string]>([
   ['lacks its address', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
   ['has expired', async () => expired(), 'notAfter='],
   ['is another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
 ])('a peer certificate that %s is named and shown, and a new file fixes it', async (_, pair, shown) => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   await startWithPeerCertificate(cluster, [member], await pair());
   const watched = lab.keep(watch(cluster));
   const cause = await untilCause(watched, 'peer-certificate');
   expect(cause.subject).toBe(member.id);
   const [, show = ''] = cause.do;
   expect((await runLine(commandOf(show) ?? '', { PATH: process.env.PATH ?? '' })).stdout).toContain(shown);
-  await givePeerCertificate(cluster, member);
+  await installPeerCertificate(cluster, member);
   await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
 });
 
@@ -53,8 +53,8 @@ test('all peer certificates without clientAuth are named without a member list',
   const cluster = await withUsualPorts({ tls: 'mtls' });
   await startWithPeerCertificate(cluster, cluster.members, { usage: ['server'] });
   const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
-  await watched.untilView('the missing key usage', (view) => /\b3\b.*clientAuth/.test(diagnosisOf(view).headline));
-  for (const member of cluster.members) await givePeerCertificate(cluster, member);
+  await watched.untilView('the missing key usage', (view) => /\b3\b.*clientAuth/.test(getDiagnosis(view).headline));
+  for (const member of cluster.members) await installPeerCertificate(cluster, member);
   await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
 });
 
@@ -76,7 +76,7 @@ test('no peer port is asked while all is well, and a frozen member is not taken 
   const watched = await lab.watch(cluster);
   const well = await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
   expect(well.members.flatMap(({ sample }) => sample.peerPort ?? [])).toEqual([]);
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   pause(member);
   await watched.expectView((view) =>
     expect(rowOf(view, member.name)).toMatchObject({ health: 'HUNG', sample: { peerPort: { state: 'silent' } } }),
@@ -87,12 +87,12 @@ test('no peer port is asked while all is well, and a frozen member is not taken 
 test('a member on another host is reached again by the command as it is printed', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5' });
   const watched = await lab.watch(cluster);
-  const member = await someFollower(cluster);
+  const member = await pickFollower(cluster);
   const peerUrl = await moveToOtherHost(member);
   const updateIn = (steps: readonly Parameters<typeof commandOf>[0][]) =>
     steps.map((step) => commandOf(step)).find((command) => command?.endsWith(`--peer-urls=${peerUrl}`));
-  const view = await watched.untilView('; use the address', (now) => updateIn(diagnosisOf(now).do) !== undefined);
-  const env = { PATH: [dirname((await etcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
-  expect(await runLine(updateIn(diagnosisOf(view).do) ?? '', env)).toMatchObject({ code: 0 });
+  const view = await watched.untilView('; use the address', (now) => updateIn(getDiagnosis(now).do) !== undefined);
+  const env = { PATH: [dirname((await resolveEtcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
+  expect(await runLine(updateIn(getDiagnosis(view).do) ?? '', env)).toMatchObject({ code: 0 });
   await watched.untilView('a cluster that is well', (now) => isWell(now, 3));
 });

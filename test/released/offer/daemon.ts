@@ -95,7 +95,7 @@ function pageWith(
       const text = await response.text();
       return wanted(text, response.status) && text;
     },
-    { what: page },
+    { label: page },
   );
 }
 
@@ -110,7 +110,7 @@ function collectLines(args: readonly string[], format: string) {
     },
   });
   return {
-    waitFor: (line: RegExp) => eventually(() => line.test(printed), { what: `${line} in the ${format} lines` }),
+    waitFor: (line: RegExp) => eventually(() => line.test(printed), { label: `${line} in the ${format} lines` }),
     stop: async (): Promise<readonly string[]> => {
       ended.abort();
       return (await running).stdout.trimEnd().split('\n');

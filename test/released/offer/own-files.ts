@@ -3,7 +3,7 @@ import { runProgram } from '../../cli/program.ts';
 import { fieldsOf, parseJsonOutput } from './json-fields.ts';
 import { asSet, type Offered } from './offered.ts';
 
-/** The recording and the config file that a release wrote itself. `scripts/released/own-files.ts` makes them. */
+/** The recording and the config file that a release wrote itself. `scripts/released/user-files.ts` makes them. */
 export const ownFiles = (releaseFolder: string) => ({
   recording: join(releaseFolder, 'recordings/node-reboot.ndjson.gz'),
   config: join(releaseFolder, 'saved-config.yaml'),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { writesFamilies } from '../../../src/report/metrics/exposition-writes.ts';
+import { buildWriteFamilies } from '../../../src/report/metrics/view-families.ts';
 import { viewOf } from '../../model/causes/views.ts';
 import { threeAt, writesOf } from '../../model/samples.ts';
 
@@ -8,7 +8,7 @@ test('a label holds only the first segment of a key', () => {
     ['/sessions/token-1/', '/sessions/token-2/', 'pods'].map((resource) => ({ resource, puts: 2 })),
   );
   const view = viewOf([0, 2].map((seconds) => ({ ...threeAt(seconds), writes })));
-  const exposed = JSON.stringify(writesFamilies(view.writes));
+  const exposed = JSON.stringify(buildWriteFamilies(view.writes));
   expect(exposed).toContain('"/sessions/"');
   expect(exposed).toContain('"pods"');
   expect(exposed).not.toContain('token');

@@ -1,18 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { metricIds, registry } from '../../../src/model/metrics/registry.ts';
+import { metricIds, metricRegistry } from '../../../src/model/metrics/registry.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { writeExposition } from '../../../src/report/metrics/exposition.ts';
-import { counter, gaugeFamily } from '../../../src/report/metrics/exposition-family.ts';
-import { wantedFormat } from '../../../src/report/metrics/exposition-format.ts';
-import { metricName } from '../../../src/report/metrics/exposition-names.ts';
-import { viewFamilies } from '../../../src/report/metrics/exposition-view.ts';
+import { negotiateFormat } from '../../../src/report/metrics/exposition-format.ts';
+import { counterFamily, gaugeFamily } from '../../../src/report/metrics/metric-family.ts';
+import { buildViewFamilies, toExportedName } from '../../../src/report/metrics/view-families.ts';
 import { idOf, roundTripsAfter } from '../../model/samples.ts';
 import { healthyView, lastView, troubledView } from '../../model/views.ts';
 import { openMetricsFaults, seriesOf } from '../exposition-lines.ts';
 
 const exposed = async (view: ClusterView, options = {}) =>
-  seriesOf(await writeExposition(viewFamilies(view, options), 'text'));
+  seriesOf(await writeExposition(buildViewFamilies(view, options), 'text'));
 const of = (name: string) => `{member="${name}",member_id="${idOf(name)}"}`;
 
 /** A view of a cluster in which as many resources are written, the first one most. */
@@ -35,12 +34,12 @@ describe('the name of a metric', () => {
     ['quotaUsedRatio', 'etcdoc_quota_used_ratio'],
     ['cpuCores', 'etcdoc_cpu_cores'],
     ['keys', 'etcdoc_keys'],
-  ] as const)('%s is %s', (id, name) => expect(metricName(id)).toBe(name));
+  ] as const)('%s is %s', (id, name) => expect(toExportedName(id)).toBe(name));
 
   test('is unique among exported metrics', () => {
-    const names = [...viewFamilies(writtenTo(3))].map(({ name }) => name);
+    const names = [...buildViewFamilies(writtenTo(3))].map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
-    for (const id of metricIds) expect(names).toContain(metricName(id));
+    for (const id of metricIds) expect(names).toContain(toExportedName(id));
   });
 });
 
@@ -52,7 +51,7 @@ describe('a view as metrics', () => {
     for (const { id, label, readings } of view.members) {
       for (const metric of metricIds) {
         const { value } = readings[metric];
-        expect(series.get(`${metricName(metric)}{member="${label}",member_id="${id}"}`), metric).toBe(value);
+        expect(series.get(`${toExportedName(metric)}{member="${label}",member_id="${id}"}`), metric).toBe(value);
         if (value !== undefined) known += 1;
       }
     }
@@ -138,7 +137,7 @@ describe('both formats', () => {
             [{ member: text, member_id: '1' }, value],
             [{ member: text, member_id: '2' }, 2],
           ]),
-          counter('etcdoc_b_total', 'B.', [[{ kind: text }, 1]]),
+          counterFamily('etcdoc_b_total', 'B.', [[{ kind: text }, 1]]),
         ];
         expect(openMetricsFaults(await writeExposition(families, 'openmetrics'))).toEqual([]);
         const plain = await writeExposition(families, 'text');
@@ -158,14 +157,14 @@ describe('both formats', () => {
 
   test.each(['healthy', 'troubled'])('are OpenMetrics for a %s cluster', async (state) => {
     const view = state === 'healthy' ? healthyView() : troubledView('"\\\n} 1\nx{');
-    expect(openMetricsFaults(await writeExposition(viewFamilies(view), 'openmetrics'))).toEqual([]);
+    expect(openMetricsFaults(await writeExposition(buildViewFamilies(view), 'openmetrics'))).toEqual([]);
   });
 
   test('are selected by the Accept header', () => {
     const prometheus =
       'application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1';
-    expect(wantedFormat(prometheus)).toBe('openmetrics');
-    expect(wantedFormat('application/openmetrics-text')).toBe('openmetrics');
+    expect(negotiateFormat(prometheus)).toBe('openmetrics');
+    expect(negotiateFormat('application/openmetrics-text')).toBe('openmetrics');
     for (const accept of [
       undefined,
       '',
@@ -176,11 +175,11 @@ describe('both formats', () => {
       'application/openmetrics-text;q=0',
       'application/openmetrics-text;q=x',
     ])
-      expect(wantedFormat(accept), accept).toBe('text');
+      expect(negotiateFormat(accept), accept).toBe('text');
   });
 });
 
 test('every metric of the registry has a help that ends as a sentence', () => {
-  for (const family of viewFamilies(healthyView())) expect(family.help).toMatch(/^\S.*\.$/);
-  expect(registry.walFsyncP99.help).toMatch(/\.$/);
+  for (const family of buildViewFamilies(healthyView())) expect(family.help).toMatch(/^\S.*\.$/);
+  expect(metricRegistry.walFsyncP99.help).toMatch(/\.$/);
 });

@@ -3,10 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import { linesOf } from '../../../src/system/input/lines.ts';
-import { readSmallText } from '../../../src/system/input/small-file.ts';
-import { decodeText, textOf } from '../../../src/system/input/text.ts';
-import { compressed, savedTexts } from '../../lab/saved-as.ts';
+import { decodeText, decodeTextStream, readSmallText, splitLineBatches } from '../../../src/system/input/text.ts';
+import { compressWith, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-text-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -19,14 +17,14 @@ const texts = fc
   .string({ unit: fc.constantFrom('a', ' ', '\n', 'µ', '€', '😀'), maxLength: 40 })
   .map((text) => `the beginning is ASCII${text}`);
 
-test.each(Object.entries(savedTexts))('decodes %s whole and in any chunks', (_, save) =>
+test.each(Object.entries(textEncoders))('decodes %s whole and in any chunks', (_, save) =>
   fc.assert(
     fc.asyncProperty(texts, fc.integer({ min: 1, max: 7 }), async (text, size) => {
       const bytes = save(text);
       const pieces = [bytes.subarray(0, 16)];
       for (let at = 16; at < bytes.length; at += size) pieces.push(bytes.subarray(at, at + size));
       expect(decodeText(bytes)).toBe(text);
-      expect((await Array.fromAsync(textOf(stream(pieces)))).join('')).toBe(text);
+      expect((await Array.fromAsync(decodeTextStream(stream(pieces)))).join('')).toBe(text);
     }),
   ),
 );
@@ -39,15 +37,16 @@ test('reassembles lines from any chunks and truncates long ones', () =>
     fc.asyncProperty(fc.array(fc.string({ unit: fc.constantFrom('a', 'b', 'c', '\n') })), async (pieces) => {
       const expected = pieces.join('').split('\n');
       const last = expected.pop() ?? '';
-      const lines = await Array.fromAsync(linesOf(stream(pieces), 4));
-      const of = (wanted: boolean) => lines.filter(({ isUnended }) => isUnended === wanted).flatMap((one) => one.texts);
+      const lines = await Array.fromAsync(splitLineBatches(stream(pieces), 4));
+      const of = (wanted: boolean) =>
+        lines.filter(({ isUnterminated }) => isUnterminated === wanted).flatMap((one) => one.texts);
       expect(of(false)).toEqual(expected.map((line) => line.slice(0, 5)));
       expect(of(true)).toEqual(last === '' ? [] : [last.slice(0, 5)]);
     }),
   ));
 
 test.each([
-  [compressed('gzip', 'etcd:\n'), /^it is a gzip file: unpack it first: gzip -dc \/.* > PLAIN$/],
+  [compressWith('gzip', 'etcd:\n'), /^it is a gzip file: unpack it first: gzip -dc \/.* > PLAIN$/],
   [Buffer.from('{\\rtf1\\ansi'), /^it is an RTF document: save it as plain text$/],
   [Buffer.from([1, 0, 0, 7, 0]), /^it is not a text file$/],
 ])('a small file that is no text is refused with its cause (%#)', (bytes, why) => {

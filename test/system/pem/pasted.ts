@@ -1,10 +1,10 @@
-import { savedTexts } from '../../lab/saved-as.ts';
+import { textEncoders } from '../../lab/file-formats.ts';
 
 const eachLine = (before: string) => (text: string) => text.replace(/^(?=.)/gm, before);
 
 /** PEM as people save and paste it. All of it is read. */
 export const pastedPem: Readonly<Record<string, (text: string) => Buffer | string>> = {
-  ...savedTexts,
+  ...textEncoders,
   indented: eachLine('    '),
   'a value of YAML': (text) => `data:\n  pem: |\n${eachLine('    ')(text)}other: 1\n`,
   'quoted twice in a mail': eachLine('> > '),

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { unreadCertificates } from '../../../src/collector/poll/certificate-ends.ts';
-import { openTlsStore } from '../../../src/collector/wire/tls-store.ts';
-import { notForEtcdctl } from '../../../src/system/pem/for-etcdctl.ts';
-import { readCertificates, readKeyPair, readTrusted } from '../../../src/system/pem/pem-files.ts';
+import { listUnreadableCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
+import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
+import { listEtcdctlPemWarnings } from '../../../src/system/pem/etcdctl-compatibility.ts';
+import { readCertificates, readKeyPair, readTrustedCas } from '../../../src/system/pem/pem-files.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
-import { clientCertificate, createAuthority } from '../../lab/certificates.ts';
+import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
 import { pastedPem } from './pasted.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pem-'));
@@ -23,10 +23,11 @@ function file(name: string, content: Buffer | string) {
 
 const authority = await createAuthority('first');
 const [ca, otherCa] = [authority.pem, (await createAuthority('second')).pem];
-const { cert, key } = await clientCertificate(authority);
+const { cert, key } = await issueClientCert(authority);
 const privateKey = createPrivateKey(key);
 const base64 = (text: Buffer | string) => Buffer.from(text).toString('base64');
-const subjects = (content: Buffer | string) => readCertificates(file('ca', content)).all.map(({ subject }) => subject);
+const subjects = (content: Buffer | string) =>
+  readCertificates(file('ca', content)).certificates.map(({ subject }) => subject);
 
 /** The refusal, without the directory. */
 function refusal(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | string }): string {
@@ -149,15 +150,15 @@ describe('the wrong file is named, with its cause', () => {
 test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bundle during a partial write', () => {
   const { path } = file('ca', ca + otherCa.slice(0, 200));
   const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
-  expect(readTrusted({ path }).pem).toBe(ca);
-  expect(unreadCertificates([{ what: 'CA', path }])[0]?.text).toMatch(
+  expect(readTrustedCas({ path }).pem).toBe(ca);
+  expect(listUnreadableCertificates([{ what: 'CA', path }])[0]?.text).toMatch(
     /is damaged: .* is truncated .*others in it are used/,
   );
   file('ca', ca + otherCa);
   expect([store.refresh(), store.problem()]).toEqual([true, undefined]);
   file('ca', ca + otherCa.slice(0, 300));
   expect([store.refresh(), store.problem()]).toEqual([false, expect.stringContaining('the previous ones stay')]);
-  expect(() => readTrusted(file('ca', ca.slice(0, 200)))).toThrow('is damaged');
+  expect(() => readTrustedCas(file('ca', ca.slice(0, 200)))).toThrow('is damaged');
 });
 
 test('no edit to a bundle drops a certificate silently', () => {
@@ -181,7 +182,7 @@ test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\'
     const seconds = measureCpuSeconds(() => {
       expect(refusal({ ca: content })).toContain('is damaged');
       expect(refusal({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
-      expect(notForEtcdctl({ ca: file('ca', content).path })).toEqual([]);
+      expect(listEtcdctlPemWarnings({ ca: file('ca', content).path })).toEqual([]);
     });
     expect(seconds).toBeLessThan(10);
   },

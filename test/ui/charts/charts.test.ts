@@ -1,20 +1,18 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { ChartId } from '../../../src/model/basics/traits.ts';
-import { chartIds } from '../../../src/model/basics/traits.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { blankView } from '../../../src/model/view/blank-view.ts';
+import { type ChartId, chartIds } from '../../../src/model/core/traits.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { AnyChart } from '../../../src/model/view/cause.ts';
-import type { ClusterView } from '../../../src/model/view/view.ts';
-import { nextChart, placeCharts } from '../../../src/ui/charts/charts.ts';
-import type { Look } from '../../../src/ui/pane.ts';
+import { blankView, type ClusterView } from '../../../src/model/view/view.ts';
+import { pickNextChart, placeCharts } from '../../../src/ui/charts/charts.ts';
+import type { TerminalLook } from '../../../src/ui/pane.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { calmState, member, slowDisk, trendOf, view } from '../panes/stage.ts';
 import { drawChart } from './drawn-chart.ts';
 
 const well = view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]);
 const shownFor = (seen: ClusterView, chart?: ChartId) =>
-  placeCharts(seen, diagnosisOf(seen), { ...calmState, chart }).map((placed) => placed.chart);
+  placeCharts(seen, getDiagnosis(seen), { ...calmState, chart }).map((placed) => placed.chart);
 
 describe('chart slots', () => {
   const slow = slowDisk({ causes: [causeOf({ cause: 'slow-disk', subject: 'd2034aa1', chart: 'fsync' })] });
@@ -39,7 +37,7 @@ describe('chart slots', () => {
 
 test('next chart cycles through all charts, then returns to the one for the current problem', () => {
   const seen: string[] = [];
-  const next = (chart?: AnyChart) => nextChart(blankView, chart);
+  const next = (chart?: AnyChart) => pickNextChart(blankView, chart);
   for (let chart = next(); chart !== undefined; chart = next(chart)) seen.push(chart);
   expect(seen).toEqual(chartIds);
 });
@@ -56,7 +54,7 @@ describe.each(chartIds)('the chart %s', (id) => {
         fc.integer({ min: 20, max: 200 }),
         fc.integer({ min: 1, max: 40 }),
         fc.array(number, { maxLength: 80 }),
-        fc.constantFrom<Look['glyphs']>('ascii', 'block'),
+        fc.constantFrom<TerminalLook['glyphs']>('ascii', 'block'),
         fc.boolean(),
         (columns, rows, values, glyphs, autoScale) => {
           const look = { glyphs, colors: 'none' } as const;

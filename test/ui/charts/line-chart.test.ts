@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
-import { plotLines } from '../../../src/ui/charts/line-chart.tsx';
-import type { Look, PaneContext } from '../../../src/ui/pane.ts';
+import { drawPlot } from '../../../src/ui/charts/line-chart.tsx';
+import type { PaneContext, TerminalLook } from '../../../src/ui/pane.ts';
 import { clusterView, memberView } from '../../model/views.ts';
 import { calmState, member, reading, slowDisk, textOf, trendOf, view } from '../panes/stage.ts';
 import { drawChart } from './drawn-chart.ts';
@@ -15,10 +15,10 @@ const trendsOf =
   (request) =>
     trendOf(values[request.metric as MetricId] ?? [])(request);
 
-function plot(values: Values, glyphs: Look['glyphs'] = 'block') {
+function plot(values: Values, glyphs: TerminalLook['glyphs'] = 'block') {
   const time = { columns: values.length, bucketSeconds: 4, stretch: 1 };
   const series = { parts: [values], combine: 'max', time, unit: 'count', tone: 'series' } as const;
-  const lines = plotLines(series, { columns: values.length + 2, rows: 4, look: { glyphs, colors: 'none' } });
+  const lines = drawPlot(series, { columns: values.length + 2, rows: 4, look: { glyphs, colors: 'none' } });
   return textOf(lines).map((line) => line.trimEnd());
 }
 
@@ -45,7 +45,7 @@ describe('writes and reads', () => {
   const trend = trendsOf({ rangesPerSecond: [500, 250], writesPerSecond: [100, 50] });
 
   test('have a chart each: reads are summed over the members, and writes are the same on all', () => {
-    const lines = drawChart('load', { view: view(members, { totals, usualWritesPerSecond: 20 }), rows: 11, trend });
+    const lines = drawChart('load', { view: view(members, { totals, baselineWritesPerSecond: 20 }), rows: 11, trend });
     expect(lines[0]).toBe('[3] Writes 322/s   usually 20/s');
     expect(lines[1]).toMatch(/^ +100 +─╮$/);
     expect(lines[6]).toBe('    Reads 2.1k/s');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Reading } from '../../../src/model/basics/reading.ts';
+import type { Reading } from '../../../src/model/core/reading.ts';
 import type { TrendRequest } from '../../../src/model/metrics/trends.ts';
 import { clusterView, memberView } from '../../model/views.ts';
 import { calmState, member, slowDisk, trendOf, view } from '../panes/stage.ts';

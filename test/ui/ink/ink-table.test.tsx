@@ -11,7 +11,7 @@ import { render } from 'ink-testing-library';
 import { useEffect } from 'react';
 import { expect, test } from 'vitest';
 import { programOptions } from '../../../scripts/program-options.ts';
-import { width } from '../../../src/text/width.ts';
+import { measureWidth } from '../../../src/text/width.ts';
 
 const rows = [
   { member: 'etcd-1', role: 'leader' },
@@ -64,7 +64,7 @@ test('a column has its heading, its side and its padding, and is measured in cel
         { key: 'name', heading: 'who', padding: [0, 0] },
         { key: 'ms', align: 'right', padding: [2, 0] },
       ]}
-      measure={width}
+      measure={measureWidth}
       skeleton={null}
     />
   );

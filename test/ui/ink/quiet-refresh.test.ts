@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { rank } from '../../../scripts/bench/figure.ts';
+import { pickQuantile } from '../../../scripts/bench/measurement.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
@@ -47,5 +47,5 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
   const usual = refreshes.slice(refreshes.length / 2);
   expect(usual.length).toBeGreaterThanOrEqual(10);
   expect(Math.min(...usual)).toBeGreaterThan(0);
-  expect(rank(usual, 0.5)).toBeLessThan(250);
+  expect(pickQuantile(usual, 0.5)).toBeLessThan(250);
 });

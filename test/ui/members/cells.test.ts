@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Reading } from '../../../src/model/basics/reading.ts';
+import type { Reading } from '../../../src/model/core/reading.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
-import { figureSpan } from '../../../src/ui/members/cells.ts';
-import { tableShape } from '../../../src/ui/members/columns.ts';
+import { drawValue } from '../../../src/ui/members/cells.ts';
+import { fitTableShape } from '../../../src/ui/members/columns.ts';
 import { plainLook } from '../drawn.ts';
 import { member, stage, tonesOf, view } from '../panes/stage.ts';
 
@@ -11,11 +11,11 @@ function cellOf(metric: MetricId, reading: Reading, columns = 100, more = {}): s
   const base = member('a', 'cp-1');
   const shown = { ...base, readings: { ...base.readings, [metric]: reading, ...more } };
   const context = stage({ view: view([shown]) });
-  const column = tableShape(context.view, columns, { [metric]: true }, plainLook).columns.find(
+  const column = fitTableShape(context.view, columns, { [metric]: true }, plainLook).columns.find(
     ({ key }) => key === metric,
   );
   if (column === undefined) throw new Error(`${metric} has no column`);
-  return tonesOf([figureSpan(context, shown, column)])[0];
+  return tonesOf([drawValue(context, shown, column)])[0];
 }
 
 test('a wide table shows the database next to its quota', () => {

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import type { Unknown } from '../../../src/model/basics/reading.ts';
-import { shellWord } from '../../../src/model/commands/command-line.ts';
+import type { UnknownValue } from '../../../src/model/core/reading.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
+import { quoteShellArg } from '../../../src/util/strings.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { member, screen, slowDisk, view } from '../panes/stage.ts';
 import { overlayStage } from './stage.ts';
@@ -30,7 +30,7 @@ describe('a command is valid shell as displayed', () => {
     ['with a word longer than a line', '/x/ca.crt', `${endpoints},${endpoints}`],
     ['with a quoted word longer than a line', long, endpoints],
   ])('%s', (_, certificate, asked) => {
-    const command = `ETCDCTL_CACERT=${shellWord(certificate)} ETCDCTL_ENDPOINTS=${asked} etcdctl alarm disarm`;
+    const command = `ETCDCTL_CACERT=${quoteShellArg(certificate)} ETCDCTL_ENDPOINTS=${asked} etcdctl alarm disarm`;
     for (let columns = 48; columns < 130; columns += 9) {
       const page = pageAbout({ next: [{ command }] }, columns);
       expect(calledWith(page, 'disarm')).toEqual([certificate, asked, 'alarm', 'disarm']);
@@ -67,9 +67,9 @@ test('shows the exports for short commands once', () => {
 });
 
 describe('an unmeasured check', () => {
-  const blind = (id: string, fsync: Unknown, commit = fsync): MemberView => {
+  const blind = (id: string, fsync: UnknownValue, commit = fsync): MemberView => {
     const base = member(id, id);
-    const without = (unknown: Unknown) => ({ level: 'unknown', unknown }) as const;
+    const without = (unknown: UnknownValue) => ({ level: 'unknown', unknown }) as const;
     return { ...base, readings: { ...base.readings, walFsyncP99: without(fsync), backendCommitP99: without(commit) } };
   };
   const seen = (...members: readonly MemberView[]) => pageOf(view(members)).replace(/\s+/g, ' ');

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { shapeOf } from '../../../src/model/sample/metric-set.ts';
+import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { MetricsSample } from '../../../src/model/sample/sample.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
-import type { OverlayProps } from '../../../src/ui/overlays/overlay.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
+import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
 import { type SamplePlan, sampleOf } from '../../model/samples.ts';
 import { calmState, member, reading, screen, slowDisk, view } from '../panes/stage.ts';
 import { hostOf, overlayStage } from './stage.ts';
@@ -36,7 +36,7 @@ test('quantiles and buckets are those of the window', () => {
 
 describe('the metrics source', () => {
   const read: MetricsSample = {
-    ...{ set: { shape: shapeOf([]), values: new Float64Array() }, from: 'http://cp-1:2381/metrics' },
+    ...{ set: { shape: createShape([]), values: new Float64Array() }, from: 'http://cp-1:2381/metrics' },
     ...{ mono: 0, seconds: 0.004, bytes: 184_320 },
   };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/basics/diagnostic.ts';
+import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { calmState, screen, textOf, tonesOf } from '../panes/stage.ts';
 import { overlayStage } from './stage.ts';

@@ -1,14 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { PaneContext } from '../../../src/ui/pane.ts';
-import { eventEntries } from '../../../src/ui/widgets/event-entries.ts';
-import { entryLines } from '../../../src/ui/widgets/event-lines.ts';
+import { drawMemberEvent, listMemberEvents } from '../../../src/ui/widgets/member-events.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { at } from '../../model/views.ts';
 import { calmState, event, member, slowDisk, stage, textOf, tonesOf, view } from '../panes/stage.ts';
 
 function linesOf(given: Partial<PaneContext> = {}) {
   const props = stage({ view: slowDisk(), rows: 8, columns: 100, ...given });
-  return eventEntries(props, 'd2034aa1').flatMap((entry) => entryLines(entry(), props.columns, props.look));
+  return listMemberEvents(props, 'd2034aa1').flatMap((entry) => drawMemberEvent(entry(), props.columns, props.look));
 }
 const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
 

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { keyRows } from '../../../src/ui/keys/keymap.ts';
-import { optionalColumns, tableShape } from '../../../src/ui/members/columns.ts';
-import { type OverlayProps, page, pageAround } from '../../../src/ui/overlays/overlay.ts';
+import { listKeyHelp } from '../../../src/ui/keys/keymap.ts';
+import { fitTableShape, optionalColumns } from '../../../src/ui/members/columns.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
-import type { Overlay } from '../../../src/ui/state.ts';
+import { drawPage, drawPageAtCursor, type OverlayProps } from '../../../src/ui/overlays/page.ts';
+import type { OverlayState } from '../../../src/ui/state.ts';
 import { row, span } from '../../../src/ui/widgets/row.ts';
 import { calmState, event, member, screen, slowDisk, textOf, tonesOf, view, wrongSizes } from '../panes/stage.ts';
 import { overlayStage } from './stage.ts';
 
-type Shown = Exclude<Overlay, { kind: 'none' | 'prompt' }>;
+type Shown = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
 
 /** Each overlay once, as the person sees it after a key or two. */
 const shown: readonly Shown[] = [
@@ -40,7 +40,7 @@ describe.each(shown)('the overlay $kind', (overlay) => {
         fc.string({ unit: 'binary', maxLength: 40 }),
         fc.oneof(fc.integer({ min: -3, max: 500 }), fc.double()),
         (columns, rows, text, scroll) => {
-          const odd = member(text, text, { trouble: text, version: text });
+          const odd = member(text, text, { problem: text, version: text });
           const hostile = { ...odd, sample: { ...odd.sample, peerUrls: [text, text], clientUrls: [], endpoint: text } };
           const seen = view([hostile], { events: [event('CRIT', scroll, text, text)] });
           const state = { ...calmState, overlayScroll: scroll, filter: text.slice(0, 3) };
@@ -68,7 +68,7 @@ describe('help', () => {
   test('describes every visible column', () => {
     for (const columns of [60, 80, 120]) {
       const lines = textOf(draw({ kind: 'help' }, { columns, rows: 300 }));
-      const { columns: table } = tableShape(slowDisk(), columns, {}, { glyphs: 'ascii', colors: 'none' });
+      const { columns: table } = fitTableShape(slowDisk(), columns, {}, { glyphs: 'ascii', colors: 'none' });
       expect(table.length).toBeGreaterThan(1);
       for (const { header } of table)
         expect(
@@ -79,7 +79,7 @@ describe('help', () => {
 
   test('has every key', () => {
     const text = screen(draw({ kind: 'help' }, wide));
-    for (const { keys } of keyRows()) expect(text).toContain(`  ${keys} `);
+    for (const { keys } of listKeyHelp()) expect(text).toContain(`  ${keys} `);
   });
 
   test.each([60, 80, 139, 140, 200])('truncates nothing at %i columns', (columns) => {
@@ -121,20 +121,20 @@ describe('the event log', () => {
 describe('a page', () => {
   const lines = Array.from({ length: 10 }, (_, index) => row(20, [span(`line ${index}`)]));
   const reached: number[] = [];
-  const props = overlayStage({ columns: 20, rows: 5, scrolledTo: (_, first) => reached.push(first) });
-  const told = (drawn: ReturnType<typeof page>) => textOf(drawn).map((line) => line.trim());
+  const props = overlayStage({ columns: 20, rows: 5, onScrolled: (_, first) => reached.push(first) });
+  const told = (drawn: ReturnType<typeof drawPage>) => textOf(drawn).map((line) => line.trim());
 
   test('says how much is below', () => {
-    expect(told(page('T', lines, 0, props))).toEqual(['T', 'line 0', 'line 1', 'line 2', '7 more lines below']);
+    expect(told(drawPage('T', lines, 0, props))).toEqual(['T', 'line 0', 'line 1', 'line 2', '7 more lines below']);
   });
 
   test('stops at its end, and tells the screen where that is', () => {
-    expect(told(page('T', lines, 99, props))).toEqual(['T', 'line 6', 'line 7', 'line 8', 'line 9']);
+    expect(told(drawPage('T', lines, 99, props))).toEqual(['T', 'line 6', 'line 7', 'line 8', 'line 9']);
     expect(reached.at(-1)).toBe(6);
   });
 
   test('keeps the row at the cursor in sight', () => {
     for (const [index] of lines.entries())
-      expect(told(pageAround('T', lines, index, props))).toContain(`line ${index}`);
+      expect(told(drawPageAtCursor('T', lines, index, props))).toContain(`line ${index}`);
   });
 });

@@ -1,8 +1,8 @@
-import { metricPagesOf } from '../../../src/model/metrics/families.ts';
+import { buildMetricPages } from '../../../src/model/metrics/families.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import type { Host } from '../../../src/ui/host.ts';
-import type { OverlayProps } from '../../../src/ui/overlays/overlay.ts';
+import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
 import { at } from '../../model/views.ts';
 import { slowDisk, stage } from '../panes/stage.ts';
 import { monitorOf } from '../shown-monitor.ts';
@@ -29,8 +29,8 @@ export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = []
     sampleNow: never,
     mark: never,
     watchMetricPages: () => () => undefined,
-    metricPages: () => metricPagesOf([], new Map(), []),
-    whyNoActions: undefined,
+    metricPages: () => buildMetricPages([], new Map(), []),
+    actionsDisabledReason: undefined,
     runAction: never,
     writeSample: never,
     writeReport: never,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { onHost } from '../../../src/model/basics/step.ts';
+import { onHost } from '../../../src/model/core/step.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
-import { adviceLines, countAdviceRows, selectAdvice } from '../../../src/ui/panes/advice.ts';
+import { countAdviceRows, drawAdvice, selectAdvice } from '../../../src/ui/panes/alerts.tsx';
 import { causeOf } from '../../model/cause-of.ts';
 import { member, slowDisk, stage, textOf, tonesOf, view } from './stage.ts';
 
@@ -17,7 +17,7 @@ function adviceOn(cause: Partial<Cause>, columns = 80, rows = 20) {
   const shown = slowDisk({ causes: [causeOf({ ...slow, explains: findings, ...cause })] });
   return stage({ view: shown, columns, rows });
 }
-const draw = (context: PaneContext) => adviceLines(selectAdvice(context), context);
+const draw = (context: PaneContext) => drawAdvice(selectAdvice(context), context);
 const seen = (...given: Parameters<typeof adviceOn>) => textOf(draw(adviceOn(...given))).map((line) => line.trimEnd());
 
 test('says why, what to do and what not to do', () => {

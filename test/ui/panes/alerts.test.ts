@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { PaneContext } from '../../../src/ui/pane.ts';
-import { alertsLines, countAlertRows, selectAlerts } from '../../../src/ui/panes/alerts.tsx';
+import { countAlertRows, drawAlerts, selectAlerts } from '../../../src/ui/panes/alerts.tsx';
 import { clusterView, memberView } from '../../model/views.ts';
 import { calmState, screen, slowDisk, stage, tonesOf } from './stage.ts';
 
 const draw = (given: Partial<PaneContext>, namesRates = false) =>
-  alertsLines(selectAlerts(stage({ view: slowDisk(), columns: 100, ...given }), namesRates));
+  drawAlerts(selectAlerts(stage({ view: slowDisk(), columns: 100, ...given }), namesRates));
 const { compact, full } = countAlertRows(stage({ view: slowDisk(), columns: 100 }));
 
 test('a healthy cluster takes one line, which has the rates if no chart does', () => {

@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import type { Happening } from '../../../src/model/view/happening.ts';
+import type { TimelineEntry } from '../../../src/model/view/timeline-entry.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
-import { eventsLines, selectEvents } from '../../../src/ui/panes/events.tsx';
+import { drawEvents, selectEvents } from '../../../src/ui/panes/events.tsx';
 import type { UiState } from '../../../src/ui/state.ts';
 import { at } from '../../model/views.ts';
 import { calmState, member, slowDisk, stage, textOf, tonesOf, view, wrongSizes } from './stage.ts';
 
 const linesOf = (given: Partial<PaneContext> = {}) =>
-  eventsLines(selectEvents(stage({ view: slowDisk(), rows: 8, columns: 100, ...given })));
+  drawEvents(selectEvents(stage({ view: slowDisk(), rows: 8, columns: 100, ...given })));
 const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
 const seenWith = (state: Partial<UiState>, given: Partial<PaneContext> = {}) =>
   seen({ ...given, state: { ...calmState, ...state } });
 
-const having = (...some: readonly Partial<Happening>[]) =>
+const having = (...some: readonly Partial<TimelineEntry>[]) =>
   slowDisk({
-    happenings: some.map((one) => ({
+    timeline: some.map((one) => ({
       id: '1',
       kind: 'trouble',
       at: at - 50_000,
@@ -76,7 +76,7 @@ describe('a line', () => {
     expect(more).toBeUndefined();
   });
 
-  test.each<[Partial<Happening>, string]>([
+  test.each<[Partial<TimelineEntry>, string]>([
     [{ kind: 'maintenance' }, 'v'],
     [{ kind: 'maintenance', endedAt: at }, 'o'],
     [{ kind: 'maintenance', severity: 'critical' }, 'X'],
@@ -109,8 +109,8 @@ describe('a filter', () => {
 describe('scrolled', () => {
   test('it goes no further than the last line, and tells the screen where that is', () => {
     const reached: unknown[] = [];
-    const scrolledTo: PaneContext['scrolledTo'] = (pane, first) => reached.push(`${pane} ${first}`);
-    const first = (events: number) => seenWith({ scroll: { events } }, { rows: 4, scrolledTo })[1];
+    const onScrolled: PaneContext['onScrolled'] = (pane, first) => reached.push(`${pane} ${first}`);
+    const first = (events: number) => seenWith({ scroll: { events } }, { rows: 4, onScrolled })[1];
     expect(first(1)).toContain('WAL fsync');
     expect(first(99)).toContain('unreachable');
     expect(first(-3)).toContain('backend commit');

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { frameOf } from '../../../src/ui/frame.ts';
-import { footerLine, selectFooter } from '../../../src/ui/panes/footer.tsx';
-import { initialState, type Overlay, type UiState } from '../../../src/ui/state.ts';
+import { buildFrame } from '../../../src/ui/frame.ts';
+import { drawFooter, selectFooter } from '../../../src/ui/panes/footer.tsx';
+import { initialState, type OverlayState, type UiState } from '../../../src/ui/state.ts';
 import { clusterView, memberView } from '../../model/views.ts';
 import { hostOf } from '../host.ts';
 import { monitorOf } from '../shown-monitor.ts';
 
-const overlays: readonly Overlay[] = [
+const overlays: readonly OverlayState[] = [
   { kind: 'help' },
   { kind: 'detail' },
   { kind: 'advice' },
@@ -17,8 +17,8 @@ const overlays: readonly Overlay[] = [
 
 const footerOf = (state: Partial<UiState>, columns = 200) => {
   const { host } = hostOf(monitorOf([clusterView([memberView('cp-1')])]));
-  return footerLine(
-    selectFooter(frameOf(host, { ...initialState, ...state }, { glyphs: 'ascii', colors: 'none' }, columns, 24)),
+  return drawFooter(
+    selectFooter(buildFrame(host, { ...initialState, ...state }, { glyphs: 'ascii', colors: 'none' }, columns, 24)),
   );
 };
 

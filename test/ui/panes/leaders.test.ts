@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { leadersLines, selectLeaders } from '../../../src/ui/panes/leaders.tsx';
+import { drawLeaders, selectLeaders } from '../../../src/ui/panes/leaders.tsx';
 import { at } from '../../model/views.ts';
 import { member, screen, stage, view } from './stage.ts';
 
@@ -11,7 +11,7 @@ test('each member has a bar for the time in which it led, and no bar means no le
     { id: 'b', fromAt: at - 100_000, toAt: at },
   ];
   const shown = view(members, { leader: { changes: 1, changesSeconds: 400, spans } });
-  expect(screen(leadersLines(selectLeaders(stage({ view: shown, columns: 43 })))).split('\n')).toEqual([
+  expect(screen(drawLeaders(selectLeaders(stage({ view: shown, columns: 43 })))).split('\n')).toEqual([
     '[9] Leaders',
     `cp-1   ${'#'.repeat(16)}`,
     `cp-2   ${'#'.repeat(11).padStart(36)}`,

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { MemberView } from '../../../src/model/view/view.ts';
-import { countMaintenanceRows, maintenanceLines, selectMaintenance } from '../../../src/ui/panes/maintenance.tsx';
+import { countMaintenanceRows, drawMaintenance, selectMaintenance } from '../../../src/ui/panes/maintenance.tsx';
 import { initialState } from '../../../src/ui/state.ts';
 import { clusterView, memberView, readingsOf } from '../../model/views.ts';
 import { slowDisk, stage, textOf } from './stage.ts';
 
 const askedFor = { ...initialState, focus: 'may', zoomed: true } as const;
-const draw = (given: Parameters<typeof stage>[0]) => textOf(maintenanceLines(selectMaintenance(stage(given))));
+const draw = (given: Parameters<typeof stage>[0]) => textOf(drawMaintenance(selectMaintenance(stage(given))));
 const long = { uptimeSeconds: 86_400 };
 const well = ['cp-1', 'cp-2', 'cp-3'].map((name, index) =>
   memberView(name, { role: index === 1 ? 'leader' : 'follower', readings: readingsOf(long) }),

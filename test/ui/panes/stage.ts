@@ -1,11 +1,11 @@
-import type { Reading } from '../../../src/model/basics/reading.ts';
-import type { Level } from '../../../src/model/basics/severity.ts';
+import type { Reading } from '../../../src/model/core/reading.ts';
+import type { Level } from '../../../src/model/core/severity.ts';
 import { type MetricId, metricIds } from '../../../src/model/metrics/registry.ts';
 import type { Trend, TrendRequest } from '../../../src/model/metrics/trends.ts';
-import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { Alert, EventEntry, Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { width } from '../../../src/text/width.ts';
+import { measureWidth } from '../../../src/text/width.ts';
 import type { Line, PaneContext } from '../../../src/ui/pane.ts';
 import { initialState } from '../../../src/ui/state.ts';
 import { memberOf } from '../../model/samples.ts';
@@ -82,7 +82,7 @@ export function trendOf(values: readonly (number | undefined)[], failed: readonl
 }
 
 export function stage(changes: Partial<PaneContext> & { readonly view: ClusterView }): PaneContext {
-  const diagnosis = diagnosisOf(changes.view);
+  const diagnosis = getDiagnosis(changes.view);
   const state = changes.state ?? calmState;
   return {
     trend: trendOf([]),
@@ -181,7 +181,7 @@ export const screen = (lines: readonly Line[]) =>
 /** What is wrong with the size of a block; empty when each line has exactly its width. */
 export function wrongSizes(lines: readonly Line[], { rows, columns }: PaneContext): string[] {
   const wrong = lines.flatMap((line, index) => {
-    const taken = line.reduce((sum, { text }) => sum + width(text), 0);
+    const taken = line.reduce((sum, { text }) => sum + measureWidth(text), 0);
     return taken === columns ? [] : [`line ${index} has ${taken} of ${columns}`];
   });
   return lines.length === rows ? wrong : [`${lines.length} of ${rows} lines`, ...wrong];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { WriterSample, WritesSample } from '../../../src/model/sample/writes-sample.ts';
-import type { Context } from '../../../src/ui/reduce/action.ts';
+import type { ReducerContext } from '../../../src/ui/reduce/action.ts';
 import { reduce } from '../../../src/ui/reduce/reduce.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
 import { sampleOf, writesOf } from '../../model/samples.ts';
@@ -104,8 +104,8 @@ test('Enter opens the selected writer even when light writers are hidden', () =>
   if (view === undefined) throw new Error('there is a view');
   expect(view.writes?.writers.map(({ writer }) => writer)).toEqual(['often', 'rare']);
   const state: UiState = { ...initialState, focus: 'writers', writers: { sort: 'writes', inverted: true } };
-  const context: Context = {
-    ...{ view, trouble: false, oldest: 0, newest: 30, newestAt: view.at, oldestAt: 0, numberAt: () => 30 },
+  const context: ReducerContext = {
+    ...{ view, hasProblem: false, oldest: 0, newest: 30, newestAt: view.at, oldestAt: 0, numberAt: () => 30 },
     ...{ visible: ['members', 'writers'], sortable: [], page: 5, diagnostics: [], actions: [], advised: undefined },
   };
   const opened = reduce(state, { kind: 'open' }, context);

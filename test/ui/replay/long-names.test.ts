@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { entryOf } from '../../../src/daemon/log/alert-line.ts';
+import { toDaemonLogEntry } from '../../../src/daemon/log/daemon-log.ts';
 import type { Monitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { checkText } from '../../../src/report/check-text.ts';
+import { formatCheckReport } from '../../../src/report/check-text.ts';
 import type { FormatId } from '../../../src/report/format-id.ts';
-import { formats } from '../../../src/report/formats.ts';
+import { batchFormatters } from '../../../src/report/formats.ts';
 import { playTo, screenOf } from './replay.ts';
 
 const clusters: readonly (readonly [whole: readonly string[], short: readonly string[]])[] = [
@@ -47,7 +47,7 @@ const latest = (monitor: Monitor): ClusterView => {
 };
 
 const print = (id: FormatId | 'text', view: ClusterView) =>
-  (id === 'text' ? checkText : formats[id])(view, { failOn: 'critical' });
+  (id === 'text' ? formatCheckReport : batchFormatters[id])(view, { failOn: 'critical' });
 
 test.each([
   ['upper case', ['NODE-A', 'NODE-B', 'NODE-C'], ['NODE-A', 'NODE-B', 'NODE-C']],
@@ -98,6 +98,6 @@ describe.each(clusters)('%j', (whole, short) => {
       severity,
       forSeconds: 0,
     } as const;
-    expect(whole).toContain(entryOf(said, 'host').fields.member);
+    expect(whole).toContain(toDaemonLogEntry(said, 'host').fields.member);
   });
 });

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { createReplay } from '../../../src/collector/recording/replay.ts';
 import type { ConnectionSettings } from '../../../src/model/commands/etcdctl.ts';
 import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
-import { plainText } from '../../../src/ui/dashboard.tsx';
-import { frameOf } from '../../../src/ui/frame.ts';
+import { renderScreenText } from '../../../src/ui/dashboard.tsx';
+import { buildFrame } from '../../../src/ui/frame.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
 import { hostOf } from '../host.ts';
 
@@ -38,5 +38,5 @@ export function screenOf(monitor: Monitor, columns: number, rows: number, state:
     now: () => monitor.latest?.at ?? 0,
   });
   const look = { glyphs: 'block', colors: 'none' } as const;
-  return plainText(frameOf(host, { ...initialState, windowSeconds: 30, ...state }, look, columns, rows));
+  return renderScreenText(buildFrame(host, { ...initialState, windowSeconds: 30, ...state }, look, columns, rows));
 }

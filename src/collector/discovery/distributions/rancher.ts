@@ -1,95 +1,102 @@
-import { distributions as definitions } from '../../../model/commands/distributions.ts';
-import { type Distribution, notEtcd, type Outcome, type Place, unread } from '../candidate.ts';
-import { namedPair, pairAt } from '../client-pairs.ts';
+import { distributionProfiles } from '../../../model/commands/distributions.ts';
+import {
+  type DiscoveryOutcome,
+  type DistributionProbe,
+  notEtcd,
+  type ProbedLocation,
+  toFailedOutcome,
+} from '../candidate.ts';
+import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
 import { evaluateSettings, readEtcdConfigFile } from '../evaluate-settings.ts';
-import { type HostFiles, isThere } from '../host-files.ts';
+import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { readUnit } from '../systemd/read-unit.ts';
-import { endpointsFromList } from '../urls.ts';
-import { readYaml, textsOf } from '../yaml-values.ts';
+import { parseClientEndpoints } from '../urls.ts';
+import { readHostYaml, toFlagValues } from '../yaml-values.ts';
 
 /** RKE2: etcd in a static pod, described by the config file that RKE2 writes. */
-export const rke2: Distribution = { id: 'rke2', look: (host) => probeRancher(host, 'rke2') };
+export const rke2: DistributionProbe = { id: 'rke2', probe: (host) => probeRancher(host, 'rke2') };
 
 /** K3s writes the same file, but uses etcd only if configured to. */
-export const k3s: Distribution = { id: 'k3s', look: (host) => probeRancher(host, 'k3s') };
+export const k3s: DistributionProbe = { id: 'k3s', probe: (host) => probeRancher(host, 'k3s') };
 
-export type Product = 'rke2' | 'k3s';
+export type RancherProduct = 'rke2' | 'k3s';
 type Settings = Readonly<Record<string, string>>;
 
-function probeRancher(host: HostFiles, product: Product): Place[] {
-  const { name } = definitions[product];
-  const { settings, denied } = installedSettings(host, product);
+function probeRancher(host: HostFiles, product: RancherProduct): ProbedLocation[] {
+  const { name } = distributionProfiles[product];
+  const { settings, denied } = readRancherSettings(host, product);
   const data = settings['data-dir'] ?? `/var/lib/rancher/${product}`;
   const external = settings['datastore-endpoint'];
   if (external !== undefined) {
     const outcome = evaluateDatastore(host, external, settings, name);
     const distribution = `${name} with external etcd`;
-    return [{ path: `/etc/rancher/${product}/config.yaml`, outcome, distribution, isApart: true }];
+    return [{ path: `/etc/rancher/${product}/config.yaml`, outcome, distribution, isExternal: true }];
   }
   const path = `${data}/server/db/etcd/config`;
   const outcome = evaluateEmbedded(host, path, data, name);
   // An unreadable config file could name another data directory.
   if (outcome.state === 'absent' && denied !== undefined)
-    return [{ path: denied, outcome: unread(denied, { state: 'denied' }) }];
+    return [{ path: denied, outcome: toFailedOutcome(denied, { state: 'denied' }) }];
   if (hasOnlyCertificates(host, data)) return [probeCertificates(host, data)];
   return [{ path, outcome }];
 }
 
 const getCertDir = (data: string): string => `${data}/server/tls/etcd`;
-const listPairs = (data: string) => ['client', 'server-client'].map((name) => pairAt(`${getCertDir(data)}/${name}`));
+const listPairs = (data: string) =>
+  ['client', 'server-client'].map((name) => toClientPair(`${getCertDir(data)}/${name}`));
 
 /** True in a container that mounts only the certificate directory. A real server has other directories next to it. */
 const hasOnlyCertificates = (host: HostFiles, data: string): boolean =>
-  host.list(`${data}/server`).join() === 'tls' && isThere(host, getCertDir(data));
+  host.list(`${data}/server`).join() === 'tls' && existsOnHost(host, getCertDir(data));
 
 /** Both products always make etcd listen at these addresses. */
-function probeCertificates(host: HostFiles, data: string): Place {
+function probeCertificates(host: HostFiles, data: string): ProbedLocation {
   const path = getCertDir(data);
   const settings = { 'listen-metrics-urls': 'http://127.0.0.1:2381' };
   const options = { endpoints: ['https://127.0.0.1:2379'], ca: `${path}/server-ca.crt`, pairs: listPairs(data) };
   return { path, outcome: evaluateSettings(host, settings, options) };
 }
 
-function evaluateEmbedded(host: HostFiles, path: string, data: string, name: string): Outcome {
+function evaluateEmbedded(host: HostFiles, path: string, data: string, name: string): DiscoveryOutcome {
   const read = readEtcdConfigFile(host, path);
   if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: listPairs(data) });
   if (read.outcome.state !== 'absent') return read.outcome;
-  if (isThere(host, `${data}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
-  if (isThere(host, `${data}/server`))
+  if (existsOnHost(host, `${data}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
+  if (existsOnHost(host, `${data}/server`))
     return notEtcd(
       `this ${name} server has no ${path}: run etcdoc on a server that runs etcd, or mount that file into the container`,
     );
-  if (isThere(host, `${data}/agent`)) return notEtcd(`this is a ${name} agent: run etcdoc on a server`);
+  if (existsOnHost(host, `${data}/agent`)) return notEtcd(`this is a ${name} agent: run etcdoc on a server`);
   return read.outcome;
 }
 
 /** An external datastore: etcd, or another database through kine. */
-function evaluateDatastore(host: HostFiles, endpoint: string, settings: Settings, name: string): Outcome {
+function evaluateDatastore(host: HostFiles, endpoint: string, settings: Settings, name: string): DiscoveryOutcome {
   if (!/^https?:/.test(endpoint)) {
     const kind = /^(\w+):/.exec(endpoint)?.[1] ?? 'another database';
     return notEtcd(`${name} uses ${kind} through kine instead of etcd`);
   }
-  const pairs = namedPair(settings['datastore-certfile'], settings['datastore-keyfile']);
-  const endpoints = endpointsFromList(endpoint, true);
+  const pairs = listConfiguredPair(settings['datastore-certfile'], settings['datastore-keyfile']);
+  const endpoints = parseClientEndpoints(endpoint, true);
   return evaluateSettings(host, {}, { endpoints, ca: settings['datastore-cafile'], pairs });
 }
 
 /** Merges config.yaml, the sorted files of config.yaml.d, and the environment and flags of the systemd unit. */
-export function installedSettings(host: HostFiles, product: Product) {
+export function readRancherSettings(host: HostFiles, product: RancherProduct) {
   const directory = `/etc/rancher/${product}`;
   const extra = host.list(`${directory}/config.yaml.d`).filter((file) => /\.ya?ml$/.test(file));
   const files = [`${directory}/config.yaml`, ...extra.toSorted().map((file) => `${directory}/config.yaml.d/${file}`)];
   let settings: Record<string, string> = {};
   let denied: string | undefined;
   for (const file of files) {
-    const read = readYaml(host, file);
-    if (read.state === 'value') settings = { ...settings, ...textsOf(read.value) };
+    const read = readHostYaml(host, file);
+    if (read.state === 'value') settings = { ...settings, ...toFlagValues(read.value) };
     if (read.state === 'denied') denied ??= file;
   }
   const unit = readUnit(host, product === 'rke2' ? 'rke2-server.service' : 'k3s.service');
   const variable = unit?.environment[`${product.toUpperCase()}_DATA_DIR`];
-  const { d: shortFlag, ...flags } = readFlags(unit?.words ?? []);
+  const { d: shortFlag, ...flags } = readFlags(unit?.args ?? []);
   const dataDir = flags['data-dir'] ?? shortFlag ?? settings['data-dir'] ?? variable;
   const external = flags['datastore-endpoint'] ?? settings['datastore-endpoint'];
   return {

@@ -1,20 +1,27 @@
 import type { DistributionId } from '../../../model/commands/distributions.ts';
-import { absent, type Distribution, notEtcd, type Outcome, type Place, presentOf } from '../candidate.ts';
-import { namedPair, pairAt } from '../client-pairs.ts';
+import {
+  absentOutcome,
+  type DiscoveryOutcome,
+  type DistributionProbe,
+  dropAbsent,
+  notEtcd,
+  type ProbedLocation,
+} from '../candidate.ts';
+import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { effectiveSettings, evaluateRead, evaluateSettings } from '../evaluate-settings.ts';
-import { type HostFiles, isThere } from '../host-files.ts';
-import { ownerOf, withOwner } from '../process-owner.ts';
-import { fileSystemOf, processesOf } from '../processes.ts';
-import { evaluatePod } from '../static-pod.ts';
-import { endpointsFromList, reachableUrls, splitUrls } from '../urls.ts';
+import { evaluatePod } from '../containers.ts';
+import { evaluateRead, evaluateSettings, resolveEtcdSettings } from '../evaluate-settings.ts';
+import { existsOnHost, type HostFiles } from '../host-files.ts';
+import { readProcessOwner, withOwner } from '../process-owner.ts';
+import { findProcesses, openProcessRoot } from '../processes.ts';
+import { parseClientEndpoints, pickReachableUrls, splitUrls } from '../urls.ts';
 
 const manifest = '/etc/kubernetes/manifests/etcd.yaml';
 
 /** kubeadm: the command line in the manifest of a static pod. */
-export const kubeadm: Distribution = {
+export const kubeadm: DistributionProbe = {
   id: 'kubeadm',
-  look: (host) => [{ path: manifest, outcome: evaluateManifest(host, manifest) }],
+  probe: (host) => [{ path: manifest, outcome: evaluateManifest(host, manifest) }],
 };
 
 /** minikube: kubeadm's manifest, with its own certificate directory. */
@@ -30,21 +37,23 @@ export const eksAnywhere = createMarkerProbe(
   '/etc/kubernetes/static-pods/etcd.yaml',
 );
 
-function createMarkerProbe(id: DistributionId, marker: string, path = manifest): Distribution {
+function createMarkerProbe(id: DistributionId, marker: string, path = manifest): DistributionProbe {
   const probe = (host: HostFiles) =>
-    isThere(host, marker) ? [{ path, outcome: evaluateManifest(host, path) }] : [{ path: marker, outcome: absent }];
-  return { id, look: probe };
+    existsOnHost(host, marker)
+      ? [{ path, outcome: evaluateManifest(host, path) }]
+      : [{ path: marker, outcome: absentOutcome }];
+  return { id, probe };
 }
 
 const etcdContainer = { pattern: /(^|\/)etcd$/, otherwise: 'has no container that starts etcd' };
 
-const evaluateManifest = (host: HostFiles, path: string): Outcome =>
-  evaluatePod(host, path, etcdContainer, ({ words, environment, hostPath }) =>
-    evaluateRead(host, effectiveSettings(host, readFlags(words), environment, hostPath)),
+const evaluateManifest = (host: HostFiles, path: string): DiscoveryOutcome =>
+  evaluatePod(host, path, etcdContainer, ({ args, environment, hostPath }) =>
+    evaluateRead(host, resolveEtcdSettings(host, readFlags(args), environment, hostPath)),
   );
 
 /** kOps: etcd-manager runs several clusters, each with its own ports. The main one comes first. */
-export const kops: Distribution = { id: 'kops', look: probeKops };
+export const kops: DistributionProbe = { id: 'kops', probe: probeKops };
 
 const manifestDir = '/etc/kubernetes/manifests';
 const kopsPki = '/srv/kubernetes/kube-apiserver';
@@ -57,31 +66,31 @@ const kopsClusters = [
   { cluster: 'leases', port: 4004 },
 ] as const;
 
-function probeKops(host: HostFiles): Place[] {
+function probeKops(host: HostFiles): ProbedLocation[] {
   const files = host.list(manifestDir).toSorted();
-  const found = kopsClusters.flatMap(({ cluster, port }): Place[] => {
+  const found = kopsClusters.flatMap(({ cluster, port }): ProbedLocation[] => {
     const file = files.find((fileName) => new RegExp(`^etcd-(manager-)?${cluster}\\b`).test(fileName));
     if (file === undefined) return [];
     const path = `${manifestDir}/${file}`;
     return [{ distribution: `kOps (${cluster})`, path, outcome: evaluateManager(host, path, port) }];
   });
-  return found.length > 0 ? found : [{ path: `${manifestDir}/etcd-manager-main*`, outcome: absent }];
+  return found.length > 0 ? found : [{ path: `${manifestDir}/etcd-manager-main*`, outcome: absentOutcome }];
 }
 
 const managerContainer = { pattern: /etcd-manager/, otherwise: 'has no container that starts etcd-manager' };
 
-const evaluateManager = (host: HostFiles, path: string, port: number): Outcome =>
-  evaluatePod(host, path, managerContainer, ({ words, environment }) => {
+const evaluateManager = (host: HostFiles, path: string, port: number): DiscoveryOutcome =>
+  evaluatePod(host, path, managerContainer, ({ args, environment }) => {
     // The whole command can be a single shell argument.
-    const flags = readFlags(words.flatMap((arg) => arg.split(/\s+/)));
+    const flags = readFlags(args.flatMap((arg) => arg.split(/\s+/)));
     // Only etcd-manager resolves the names in these URLs, but its etcd listens on every address.
     const ports = splitUrls(flags['client-urls']?.replaceAll('__name__', 'localhost')).map((url) => url.port);
-    const settings = { 'listen-metrics-urls': reachableUrls(environment.ETCD_LISTEN_METRICS_URLS).join(',') };
+    const settings = { 'listen-metrics-urls': pickReachableUrls(environment.ETCD_LISTEN_METRICS_URLS).join(',') };
     const endpoints = [`https://127.0.0.1:${ports[0] || port}`];
     return evaluateSettings(host, settings, {
       endpoints,
       ca: `${kopsPki}/etcd-ca.crt`,
-      pairs: [pairAt(`${kopsPki}/etcd-client`)],
+      pairs: [toClientPair(`${kopsPki}/etcd-client`)],
     });
   });
 
@@ -95,32 +104,32 @@ const apiserverManifests = [
 ] as const;
 
 /** The API server's flags describe how to reach etcd, wherever etcd runs. */
-export const apiserver: Distribution = {
+export const apiserver: DistributionProbe = {
   id: apiserverName,
-  look: (host) => {
+  probe: (host) => {
     const configured = apiserverManifests.map((path) => ({ path, outcome: evaluateApiserver(host, path) }));
-    const running = processesOf(host, apiserverName).map((process) => ({
+    const running = findProcesses(host, apiserverName).map((process) => ({
       path: `/proc/${process.pid}/cmdline`,
-      outcome: withOwner(ownerOf(host, process), evaluateFlags(fileSystemOf(host, process), process.words)),
+      outcome: withOwner(readProcessOwner(host, process), evaluateFlags(openProcessRoot(host, process), process.args)),
     }));
-    return presentOf([...configured, ...running]);
+    return dropAbsent([...configured, ...running]);
   },
 };
 
-const evaluateApiserver = (host: HostFiles, path: string): Outcome =>
-  evaluatePod(host, path, { pattern: /--etcd-servers/, otherwise: 'has no --etcd-servers' }, ({ words, hostPath }) => {
+const evaluateApiserver = (host: HostFiles, path: string): DiscoveryOutcome =>
+  evaluatePod(host, path, { pattern: /--etcd-servers/, otherwise: 'has no --etcd-servers' }, ({ args, hostPath }) => {
     // The whole command can be a single shell argument.
-    const flags = words.flatMap((arg) => arg.split(/\s+/));
+    const flags = args.flatMap((arg) => arg.split(/\s+/));
     return evaluateFlags(host, flags, hostPath);
   });
 
-function evaluateFlags(host: HostFiles, args: readonly string[], hostPath = (path: string) => path): Outcome {
+function evaluateFlags(host: HostFiles, args: readonly string[], hostPath = (path: string) => path): DiscoveryOutcome {
   const flags = readFlags(args);
   const servers = flags['etcd-servers'];
-  if (servers === undefined) return absent;
+  if (servers === undefined) return absentOutcome;
   if (servers.startsWith('unix:')) return notEtcd('the API server uses kine or dqlite instead of etcd');
   const path = (flag: string) => (flags[flag] === undefined ? undefined : hostPath(flags[flag]));
-  const pairs = namedPair(path('etcd-certfile'), path('etcd-keyfile'));
-  const endpoints = endpointsFromList(servers, true);
+  const pairs = listConfiguredPair(path('etcd-certfile'), path('etcd-keyfile'));
+  const endpoints = parseClientEndpoints(servers, true);
   return evaluateSettings(host, {}, { endpoints, ca: path('etcd-cafile'), pairs });
 }

@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
-import { type HostFiles, isThere, matchingFiles } from '../host-files.ts';
-import { assignmentsIn, commandWords, readEnvironmentFile, unitWords } from './unit-text.ts';
+import { existsOnHost, globHostFiles, type HostFiles } from '../host-files.ts';
+import { parseExecStart, parseUnitAssignments, parseUnitEnvFile, splitUnitValue } from './unit-syntax.ts';
 
 /** A service's expanded command line and its environment. */
 export type SystemdUnit = {
   readonly path: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   /** The working directory. */
   readonly directory: string;
@@ -19,7 +19,7 @@ export type SystemdUnit = {
 
 /** Reads a service and its drop-ins. Returns undefined if the service is absent or masked. */
 export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | undefined {
-  const unit = unitFilesOf(host, requestedName);
+  const unit = findUnitFiles(host, requestedName);
   if (unit === undefined) return undefined;
   const { name, path, dropIns } = unit;
   const denied: string[] = [];
@@ -30,29 +30,29 @@ export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | 
       return read.state === 'text' ? [{ file, text: read.text }] : [];
     });
   const settings = parseServiceSection(readFiles([path, ...dropIns]).map(({ text }) => text));
-  const specifiers = specifiersOf(host, name, path);
-  const expand = (text: string) => withSpecifiers(text, specifiers) ?? [];
+  const specifiers = createSpecifiers(host, name, path);
+  const expand = (text: string) => expandSpecifiers(text, specifiers) ?? [];
   const getValues = (key: string) => settings.get(key) ?? [];
 
   const inlineVariables = getValues('Environment')
-    .flatMap((value) => unitWords(value, true))
+    .flatMap((value) => splitUnitValue(value, true))
     .flatMap(expand)
     .flatMap(parseVariable);
   const expandFiles = (value: string) =>
-    [expand(value.replace(/^-/, ''))].flat().flatMap((pattern) => matchingFiles(host, pattern));
+    [expand(value.replace(/^-/, ''))].flat().flatMap((pattern) => globHostFiles(host, pattern));
   const files = getValues('EnvironmentFile').flatMap(expandFiles);
   const read = readFiles(files);
-  const variables = [...inlineVariables, ...read.map(({ text }) => readEnvironmentFile(text))];
+  const variables = [...inlineVariables, ...read.map(({ text }) => parseUnitEnvFile(text))];
   const environment = Object.assign({}, ...variables) as Record<string, string>;
   const directory = getValues('WorkingDirectory').flatMap(expand).at(-1)?.replace(/^-/, '');
   return {
     path,
-    words: commandWords(getValues('ExecStart').at(-1) ?? '', { replaced: expand, environment }),
+    args: parseExecStart(getValues('ExecStart').at(-1) ?? '', { expand, environment }),
     environment,
     directory: directory?.startsWith('/') ? directory : '/',
     environmentFiles: read.map(({ file }) => file),
     missing: getValues('EnvironmentFile').find(
-      (value) => !value.startsWith('-') && !expandFiles(value).some((file) => isThere(host, file)),
+      (value) => !value.startsWith('-') && !expandFiles(value).some((file) => existsOnHost(host, file)),
     ),
     denied: denied[0],
   };
@@ -61,7 +61,7 @@ export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | 
 /** Collects the values of each key in `[Service]`. An empty value resets the list. */
 function parseServiceSection(texts: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const settings = new Map<string, readonly string[]>();
-  for (const { section, key, value } of texts.flatMap(assignmentsIn))
+  for (const { section, key, value } of texts.flatMap(parseUnitAssignments))
     if (section === 'Service') settings.set(key, value === '' ? [] : [...(settings.get(key) ?? []), value]);
   return settings;
 }
@@ -86,7 +86,7 @@ const unitDirs = [
   '/run/systemd/generator.late',
 ] as const;
 
-export type UnitFiles = {
+type UnitFiles = {
   /** The canonical name, which differs from the requested one for an alias. */
   readonly name: string;
   readonly path: string;
@@ -95,7 +95,7 @@ export type UnitFiles = {
 };
 
 /** Returns undefined if the unit is absent or masked. */
-export function unitFilesOf(host: HostFiles, requestedName: string): UnitFiles | undefined {
+function findUnitFiles(host: HostFiles, requestedName: string): UnitFiles | undefined {
   const path = findUnitPath(host, requestedName) ?? findUnitPath(host, toTemplateName(requestedName));
   if (path === undefined || isMasked(host, path)) return undefined;
   const name = resolveAlias(host, path) ?? requestedName;
@@ -142,10 +142,10 @@ function listDropInNames(name: string): string[] {
 }
 
 /** Resolves a systemd specifier such as `%n` by its letter. Returns undefined for an unsupported one. */
-export type Specifiers = (letter: string) => string | undefined;
+type Specifiers = (letter: string) => string | undefined;
 
 /** The values are those of the system manager, not of a user manager. */
-export function specifiersOf(host: HostFiles, name: string, path: string): Specifiers {
+function createSpecifiers(host: HostFiles, name: string, path: string): Specifiers {
   const stem = name.replace(/\.\w+$/, '');
   const [prefix = '', ...rest] = stem.split('@');
   const instance = rest.join('@');
@@ -198,7 +198,7 @@ export function specifiersOf(host: HostFiles, name: string, path: string): Speci
 }
 
 /** Returns undefined if any specifier is unknown. */
-export function withSpecifiers(text: string, specifiers: Specifiers): string | undefined {
+function expandSpecifiers(text: string, specifiers: Specifiers): string | undefined {
   let isKnown = true;
   const replaced = text.replace(/%([%A-Za-z])/g, (_, letter: string) => {
     const value = specifiers(letter);

@@ -1,5 +1,5 @@
 import { readSync } from 'node:fs';
-import { type BoltMeta, metaBytes, pageHeader, readMetas, readNumber } from './meta.ts';
+import { type BoltMeta, maxMetaBytes, pageHeaderBytes, readMetas, readUint64 } from './meta.ts';
 
 /** Returns the visitor for a bucket's entries. The buffers are only valid during each call. */
 type VisitBucket = (name: string) => (key: Buffer, value: Buffer) => void;
@@ -32,13 +32,13 @@ export function readBoltFile(source: BoltSource, bytes: number) {
 }
 
 function readMetaRegion(source: BoltSource): Buffer {
-  const head = Buffer.alloc(metaBytes);
-  return head.subarray(0, readAt(source, head, metaBytes, 0));
+  const head = Buffer.alloc(maxMetaBytes);
+  return head.subarray(0, readBoltSource(source, head, maxMetaBytes, 0));
 }
 
 type Bucket = { readonly name: string; readonly root: number; readonly inline: Buffer };
 
-function* readAll(pages: Pages, { root, freelist }: BoltMeta, visit: VisitBucket): Generator<void> {
+function* readAll(pages: BoltPages, { root, freelist }: BoltMeta, visit: VisitBucket): Generator<void> {
   const buckets = yield* readBuckets(pages, root);
   for (const { name, root: bucketRoot, inline } of buckets) {
     const visitEntry = visit(name);
@@ -49,26 +49,26 @@ function* readAll(pages: Pages, { root, freelist }: BoltMeta, visit: VisitBucket
 }
 
 /** Each bucket value has a root page u64 and a sequence u64. If the root is 0, an inline page follows. */
-function* readBuckets(pages: Pages, root: number): Generator<void, readonly Bucket[]> {
+function* readBuckets(pages: BoltPages, root: number): Generator<void, readonly Bucket[]> {
   const buckets: Bucket[] = [];
   yield* walk(pages, root, (key, value, isBucket) => {
     if (!isBucket || value.length < 16) pages.report(root, 'it contains an entry that is not a bucket');
     else
       buckets.push({
         name: key.toString('latin1'),
-        root: readNumber(value, 0),
+        root: readUint64(value, 0),
         inline: Buffer.from(value.subarray(16)),
       });
   });
   return buckets;
 }
 
-function* readNames(pages: Pages, root: number): Generator<void, readonly string[] | undefined> {
+function* readNames(pages: BoltPages, root: number): Generator<void, readonly string[] | undefined> {
   const buckets = yield* readBuckets(pages, root);
   return pages.faults().count > 0 ? undefined : buckets.map(({ name }) => name);
 }
 
-function* readLastKey(pages: Pages, root: number, bucketName: string): Generator<void, Buffer | undefined> {
+function* readLastKey(pages: BoltPages, root: number, bucketName: string): Generator<void, Buffer | undefined> {
   const bucket = (yield* readBuckets(pages, root)).find(({ name }) => name === bucketName);
   let last: Buffer | undefined;
   const visit = (key: Buffer) => {
@@ -80,22 +80,22 @@ function* readLastKey(pages: Pages, root: number, bucketName: string): Generator
 }
 
 /** Checks that no page is both free and in use. IDs are u64, preceded by their count if it is 65,535 or more. */
-function checkFreelist(pages: Pages, id: number): void {
+function checkFreelist(pages: BoltPages, id: number): void {
   const page = pages.claim(id) ? pages.read(id) : undefined;
   if (page === undefined) return;
   const isLong = page.count === 0xffff;
-  const count = isLong ? readNumber(page.bytes, pageHeader) : page.count;
-  const idsOffset = pageHeader + (isLong ? 8 : 0);
+  const count = isLong ? readUint64(page.bytes, pageHeaderBytes) : page.count;
+  const idsOffset = pageHeaderBytes + (isLong ? 8 : 0);
   if (page.kind !== 'freelist' || idsOffset + count * 8 > page.bytes.length)
     pages.report(id, 'it is not a freelist page');
-  else for (let i = 0; i < count; i += 1) pages.claim(readNumber(page.bytes, idsOffset + i * 8));
+  else for (let i = 0; i < count; i += 1) pages.claim(readUint64(page.bytes, idsOffset + i * 8));
 }
 
 /** Visits a key-value pair or nested bucket of a leaf page. The buffers are valid until the next page is read. */
 type VisitElement = (key: Buffer, value: Buffer, isBucket: boolean) => void;
 
 /** Visits a subtree, or only its last leaf, in key order. Yields per page, and reports and skips corrupt ones. */
-function* walk(pages: Pages, root: number, visit: VisitElement, leaves: 'all' | 'last' = 'all'): Generator<void> {
+function* walk(pages: BoltPages, root: number, visit: VisitElement, leaves: 'all' | 'last' = 'all'): Generator<void> {
   const stack = pages.claim(root) ? [root] : [];
   const visitLeaf = createLeafVisitor(pages, visit);
   for (let id = stack.pop(); id !== undefined; id = stack.pop()) {
@@ -110,30 +110,30 @@ function* walk(pages: Pages, root: number, visit: VisitElement, leaves: 'all' | 
 }
 
 /** Visits a small bucket that is stored inline in its parent's value. */
-function walkInline(pages: Pages, bytes: Buffer, parentPage: number, visit: VisitElement): void {
-  const count = bytes.length < pageHeader ? 0 : bytes.readUInt16LE(10);
-  if (bytes.length < pageHeader + count * 16) pages.report(parentPage, 'a bucket in it is corrupt');
+function walkInline(pages: BoltPages, bytes: Buffer, parentPage: number, visit: VisitElement): void {
+  const count = bytes.length < pageHeaderBytes ? 0 : bytes.readUInt16LE(10);
+  if (bytes.length < pageHeaderBytes + count * 16) pages.report(parentPage, 'a bucket in it is corrupt');
   else createLeafVisitor(pages, visit)({ kind: 'leaf', count, bytes }, parentPage);
 }
 
 /** A branch element is pos u32, ksize u32, page u64. Skips pages that are already referenced. */
-function claimChildren({ count, bytes }: Page, id: number, pages: Pages): number[] {
+function claimChildren({ count, bytes }: BoltPage, id: number, pages: BoltPages): number[] {
   const children: number[] = [];
   if (count === 0) pages.report(id, 'it is an empty branch page');
   for (let i = 0; i < count; i += 1) {
-    const child = readNumber(bytes, pageHeader + i * 16 + 8);
+    const child = readUint64(bytes, pageHeaderBytes + i * 16 + 8);
     if (pages.claim(child)) children.push(child);
   }
   return children;
 }
 
 /** A leaf element is flags u32 (1 for a bucket), pos u32 (relative to the element), ksize u32, vsize u32. */
-function createLeafVisitor(pages: Pages, visit: VisitElement): (page: Page, id: number) => void {
+function createLeafVisitor(pages: BoltPages, visit: VisitElement): (page: BoltPage, id: number) => void {
   let last: Buffer = Buffer.alloc(0);
   return ({ count, bytes }, id) => {
     let previous = last;
     for (let i = 0; i < count; i += 1) {
-      const element = pageHeader + i * 16;
+      const element = pageHeaderBytes + i * 16;
       const start = element + bytes.readUInt32LE(element + 4);
       const keyEnd = start + bytes.readUInt32LE(element + 8);
       const end = keyEnd + bytes.readUInt32LE(element + 12);
@@ -153,19 +153,23 @@ function createLeafVisitor(pages: Pages, visit: VisitElement): (page: Page, id: 
 type PageFault = { readonly page: number; readonly text: string };
 
 /** A page including its overflow pages. `bytes` is valid until the next page is read. */
-export type Page = { readonly kind: 'branch' | 'leaf' | 'freelist'; readonly count: number; readonly bytes: Buffer };
+type BoltPage = {
+  readonly kind: 'branch' | 'leaf' | 'freelist';
+  readonly count: number;
+  readonly bytes: Buffer;
+};
 
 /** Reads each page of a file at most once. */
-export type Pages = ReturnType<typeof openPages>;
+type BoltPages = ReturnType<typeof openPages>;
 
-const kinds: Readonly<Record<number, Page['kind']>> = { 1: 'branch', 2: 'leaf', 16: 'freelist' };
+const kinds: Readonly<Record<number, BoltPage['kind']>> = { 1: 'branch', 2: 'leaf', 16: 'freelist' };
 const maxRetainedFaults = 10;
 /** etcd limits requests to 1.5 MiB by default, and a page holds only a few values of that size. */
 const maxOverflowBytes = 64 * 1024 * 1024;
 
 const maxReadAheadBytes = 256 * 1024;
 
-export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fileBytes: number) {
+function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fileBytes: number) {
   const pagesInFile = Math.min(pages, Math.ceil(fileBytes / pageBytes));
   /** One bit per referenced page. */
   const claimed = new Uint8Array(Math.ceil(pagesInFile / 8));
@@ -201,7 +205,7 @@ export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fi
       const readLength = Math.max(length, readAhead);
       if (readLength > buffer.length) buffer = Buffer.alloc(readLength);
       bufferStart = offset;
-      buffered = readAt(source, buffer, readLength, offset);
+      buffered = readBoltSource(source, buffer, readLength, offset);
     }
     return offset + length > bufferStart + buffered
       ? undefined
@@ -219,14 +223,14 @@ export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fi
       const kind = kinds[start.readUInt16LE(8)];
       const count = start.readUInt16LE(10);
       const length = (start.readUInt32LE(12) + 1) * pageBytes;
-      if (readNumber(start, 0) !== page || kind === undefined) return void report(page, 'it has an invalid header');
+      if (readUint64(start, 0) !== page || kind === undefined) return void report(page, 'it has an invalid header');
       if (length > maxOverflowBytes) return void report(page, 'its length is invalid');
       // Claiming overflow pages ensures that a corrupt file cannot make us read more than its size.
       for (let i = 1; i < length / pageBytes; i += 1) if (!claim(page + i)) return undefined;
       const bytes = length === pageBytes ? start : readBytes(page, length);
       if (bytes === undefined) return void report(page, 'it is truncated');
       used += length / pageBytes;
-      if (kind !== 'freelist' && pageHeader + count * 16 > length)
+      if (kind !== 'freelist' && pageHeaderBytes + count * 16 > length)
         return void report(page, 'its entry count is invalid');
       return { kind, count, bytes };
     },
@@ -244,7 +248,7 @@ type BufferedPart = { readonly at: number; readonly bytes: Buffer };
 export type BoltSource = number | readonly BufferedPart[];
 
 /** Returns the number of bytes read. */
-export function readAt(source: BoltSource, into: Buffer, length: number, offset: number): number {
+function readBoltSource(source: BoltSource, into: Buffer, length: number, offset: number): number {
   if (typeof source === 'number') return readSync(source, into, 0, length, offset);
   const part = source.findLast((candidate) => candidate.at <= offset);
   return part === undefined ? 0 : part.bytes.subarray(offset - part.at, offset - part.at + length).copy(into);

@@ -11,7 +11,7 @@ export type BoltMeta = {
 };
 
 /** A page header is id u64, flags u16, count u16, overflow u32. */
-export const pageHeader = 16;
+export const pageHeaderBytes = 16;
 
 const magic = 0xed0cdaed;
 const version = 2;
@@ -21,7 +21,7 @@ const maxPageBytes = 65_536;
 const checkedBytes = 56;
 
 /** Covers both meta pages at any page size. */
-export const metaBytes = 2 * maxPageBytes;
+export const maxMetaBytes = 2 * maxPageBytes;
 
 /** Returns the valid meta pages, newest first. If there are none, the file is corrupt or not a database. */
 export function readMetas(head: Buffer): BoltMeta[] {
@@ -37,11 +37,11 @@ export function readMetas(head: Buffer): BoltMeta[] {
 /** Recognizes a bbolt file by its page headers, even if its meta pages are corrupt. */
 export function hasBoltPages(head: Buffer): boolean {
   const readFlags = (page: number, size: number): number | undefined =>
-    page * size + 10 <= head.length && readNumber(head, page * size) === page
+    page * size + 10 <= head.length && readUint64(head, page * size) === page
       ? head.readUInt16LE(page * size + 8)
       : undefined;
   const hasMagic = (offset: number) =>
-    offset + pageHeader + 4 <= head.length && head.readUInt32LE(offset + pageHeader) === magic;
+    offset + pageHeaderBytes + 4 <= head.length && head.readUInt32LE(offset + pageHeaderBytes) === magic;
   if (readFlags(0, 0) === metaFlag || [0, ...pageSizes].some(hasMagic)) return true;
   return pageSizes.some((size) => {
     const pages = Array.from({ length: Math.ceil(head.length / size) }, (_, page) => page).slice(2);
@@ -56,7 +56,7 @@ const branchAndLeaf = [1, 2];
 const pageSizes = [1024, 2048, 4096, 8192, 16_384, 32_768, maxPageBytes];
 
 function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
-  const meta = head.subarray(offset + pageHeader, offset + pageHeader + checkedBytes + 8);
+  const meta = head.subarray(offset + pageHeaderBytes, offset + pageHeaderBytes + checkedBytes + 8);
   if (meta.length < checkedBytes + 8 || meta.readUInt32LE(0) !== magic || meta.readUInt32LE(4) !== version)
     return undefined;
   const pageBytes = meta.readUInt32LE(8);
@@ -69,10 +69,10 @@ function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
   const freelist = meta.readBigUInt64LE(32);
   return {
     pageBytes,
-    root: readNumber(meta, 16),
+    root: readUint64(meta, 16),
     freelist: freelist === noFreelist ? undefined : Number(freelist),
-    pages: readNumber(meta, 40),
-    transaction: readNumber(meta, 48),
+    pages: readUint64(meta, 40),
+    transaction: readUint64(meta, 48),
   };
 }
 
@@ -87,5 +87,5 @@ function computeChecksum(meta: Buffer): bigint {
 }
 
 /** Exact up to 2^53, which no page or transaction ID reaches. */
-export const readNumber = (bytes: Buffer, offset: number): number =>
+export const readUint64 = (bytes: Buffer, offset: number): number =>
   bytes.readUInt32LE(offset) + bytes.readUInt32LE(offset + 4) * 2 ** 32;

@@ -1,11 +1,26 @@
 import { WireType } from '@bufbuild/protobuf/wire';
-import { isRecord, type ProtobufObject } from '../../../collector/etcd-files/object-envelope.ts';
-import { strictUtf8, wholeNumber } from '../json.ts';
-import { type Field, fieldsOf, isMessage, messageOfKind, newestRelease, releases } from './definitions.ts';
-import { forms } from './forms.ts';
-import { nameOfNumber, numberInName, readFields, type Stored, showNumbered, showValues } from './numbered.ts';
+import { type ProtobufObject } from '../../../collector/etcd-files/object-envelope.ts';
+import { isRecord } from '../../../util/json.ts';
+import { narrowBigInt, strictUtf8 } from '../values.ts';
+import { messageCodecs } from './codecs.ts';
+import {
+  type FieldDefinition,
+  getMessageFields,
+  getMessageName,
+  isMessageType,
+  kubernetesMinors,
+  newestKubernetesMinor,
+} from './definitions.ts';
+import {
+  decodeNumbered,
+  decodeUntyped,
+  formatFieldNumber,
+  parseFieldNumber,
+  readWireFields,
+  type WireValue,
+} from './wire-format.ts';
 
-export type Decoded = {
+export type DecodedObject = {
   /** As kubectl shows it, except that bytes are not yet base64. */
   readonly object: Readonly<Record<string, unknown>>;
   /** The newest Kubernetes minor version that stores the same empty fields as this object has. */
@@ -16,16 +31,16 @@ export type Decoded = {
 type ReleaseGuess = { possible: readonly number[] };
 
 /** A field that does not match its definition is shown by number. Throws on invalid protobuf. */
-export function decodeObject({ apiVersion, kind, raw }: ProtobufObject): Decoded {
-  const guess: ReleaseGuess = { possible: releases };
-  const fields = decodeRecord(messageOfKind(apiVersion, kind), raw, guess);
-  return { object: sortKeys({ ...fields, apiVersion, kind }), release: guess.possible[0] ?? newestRelease };
+export function decodeProtobufObject({ apiVersion, kind, raw }: ProtobufObject): DecodedObject {
+  const guess: ReleaseGuess = { possible: kubernetesMinors };
+  const fields = decodeRecord(getMessageName(apiVersion, kind), raw, guess);
+  return { object: sortKeys({ ...fields, apiVersion, kind }), release: guess.possible[0] ?? newestKubernetesMinor };
 }
 
 function decodeRecord(message: string, bytes: Uint8Array, guess: ReleaseGuess): Record<string, unknown> {
-  const stored = new Map(readFields(bytes));
+  const stored = new Map(readWireFields(bytes));
   const record: Record<string, unknown> = {};
-  for (const field of fieldsOf(message)) {
+  for (const field of getMessageFields(message)) {
     const values = stored.get(field.number) ?? [];
     stored.delete(field.number);
     try {
@@ -33,20 +48,24 @@ function decodeRecord(message: string, bytes: Uint8Array, guess: ReleaseGuess): 
       if (values.length === 0 || Object.keys(decoded).length === 0) narrowReleases(field, values.length > 0, guess);
       Object.assign(record, decoded);
     } catch {
-      record[nameOfNumber(field.number)] = showValues(values);
+      record[formatFieldNumber(field.number)] = decodeUntyped(values);
     }
   }
-  return { ...record, ...showNumbered(stored) };
+  return { ...record, ...decodeNumbered(stored) };
 }
 
 /** Releases differ in which empty fields they store. */
-function narrowReleases(field: Field, isStored: boolean, guess: ReleaseGuess): void {
+function narrowReleases(field: FieldDefinition, isStored: boolean, guess: ReleaseGuess): void {
   const possible = guess.possible.filter((minor) => field.isAlwaysStored(minor) === isStored);
   if (possible.length > 0) guess.possible = possible;
 }
 
 /** Returns the properties that a field adds to its message. */
-function decodeField(field: Field, values: readonly Stored[], guess: ReleaseGuess): Readonly<Record<string, unknown>> {
+function decodeField(
+  field: FieldDefinition,
+  values: readonly WireValue[],
+  guess: ReleaseGuess,
+): Readonly<Record<string, unknown>> {
   const { name, type, shape, whenEmpty } = field;
   if (values.length === 0)
     return whenEmpty === 'shown' && (shape !== 'value' || type === 'bytes') ? { [name]: null } : {};
@@ -54,24 +73,28 @@ function decodeField(field: Field, values: readonly Stored[], guess: ReleaseGues
   if (shape === 'map') return { [name]: decodeMap(type, values, guess) };
   const value = decodeValue(type, expectOne(values), guess);
   if (name === '...' && isRecord(value)) return inlineFields(field, value);
-  const isOmitted = shape === 'value' && (whenEmpty === 'omitzero' || (whenEmpty === 'omitempty' && !isMessage(type)));
+  const isOmitted =
+    shape === 'value' && (whenEmpty === 'omitzero' || (whenEmpty === 'omitempty' && !isMessageType(type)));
   return isOmitted && isEmpty(value) ? {} : { [name]: value };
 }
 
 /** Unknown fields of an inlined message stay nested, or their numbers would be read as the outer message's. */
-function inlineFields({ number }: Field, record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+function inlineFields(
+  { number }: FieldDefinition,
+  record: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
   const entries = Object.entries(record);
-  const unknown = entries.filter(([name]) => numberInName(name));
-  const known = Object.fromEntries(entries.filter(([name]) => !numberInName(name)));
-  return unknown.length === 0 ? known : { ...known, [nameOfNumber(number)]: Object.fromEntries(unknown) };
+  const unknown = entries.filter(([name]) => parseFieldNumber(name));
+  const known = Object.fromEntries(entries.filter(([name]) => !parseFieldNumber(name)));
+  return unknown.length === 0 ? known : { ...known, [formatFieldNumber(number)]: Object.fromEntries(unknown) };
 }
 
 const isEmpty = (value: unknown): boolean => !value || (typeof value === 'object' && !hasKeys(value));
 const hasKeys = (value: object) => (value instanceof Uint8Array ? value.length : Object.keys(value).length) > 0;
 
-function decodeMap(type: string, values: readonly Stored[], guess: ReleaseGuess): unknown {
+function decodeMap(type: string, values: readonly WireValue[], guess: ReleaseGuess): unknown {
   const entries = values.map((item) => {
-    const pair = readFields(expectBytes(item));
+    const pair = readWireFields(expectBytes(item));
     if ([...pair.keys()].some((number) => number > 2)) throw new Error('no entry of a map');
     const value = pair.get(2);
     return [
@@ -84,45 +107,45 @@ function decodeMap(type: string, values: readonly Stored[], guess: ReleaseGuess)
   return map;
 }
 
-function decodeValue(type: string, stored: Stored, guess: ReleaseGuess): unknown {
+function decodeValue(type: string, stored: WireValue, guess: ReleaseGuess): unknown {
   if (type === 'string') return strictUtf8.decode(expectBytes(stored));
   if (type === 'bytes') return expectBytes(stored);
-  if (isMessage(type)) return decodeMessage(type, expectBytes(stored), guess);
+  if (isMessageType(type)) return decodeMessage(type, expectBytes(stored), guess);
   const { wire, value } = stored;
   if (type === 'double' && wire === WireType.Bit64) return Buffer.from(value).readDoubleLE();
   if (wire === WireType.Varint) {
     if (type === 'bool' && (value === 0n || value === 1n)) return value === 1n;
-    if (type === 'int64' || (type === 'int32' && BigInt.asIntN(32, value) === value)) return wholeNumber(value);
+    if (type === 'int64' || (type === 'int32' && BigInt.asIntN(32, value) === value)) return narrowBigInt(value);
   }
   throw new Error(`no ${type}`);
 }
 
 function decodeMessage(type: string, bytes: Uint8Array, guess: ReleaseGuess): unknown {
   const record = decodeRecord(type, bytes, guess);
-  const codec = forms[type];
-  if (codec === undefined && fieldsOf(type)[0]?.name !== '=') return sortKeys(record);
+  const codec = messageCodecs[type];
+  if (codec === undefined && getMessageFields(type)[0]?.name !== '=') return sortKeys(record);
   try {
-    const decoded = codec === undefined ? (record['='] ?? []) : codec.show(record);
-    if (decoded !== undefined && !Object.keys(record).some(numberInName)) return decoded;
+    const decoded = codec === undefined ? (record['='] ?? []) : codec.decode(record);
+    if (decoded !== undefined && !Object.keys(record).some(parseFieldNumber)) return decoded;
   } catch {
     // For example, a RawExtension that is not JSON.
   }
-  return showNumbered(readFields(bytes));
+  return decodeNumbered(readWireFields(bytes));
 }
 
-function expectOne(values: readonly Stored[] = []): Stored {
+function expectOne(values: readonly WireValue[] = []): WireValue {
   const [value] = values;
   if (value === undefined || values.length > 1) throw new Error('not one value');
   return value;
 }
 
-function expectBytes({ wire, value }: Stored): Uint8Array {
+function expectBytes({ wire, value }: WireValue): Uint8Array {
   if (wire !== WireType.LengthDelimited) throw new Error('no bytes');
   return value;
 }
 
 /** Alphabetical, as in kubectl, with numbered fields last. */
 function sortKeys(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
-  const rank = (name: string) => numberInName(name) ?? 0;
+  const rank = (name: string) => parseFieldNumber(name) ?? 0;
   return Object.fromEntries(Object.entries(record).sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1)));
 }

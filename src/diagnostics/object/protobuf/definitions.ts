@@ -1,11 +1,11 @@
+import { messageCodecs } from './codecs.ts';
 import file from './definitions.json' with { type: 'json' };
-import { forms } from './forms.ts';
 
 // `npm run kubernetes-definitions` generates definitions.json from Kubernetes' Go modules, one line per message. Each
 // field is NUMBER NAME TYPE, optionally followed by `shown` or `omitzero` and a release range such as `17-24`. A type
 // with a leading dot is in the same package.
 
-export type Field = {
+export type FieldDefinition = {
   readonly number: number;
   /** The JSON name. `...` inlines the field into its parent, and `=` makes it replace the whole message. */
   readonly name: string;
@@ -19,12 +19,12 @@ export type Field = {
 };
 
 /** The Kubernetes minor versions that the definitions cover, newest first. */
-export const releases: readonly number[] = Array.from(
+export const kubernetesMinors: readonly number[] = Array.from(
   { length: file.newest - file.oldest + 1 },
   (_, index) => file.newest - index,
 );
 
-export const newestRelease: number = file.newest;
+export const newestKubernetesMinor: number = file.newest;
 
 const messages: Readonly<Record<string, string>> = file.messages;
 
@@ -34,26 +34,26 @@ const fallbackMessage = 'meta.PartialObjectMetadata';
 export const isKnownKind = (apiVersion: string, kind: string): boolean =>
   messages[`${apiVersion}.${kind}`]?.includes('meta.ObjectMeta') === true;
 
-export const messageOfKind = (apiVersion: string, kind: string): string =>
+export const getMessageName = (apiVersion: string, kind: string): string =>
   isKnownKind(apiVersion, kind) ? `${apiVersion}.${kind}` : fallbackMessage;
 
-export const isMessage = (type: string): boolean => type.includes('.');
+export const isMessageType = (type: string): boolean => type.includes('.');
 
-const fieldCache = new Map<string, readonly Field[]>();
+const fieldCache = new Map<string, readonly FieldDefinition[]>();
 
 /** Sorted by field number. */
-export function fieldsOf(message: string): readonly Field[] {
+export function getMessageFields(message: string): readonly FieldDefinition[] {
   const cached = fieldCache.get(message);
   if (cached !== undefined) return cached;
-  const line = forms[message]?.fields ?? messages[message] ?? '';
+  const line = messageCodecs[message]?.fields ?? messages[message] ?? '';
   const fields = line === '' ? [] : line.split(', ').map((text) => parseField(text, message));
   fieldCache.set(message, fields);
   return fields;
 }
 
-const shapes: Readonly<Record<string, Field['shape']>> = { '*': 'pointer', '[]': 'list', '{}': 'map' };
+const shapes: Readonly<Record<string, FieldDefinition['shape']>> = { '*': 'pointer', '[]': 'list', '{}': 'map' };
 
-function parseField(text: string, message: string): Field {
+function parseField(text: string, message: string): FieldDefinition {
   const [, number, name = '', marker = '', type = '', whenEmpty = 'omitempty', first, last] =
     /^(\d+) (\S+) (\*|\[\]|\{\})?(\S+)(?: (shown|omitzero))?(?: (\d+)-(\d+))?$/.exec(text) ?? [];
   const shape = shapes[marker] ?? 'value';
@@ -62,7 +62,7 @@ function parseField(text: string, message: string): Field {
     name,
     type: type.startsWith('.') ? message.slice(0, message.lastIndexOf('.')) + type : type,
     shape,
-    whenEmpty: whenEmpty as Field['whenEmpty'],
+    whenEmpty: whenEmpty as FieldDefinition['whenEmpty'],
     isAlwaysStored:
       first === undefined
         ? () => shape === 'value' && type !== 'bytes'

@@ -15,22 +15,22 @@ const flagErrors = [
 ].join('|');
 
 /** Regex source that matches the start of any crash or flag error. */
-export const crashSign = `(?:${[...crashMarkers.slice(1), flagErrors].join('|')})`;
+export const crashPrefix = `(?:${[...crashMarkers.slice(1), flagErrors].join('|')})`;
 
-const anyCrash = new RegExp(`^ {0,99}${crashSign}`);
+const anyCrash = new RegExp(`^ {0,99}${crashPrefix}`);
 const ranked = crashMarkers.map((marker) => new RegExp(`^(?:${marker})`));
 
 /** A fatal line that etcd logged itself outranks all output of the Go runtime. */
-export const logged = -1;
+export const loggedCrashRank = -1;
 /** The rank of a flag error, which is an exit by itself. */
-export const alone = 99;
+export const standaloneCrashRank = 99;
 
 /** A lower rank is more informative. Returns undefined if the line is not about a crash. */
-export function crashRank(text: string): number | undefined {
+export function rankCrashLine(text: string): number | undefined {
   if (!anyCrash.test(text)) return undefined;
   const rank = ranked.findIndex((marker) => marker.test(text.trim()));
   // Go indents a panic that occurs during another panic.
-  return rank < 0 ? alone : rank + (text.startsWith(' ') ? crashMarkers.length : 0);
+  return rank < 0 ? standaloneCrashRank : rank + (text.startsWith(' ') ? crashMarkers.length : 0);
 }
 
 const traceMarkers = [
@@ -42,4 +42,4 @@ const traceMarkers = [
 const traceLine = new RegExp(`^(?:${traceMarkers.map(({ source }) => source).join('|')})`);
 
 /** Whether the line is part of a stack trace or of the usage text. */
-export const isTrace = (text: string): boolean => traceLine.test(text);
+export const isStackOrUsage = (text: string): boolean => traceLine.test(text);

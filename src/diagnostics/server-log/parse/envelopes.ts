@@ -1,9 +1,9 @@
-import { type Around, type Names, noteNames } from './around.ts';
-import { crashSign } from './crash.ts';
-import { type LogObject, stringAt } from './json-text.ts';
-import { programOf } from './programs.ts';
-import { stampIn } from './stamp.ts';
-import { cellAt } from './table.ts';
+import { crashPrefix } from './crash.ts';
+import { type LogObject, parseStringLiteral } from './json-text.ts';
+import { applyWriterNames, type LineMeta, type WriterNames } from './line-meta.ts';
+import { classifyProgram } from './programs.ts';
+import { parseQuotedCell } from './table.ts';
+import { findTimestamp } from './timestamp.ts';
 
 const raw = String.raw;
 const clock = raw`\d\d:\d\d:\d\d(?:[.,]\d{1,9})?`;
@@ -12,7 +12,7 @@ const time = raw`(?:${isoTime}|[A-Z][a-z]{2} (?:[ \d]?\d(?:,? \d{4}(?: @)?)? ${c
 const sinceBoot = raw`\[ {0,9}\d{1,9}\.\d{6}(?: <[ \d.*]{1,20}>| {1,20})?\]`;
 const name = raw`[\w][\w.-]{0,252}`;
 /** The start of a log line. Envelopes that look like ordinary words must be followed by this. */
-const lineStart = raw`(?:\{\s?"|${time}\s|raft\d{4}/|[IWEF]\d{4} \d\d:|\[pod/|time="|${crashSign})`;
+const lineStart = raw`(?:\{\s?"|${time}\s|raft\d{4}/|[IWEF]\d{4} \d\d:|\[pod/|time="|${crashPrefix})`;
 
 type Envelope = {
   /** The groups `time`, `stream` and those of `WriterNames` are copied to the line's metadata. */
@@ -20,7 +20,7 @@ type Envelope = {
   /** Applies only if no outer envelope has named a program. */
   readonly isOuter?: boolean;
   /** Extracts the content. The default is the rest of the line. */
-  readonly unwrap?: (rest: string, meta: Around, match: RegExpExecArray) => string | LogObject | undefined;
+  readonly unwrap?: (rest: string, meta: LineMeta, match: RegExpExecArray) => string | LogObject | undefined;
 };
 
 const anchor = (source: string) => new RegExp(`^${source}`);
@@ -38,7 +38,7 @@ const envelopes: readonly Envelope[] = [
   // journalctl's short formats, and syslog.
   {
     regex: anchor(
-      raw`(?:<\d{1,3}>)?(?:(?<time>${time})|${sinceBoot}) (?!${crashSign}|Trace\[)(?:(?<host>${name}) |(?=\S{1,99}\[\d|kernel:|etcd:))(?!${crashSign})(?<program>[\w(/][\w.@/()\\-]{0,199})(?:\[(?<pid>\d{1,10})\])?:(?: |$)`,
+      raw`(?:<\d{1,3}>)?(?:(?<time>${time})|${sinceBoot}) (?!${crashPrefix}|Trace\[)(?:(?<host>${name}) |(?=\S{1,99}\[\d|kernel:|etcd:))(?!${crashPrefix})(?<program>[\w(/][\w.@/()\\-]{0,199})(?:\[(?<pid>\d{1,10})\])?:(?: |$)`,
     ),
     unwrap: unwrapSyslog,
   },
@@ -62,7 +62,7 @@ const envelopes: readonly Envelope[] = [
       const label = (key: string) => new RegExp(`[{ ](?:${key})="([^"]+)"`).exec(labels)?.[1];
       const [pod, container] = [label('pod|pod_name'), label('container|container_name')];
       const [program, host] = [label('syslog_identifier|unit|app'), label('host|hostname')];
-      noteNames(meta, { pod, container, program, host, path: label('filename') });
+      applyWriterNames(meta, { pod, container, program, host, path: label('filename') });
       return rest;
     },
   },
@@ -92,19 +92,19 @@ const envelopes: readonly Envelope[] = [
     regex: anchor(raw`(?:${name} )??(?<pod>${name}) (?<container>${name}) (?=${lineStart}| {0,9}etcd \[flags\])`),
     isOuter: true,
   },
-  { regex: anchor(raw`[ \t]{1,999}(?=\S)(?!${crashSign})(?=${lineStart}|\S{1,253} +\|)`) },
+  { regex: anchor(raw`[ \t]{1,999}(?=\S)(?!${crashPrefix})(?=${lineStart}|\S{1,253} +\|)`) },
 ];
 
 /** Strips the outermost envelope into `meta`. Returns undefined if there is none. */
-export function peel(text: string, meta: Around): string | LogObject | undefined {
+export function stripEnvelope(text: string, meta: LineMeta): string | LogObject | undefined {
   for (const { regex, isOuter, unwrap } of envelopes) {
     const match = isOuter && meta.program !== undefined ? null : regex.exec(text);
     if (match === null) continue;
     const { groups } = match;
     if (groups !== undefined) {
-      noteNames(meta, groups as Names);
+      applyWriterNames(meta, groups as WriterNames);
       meta.stream = groups.stream;
-      const timestamp = groups.time === undefined ? undefined : stampIn(groups.time);
+      const timestamp = groups.time === undefined ? undefined : findTimestamp(groups.time);
       // The inner timestamp is closer to the event, but can lack a time zone.
       if (timestamp !== undefined && (timestamp.offset !== undefined || meta.time?.offset === undefined))
         meta.time = timestamp;
@@ -117,20 +117,20 @@ export function peel(text: string, meta: Around): string | LogObject | undefined
 
 const kernelPrefix = anchor(`${sinceBoot} `);
 
-function unwrapSyslog(rest: string, meta: Around): string {
+function unwrapSyslog(rest: string, meta: LineMeta): string {
   meta.isSyslog = true;
   return meta.program === 'kernel' ? rest.replace(kernelPrefix, '') : rest;
 }
 
 const innerLine = anchor(lineStart);
 
-function unwrapK0s(rest: string, meta: Around): string | undefined {
-  const { value, isComplete, end } = stringAt(rest, 0);
+function unwrapK0s(rest: string, meta: LineMeta): string | undefined {
+  const { value, isComplete, end } = parseStringLiteral(rest, 0);
   const program = / component=([\w-]{1,99})/.exec(rest.slice(end))?.[1];
-  const isEtcd = program !== undefined && programOf(program).kind === 'etcd';
+  const isEtcd = program !== undefined && classifyProgram(program).kind === 'etcd';
   // k0s and K3s write their own lines in the same format.
   if (!innerLine.test(value) && !isEtcd) return undefined;
-  noteNames(meta, { program });
+  applyWriterNames(meta, { program });
   meta.isSyslog = false;
   if (!isComplete) meta.truncation ??= 'cut';
   return value;
@@ -150,27 +150,27 @@ function parseFluentBitRecord(rest: string): LogObject {
 }
 
 const embeddedLine = new RegExp(
-  raw`"\{""\w{1,20}""|"\{\\"\w{1,20}\\"|\{ ?"[\w@]{1,30}" ?:|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{1,9} [CEWNIDT] \| |\braft\d{4}/|${isoTime}\t(?:debug|info|warn|error|d?panic|fatal)\t|(?<=[\s:|\]])${crashSign}`,
+  raw`"\{""\w{1,20}""|"\{\\"\w{1,20}\\"|\{ ?"[\w@]{1,30}" ?:|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{1,9} [CEWNIDT] \| |\braft\d{4}/|${isoTime}\t(?:debug|info|warn|error|d?panic|fatal)\t|(?<=[\s:|\]])${crashPrefix}`,
 );
-const crashStart = anchor(crashSign);
+const crashStart = anchor(crashPrefix);
 
 /** Searches for a log line after an unrecognized prefix. */
-export function peelUnknown(text: string, meta: Around): string | undefined {
+export function stripUnknownPrefix(text: string, meta: LineMeta): string | undefined {
   // A klog line can quote anything.
   if (/^[IWEF]\d{4} /.test(text)) return undefined;
   const { index = 0, 0: found = '' } = embeddedLine.exec(text.slice(0, 2000)) ?? {};
   if (found.includes('{') && !text.includes('level', index)) return undefined;
   const prefix = text.slice(0, index);
   if (found.startsWith('"')) {
-    meta.time ??= stampIn(prefix);
-    return found[2] === '"' ? cellAt(text, index) : stringAt(text, index).value;
+    meta.time ??= findTimestamp(prefix);
+    return found[2] === '"' ? parseQuotedCell(text, index) : parseStringLiteral(text, index).value;
   }
   if (index === 0) return undefined;
   // Any program can mention a panic in a sentence.
   const hasEtcdName = () =>
-    meta.program === undefined && prefix.split(/[^\w.-]+/).some((word) => programOf(word).kind === 'etcd');
+    meta.program === undefined && prefix.split(/[^\w.-]+/).some((word) => classifyProgram(word).kind === 'etcd');
   if (crashStart.test(found) && !hasEtcdName()) return undefined;
-  meta.time ??= stampIn(prefix);
+  meta.time ??= findTimestamp(prefix);
   return text.slice(index);
 }
 
@@ -179,4 +179,4 @@ const anyLineStart = anchor(
 );
 
 /** Whether the text clearly starts a new line, rather than continuing a wrapped one. */
-export const beginsLine = (text: string): boolean => anyLineStart.test(text);
+export const isLineStart = (text: string): boolean => anyLineStart.test(text);

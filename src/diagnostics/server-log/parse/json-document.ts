@@ -1,7 +1,15 @@
-import { type Around, aroundLine, type Block, beginningOf, longestLine, type TakeText } from './around.ts';
-import { isObject, nextMark, noNesting, objectAt, parsed } from './json-text.ts';
-import { openRecord } from './record.ts';
-import { stampIn } from './stamp.ts';
+import { isRecord, tryParseJson } from '../../../util/json.ts';
+import { createNesting, findJsonToken, parseLeadingObject } from './json-text.ts';
+import {
+  type BlockParser,
+  createLineMeta,
+  type LineMeta,
+  type LogTextHandler,
+  maxLogLineChars,
+  takeLineHead,
+} from './line-meta.ts';
+import { unwrapRecord } from './record.ts';
+import { findTimestamp } from './timestamp.ts';
 
 /** The keys under which Elasticsearch, Loki, CloudWatch and others return their records. */
 const listKeys = '"(?:hits|responses|results?|streams|values|entries|events|logs|records|items|data)"\\s{0,9}:\\s{0,9}';
@@ -9,10 +17,10 @@ const listKeyAtEnd = new RegExp(`${listKeys}$`);
 const listStart = new RegExp(`${listKeys}\\[\\s{0,9}[[{]`);
 
 /** Whether the line starts a JSON array, a response that contains one, or pretty-printed JSON. */
-export function beginsDocument(line: string): boolean {
+export function isJsonDocumentStart(line: string): boolean {
   if (line.startsWith('{"level"') || line.startsWith('{"log":"') || !/^\s{0,99}[[{]/.test(line)) return false;
   if (/^\s*(?:[[{]\s*$|\[\s*(?:\{\s*(?:"|$)|\[\s*"|"))/.test(line)) return true;
-  const head = beginningOf(line);
+  const head = takeLineHead(line);
   return /^\s*\{/.test(head) && listStart.test(head) && !head.includes('"msg"');
 }
 
@@ -20,40 +28,41 @@ const jsonLine = /^\s*(?:["{}\],]|\[\s*(?:["{[\]]|$)|(?:-?\d[\d.e+-]*|true|false
 const maxListDepth = 16;
 
 /** `write` accepts the chunks of a line of any length. */
-export type JsonDocument = Block & { readonly write: (chunk: string, lineNumber: number) => void };
+export type JsonDocument = BlockParser & { readonly write: (chunk: string, lineNumber: number) => void };
 
 /** Streams the records of a document, buffering only one at a time. */
-export function createJsonDocument(emit: TakeText): JsonDocument {
-  const nesting = noNesting();
+export function createJsonDocument(emit: LogTextHandler): JsonDocument {
+  const nesting = createNesting();
   /** The open arrays, each with the metadata that preceded it, such as Loki's pod label. */
-  const lists: { readonly depth: number; readonly meta: Around }[] = [];
-  let record: { text: string; readonly meta: Around } | undefined;
+  const lists: { readonly depth: number; readonly meta: LineMeta }[] = [];
+  let record: { text: string; readonly meta: LineMeta } | undefined;
   let hasBegun = false;
   const listDepth = () => lists.at(-1)?.depth ?? 0;
-  const inheritMeta = (lineNumber: number) => ({ ...(lists.at(-1)?.meta ?? aroundLine(0)), lineNumber });
+  const inheritMeta = (lineNumber: number) => ({ ...(lists.at(-1)?.meta ?? createLineMeta(0)), lineNumber });
 
   function flush(): void {
     if (record === undefined) return;
     const { text, meta } = record;
     record = undefined;
-    const row = text.startsWith('{') ? undefined : parsed(text);
+    const row = text.startsWith('{') ? undefined : tryParseJson(text);
     if (typeof row === 'string') emit(row, meta);
-    else if (Array.isArray(row) && typeof row[1] === 'string') emit(row[1], { ...meta, time: stampIn(`${row[0]}`) });
+    else if (Array.isArray(row) && typeof row[1] === 'string')
+      emit(row[1], { ...meta, time: findTimestamp(`${row[0]}`) });
     else emit(text, meta);
   }
 
   function add(text: string): void {
     if (record === undefined) return;
     record.text += text;
-    if (record.text.length <= longestLine) return;
-    emit(beginningOf(record.text), { ...record.meta, truncation: 'too-long' });
+    if (record.text.length <= maxLogLineChars) return;
+    emit(takeLineHead(record.text), { ...record.meta, truncation: 'too-long' });
     record = undefined;
   }
 
   function openList(lineNumber: number): void {
     const meta = inheritMeta(lineNumber);
-    const parent = record && objectAt(record.text)?.object;
-    if (isObject(parent)) openRecord(parent, meta);
+    const parent = record && parseLeadingObject(record.text)?.object;
+    if (isRecord(parent)) unwrapRecord(parent, meta);
     lists.push({ depth: nesting.depth, meta });
     record = undefined;
   }
@@ -66,9 +75,9 @@ export function createJsonDocument(emit: TakeText): JsonDocument {
 
   /** Inside a record, skips to its end or to a nested array of records. */
   function findBoundary(chunk: string, from: number, isOutside: boolean): number {
-    let index = nextMark(chunk, from, nesting);
+    let index = findJsonToken(chunk, from, nesting);
     while (!isOutside && index >= 0 && nesting.depth > listDepth() && !(chunk[index] === '[' && isList(chunk, index)))
-      index = nextMark(chunk, index + 1, nesting);
+      index = findJsonToken(chunk, index + 1, nesting);
     return index;
   }
 

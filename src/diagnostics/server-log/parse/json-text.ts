@@ -1,24 +1,14 @@
+import { isRecord, tryParseJson } from '../../../util/json.ts';
 /** A JSON object, or a table row keyed by column name. */
 export type LogObject = Readonly<Record<string, unknown>>;
 
-export function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-export const isObject = (value: unknown): value is LogObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** The state of an incremental JSON scan. */
-export type Nesting = { depth: number; isInString: boolean; isEscaped: boolean };
+export type JsonNesting = { depth: number; isInString: boolean; isEscaped: boolean };
 
-export const noNesting = (): Nesting => ({ depth: 0, isInString: false, isEscaped: false });
+export const createNesting = (): JsonNesting => ({ depth: 0, isInString: false, isEscaped: false });
 
 /** Advances to the next bracket or comma outside a string. Returns its index, or -1 at the end of the text. */
-export function nextMark(text: string, from: number, nesting: Nesting): number {
+export function findJsonToken(text: string, from: number, nesting: JsonNesting): number {
   let { isInString, isEscaped } = nesting;
   let found = -1;
   for (let index = from; index < text.length && found < 0; index++) {
@@ -48,31 +38,31 @@ export type LeadingObject = {
 };
 
 /** Of a truncated object, only the complete values are kept, because a number could have lost digits. */
-export function objectAt(text: string): LeadingObject | undefined {
-  const complete = text.endsWith('}') ? parsed(text) : undefined;
-  if (isObject(complete)) return { object: complete, rest: '' };
-  const nesting = noNesting();
+export function parseLeadingObject(text: string): LeadingObject | undefined {
+  const complete = text.endsWith('}') ? tryParseJson(text) : undefined;
+  if (isRecord(complete)) return { object: complete, rest: '' };
+  const nesting = createNesting();
   let lastComma = 0;
-  for (let index = nextMark(text, 0, nesting); index >= 0; index = nextMark(text, index + 1, nesting)) {
+  for (let index = findJsonToken(text, 0, nesting); index >= 0; index = findJsonToken(text, index + 1, nesting)) {
     if (nesting.depth === 1 && text[index] === ',') lastComma = index;
     if (nesting.depth > 0) continue;
-    const object = parsed(text.slice(0, index + 1));
-    return isObject(object) ? { object, rest: text.slice(index + 1) } : undefined;
+    const object = tryParseJson(text.slice(0, index + 1));
+    return isRecord(object) ? { object, rest: text.slice(index + 1) } : undefined;
   }
-  const object = lastComma === 0 ? {} : parsed(`${text.slice(0, lastComma)}}`);
-  if (!isObject(object)) return undefined;
+  const object = lastComma === 0 ? {} : tryParseJson(`${text.slice(0, lastComma)}}`);
+  if (!isRecord(object)) return undefined;
   const [head, key] = /^\s*"([^"\\]{1,99})"\s*:\s*(?=")/.exec(text.slice(lastComma + 1)) ?? [];
   if (head === undefined || key === undefined) return { object };
-  const { value, isComplete } = stringAt(text, lastComma + 1 + head.length);
+  const { value, isComplete } = parseStringLiteral(text, lastComma + 1 + head.length);
   return isComplete ? { object: { ...object, [key]: value } } : { object, partial: [key, value] };
 }
 
 /** Parses the JSON or Go string literal at `start`, even if it is truncated. */
-export function stringAt(text: string, start: number): { value: string; isComplete: boolean; end: number } {
+export function parseStringLiteral(text: string, start: number): { value: string; isComplete: boolean; end: number } {
   let end = start + 1;
   while (end < text.length && text.charCodeAt(end) !== quote) end += text.charCodeAt(end) === backslash ? 2 : 1;
   const body = text.slice(start + 1, end);
-  const value = end < text.length ? parsed(`"${body}"`) : undefined;
+  const value = end < text.length ? tryParseJson(`"${body}"`) : undefined;
   const isComplete = end < text.length;
   return { value: typeof value === 'string' ? value : decodeEscapes(body), isComplete, end: end + 1 };
 }

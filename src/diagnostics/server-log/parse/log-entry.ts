@@ -1,8 +1,8 @@
-import { dayMs } from '../../../model/basics/clock.ts';
-import { hostOffset, shownNear, stampIn } from './stamp.ts';
+import { dayMs } from '../../../util/time.ts';
+import { findTimestamp, getLocalOffset, inferYear } from './timestamp.ts';
 
 /** A classified log line, without its envelopes. */
-export type LogEntry = EtcdEntry | OtherEntry | UnparsedEntry;
+export type ServerLogEntry = EtcdEntry | OtherEntry | UnparsedEntry;
 
 type BaseEntry = {
   /** The pod, container or host, if an envelope names it. */
@@ -30,7 +30,7 @@ type OtherEntry = BaseEntry & {
 /** A line that looks like etcd's but could not be parsed. */
 type UnparsedEntry = BaseEntry & {
   readonly kind: 'unread';
-  readonly why: UnreadWhy;
+  readonly why: UnparsedReason;
   /** 1-based. */
   readonly lineNumber: number;
   readonly at?: number | undefined;
@@ -40,7 +40,7 @@ type UnparsedEntry = BaseEntry & {
  * These values appear in JSON output. `pager` is truncated with a marker, and `cut` without one. `too-long` exceeds the
  * line length limit. `form` is complete, but in an unknown format.
  */
-export type UnreadWhy = 'pager' | 'cut' | 'too-long' | 'form';
+export type UnparsedReason = 'pager' | 'cut' | 'too-long' | 'form';
 
 /** One line of etcd's server log. */
 export type LogLine = {
@@ -53,9 +53,9 @@ export type LogLine = {
 };
 
 /** Parses the first timestamp to epoch ms. Assumes the local zone and the last twelve months where unspecified. */
-export function timeOf(text: string, now = Date.now()): number | undefined {
-  const timestamp = stampIn(text);
+export function parseLogTime(text: string, now = Date.now()): number | undefined {
+  const timestamp = findTimestamp(text);
   if (timestamp === undefined) return undefined;
-  const clockMs = shownNear(timestamp, now - 182 * dayMs);
-  return clockMs - (timestamp.offset ?? hostOffset(clockMs));
+  const clockMs = inferYear(timestamp, now - 182 * dayMs);
+  return clockMs - (timestamp.offset ?? getLocalOffset(clockMs));
 }

@@ -17,10 +17,10 @@ const kinds: readonly (readonly [name: RegExp, kind: ProgramKind])[] = [
   [/^(?:k3s(?:-server)?|k0s(?:controller)?|microshift|k3d-.*-server-\d+)$/, 'embedding'],
 ];
 
-export type Program = { readonly name: string; readonly kind: ProgramKind };
+export type LogProgram = { readonly name: string; readonly kind: ProgramKind };
 
 /** Accepts a name, a path or a systemd unit. */
-export function programOf(rawName: string): Program {
+export function classifyProgram(rawName: string): LogProgram {
   const baseName = rawName.slice(rawName.lastIndexOf('/') + 1, 300).replace(/\.service$/, '');
   // systemd puts a program's name in parentheses while starting it.
   const name = baseName === 'init.scope' || baseName.startsWith('(') ? 'systemd' : baseName;
@@ -28,7 +28,7 @@ export function programOf(rawName: string): Program {
 }
 
 /** Whether many containers log under this name. */
-export const isShared = (name: string): boolean => /^(?:dockerd(?:-current)?|containerd|journal)$/.test(name);
+export const isSharedLogger = (name: string): boolean => /^(?:dockerd(?:-current)?|containerd|journal)$/.test(name);
 
 /** The `caller` values of etcd's source. Package names that other programs also use are listed with their files. */
 const callers = [
@@ -44,20 +44,20 @@ const callerInText = new RegExp(`caller(?:&quot;|\\W){1,9}(?:${callers})\\.go:`)
 const etcdFields = ['local-member-id', 'remote-peer-id', 'etcd-version', 'expected-duration'] as const;
 
 /** Whether only etcd logs a line with these fields. */
-export const hasSignOfEtcd = (fields: Readonly<Record<string, string>>): boolean =>
+export const hasEtcdFields = (fields: Readonly<Record<string, string>>): boolean =>
   caller.test(fields.caller ?? '') || etcdFields.some((name) => fields[name] !== undefined);
 
 /** For lines that could not be parsed. */
-export const namesCallerOfEtcd = (text: string): boolean => callerInText.test(text);
+export const hasEtcdCaller = (text: string): boolean => callerInText.test(text);
 
 /** Messages in the legacy format start with their package. */
-export const namesPackageOfEtcd = (message: string): boolean =>
+export const hasEtcdPackage = (message: string): boolean =>
   /^(?:etcd(?:server|main|http)|embed|raft(?:http)?|wal|mvcc|snap|compactor|pkg\/(?:flags|osutil|fileutil|netutil))[\w/]{0,40}: /.test(
     message,
   );
 
 /** Whether a line of a stack trace or usage text identifies the etcd server. */
-export const showsServer = (text: string): boolean =>
+export const isEtcdStackOrUsage = (text: string): boolean =>
   /^\s{0,9}(?:etcd \[flags\]|usage: etcd |(?:go\.etcd\.io|github\.com\/coreos)\/etcd\/(?:server\/v3\/)?(?:etcdmain|embed|etcdserver)\.)/.test(
     text,
   );

@@ -1,18 +1,18 @@
-import { copyOf } from './around.ts';
-import { createLayout, type TextReader } from './layout.ts';
-import type { LogEntry } from './log-entry.ts';
-import { programOf } from './programs.ts';
-import { createSettler } from './settle.ts';
-import { createTimes, type LogOrigin } from './times.ts';
+import { createLineClassifier } from './classify.ts';
+import { copyString } from './line-meta.ts';
+import type { ServerLogEntry } from './log-entry.ts';
+import { classifyProgram } from './programs.ts';
+import { createTimeResolver, type LogOrigin } from './resolve-time.ts';
+import { type ChunkSink, createRecordSplitter } from './split-records.ts';
 import { createUnwrapper } from './unwrap.ts';
 
 export type { LogOrigin };
 
 /** Emits the entries of one log in order, up to any read error. Returns notes on assumed years and time zones. */
-export async function readEntries(
+export async function readLogEntries(
   text: AsyncIterable<string>,
   origin: LogOrigin,
-  emit: (entry: LogEntry) => void,
+  emit: (entry: ServerLogEntry) => void,
 ): Promise<readonly string[]> {
   const reader = createEntryReader(origin, emit);
   try {
@@ -26,12 +26,12 @@ export async function readEntries(
 /** The synchronous pipeline, which splits text into records, strips their envelopes and classifies the lines. */
 export function createEntryReader(
   origin: LogOrigin,
-  emit: (entry: LogEntry) => void,
-): TextReader & { readonly notes: () => readonly string[] } {
-  const times = createTimes(origin);
-  const names = { getProgram: memoize(programOf), internSource: memoize((name) => name) };
-  const classifier = createSettler(times, names, emit);
-  const splitter = createLayout(createUnwrapper(names.getProgram, classifier.add));
+  emit: (entry: ServerLogEntry) => void,
+): ChunkSink & { readonly notes: () => readonly string[] } {
+  const times = createTimeResolver(origin);
+  const names = { getProgram: memoize(classifyProgram), internSource: memoize((name) => name) };
+  const classifier = createLineClassifier(times, names, emit);
+  const splitter = createRecordSplitter(createUnwrapper(names.getProgram, classifier.add));
   return {
     write: splitter.write,
     end() {
@@ -51,7 +51,7 @@ function memoize<Value>(compute: (name: string) => Value): (name: string) => Val
     const cached = cache.get(name);
     if (cached !== undefined) return cached;
     if (cache.size >= maxCacheSize) cache.clear();
-    const copy = copyOf(name);
+    const copy = copyString(name);
     const value = compute(copy);
     cache.set(copy, value);
     return value;

@@ -1,8 +1,9 @@
-import { type Around, copyOf, type Names, noteNames } from './around.ts';
-import { isObject, type LogObject, parsed } from './json-text.ts';
-import { stampIn } from './stamp.ts';
+import { isRecord, tryParseJson } from '../../../util/json.ts';
+import { type LogObject } from './json-text.ts';
+import { applyWriterNames, copyString, type LineMeta, type WriterNames } from './line-meta.ts';
+import { findTimestamp } from './timestamp.ts';
 
-type Role = keyof Names | 'line' | 'time' | 'stream' | 'part' | 'last';
+type Role = keyof WriterNames | 'line' | 'time' | 'stream' | 'part' | 'last';
 
 /** The record keys of Docker, journalctl, Fluent Bit, Loki, Elasticsearch and others, in order of precedence. */
 const keysByRole: Readonly<Record<Role, readonly string[]>> = {
@@ -51,17 +52,17 @@ function normalizeKey(key: string): string {
 }
 
 /** Whether a column with this name holds the log line or its message. */
-export const holdsLine = (key: string): boolean =>
+export const isLineColumn = (key: string): boolean =>
   roles.get(normalizeKey(key))?.role === 'line' || key === 'msg' || key === '_source';
 
 /** Whether this is etcd's own object, without keys added by a log collector. */
-export const isBare = (object: LogObject): boolean =>
+export const isBareZapObject = (object: LogObject): boolean =>
   object.msg !== undefined &&
   (object.kubernetes ?? object.stream ?? object['@timestamp'] ?? object.log ?? object.date) === undefined &&
   (object.container_name ?? object.container ?? object.pod ?? object.time ?? object.Time) === undefined;
 
 /** Copies the record's metadata to `meta`. Returns its line, as an object if a collector has already parsed it. */
-export function openRecord(record: LogObject, meta: Around): string | LogObject | undefined {
+export function unwrapRecord(record: LogObject, meta: LineMeta): string | LogObject | undefined {
   const fields: RecordFields = {};
   collectFields(record, '', 0, fields);
   const getText = (role: Role) => {
@@ -70,8 +71,8 @@ export function openRecord(record: LogObject, meta: Around): string | LogObject 
   };
   const [program, stream, part] = [getText('program'), getText('stream'), getText('part')];
   const [host, pod, container] = [getText('host'), getText('pod'), getText('container')];
-  noteNames(meta, { host, pod, container, program, pid: getText('pid'), path: getText('path') });
-  meta.time = stampIn(getText('time') ?? '') ?? meta.time;
+  applyWriterNames(meta, { host, pod, container, program, pid: getText('pid'), path: getText('path') });
+  meta.time = findTimestamp(getText('time') ?? '') ?? meta.time;
   meta.isSyslog ||= program !== undefined && container === undefined;
   // Without --all, journalctl omits long messages.
   if (record.MESSAGE === null) meta.truncation = 'too-long';
@@ -79,7 +80,8 @@ export function openRecord(record: LogObject, meta: Around): string | LogObject 
   if (fields.zap !== undefined && !(typeof line === 'string' && line.includes('"msg"')))
     return omitCollectorKeys(fields.zap);
   if (typeof line !== 'string') return undefined;
-  if (record.caller !== undefined && !line.startsWith('{')) return { ...omitCollectorKeys(record), msg: copyOf(line) };
+  if (record.caller !== undefined && !line.startsWith('{'))
+    return { ...omitCollectorKeys(record), msg: copyString(line) };
   meta.stream = stream ?? '';
   // Docker has no marker for a partial line, other than the missing newline.
   const isDocker =
@@ -102,8 +104,8 @@ function collectFields(object: LogObject, path: string, depth: number, fields: R
     const value = normalizeValue(name, object[key]);
     // `stream` is an object in Loki's responses, and a scalar elsewhere.
     const match = roles.get(key === 'stream' ? key : name);
-    if (isObject(value) && depth < 4) collectFields(value, name === '' ? '' : `${name}.`, depth + 1, fields);
-    if (match === undefined || value === null || isObject(value)) continue;
+    if (isRecord(value) && depth < 4) collectFields(value, name === '' ? '' : `${name}.`, depth + 1, fields);
+    if (match === undefined || value === null || isRecord(value)) continue;
     if (match.rank < (fields[match.role]?.rank ?? Number.POSITIVE_INFINITY))
       fields[match.role] = { rank: match.rank, value };
   }
@@ -111,7 +113,7 @@ function collectFields(object: LogObject, path: string, depth: number, fields: R
 
 /** Unwraps journalctl's byte arrays, Elasticsearch's single-value arrays, and JSON objects in table cells. */
 function normalizeValue(name: string, value: unknown): unknown {
-  if (name === '' && typeof value === 'string' && value.startsWith('{')) return parsed(value);
+  if (name === '' && typeof value === 'string' && value.startsWith('{')) return tryParseJson(value);
   if (!Array.isArray(value)) return value;
   return name === 'message' && value.every(Number.isInteger) ? Buffer.from(value).toString() : value[0];
 }
@@ -120,5 +122,5 @@ const omitCollectorKeys = (object: LogObject): LogObject =>
   Object.fromEntries(
     Object.entries(object)
       .filter(([key]) => key === 'ts' || !(normalizeKey(key) === '' || roles.has(normalizeKey(key))))
-      .map(([key, value]) => [key, typeof value === 'string' ? copyOf(value) : value]),
+      .map(([key, value]) => [key, typeof value === 'string' ? copyString(value) : value]),
   );

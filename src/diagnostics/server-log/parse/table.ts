@@ -1,29 +1,33 @@
 import {
-  type Around,
-  aroundLine,
-  type Block,
-  beginningOf,
-  longestLine,
-  type TakeRecord,
-  type TakeText,
-} from './around.ts';
+  type BlockParser,
+  createLineMeta,
+  type LineMeta,
+  type LogRecordHandler,
+  type LogTextHandler,
+  maxLogLineChars,
+  takeLineHead,
+} from './line-meta.ts';
 
-import { holdsLine } from './record.ts';
+import { isLineColumn } from './record.ts';
 
 type TableHeader = { readonly separator: string; readonly names: readonly string[] };
 
 /** Parses a CSV or TSV header. Returns undefined unless one of its columns holds log lines. */
-export function headingIn(line: string): TableHeader | undefined {
+export function parseTableHeader(line: string): TableHeader | undefined {
   if (line.length > 20_000 || line.includes(':')) return undefined;
   const separator = /[,;\t]/.exec(line)?.[0] ?? ',';
   const names = splitCells(line, separator).map((name) => name.trim());
-  const isHeader = names.every((name) => /^[\w@. ()/-]{0,200}$/.test(name)) && names.some(holdsLine);
+  const isHeader = names.every((name) => /^[\w@. ()/-]{0,200}$/.test(name)) && names.some(isLineColumn);
   return isHeader ? { separator, names } : undefined;
 }
 
 /** Parses the rows after a header, to the end of the log. Lines that are not rows go to `onText`. */
-export function createTable({ separator, names }: TableHeader, onRecord: TakeRecord, onText: TakeText): Block {
-  let row: { text: string; readonly meta: Around } | undefined;
+export function createTableParser(
+  { separator, names }: TableHeader,
+  onRecord: LogRecordHandler,
+  onText: LogTextHandler,
+): BlockParser {
+  let row: { text: string; readonly meta: LineMeta } | undefined;
 
   function end(): void {
     if (row === undefined) return;
@@ -43,10 +47,10 @@ export function createTable({ separator, names }: TableHeader, onRecord: TakeRec
       // The supposed header was an ordinary line.
       if (row === undefined && separator === ',' && line.startsWith('{"')) return false;
       const isOpen = hasOpenQuote(row === undefined ? line : `"${line}`, separator);
-      if (row === undefined) row = { text: line, meta: aroundLine(lineNumber) };
+      if (row === undefined) row = { text: line, meta: createLineMeta(lineNumber) };
       else row.text += `\n${line}`;
-      if (row.text.length > longestLine)
-        row = { text: beginningOf(row.text), meta: { ...row.meta, truncation: 'too-long' } };
+      if (row.text.length > maxLogLineChars)
+        row = { text: takeLineHead(row.text), meta: { ...row.meta, truncation: 'too-long' } };
       if (!isOpen || row.meta.truncation !== undefined) end();
       return true;
     },
@@ -71,13 +75,13 @@ function splitCells(text: string, separator: string): string[] {
     const closed = text[index] === '"' ? findClosingQuote(text, index) : index;
     const next = text.indexOf(separator, closed);
     const end = next < 0 ? text.length : next;
-    cells.push(closed > index ? cellAt(text, index) : text.slice(index, end));
+    cells.push(closed > index ? parseQuotedCell(text, index) : text.slice(index, end));
     index = end + 1;
   }
   return cells;
 }
 
-export const cellAt = (text: string, start: number): string =>
+export const parseQuotedCell = (text: string, start: number): string =>
   text.slice(start + 1, findClosingQuote(text, start)).replaceAll('""', '"');
 
 /** Returns the length of the text if the quote is not closed. */

@@ -1,17 +1,31 @@
-import { type Around, beginningOf, longestLine, plainText, type TakeRecord, type TakeText } from './around.ts';
-import { beginsLine, peel, peelUnknown } from './envelopes.ts';
-import { cutWhy, readBare, readText, readUnknown, readZap, type Said } from './forms.ts';
-import { type LeadingObject, type LogObject, objectAt } from './json-text.ts';
-import type { Program } from './programs.ts';
-import { isBare, openRecord } from './record.ts';
+import { isLineStart, stripEnvelope, stripUnknownPrefix } from './envelopes.ts';
+import {
+  classifyTruncation,
+  detectUnparsedLine,
+  type ParsedLogLine,
+  parseBareMessage,
+  parseTextLine,
+  parseZapLine,
+} from './formats.ts';
+import { type LeadingObject, type LogObject, parseLeadingObject } from './json-text.ts';
+import {
+  type LineMeta,
+  type LogRecordHandler,
+  type LogTextHandler,
+  maxLogLineChars,
+  stripFormatting,
+  takeLineHead,
+} from './line-meta.ts';
+import type { LogProgram } from './programs.ts';
+import { isBareZapObject, unwrapRecord } from './record.ts';
 
 /** Strips all envelopes from lines. */
 export type Unwrapper = {
   /** Accepts a raw line of the log. */
-  readonly line: TakeText;
+  readonly line: LogTextHandler;
   /** Accepts text from a record, which can have several lines. */
-  readonly text: TakeText;
-  readonly record: TakeRecord;
+  readonly text: LogTextHandler;
+  readonly record: LogRecordHandler;
   readonly end: () => void;
 };
 
@@ -20,15 +34,15 @@ const maxEnvelopes = 12;
 const maxObjects = 1000;
 
 export function createUnwrapper(
-  getProgram: (name: string) => Program,
-  emit: (text: string, meta: Around, parsed: Said | undefined) => void,
+  getProgram: (name: string) => LogProgram,
+  emit: (text: string, meta: LineMeta, parsed: ParsedLogLine | undefined) => void,
 ): Unwrapper {
-  const parts = createParts(readLines);
-  const getKind = ({ program }: Around) => (program === undefined ? undefined : getProgram(program).kind);
-  let previous: Around | undefined;
+  const parts = createPartJoiner(readLines);
+  const getKind = ({ program }: LineMeta) => (program === undefined ? undefined : getProgram(program).kind);
+  let previous: LineMeta | undefined;
 
-  function readLines(content: string, meta: Around, depth = 0): void {
-    const plain = plainText(content).trimEnd();
+  function readLines(content: string, meta: LineMeta, depth = 0): void {
+    const plain = stripFormatting(content).trimEnd();
     if (!plain.includes('\n')) readLine(plain, meta, depth);
     else if (/^\{\r?\n/.test(plain)) readLine(plain.replaceAll('\n', ''), meta, depth);
     else
@@ -36,46 +50,46 @@ export function createUnwrapper(
         readLine(line, { ...meta, truncation: index === 0 ? meta.truncation : undefined }, depth);
   }
 
-  function readInner(inner: string, meta: Around, depth: number, isPlain = false): void {
+  function readInner(inner: string, meta: LineMeta, depth: number, isPlain = false): void {
     if (parts.consume(inner, meta)) return;
     if (isPlain) readLine(inner.trimEnd(), meta, depth + 1);
     else readLines(inner, meta, depth + 1);
   }
 
-  function readLine(line: string, meta: Around, depth: number): void {
-    if (depth > maxEnvelopes) emit(line, meta, readUnknown(line, meta));
+  function readLine(line: string, meta: LineMeta, depth: number): void {
+    if (depth > maxEnvelopes) emit(line, meta, detectUnparsedLine(line, meta));
     else if (meta.isSyslog && getKind(meta) === 'other') emit(line, meta, undefined);
     else if (!(line.startsWith('{') && readObjects(line, meta, depth))) {
-      const parsed = readText(line, meta);
-      const inner = parsed === undefined ? (peel(line, meta) ?? peelUnknown(line, meta)) : undefined;
+      const parsed = parseTextLine(line, meta);
+      const inner = parsed === undefined ? (stripEnvelope(line, meta) ?? stripUnknownPrefix(line, meta)) : undefined;
       if (typeof inner === 'string') readInner(inner, meta, depth, line.endsWith(inner));
       else if (inner !== undefined) readRecord(inner, meta, line, depth + 1);
       else emit(line, meta, parsed ?? parseFallback(line, meta));
     }
   }
 
-  function parseFallback(line: string, meta: Around): Said | undefined {
+  function parseFallback(line: string, meta: LineMeta): ParsedLogLine | undefined {
     // Reading can start in the middle of a line.
     const isBareStart = meta.lineNumber === 1 && (meta.truncation ?? meta.program) === undefined;
-    if (isBareStart && !/level|^\{/.test(line) && !beginsLine(line)) return undefined;
-    const bare = meta.isSyslog && getKind(meta) === 'etcd' ? readBare(line, meta) : undefined;
-    return bare ?? readUnknown(line, meta);
+    if (isBareStart && !/level|^\{/.test(line) && !isLineStart(line)) return undefined;
+    const bare = meta.isSyslog && getKind(meta) === 'etcd' ? parseBareMessage(line, meta) : undefined;
+    return bare ?? detectUnparsedLine(line, meta);
   }
 
   /** Returns false if the line does not start with JSON. */
-  function readObjects(line: string, meta: Around, depth: number): boolean {
+  function readObjects(line: string, meta: LineMeta, depth: number): boolean {
     if (!/^\{\s*"/.test(line)) return false;
     // journalctl can elide the middle of a line.
     const gap = line.indexOf('\u2026', line.length - 60);
     let rest = gap < 0 ? line : line.slice(0, gap);
     for (let count = 0; ; count++) {
-      const found = count < maxObjects ? objectAt(rest) : undefined;
+      const found = count < maxObjects ? parseLeadingObject(rest) : undefined;
       if (found === undefined) {
-        emit(rest, meta, readUnknown(rest, meta));
+        emit(rest, meta, detectUnparsedLine(rest, meta));
         return true;
       }
       const { rest: after } = found;
-      if (after === undefined) meta.truncation ??= cutWhy(line);
+      if (after === undefined) meta.truncation ??= classifyTruncation(line);
       readObject(found, rest, meta, depth + 1);
       const next = after?.indexOf('{"') ?? -1;
       if (after === undefined || next < 0) return true;
@@ -83,20 +97,20 @@ export function createUnwrapper(
     }
   }
 
-  function readObject({ object, partial, rest }: LeadingObject, source: string, meta: Around, depth: number): void {
+  function readObject({ object, partial, rest }: LeadingObject, source: string, meta: LineMeta, depth: number): void {
     // The start of a truncated inner line is useful, but a truncated field is not.
     const hasLine = partial !== undefined && partial[0] !== 'msg' && (object.msg ?? object.level) === undefined;
     const raw = rest ? source.slice(0, -rest.length) : source;
     readRecord(hasLine ? { ...object, [partial[0]]: partial[1] } : object, rest ? { ...meta } : meta, raw, depth);
   }
 
-  function readRecord(object: LogObject, meta: Around, raw: string, depth = 0): void {
-    const inner = (isBare(object) ? object : openRecord(object, meta)) ?? findEtcdLine(object) ?? object;
+  function readRecord(object: LogObject, meta: LineMeta, raw: string, depth = 0): void {
+    const inner = (isBareZapObject(object) ? object : unwrapRecord(object, meta)) ?? findEtcdLine(object) ?? object;
     if (typeof inner === 'string') readInner(inner, meta, depth);
     else {
       const isKnown = (inner.msg ?? inner.level) !== undefined;
-      const zap = readZap(inner, meta.truncation, getKind(meta) === 'etcd');
-      emit(raw, meta, zap ?? (isKnown ? undefined : readUnknown(raw, meta)));
+      const zap = parseZapLine(inner, meta.truncation, getKind(meta) === 'etcd');
+      emit(raw, meta, zap ?? (isKnown ? undefined : detectUnparsedLine(raw, meta)));
     }
   }
 
@@ -117,16 +131,16 @@ export function createUnwrapper(
 }
 
 const findEtcdLine = (object: LogObject): string | undefined =>
-  Object.values(object).find((value): value is string => typeof value === 'string' && isNewLine(value));
+  Object.values(object).find((value): value is string => typeof value === 'string' && isEtcdLineStart(value));
 
 const maxStreams = 16;
 
-export const isNewLine = (text: string): boolean =>
+const isEtcdLineStart = (text: string): boolean =>
   /^(?:\{"level":|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [A-Z] \| |panic: |fatal error: )/.test(text);
 
 /** Reassembles long lines that containerd, Docker or journald has split. Streams can be interleaved. */
-export function createParts(emit: TakeText) {
-  const pending = new Map<string, { text: string; readonly meta: Around }>();
+function createPartJoiner(emit: LogTextHandler) {
+  const pending = new Map<string, { text: string; readonly meta: LineMeta }>();
 
   function flush(key: string): void {
     const line = pending.get(key);
@@ -136,19 +150,19 @@ export function createParts(emit: TakeText) {
 
   return {
     /** Returns whether the text was consumed. The line is emitted once it is complete. */
-    consume(text: string, meta: Around): boolean {
+    consume(text: string, meta: LineMeta): boolean {
       const { stream, isPart } = meta;
       meta.stream = undefined;
       meta.isPart = false;
       if (stream === undefined || (!isPart && pending.size === 0)) return false;
       const key = `${meta.source} ${meta.program} ${stream}`;
       // The last part of the previous line was lost.
-      if (isNewLine(text)) flush(key);
+      if (isEtcdLineStart(text)) flush(key);
       if (!isPart && !pending.has(key)) return false;
       const line = pending.get(key) ?? { text: '', meta };
       if (line.meta.truncation !== 'too-long') line.text += text;
       line.meta.truncation ??= meta.truncation;
-      if (line.text.length > longestLine) [line.text, line.meta.truncation] = [beginningOf(line.text), 'too-long'];
+      if (line.text.length > maxLogLineChars) [line.text, line.meta.truncation] = [takeLineHead(line.text), 'too-long'];
       pending.set(key, line);
       if (!isPart) flush(key);
       if (pending.size > maxStreams) flush(pending.keys().next().value ?? '');

@@ -1,30 +1,30 @@
-import { patterns } from '../patterns.ts';
-import { longestLine } from './around.ts';
-import { beginsLine } from './envelopes.ts';
-import { type Nesting, nextMark, noNesting } from './json-text.ts';
+import { logPatterns } from '../patterns.ts';
+import { isLineStart } from './envelopes.ts';
+import { createNesting, findJsonToken, type JsonNesting } from './json-text.ts';
+import { maxLogLineChars } from './line-meta.ts';
 
-export const narrowest = 40;
+export const minWrapWidth = 40;
 const maxWrapWidth = 500;
 
 /** Returns the width at which a terminal wrapped these lines, or undefined if they do not look wrapped. */
-export function widthOf(lines: readonly string[], previous: number | undefined): number | undefined {
+export function detectWrapWidth(lines: readonly string[], previous: number | undefined): number | undefined {
   let [width, count] = [0, 0];
   for (const [index, line] of lines.entries()) {
-    if (line.length < width || line === '' || !(line.length <= width + 1 || beginsLine(line))) continue;
+    if (line.length < width || line === '' || !(line.length <= width + 1 || isLineStart(line))) continue;
     if (line.length > width) [width, count] = [line.length, 0];
     if (width > maxWrapWidth) return undefined;
-    if (!beginsLine(lines[index + 1] ?? '')) count += 1;
+    if (!isLineStart(lines[index + 1] ?? '')) count += 1;
   }
   if (previous !== undefined && width <= previous) return previous;
   // Some line is always the longest, so a single one counts only at a common terminal width.
-  return width >= narrowest && count >= (width % 10 === 0 || width === 132 ? 1 : 2) ? width : undefined;
+  return width >= minWrapWidth && count >= (width % 10 === 0 || width === 132 ? 1 : 2) ? width : undefined;
 }
 
 /** Rejoins lines that a terminal has wrapped. JSON continues until it is closed, and text if it fills the width. */
-export function createWrapped(emit: (line: string, lineNumber: number) => void) {
+export function createWrapJoiner(emit: (line: string, lineNumber: number) => void) {
   let rows: string[] = [];
   let [firstLine, size, scanned, wrapWidth] = [0, 0, 0, 0];
-  let json: Nesting | undefined;
+  let json: JsonNesting | undefined;
 
   /** Scans each row once, and only when a possible continuation follows. */
   function isJsonOpen(): boolean {
@@ -32,7 +32,7 @@ export function createWrapped(emit: (line: string, lineNumber: number) => void) 
       const row = json === undefined && rows[scanned - 1]?.endsWith('{') ? `{${rows[scanned]}` : (rows[scanned] ?? '');
       const start = json === undefined ? row.indexOf('{"') : 0;
       if (start < 0) continue;
-      json ??= noNesting();
+      json ??= createNesting();
       scanUntilClosed(row, start, json);
     }
     return json !== undefined && json.depth > 0;
@@ -50,9 +50,9 @@ export function createWrapped(emit: (line: string, lineNumber: number) => void) 
     /** Returns whether the line continues the buffered one. */
     consume(line: string, width: number | undefined): boolean {
       const last = rows.at(-1);
-      if (last === undefined || size > longestLine || line.startsWith('{"level"')) return false;
+      if (last === undefined || size > maxLogLineChars || line.startsWith('{"level"')) return false;
       const isValue = line.startsWith('{"') && /":\[?$/.test(last.slice(-3)) && !rows[0]?.includes(line.slice(0, 6));
-      if (beginsLine(line) && !isValue) return false;
+      if (isLineStart(line) && !isValue) return false;
       // Copying drops a space at the end of a row.
       const isFull = width !== undefined && (last.length === width || last.length === width - 1);
       if (isJsonOpen() ? line.includes('{"level":') : !isFull || json !== undefined) return false;
@@ -83,12 +83,12 @@ function joinRows(rows: readonly string[], width: number): string {
   return hasKnownPattern(atSpaces) ? atSpaces : atWidth;
 }
 
-function scanUntilClosed(row: string, start: number, nesting: Nesting): void {
-  let index = nextMark(row, start, nesting);
-  while (index >= 0 && nesting.depth > 0) index = nextMark(row, index + 1, nesting);
+function scanUntilClosed(row: string, start: number, nesting: JsonNesting): void {
+  let index = findJsonToken(row, start, nesting);
+  while (index >= 0 && nesting.depth > 0) index = findJsonToken(row, index + 1, nesting);
 }
 
 function hasKnownPattern(line: string): boolean {
   const head = line.slice(0, 1000);
-  return patterns.some(({ says }) => says.test(head));
+  return logPatterns.some(({ regex }) => regex.test(head));
 }

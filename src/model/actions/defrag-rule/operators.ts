@@ -1,15 +1,15 @@
 type Variables = Readonly<Record<string, number>>;
 
 /** Integers are always constants, because all variables are floats. Dividing two integers truncates: 80/100 is 0. */
-export type Term =
+export type RuleTerm =
   | { readonly kind: 'integer'; readonly value: bigint }
   | { readonly kind: 'float'; readonly value: (variables: Variables) => number }
   | { readonly kind: 'condition'; readonly value: (variables: Variables) => boolean };
 
-type NumberTerm = Exclude<Term, { kind: 'condition' }>;
+type NumberTerm = Exclude<RuleTerm, { kind: 'condition' }>;
 
 /** A binary operator, with an implementation for each operand type that it accepts. */
-export type Operator = {
+export type RuleOperator = {
   readonly rank: number;
   readonly conditions?: (left: boolean, right: boolean) => boolean;
   readonly compare?: <T extends number | bigint>(left: T, right: T) => boolean;
@@ -18,7 +18,7 @@ export type Operator = {
 };
 
 /** Precedence and semantics follow Go. A higher rank binds more tightly. */
-export const operators: Readonly<Record<string, Operator>> = {
+export const ruleOperators: Readonly<Record<string, RuleOperator>> = {
   '||': { rank: 1, conditions: (left, right) => left || right },
   '&&': { rank: 2, conditions: (left, right) => left && right },
   '==': { rank: 3, conditions: (left, right) => left === right, compare: (left, right) => left === right },
@@ -35,7 +35,7 @@ export const operators: Readonly<Record<string, Operator>> = {
 };
 
 /** Returns undefined if the operator does not accept the operand types. */
-export function combine(operator: Operator, left: Term, right: Term): Term | undefined {
+export function applyOperator(operator: RuleOperator, left: RuleTerm, right: RuleTerm): RuleTerm | undefined {
   const { conditions, compare, integers, floats } = operator;
   if (left.kind === 'condition' && right.kind === 'condition')
     return (
@@ -54,14 +54,14 @@ export function combine(operator: Operator, left: Term, right: Term): Term | und
   return compare && { kind: 'condition', value: (variables) => compare(first(variables), second(variables)) };
 }
 
-export function negative(term: NumberTerm): Term {
+export function negateTerm(term: NumberTerm): RuleTerm {
   return term.kind === 'integer'
     ? toInteger(-term.value)
     : { kind: 'float', value: (variables) => -term.value(variables) };
 }
 
 /** Integers wrap around at 64 bits, as in Go. */
-function toInteger(value: bigint): Term {
+function toInteger(value: bigint): RuleTerm {
   return { kind: 'integer', value: BigInt.asIntN(64, value) };
 }
 

@@ -1,18 +1,18 @@
-import { suggestion } from '../../basics/did-you-mean.ts';
-import { combine, negative, type Operator, operators, type Term } from './operators.ts';
+import { suggestValue } from '../../../util/strings.ts';
+import { applyOperator, negateTerm, type RuleOperator, type RuleTerm, ruleOperators } from './operators.ts';
 
 /** A term and its offset in the rule text. */
-type Operand = { readonly term: Term; readonly at: number };
+type Operand = { readonly term: RuleTerm; readonly at: number };
 
 /**
  * Parses and type-checks a rule like the Go library goval, or throws a RuleError. The parser recurses for each
  * parenthesis, so the caller must limit the length of the text.
  */
-export function parse(text: string, names: readonly string[]): Term {
-  const tokens = tokensOf(text);
-  const end: Token = { kind: 'end', text: '', at: text.length };
+export function parseRuleTerm(text: string, names: readonly string[]): RuleTerm {
+  const tokens = tokenizeRule(text);
+  const end: RuleToken = { kind: 'end', text: '', at: text.length };
   let position = 0;
-  const peek = (): Token => tokens[position] ?? end;
+  const peek = (): RuleToken => tokens[position] ?? end;
 
   const { term } = parseBinary(0);
   if (peek().kind !== 'end') throw createExtraTokenError(peek());
@@ -23,7 +23,7 @@ export function parse(text: string, names: readonly string[]): Term {
     let left = parseOperand();
     for (;;) {
       const token = peek();
-      const operator = token.kind === 'symbol' ? operators[token.text] : undefined;
+      const operator = token.kind === 'symbol' ? ruleOperators[token.text] : undefined;
       if (operator === undefined || operator.rank < minRank) return left;
       position += 1;
       left = { term: applyBinary(token, operator, left, parseBinary(operator.rank + 1)), at: left.at };
@@ -48,30 +48,30 @@ export function parse(text: string, names: readonly string[]): Term {
   }
 }
 
-function parseNumber({ text, at }: Token): Term {
-  const term = numeral(text);
+function parseNumber({ text, at }: RuleToken): RuleTerm {
+  const term = parseGoNumber(text);
   if (term === undefined)
     throw new RuleError(at, `${truncate(text)} is not a number`, 'write it without a unit, as 0.8 or 200*1024*1024');
   return term;
 }
 
-function parseName({ text, at }: Token, names: readonly string[]): Term {
+function parseName({ text, at }: RuleToken, names: readonly string[]): RuleTerm {
   if (text === 'true' || text === 'false') return { kind: 'condition', value: () => text === 'true' };
-  if (!names.includes(text)) throw new RuleError(at, `unknown variable ${truncate(text)}`, suggestion(text, names));
+  if (!names.includes(text)) throw new RuleError(at, `unknown variable ${truncate(text)}`, suggestValue(text, names));
   return { kind: 'float', value: (variables) => variables[text] ?? Number.NaN };
 }
 
-function applyNot({ term, at }: Operand): Term {
+function applyNot({ term, at }: Operand): RuleTerm {
   if (term.kind !== 'condition') throw new RuleError(at, '! needs a condition', 'use !(dbSize > 100)');
   return { kind: 'condition', value: (variables) => !term.value(variables) };
 }
 
-function applyMinus({ term, at }: Operand): Term {
+function applyMinus({ term, at }: Operand): RuleTerm {
   if (term.kind === 'condition') throw new RuleError(at, '- needs a number', 'use ! to negate a condition');
-  return negative(term);
+  return negateTerm(term);
 }
 
-function applyBinary({ text: symbol }: Token, operator: Operator, left: Operand, right: Operand): Term {
+function applyBinary({ text: symbol }: RuleToken, operator: RuleOperator, left: Operand, right: Operand): RuleTerm {
   if (
     (symbol === '/' || symbol === '%') &&
     left.term.kind === 'integer' &&
@@ -79,7 +79,7 @@ function applyBinary({ text: symbol }: Token, operator: Operator, left: Operand,
     right.term.value === 0n
   )
     throw new RuleError(right.at, 'division by zero', 'use another number');
-  const term = combine(operator, left.term, right.term);
+  const term = applyOperator(operator, left.term, right.term);
   if (term !== undefined) return term;
   const wantsConditions = operator.conditions !== undefined;
   const { at } = (left.term.kind === 'condition') === wantsConditions ? right : left;
@@ -90,15 +90,15 @@ function applyBinary({ text: symbol }: Token, operator: Operator, left: Operand,
   throw new RuleError(at, `${symbol} compares a number with a condition`, 'use two numbers or two conditions');
 }
 
-function createMissingValueError({ text, at }: Token, previous: Token | undefined): RuleError {
+function createMissingValueError({ text, at }: RuleToken, previous: RuleToken | undefined): RuleError {
   if (previous?.text === '%') return new RuleError(at, '% needs a number after it', 'use 0.8 for 80 percent');
   const problem = text === '' ? 'the rule is incomplete' : `a value is missing before ${text}`;
   return new RuleError(at, problem, 'add a number or a variable');
 }
 
-function createExtraTokenError({ text, at }: Token): RuleError {
+function createExtraTokenError({ text, at }: RuleToken): RuleError {
   if (text === ')') return new RuleError(at, 'unmatched )', 'remove it, or add an opening (');
-  const symbols = Object.keys(operators).join(' ');
+  const symbols = Object.keys(ruleOperators).join(' ');
   return new RuleError(at, `an operator is missing before ${truncate(text)}`, `add one of ${symbols}`);
 }
 
@@ -118,7 +118,7 @@ export class RuleError extends Error {
 }
 
 /** `at` is the offset in the rule text. The last token has the kind `end` and no text. */
-export type Token = {
+type RuleToken = {
   readonly kind: 'number' | 'name' | 'symbol' | 'end';
   readonly text: string;
   readonly at: number;
@@ -131,7 +131,7 @@ const namePattern = /[\p{L}_][\p{L}\p{Nd}_]*/uy;
 const invalidPattern = /--|\+\+|\/\*|[\s\S]/uy;
 
 /** Longer ones first, so that <= is not read as <. */
-const symbols = [...Object.keys(operators), '!', '(', ')'].sort((a, b) => b.length - a.length);
+const symbols = [...Object.keys(ruleOperators), '!', '(', ')'].sort((a, b) => b.length - a.length);
 
 const advice: Readonly<Record<string, string>> = {
   '=': 'use == to compare',
@@ -142,8 +142,8 @@ const advice: Readonly<Record<string, string>> = {
   '/*': 'close the comment with */',
 };
 
-export function tokensOf(text: string): readonly Token[] {
-  const tokens: Token[] = [];
+function tokenizeRule(text: string): readonly RuleToken[] {
+  const tokens: RuleToken[] = [];
   let at = 0;
   const match = (pattern: RegExp): string => {
     pattern.lastIndex = at;
@@ -159,7 +159,7 @@ export function tokensOf(text: string): readonly Token[] {
   }
 }
 
-function readToken(text: string, at: number, match: (pattern: RegExp) => string): Token | undefined {
+function readToken(text: string, at: number, match: (pattern: RegExp) => string): RuleToken | undefined {
   const digits = match(numberPattern);
   if (digits !== '') return { kind: 'number', text: digits, at };
   const letters = match(namePattern);
@@ -190,7 +190,7 @@ const integerPattern = /^(?:0|[1-9]\d*(?:_\d+)*|0x[\da-f]+|0b[01]+|0o?[0-7]+)$/i
 const maxInt64 = 2n ** 63n - 1n;
 
 /** Parses a Go number literal. Returns undefined if it is invalid or out of range. */
-export function numeral(text: string): Term | undefined {
+function parseGoNumber(text: string): RuleTerm | undefined {
   const digits = text.replaceAll('_', '');
   if (floatPattern.test(text)) {
     const value = Number(digits);

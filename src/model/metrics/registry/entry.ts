@@ -1,8 +1,8 @@
-import type { CheckId } from '../../basics/check-id.ts';
-import type { DiagnosticId } from '../../basics/diagnostic.ts';
-import type { Unit } from '../../basics/format.ts';
-import type { CheckTag, ProblemTraits } from '../../basics/traits.ts';
-import type { Recipe } from '../recipe.ts';
+import type { Unit } from '../../../util/format.ts';
+import type { CheckId } from '../../core/check-id.ts';
+import type { DiagnosticId } from '../../core/diagnostic.ts';
+import type { CheckTag, ProblemTraits } from '../../core/traits.ts';
+import type { MetricQuery } from '../query.ts';
 
 /** The definition of a metric, shared by the parser, the screen, the checks, /metrics and the docs. */
 export type MetricEntry = {
@@ -10,7 +10,7 @@ export type MetricEntry = {
   /** A shorter title for narrow lines. */
   readonly brief?: string | undefined;
   readonly unit: Unit;
-  readonly recipe: Recipe;
+  readonly query: MetricQuery;
   readonly column?: Column | undefined;
   readonly levels?: Levels | undefined;
   /** Low values are bad, so configured thresholds are minimums. Entries with `levels` set `levels.below` instead. */
@@ -18,7 +18,7 @@ export type MetricEntry = {
   /** The check that turns a breached level into a finding. */
   readonly check?: LevelCheck | undefined;
   /** A separately implemented check that uses these levels. */
-  readonly judgedBy?: CheckId | undefined;
+  readonly checkedBy?: CheckId | undefined;
   /** The first etcd release that exposes it, if not 3.4.0. */
   readonly sinceVersion?: string | undefined;
   /** The option that etcd needs to expose it, if it does not by default. */
@@ -44,7 +44,7 @@ export type Levels = {
   readonly critical?: number | undefined;
   readonly below?: boolean | undefined;
   /** The events in the window (for quantiles, the slow observations) that a breach needs. */
-  readonly least?: number | undefined;
+  readonly minEvents?: number | undefined;
 };
 
 export type LevelCheck = CheckTraits & {

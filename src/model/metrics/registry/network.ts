@@ -1,4 +1,4 @@
-import { rate, shortWindow } from '../recipe.ts';
+import { rate, shortWindow } from '../query.ts';
 import type { MetricEntry } from './entry.ts';
 
 export const networkMetrics = {
@@ -6,7 +6,7 @@ export const networkMetrics = {
   peerRttP99: {
     title: 'mean peer RTT',
     unit: 'seconds',
-    recipe: { kind: 'roundTrip' },
+    query: { kind: 'roundTrip' },
     column: { header: 'peer RTT', width: 8, weight: 80, show: 'withUnit' },
     levels: { warning: 0.05, critical: 0.15 },
     check: {
@@ -24,7 +24,7 @@ export const networkMetrics = {
     title: 'peer traffic sent',
     isIncomparable: true,
     unit: 'bytesPerSecond',
-    recipe: rate('etcd_network_peer_sent_bytes_total', undefined, shortWindow),
+    query: rate('etcd_network_peer_sent_bytes_total', undefined, shortWindow),
     column: { header: 'sent/s', width: 6, weight: 22 },
     help: 'Bytes sent to peers.',
   },
@@ -32,14 +32,14 @@ export const networkMetrics = {
     title: 'peer traffic received',
     isIncomparable: true,
     unit: 'bytesPerSecond',
-    recipe: rate('etcd_network_peer_received_bytes_total', undefined, shortWindow),
+    query: rate('etcd_network_peer_received_bytes_total', undefined, shortWindow),
     column: { header: 'received/s', width: 6, weight: 23 },
     help: 'Bytes received from peers.',
   },
   snapshotsInFlight: {
     title: 'snapshots in flight',
     unit: 'count',
-    recipe: { kind: 'gauge', family: 'etcd_network_snapshot_send_inflights_total', appears: true },
+    query: { kind: 'gauge', family: 'etcd_network_snapshot_send_inflights_total', isLazy: true },
     help: 'Snapshots being sent to lagging members.',
   },
 } as const satisfies Record<string, MetricEntry>;

@@ -1,11 +1,11 @@
-import { gauge, rate, ratio, since } from '../recipe.ts';
+import { gauge, rate, ratio, timeSince } from '../query.ts';
 import type { MetricEntry } from './entry.ts';
 
 export const processMetrics = {
   cpuCores: {
     title: 'CPU',
     unit: 'cores',
-    recipe: rate('process_cpu_seconds_total'),
+    query: rate('process_cpu_seconds_total'),
     column: { header: 'cpu', width: 5, weight: 62 },
     help: 'CPU seconds used per second.',
   },
@@ -20,14 +20,14 @@ export const processMetrics = {
       diagnostic: 'writers',
     },
     unit: 'bytes',
-    recipe: gauge('process_resident_memory_bytes'),
+    query: gauge('process_resident_memory_bytes'),
     column: { header: 'memory', width: 6, weight: 61 },
     help: 'Resident memory. The memory-mapped database makes it a multiple of the data in use.',
   },
   openFdsRatio: {
     title: 'file descriptors used',
     unit: 'ratio',
-    recipe: ratio(gauge('process_open_fds'), gauge('process_max_fds')),
+    query: ratio(gauge('process_open_fds'), gauge('process_max_fds')),
     column: { header: 'files', width: 5, weight: 18 },
     levels: { warning: 0.8, critical: 0.95 },
     check: {
@@ -43,7 +43,7 @@ export const processMetrics = {
     title: 'uptime',
     isIncomparable: true,
     unit: 'seconds',
-    recipe: since('process_start_time_seconds'),
+    query: timeSince('process_start_time_seconds'),
     column: { header: 'up', width: 6, weight: 48, show: 'duration' },
     help: 'Time since the process started.',
   },
@@ -54,7 +54,7 @@ export const resourceMetrics = {
   pendingEvents: {
     title: 'pending watch events',
     unit: 'count',
-    recipe: gauge('etcd_debugging_mvcc_pending_events_total'),
+    query: gauge('etcd_debugging_mvcc_pending_events_total'),
     leak: {
       minGrowth: 5000,
       suspect: 'a client has stopped reading its watches',
@@ -66,7 +66,7 @@ export const resourceMetrics = {
   watchStreams: {
     title: 'watch streams',
     unit: 'count',
-    recipe: gauge('etcd_debugging_mvcc_watch_stream_total'),
+    query: gauge('etcd_debugging_mvcc_watch_stream_total'),
     leak: {
       minGrowth: 200,
       suspect: 'a client opens watch streams and never closes them',
@@ -78,7 +78,7 @@ export const resourceMetrics = {
   openFds: {
     title: 'open file descriptors',
     unit: 'count',
-    recipe: gauge('process_open_fds'),
+    query: gauge('process_open_fds'),
     leak: {
       minGrowth: 200,
       suspect: 'a client opens connections and never closes them',
@@ -90,7 +90,7 @@ export const resourceMetrics = {
   openReads: {
     title: 'open read transactions',
     unit: 'count',
-    recipe: gauge('etcd_mvcc_db_open_read_transactions'),
+    query: gauge('etcd_mvcc_db_open_read_transactions'),
     leak: {
       minGrowth: 6,
       suspect: 'snapshot downloads or large reads do not finish',
@@ -102,7 +102,7 @@ export const resourceMetrics = {
   goroutines: {
     title: 'goroutines',
     unit: 'count',
-    recipe: gauge('go_goroutines'),
+    query: gauge('go_goroutines'),
     leak: {
       minGrowth: 2000,
       suspect: 'requests or streams start but never finish',

@@ -1,28 +1,28 @@
-import { behind, difference, first, gauge, increase, indexRate, minutes, rate, status } from '../recipe.ts';
+import { difference, firstKnown, gauge, increase, indexRate, lagBehind, minutes, rate, status } from '../query.ts';
 import type { MetricEntry } from './entry.ts';
 
 export const raftMetrics = {
   raftIndexLag: {
     title: 'raft index lag',
     unit: 'entries',
-    recipe: behind('raftIndex'),
+    query: lagBehind('raftIndex'),
     column: { header: 'lag', width: 6, weight: 90 },
     levels: { warning: 1000, critical: 5000 },
-    judgedBy: 'follower-lag',
+    checkedBy: 'follower-lag',
     help: 'Committed entries that this member lacks compared with the most advanced one. A small lag is normal, because members are polled a moment apart.',
   },
   standstillSeconds: {
     title: 'replication stall',
     unit: 'seconds',
-    recipe: { kind: 'standstill' },
+    query: { kind: 'standstill' },
     levels: { critical: 3 },
-    judgedBy: 'no-new-entry',
+    checkedBy: 'no-new-entry',
     help: 'Time for which this member has stored no new entry although others had more.',
   },
   applyBacklog: {
     title: 'apply backlog',
     unit: 'entries',
-    recipe: first(
+    query: firstKnown(
       difference(status('raftIndex'), status('appliedIndex')),
       difference(gauge('etcd_server_proposals_committed_total'), gauge('etcd_server_proposals_applied_total')),
     ),
@@ -42,22 +42,22 @@ export const raftMetrics = {
   revisionLag: {
     title: 'revision lag',
     unit: 'entries',
-    recipe: behind('revision'),
+    query: lagBehind('revision'),
     levels: { warning: 1000 },
-    judgedBy: 'revision-lag',
+    checkedBy: 'revision-lag',
     help: 'Revisions that this member lacks compared with the most advanced one.',
   },
   leaderChanges: {
     title: 'leader changes',
     unit: 'count',
-    recipe: increase('etcd_server_leader_changes_seen_total', { exactly: minutes(15) }),
+    query: increase('etcd_server_leader_changes_seen_total', { exactly: minutes(15) }),
     column: { header: 'elections', width: 3, weight: 30 },
     help: 'Leader changes that this member has seen in the last 15 minutes.',
   },
   proposalsPending: {
     title: 'proposals pending',
     unit: 'count',
-    recipe: gauge('etcd_server_proposals_pending'),
+    query: gauge('etcd_server_proposals_pending'),
     column: { header: 'pending', width: 4, weight: 35 },
     levels: { warning: 100, critical: 1000 },
     check: {
@@ -73,8 +73,8 @@ export const raftMetrics = {
   proposalsFailedPerSecond: {
     title: 'proposals failed',
     unit: 'perSecond',
-    recipe: rate('etcd_server_proposals_failed_total', undefined, { atLeast: minutes(1) }),
-    levels: { warning: 0.1, critical: 5, least: 5 },
+    query: rate('etcd_server_proposals_failed_total', undefined, { atLeast: minutes(1) }),
+    levels: { warning: 0.1, critical: 5, minEvents: 5 },
     check: {
       id: 'proposals-failed',
       tags: ['request', 'slow-leader'],
@@ -89,21 +89,21 @@ export const raftMetrics = {
   proposalsCommittedPerSecond: {
     title: 'proposals committed',
     unit: 'perSecond',
-    recipe: indexRate('etcd_server_proposals_committed_total'),
+    query: indexRate('etcd_server_proposals_committed_total'),
     help: 'Raft entries committed. etcd exposes this as a gauge that survives restarts.',
   },
   proposalsAppliedPerSecond: {
     title: 'proposals applied',
     unit: 'perSecond',
-    recipe: indexRate('etcd_server_proposals_applied_total'),
+    query: indexRate('etcd_server_proposals_applied_total'),
     help: 'Raft entries applied to the store.',
   },
   slowApplyPerSecond: {
     title: 'slow applies',
     unit: 'perSecond',
-    recipe: rate('etcd_server_slow_apply_total', undefined, { atLeast: minutes(1) }),
+    query: rate('etcd_server_slow_apply_total', undefined, { atLeast: minutes(1) }),
     column: { header: 'slow/s', width: 6, weight: 33 },
-    levels: { warning: 0.1, least: 5 },
+    levels: { warning: 0.1, minEvents: 5 },
     check: {
       id: 'slow-apply',
       tags: ['request', 'load'],
@@ -119,8 +119,8 @@ export const raftMetrics = {
   slowReadIndexPerSecond: {
     title: 'slow read indexes',
     unit: 'perSecond',
-    recipe: rate('etcd_server_slow_read_indexes_total', undefined, { atLeast: minutes(1) }),
-    levels: { warning: 0.1, least: 5 },
+    query: rate('etcd_server_slow_read_indexes_total', undefined, { atLeast: minutes(1) }),
+    levels: { warning: 0.1, minEvents: 5 },
     check: {
       id: 'slow-read-index',
       tags: ['request', 'load', 'slow-leader'],
@@ -135,9 +135,9 @@ export const raftMetrics = {
   heartbeatFailuresPerSecond: {
     title: 'heartbeat failures',
     unit: 'perSecond',
-    recipe: rate('etcd_server_heartbeat_send_failures_total', undefined, { atLeast: minutes(1) }),
+    query: rate('etcd_server_heartbeat_send_failures_total', undefined, { atLeast: minutes(1) }),
     column: { header: 'hb fails/s', width: 4, weight: 28 },
-    levels: { warning: 0.1, least: 5 },
+    levels: { warning: 0.1, minEvents: 5 },
     check: {
       id: 'heartbeat-failures',
       tags: ['heartbeat', 'slow-leader'],

@@ -1,5 +1,5 @@
-import { handledCalls, refusedCalls } from '../../sample/client-errors.ts';
-import { first, gauge, indexRate, minutes, quantile, rate, ratio, shortWindow, status } from '../recipe.ts';
+import { handledCallsFamily, rejectedCallsFilter } from '../../sample/client-errors.ts';
+import { firstKnown, gauge, indexRate, minutes, quantile, rate, ratio, shortWindow, status } from '../query.ts';
 import type { MetricEntry } from './entry.ts';
 
 /** gRPC codes that count as failures (etcd mixin, main). */
@@ -25,11 +25,11 @@ export const requestMetrics = {
   grpcFailedRatio: {
     title: 'gRPC failed',
     unit: 'ratio',
-    recipe: ratio(
+    query: ratio(
       rate('grpc_server_handled_total', failedCalls, { atLeast: minutes(1) }),
       rate('grpc_server_handled_total', withoutStreams, { atLeast: minutes(1) }),
     ),
-    levels: { warning: 0.01, critical: 0.05, least: 5 },
+    levels: { warning: 0.01, critical: 0.05, minEvents: 5 },
     check: {
       id: 'grpc-failed',
       tags: ['request', 'server-error'],
@@ -44,7 +44,7 @@ export const requestMetrics = {
   grpcP99: {
     title: 'gRPC p99',
     unit: 'seconds',
-    recipe: first(
+    query: firstKnown(
       quantile(
         0.99,
         'grpc_server_handling_seconds',
@@ -69,31 +69,31 @@ export const requestMetrics = {
   putsPerSecond: {
     title: 'puts',
     unit: 'perSecond',
-    recipe: rate('etcd_mvcc_put_total', undefined, shortWindow),
+    query: rate('etcd_mvcc_put_total', undefined, shortWindow),
     help: 'Puts executed, including those in transactions.',
   },
   rangesPerSecond: {
     title: 'ranges',
     unit: 'perSecond',
-    recipe: rate('etcd_mvcc_range_total', undefined, shortWindow),
+    query: rate('etcd_mvcc_range_total', undefined, shortWindow),
     help: 'Range reads executed.',
   },
   writesPerSecond: {
     title: 'writes',
     unit: 'perSecond',
-    recipe: first(indexRate('etcd_debugging_mvcc_current_revision'), { kind: 'revisionRate' }),
+    query: firstKnown(indexRate('etcd_debugging_mvcc_current_revision'), { kind: 'revisionRate' }),
     help: 'Revisions written per second. Each put, delete or transaction that changes something counts once.',
   },
   txnsPerSecond: {
     title: 'transactions',
     unit: 'perSecond',
-    recipe: rate('grpc_server_handled_total', { grpc_method: 'Txn' }, shortWindow),
+    query: rate('grpc_server_handled_total', { grpc_method: 'Txn' }, shortWindow),
     help: 'Transactions sent by clients. Kubernetes writes only with transactions. etcd_mvcc_txn_total counts only those with several operations.',
   },
   deletesPerSecond: {
     title: 'deletes',
     unit: 'perSecond',
-    recipe: rate('etcd_mvcc_delete_total', undefined, shortWindow),
+    query: rate('etcd_mvcc_delete_total', undefined, shortWindow),
     help: 'Deletes executed.',
   },
   watchers: {
@@ -105,14 +105,14 @@ export const requestMetrics = {
       diagnostic: 'clients',
     },
     unit: 'count',
-    recipe: gauge('etcd_debugging_mvcc_watcher_total'),
+    query: gauge('etcd_debugging_mvcc_watcher_total'),
     column: { header: 'watches', width: 5, weight: 47 },
     help: 'Active watchers.',
   },
   slowWatchers: {
     title: 'slow watchers',
     unit: 'count',
-    recipe: gauge('etcd_debugging_mvcc_slow_watcher_total'),
+    query: gauge('etcd_debugging_mvcc_slow_watcher_total'),
     levels: { warning: 100 },
     check: {
       id: 'slow-watchers',
@@ -126,19 +126,19 @@ export const requestMetrics = {
   clientSentBytesPerSecond: {
     title: 'client traffic sent',
     unit: 'bytesPerSecond',
-    recipe: rate('etcd_network_client_grpc_sent_bytes_total', undefined, shortWindow),
+    query: rate('etcd_network_client_grpc_sent_bytes_total', undefined, shortWindow),
     help: 'Bytes sent to gRPC clients.',
   },
   clientReceivedBytesPerSecond: {
     title: 'client traffic received',
     unit: 'bytesPerSecond',
-    recipe: rate('etcd_network_client_grpc_received_bytes_total', undefined, shortWindow),
+    query: rate('etcd_network_client_grpc_received_bytes_total', undefined, shortWindow),
     help: 'Bytes received from gRPC clients.',
   },
   refusedPerSecond: {
     title: 'requests rejected',
     unit: 'perSecond',
-    recipe: rate(handledCalls, refusedCalls, shortWindow),
+    query: rate(handledCallsFamily, rejectedCallsFilter, shortWindow),
     help: 'Requests rejected because of a client error: too large, unauthenticated, an expired lease or a compacted revision.',
   },
 } as const satisfies Record<string, MetricEntry>;
@@ -148,16 +148,16 @@ export const probeMetrics = {
   statusRttSeconds: {
     title: 'Status latency',
     unit: 'seconds',
-    recipe: status('rttSeconds'),
+    query: status('rttSeconds'),
     help: 'Response time of the Status call, as seen from etcdoc.',
   },
   linearizableReadSeconds: {
     title: 'linearizable read',
     isIncomparable: true,
     unit: 'seconds',
-    recipe: { kind: 'linearizable' },
+    query: { kind: 'linearizable' },
     levels: { warning: 0.5, critical: 2 },
-    judgedBy: 'linearizable-read',
+    checkedBy: 'linearizable-read',
     help: 'Latency of a linearizable read. It is probed less often than the other metrics.',
   },
 } as const satisfies Record<string, MetricEntry>;

@@ -1,17 +1,16 @@
-import { usualWindow } from '../../basics/screen-options.ts';
-import { lastRestart } from '../../history/member-history.ts';
+import { defaultWindowSeconds } from '../../core/option-values.ts';
+import { findLastRestart } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
-import { isDown } from '../../history/node-steps.ts';
-import { readAt, restartedBetween } from '../../history/process-start.ts';
-import { evaluate } from '../../metrics/evaluate-recipe.ts';
-import { metricContextAt } from '../../metrics/evaluation.ts';
-import { partsOf } from '../../metrics/recipe.ts';
-import { type MetricId, registry } from '../../metrics/registry.ts';
-import { answered, isHidden, unstarted } from '../../sample/access.ts';
-import { labelAmong } from '../../sample/labels.ts';
+import { isStillDown } from '../../history/node-maintenance.ts';
+import { getScrapeTime, hasRestartedBetween } from '../../history/process-start.ts';
+import { evaluateQuery } from '../../metrics/evaluate-query.ts';
+import { createMetricContext } from '../../metrics/evaluation.ts';
+import { listSubqueries } from '../../metrics/query.ts';
+import { type MetricId, metricRegistry } from '../../metrics/registry.ts';
+import { getUniqueLabel, hasResponded, isUnobservable, isUnstarted } from '../../sample/access.ts';
 import type { MetricSet } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
-import { createSpans, type Spans } from './spans.ts';
+import { createSpanTracker, type SpanSummary } from './spans.ts';
 
 /** A report lists the worst value of these metrics. */
 export const latencyMetrics: readonly MetricId[] = [
@@ -31,28 +30,28 @@ export const failureMetrics: ReadonlyMap<MetricId, string> = new Map([
 ]);
 
 /** The values of the series `state`. A column with several samples shows the highest. */
-export const memberStates = { answers: 0, leads: 1, away: 2 } as const;
+export const periodStateValues = { answers: 0, leads: 1, away: 2 } as const;
 
-export const seriesKey = (memberId: string, series: MetricId | 'state'): string => `${series} ${memberId}`;
+export const toMemberSeriesKey = (memberId: string, series: MetricId | 'state'): string => `${series} ${memberId}`;
 
 /** One member's statistics over a period. Metrics that it never reported have no entry. */
 export type MemberPeriod = {
   readonly id: string;
   readonly label: string;
   /** Undefined if the member could never be queried. */
-  readonly away: Spans | undefined;
+  readonly downtime: SpanSummary | undefined;
   readonly restarts: number;
   readonly worst: ReadonlyMap<MetricId, { readonly value: number; readonly at: number }>;
   readonly failures: ReadonlyMap<MetricId, number>;
 };
 
 /** `add` returns the values of the member's series at that moment. */
-export type MemberCounter = { add(moment: Moment): [key: string, value: number][]; result(): MemberPeriod };
+export type MemberAggregator = { add(moment: Moment): [key: string, value: number][]; result(): MemberPeriod };
 
 const trackedMetrics: ReadonlySet<MetricId> = new Set([...latencyMetrics, ...chartMetrics]);
 
-export function createMemberPeriod(id: string): MemberCounter {
-  const downtime = createSpans();
+export function createMemberPeriod(id: string): MemberAggregator {
+  const downtime = createSpanTracker();
   const worst = new Map<MetricId, { value: number; at: number }>();
   const failures = new Map<MetricId, number>();
   let label = '';
@@ -64,50 +63,50 @@ export function createMemberPeriod(id: string): MemberCounter {
   function countFailures(moment: Moment, member: MemberSample): void {
     if (!member.metrics) return;
     const [before, to] = [page, member.metrics.set];
-    page = { set: to, at: readAt(moment.sample, member.metrics) };
+    page = { set: to, at: getScrapeTime(moment.sample, member.metrics) };
     if (!before) return;
     const span = {
-      pairs: [{ from: before.set, to, restarted: restartedBetween(before.set, to, before.at) }],
+      pairs: [{ from: before.set, to, restarted: hasRestartedBetween(before.set, to, before.at) }],
       seconds: 1,
     };
     for (const metric of failureMetrics.keys()) {
-      const { recipe } = registry[metric];
-      const { events } = evaluate(partsOf(recipe)[0] ?? recipe, { moment, member, pageSpan: () => span });
+      const { query } = metricRegistry[metric];
+      const { events } = evaluateQuery(listSubqueries(query)[0] ?? query, { moment, member, pageSpan: () => span });
       if (events !== undefined) failures.set(metric, (failures.get(metric) ?? 0) + events);
     }
   }
 
   function readValues(moment: Moment, member: MemberSample): [string, number][] {
-    const context = metricContextAt(moment, member, usualWindow);
+    const context = createMetricContext(moment, member, defaultWindowSeconds);
     return [...trackedMetrics].flatMap((metric): [string, number][] => {
-      const { value } = evaluate(registry[metric].recipe, context);
+      const { value } = evaluateQuery(metricRegistry[metric].query, context);
       if (value === undefined || !Number.isFinite(value)) return [];
       if (value > (worst.get(metric)?.value ?? -1)) worst.set(metric, { value, at: moment.at });
-      return [[seriesKey(id, metric), value]];
+      return [[toMemberSeriesKey(id, metric), value]];
     });
   }
 
   return {
     add(moment) {
       const member = moment.member(id);
-      const state = member && stateOf(moment, member);
+      const state = member && getPeriodState(moment, member);
       downtime.add(moment, state && state === 'away');
-      if (member) label = labelAmong(moment.sample.members, member);
+      if (member) label = getUniqueLabel(moment.sample.members, member);
       if (!member || !state) return [];
       wasQueried = true;
-      if (lastRestart(moment, id)?.sampleNumber === moment.sampleNumber) restarts += 1;
+      if (findLastRestart(moment, id)?.sampleNumber === moment.sampleNumber) restarts += 1;
       countFailures(moment, member);
-      return [[seriesKey(id, 'state'), memberStates[state]], ...readValues(moment, member)];
+      return [[toMemberSeriesKey(id, 'state'), periodStateValues[state]], ...readValues(moment, member)];
     },
-    result: () => ({ id, label, away: wasQueried ? downtime.result() : undefined, restarts, worst, failures }),
+    result: () => ({ id, label, downtime: wasQueried ? downtime.result() : undefined, restarts, worst, failures }),
   };
 }
 
 /** Returns undefined if the member could not be queried. */
-export function stateOf(moment: Moment, member: MemberSample): keyof typeof memberStates | undefined {
-  if (unstarted(member) || isHidden(member)) return undefined;
+export function getPeriodState(moment: Moment, member: MemberSample): keyof typeof periodStateValues | undefined {
+  if (isUnstarted(member) || isUnobservable(member)) return undefined;
   const steps = moment.changes('nodeSteps').at(-1)?.value ?? [];
-  if (!answered(member) || steps.some((node) => node.memberId === member.id && isDown(node))) return 'away';
+  if (!hasResponded(member) || steps.some((node) => node.memberId === member.id && isStillDown(node))) return 'away';
   const leader = moment.changes('leader').at(-1)?.value;
   return leader?.state === 'leader' && leader.id === member.id ? 'leads' : 'answers';
 }

@@ -1,21 +1,21 @@
-import { getOrCreate } from '../../basics/get-or-create.ts';
-import { compareSeverity } from '../../basics/severity.ts';
+import { getOrCreate } from '../../../util/collections.ts';
+import { compareSeverity } from '../../core/severity.ts';
 import { createHistory, isContinuous } from '../../history/history.ts';
 import type { Moment } from '../../history/moment.ts';
-import type { NodeSteps } from '../../history/node-steps.ts';
-import { writesState } from '../../history/writes-pause.ts';
-import { alarmsIn } from '../../sample/alarms.ts';
-import { reportedLeader } from '../../sample/reported-leader.ts';
+import type { NodeMaintenance } from '../../history/node-maintenance.ts';
+import { getWritesState } from '../../history/write-availability.ts';
+import { listActiveAlarms } from '../../sample/alarms.ts';
+import { findReportedLeader } from '../../sample/raft-status.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
-import type { Happening } from '../../view/happening.ts';
-import { leaderChanges } from '../../view/leadership.ts';
-import { revisionOf } from '../../view/revision.ts';
+import { listLeaderChanges } from '../../view/leadership.ts';
+import { getMaxRevision } from '../../view/revision.ts';
+import type { TimelineEntry } from '../../view/timeline-entry.ts';
 import type { ClusterView } from '../../view/view.ts';
-import { createMemberPeriod, type MemberCounter, type MemberPeriod, stateOf } from './member-period.ts';
-import { createSpans, noSpans, type Spans, withSpan } from './spans.ts';
+import { createMemberPeriod, getPeriodState, type MemberAggregator, type MemberPeriod } from './member-period.ts';
+import { createSpanTracker, noSpans, type SpanSummary, withSpan } from './spans.ts';
 
 /** The statistics of a time range, for reports. Times are wall-clock ms. */
-export type Period = KeptHappenings & {
+export type Period = ArchivedTimeline & {
   readonly from: number;
   readonly to: number;
   readonly samples: number;
@@ -25,29 +25,33 @@ export type Period = KeptHappenings & {
   /** The longest configured poll interval. */
   readonly intervalSeconds: number;
   /** Spans without samples. A gap that ends before it begins means that the clock was set back. */
-  readonly gaps: Spans;
+  readonly gaps: SpanSummary;
   readonly clusterId: string | undefined;
   readonly members: readonly MemberPeriod[];
-  readonly nodeSteps: readonly NodeSteps[];
+  readonly nodeSteps: readonly NodeMaintenance[];
   readonly leader: Availability;
   readonly leaderChanges: number;
   readonly writes: Availability;
   readonly data: DataVerdict;
   /** The series of the members, and `writesKey`. */
-  readonly columns: readonly Column[];
+  readonly columns: readonly PeriodColumn[];
 };
 
 /** The spans in which the leader or writes were unavailable, and those in which that is unknown. */
-export type Availability = { readonly without: Spans; readonly unknown: Spans; readonly wasKnown: boolean };
+export type Availability = {
+  readonly unavailable: SpanSummary;
+  readonly unknown: SpanSummary;
+  readonly wasKnown: boolean;
+};
 
 /** The series that is 1 while writes fail, and 0 while they work. */
 export const writesKey = 'writes';
 
-export type PeriodCounter = {
+export type PeriodAggregator = {
   /** Takes every sample in order, including those before the period, which rates need. */
   add(sample: ClusterSample): void;
   /** Records the view's timeline. Views evict old entries, so a long period needs every view. */
-  note(view: ClusterView): void;
+  addView(view: ClusterView): void;
   /** Undefined while the period has no sample. */
   result(): Period | undefined;
 };
@@ -56,13 +60,13 @@ export type PeriodCounter = {
 const maxMemberSamples = 2000;
 
 /** Aggregates the samples from `since` (wall-clock ms) on, in constant memory. */
-export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodCounter {
+export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator {
   const history = createHistory(maxMemberSamples);
-  const members = new Map<string, MemberCounter>();
+  const members = new Map<string, MemberAggregator>();
   const [leader, writes] = [createAvailability(), createAvailability()];
-  const [revisions, columns, archive] = [createRevisionWatch(), createColumns(), createKeptHappenings(since)];
+  const [revisions, columns, archive] = [createRevisionTracker(), createDownsampler(), createTimelineArchive(since)];
   const counts = { samples: 0, seconds: 0, missingSeconds: 0, intervalSeconds: 0, leaderChanges: 0, gaps: noSpans };
-  let nodeSteps: readonly NodeSteps[] = [];
+  let nodeSteps: readonly NodeMaintenance[] = [];
   let last: ClusterSample | undefined;
 
   function countSample(moment: Moment): void {
@@ -74,8 +78,9 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodCounter {
       counts.seconds += seconds;
       if (!moment.before && !isClockStep) counts.missingSeconds += seconds;
     }
-    if (last && !moment.before) counts.gaps = withSpan(counts.gaps, { at: last.at, endedAt: moment.at, isCut: false });
-    if (leaderChanges(moment.changes('leader')).at(-1)?.to.sampleNumber === moment.sampleNumber)
+    if (last && !moment.before)
+      counts.gaps = withSpan(counts.gaps, { at: last.at, endedAt: moment.at, isPartial: false });
+    if (listLeaderChanges(moment.changes('leader')).at(-1)?.to.sampleNumber === moment.sampleNumber)
       counts.leaderChanges += 1;
     last = moment.sample;
   }
@@ -86,15 +91,15 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodCounter {
       if (sample.at < since) return;
       countSample(moment);
       revisions.add(sample);
-      const fails = { work: false, fail: true, unknown: undefined }[writesState(moment)];
+      const fails = { work: false, fail: true, unknown: undefined }[getWritesState(moment)];
       writes.add(moment, fails);
       leader.add(moment, isLeaderless(moment));
       for (const { id } of sample.members) getOrCreate(members, id, () => createMemberPeriod(id));
       const values = new Map([...members.values()].flatMap((member) => member.add(moment)));
       columns.add(moment, fails === undefined ? values : values.set(writesKey, Number(fails)));
     },
-    note(view) {
-      archive.add(view.happenings ?? []);
+    addView(view) {
+      archive.add(view.timeline ?? []);
       nodeSteps = view.nodeSteps ?? [];
     },
     result() {
@@ -120,14 +125,14 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodCounter {
 
 /** Followers report an exited leader until the next election, so an unreachable leader means unknown. */
 function isLeaderless(moment: Moment): boolean | undefined {
-  const leader = reportedLeader(moment.sample);
+  const leader = findReportedLeader(moment.sample);
   if (leader.state !== 'leader') return leader.state === 'none' ? true : undefined;
   const member = moment.member(leader.id);
-  return member && stateOf(moment, member) === 'away' ? undefined : false;
+  return member && getPeriodState(moment, member) === 'away' ? undefined : false;
 }
 
 function createAvailability() {
-  const [unavailable, unknown] = [createSpans(), createSpans()];
+  const [unavailable, unknown] = [createSpanTracker(), createSpanTracker()];
   let wasKnown = false;
   return {
     add(moment: Moment, isUnavailable: boolean | undefined): void {
@@ -135,25 +140,25 @@ function createAvailability() {
       unknown.add(moment, isUnavailable === undefined);
       wasKnown ||= isUnavailable !== undefined;
     },
-    result: (): Availability => ({ without: unavailable.result(), unknown: unknown.result(), wasKnown }),
+    result: (): Availability => ({ unavailable: unavailable.result(), unknown: unknown.result(), wasKnown }),
   };
 }
 
-export type KeptHappening = Omit<Happening, 'events'>;
+export type ArchivedEntry = Omit<TimelineEntry, 'events'>;
 
 /** The timeline of a period, oldest first, and the number of entries dropped to bound its size. */
-export type KeptHappenings = { readonly happenings: readonly KeptHappening[]; readonly leftOut: number };
+type ArchivedTimeline = { readonly timeline: readonly ArchivedEntry[]; readonly leftOut: number };
 
-type TimelineArchive = { add(entries: readonly Happening[]): void; result(): KeptHappenings };
+type TimelineArchive = { add(entries: readonly TimelineEntry[]): void; result(): ArchivedTimeline };
 
 const maxArchivedEntries = 500;
 
 /** Retains timeline entries after the view evicts them. Skips entries that ended before `since` (wall-clock ms). */
-export function createKeptHappenings(since: number): TimelineArchive {
-  let latest: readonly Happening[] = [];
-  let archived: KeptHappening[] = [];
+function createTimelineArchive(since: number): TimelineArchive {
+  let latest: readonly TimelineEntry[] = [];
+  let archived: ArchivedEntry[] = [];
   let leftOut = 0;
-  const isInPeriod = ({ endedAt = since }: KeptHappening): boolean => endedAt >= since;
+  const isInPeriod = ({ endedAt = since }: ArchivedEntry): boolean => endedAt >= since;
   return {
     add(entries) {
       if (entries === latest) return;
@@ -169,17 +174,17 @@ export function createKeptHappenings(since: number): TimelineArchive {
     },
     result() {
       const byId = new Map([...archived, ...latest.filter(isInPeriod).toReversed()].map((entry) => [entry.id, entry]));
-      return { happenings: [...byId.values()].sort((a, b) => a.at - b.at), leftOut };
+      return { timeline: [...byId.values()].sort((a, b) => a.at - b.at), leftOut };
     },
   };
 }
 
 /** An entry also leaves the view when it is merged into another. */
-const wasMerged = ({ endedAt, events }: Happening, entries: readonly Happening[]): boolean =>
+const wasMerged = ({ endedAt, events }: TimelineEntry, entries: readonly TimelineEntry[]): boolean =>
   endedAt === undefined || entries.some((other) => other.events.some((event) => events.includes(event)));
 
 /** Whether the revisions of a period show data loss. `untold` means too few revisions. Times are wall-clock ms. */
-export type DataVerdict =
+type DataVerdict =
   | { readonly kind: 'kept' | 'behind'; readonly from: bigint; readonly to: bigint }
   | { readonly kind: 'went-back'; readonly at: number; readonly from: bigint; readonly to: bigint }
   | { readonly kind: 'other-cluster' | 'corrupt'; readonly at: number }
@@ -188,7 +193,7 @@ export type DataVerdict =
 type RevisionTracker = { add(sample: ClusterSample): void; result(): DataVerdict };
 
 /** Checks that the cluster retains every revision that any member has reported. */
-export function createRevisionWatch(): RevisionTracker {
+function createRevisionTracker(): RevisionTracker {
   let clusterId: string | undefined;
   let first: bigint | undefined;
   let last: bigint | undefined;
@@ -201,8 +206,8 @@ export function createRevisionWatch(): RevisionTracker {
       const { at } = sample;
       clusterId ??= sample.clusterId;
       if ((sample.clusterId ?? clusterId) !== clusterId) anomaly ??= { kind: 'other-cluster', at };
-      if (alarmsIn(sample).some(({ type }) => type === 'CORRUPT')) anomaly ??= { kind: 'corrupt', at };
-      const revision = revisionOf(sample);
+      if (listActiveAlarms(sample).some(({ type }) => type === 'CORRUPT')) anomaly ??= { kind: 'corrupt', at };
+      const revision = getMaxRevision(sample);
       last = first === undefined ? undefined : revision;
       first ??= revision;
       if (revision === undefined) return;
@@ -226,23 +231,23 @@ const isLeaderCaughtUp = ({ members }: ClusterSample): boolean =>
   members.some(({ id, status }) => status?.leaderId === id && status.appliedIndex === status.raftIndex);
 
 /** One chart column: the times of its first and last sample (wall-clock ms), and the maximum of each series. */
-export type Column = {
+export type PeriodColumn = {
   readonly at: number;
   readonly lastAt: number;
   readonly followsGap: boolean;
   readonly values: ReadonlyMap<string, number>;
 };
 
-export const mostColumns = 700;
+export const maxPeriodColumns = 700;
 
-type Downsampler = { add(moment: Moment, values: Column['values']): void; result(): readonly Column[] };
+type Downsampler = { add(moment: Moment, values: PeriodColumn['values']): void; result(): readonly PeriodColumn[] };
 
 /** Downsamples to a bounded number of columns by doubling their width whenever there are too many. */
-export function createColumns(): Downsampler {
-  let columns: Column[] = [];
+function createDownsampler(): Downsampler {
+  let columns: PeriodColumn[] = [];
   let widthMs = 250;
   let followsGap = false;
-  const append = (column: Column): void => {
+  const append = (column: PeriodColumn): void => {
     const last = columns.at(-1);
     if (last && Math.floor(last.at / widthMs) === Math.floor(column.at / widthMs))
       columns.splice(-1, 1, mergeColumns(last, column));
@@ -255,7 +260,7 @@ export function createColumns(): Downsampler {
       if (at < (columns.at(-1)?.lastAt ?? at)) return;
       append({ at, lastAt: at, followsGap, values });
       followsGap = false;
-      while (columns.length > mostColumns) {
+      while (columns.length > maxPeriodColumns) {
         const narrow = columns;
         columns = [];
         widthMs *= 2;
@@ -266,7 +271,7 @@ export function createColumns(): Downsampler {
   };
 }
 
-function mergeColumns(first: Column, second: Column): Column {
+function mergeColumns(first: PeriodColumn, second: PeriodColumn): PeriodColumn {
   const values = new Map(first.values);
   for (const [key, value] of second.values) values.set(key, Math.max(value, values.get(key) ?? value));
   return { at: first.at, lastAt: second.lastAt, followsGap: first.followsGap || second.followsGap, values };

@@ -4,9 +4,8 @@ import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openHost } from '../../../../src/collector/discovery/host-files.ts';
-import { readEnvironmentFile } from '../../../../src/collector/discovery/systemd/environment-file.ts';
 import { readUnit } from '../../../../src/collector/discovery/systemd/read-unit.ts';
-import { unitWords } from '../../../../src/collector/discovery/systemd/unit-words.ts';
+import { parseUnitEnvFile, splitUnitValue } from '../../../../src/collector/discovery/systemd/unit-syntax.ts';
 import { write } from '../lay-out.ts';
 import { writtenUnit } from './written-units.ts';
 
@@ -40,14 +39,14 @@ describe('command arguments', () => {
     ['a second command', '--a ; /bin/true --b', ['--a']],
   ])('%s', (_, text, words) => {
     place({ [`${own}/etcd.service`]: start(text) });
-    expect(read()?.words).toEqual(['/usr/bin/etcd', ...words]);
+    expect(read()?.args).toEqual(['/usr/bin/etcd', ...words]);
   });
 
   test('are taken from the script for a shell script', () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the unit that has it
     const script = 'ExecStart=/bin/sh -c "GOMAXPROCS=$$(nproc) exec /usr/bin/etcd --name=\\"$$A\\" --data-dir ${B}"';
     place({ [`${own}/etcd.service`]: `[Service]\nEnvironment=A=1 B=/b\n${script}\n` });
-    expect(read()?.words).toEqual(expect.arrayContaining(['/usr/bin/etcd', '--name=1', '--data-dir', '/b']));
+    expect(read()?.args).toEqual(expect.arrayContaining(['/usr/bin/etcd', '--name=1', '--data-dir', '/b']));
   });
 });
 
@@ -81,7 +80,7 @@ describe('drop-ins', () => {
       '/etc/old': 'B=1\n',
       [`${own}/etcd.service.d/a.conf`]: `[Service]\nEnvironmentFile=\nEnvironment=\nExecStart=\nExecStart=/opt/etcd --new\n`,
     });
-    expect(read()).toMatchObject({ words: ['/opt/etcd', '--new'], environment: {}, environmentFiles: [] });
+    expect(read()).toMatchObject({ args: ['/opt/etcd', '--new'], environment: {}, environmentFiles: [] });
   });
 });
 
@@ -99,7 +98,7 @@ describe('the unit', () => {
       [`${own}/etcd3.service.d/a.conf`]: '[Service]\nEnvironment=A=1',
     });
     link(`${vendor}/etcd3.service`, `${own}/etcd.service`);
-    expect(read()).toMatchObject({ words: ['/usr/bin/etcd', '--name=etcd3'], environment: { A: '1' } });
+    expect(read()).toMatchObject({ args: ['/usr/bin/etcd', '--name=etcd3'], environment: { A: '1' } });
   });
 
   test('of a template has the name of its instance', () => {
@@ -108,7 +107,7 @@ describe('the unit', () => {
       [`${own}/etcd@.service.d/a.conf`]: '[Service]\nEnvironment=A=%p',
     });
     expect(read('etcd@two.service')).toMatchObject({
-      words: ['/usr/bin/etcd', '--name=two'],
+      args: ['/usr/bin/etcd', '--name=two'],
       environment: { A: 'etcd' },
     });
   });
@@ -136,7 +135,7 @@ describe('environment files', () => {
     [`A='1\n2'\nB="\\$x\\a\\\n"\nC=a"b"`, { A: '1\n2', B: '$x\\a', C: 'a"b"' }],
     ['A=a\\\nb\nB=\\ c\\ \nC=a \\"b ', { A: 'ab', B: ' c ', C: 'a "b' }],
     ['A=\nB=""\r\nA=2\r\n', { A: '2', B: '' }],
-  ])('%j', (text, values) => expect(readEnvironmentFile(text)).toEqual(values));
+  ])('%j', (text, values) => expect(parseUnitEnvFile(text)).toEqual(values));
 });
 
 const anyText = fc.string({ unit: fc.constantFrom(...`ab \t\n"'\\$%#;=é`) });
@@ -145,7 +144,7 @@ test('quoted arguments round-trip', () => {
   const quoted = (word: string) => `"${word.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`;
   fc.assert(
     fc.property(fc.array(anyText), (words) => {
-      expect(unitWords(words.map(quoted).join(' '), true)).toEqual(words);
+      expect(splitUnitValue(words.map(quoted).join(' '), true)).toEqual(words);
     }),
   );
 });
@@ -159,7 +158,7 @@ test('variables round-trip through an environment file', () => {
   fc.assert(
     fc.property(written, (variables) => {
       const text = variables.map(([name, value, quote]) => `${name}=${quote(value)}\n`).join('# "\n');
-      expect(readEnvironmentFile(text)).toEqual(Object.fromEntries(variables));
+      expect(parseUnitEnvFile(text)).toEqual(Object.fromEntries(variables));
     }),
   );
 });
@@ -168,8 +167,8 @@ test('no unit file content makes parsing throw', () => {
   fc.assert(
     fc.property(writtenUnit, ({ unit, environmentFiles }) => {
       place({ [`${own}/etcd.service`]: unit });
-      expect(read()?.words.length).toBeGreaterThanOrEqual(0);
-      for (const text of Object.values(environmentFiles)) readEnvironmentFile(text);
+      expect(read()?.args.length).toBeGreaterThanOrEqual(0);
+      for (const text of Object.values(environmentFiles)) parseUnitEnvFile(text);
     }),
   );
 });

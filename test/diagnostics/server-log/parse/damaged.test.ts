@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { longestLine } from '../../../../src/diagnostics/server-log/parse/around.ts';
-import { createEntryReader, readEntries } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
+import { maxLogLineChars } from '../../../../src/diagnostics/server-log/parse/line-meta.ts';
+import { createEntryReader, readLogEntries } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
 import { measureCpuSeconds } from '../../../cpu-time.ts';
 import { entriesOf, etcdLines, gistOf, iso, older, olderMessage, read, slow } from './entries.ts';
 
@@ -112,7 +112,7 @@ describe('a long line', () => {
     ['behind a prefix', (line: string) => `${iso} ${line}`],
     ['in parts', inParts],
   ])('is read up to a limit, %s', (_, wrap) => {
-    expect(gistOf(entriesOf(wrap(long(2_000_000)), wrap(long(longestLine)), wrap(slow)))).toEqual([
+    expect(gistOf(entriesOf(wrap(long(2_000_000)), wrap(long(maxLogLineChars)), wrap(slow)))).toEqual([
       'warning: slow fdatasync',
       'unread: too-long',
       'warning: slow fdatasync',
@@ -121,7 +121,7 @@ describe('a long line', () => {
 
   test('that is a list is read while it comes', () => {
     let count = 0;
-    const reader = createEntryReader({ isOfHost: false }, ({ kind }) => (count += kind === 'etcd' ? 1 : 0));
+    const reader = createEntryReader({ isLocal: false }, ({ kind }) => (count += kind === 'etcd' ? 1 : 0));
     reader.write('{"hits":{"hits":[');
     for (let piece = 0; piece < 400; piece++) reader.write(`{"_source":${slow}},`.repeat(100));
     expect(count).toBeGreaterThan(37_000);
@@ -136,7 +136,9 @@ test('what was read before the text fails counts', async () => {
     throw new Error('cut off');
   }
   const kinds: string[] = [];
-  await expect(readEntries(failing(), { isOfHost: false }, ({ kind }) => kinds.push(kind))).rejects.toThrow('cut off');
+  await expect(readLogEntries(failing(), { isLocal: false }, ({ kind }) => kinds.push(kind))).rejects.toThrow(
+    'cut off',
+  );
   expect(kinds).toEqual(['etcd']);
 });
 

@@ -1,22 +1,21 @@
-import type { LogLine } from '../../../../src/diagnostics/server-log/line.ts';
-import type { LogEntry } from '../../../../src/diagnostics/server-log/parse/log-entry.ts';
+import type { LogLine, ServerLogEntry } from '../../../../src/diagnostics/server-log/parse/log-entry.ts';
 import { createEntryReader, type LogOrigin } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
 
-const named: LogOrigin = { isOfHost: false, changedAt: Date.parse('2026-12-24T00:00:00Z') };
+const named: LogOrigin = { isLocal: false, changedAt: Date.parse('2026-12-24T00:00:00Z') };
 
 /** What is read of a log that comes whole, or in these pieces. */
 export function read(
   text: string | readonly string[],
   origin = named,
-): { entries: LogEntry[]; notes: readonly string[] } {
-  const entries: LogEntry[] = [];
+): { entries: ServerLogEntry[]; notes: readonly string[] } {
+  const entries: ServerLogEntry[] = [];
   const reader = createEntryReader(origin, (entry) => entries.push(entry));
   for (const piece of [text].flat()) reader.write(piece);
   reader.end();
   return { entries, notes: reader.notes() };
 }
 
-export const entriesOf = (...lines: readonly string[]): LogEntry[] => read(`${lines.join('\n')}\n`).entries;
+export const entriesOf = (...lines: readonly string[]): ServerLogEntry[] => read(`${lines.join('\n')}\n`).entries;
 
 /** The lines of etcd among these. */
 export const etcdLines = (...lines: readonly string[]): LogLine[] =>
@@ -26,7 +25,7 @@ export const etcdLines = (...lines: readonly string[]): LogLine[] =>
 export const readLine = (text: string): LogLine | undefined => etcdLines(text)[0];
 
 /** All but the lines of other programs, each in a few words. */
-export const gistOf = (entries: readonly LogEntry[]): string[] =>
+export const gistOf = (entries: readonly ServerLogEntry[]): string[] =>
   entries.flatMap((entry) => {
     if (entry.kind === 'other') return [];
     return entry.kind === 'unread'

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
-import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
-import { planBack, planDrainReady, planRelease } from '../../../../src/model/actions/drain-ready.ts';
+import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
+import { planDrainReady, planRelease, planWaitForRestart } from '../../../../src/model/actions/drain-ready.ts';
 import { peersPage } from '../../causes/views.ts';
 import { beginning, idOf, pageAfter } from '../../samples.ts';
 import { alarmErrors, type Cluster, fiveMembers } from '../member-states.ts';
@@ -16,7 +16,7 @@ const restartedAt =
 describe('drain-ready', () => {
   test('keeps the lock for the member for 20 minutes after its yes', async () => {
     const cluster = startFakeCluster();
-    expect(await runAction(drainReady('b'))).toMatchObject({ how: 'done' });
+    expect(await runAction(drainReady('b'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual([]);
     await finish(sleep(19 * 60));
     expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
@@ -31,22 +31,22 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster();
     cluster.hooks.grantLease = () => sleep(1);
     const results = await finish(Promise.all(['b', second].map((name) => startAction(drainReady(name, 20)))));
-    expect(results.map(({ how }) => how)).toEqual(expected);
+    expect(results.map(({ status }) => status)).toEqual(expected);
     expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
   });
 
   test('takes over the lock for another member only after that member has restarted', async () => {
     const cluster = startFakeCluster(fiveMembers);
     cluster.lock.giveToOther(1200, 'c');
-    expect(await runAction(drainReady('b', 5))).toMatchObject({ how: 'stopped' });
+    expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'stopped' });
     cluster.set({ c: restartedAt(cluster.now()) });
-    expect(await runAction(drainReady('b', 5))).toMatchObject({ how: 'done' });
+    expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'done' });
     expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
   });
 
   test('moves the leader away before its yes', async () => {
     const cluster = startFakeCluster({ b: 'fragmented' });
-    expect(await runAction(drainReady('a'))).toMatchObject({ how: 'done' });
+    expect(await runAction(drainReady('a'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['move-leader c']);
     expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('a') });
   });
@@ -55,41 +55,41 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster();
     const disconnect = () => cluster.set({ b: (seconds) => ({ page: peersPage(seconds, { c: 0 }) }) });
     const onPlanned = () => cluster.after(4, disconnect);
-    expect(await runAction(drainReady('a', 15), { onPlanned })).toMatchObject({ outcomes: [{ how: 'failed' }] });
+    expect(await runAction(drainReady('a', 15), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
     expect(cluster.changes).toEqual([]);
   });
 
   test('gives no yes to a leader that does not hand over', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.moveLeader = failWithTimeout;
-    expect(await runAction(drainReady('a'))).toMatchObject({ how: 'failed' });
+    expect(await runAction(drainReady('a'))).toMatchObject({ status: 'failed' });
     expect(cluster.lock.holder()).toBeUndefined();
   });
 
   test('gives no yes to a member that has become the leader meanwhile', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
-    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ outcomes: [{ how: 'failed' }] });
+    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
   });
 
   test('waits until the other voters have run for a minute', async () => {
     const cluster = startFakeCluster({ c: restartedAt(0) });
     cluster.pollSeconds = 4;
-    expect(await runAction(drainReady('b', 120))).toMatchObject({ how: 'done' });
+    expect(await runAction(drainReady('b', 120))).toMatchObject({ status: 'done' });
     expect(cluster.now()).toBeGreaterThan(60);
   });
 
   test.each(['a', 'b'])('times out for %s while another voter lags, and releases the lock', async (name) => {
     const cluster = startFakeCluster({ c: 'lagging' });
     cluster.pollSeconds = 3;
-    expect(await runAction(drainReady(name, 20))).toMatchObject({ outcomes: [{ how: 'failed' }] });
+    expect(await runAction(drainReady(name, 20))).toMatchObject({ outcomes: [{ status: 'failed' }] });
     expect([cluster.changes, cluster.lock.holder()]).toEqual([[], undefined]);
   });
 
   test('fails before the timeout when waiting cannot help', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { alarms: alarmErrors('c', 'NOSPACE') });
-    expect(await runAction(drainReady('b', 120), { onPlanned })).toMatchObject({ how: 'failed' });
+    expect(await runAction(drainReady('b', 120), { onPlanned })).toMatchObject({ status: 'failed' });
     expect(cluster.now()).toBeLessThan(60);
   });
 
@@ -97,14 +97,14 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { alarms: alarmErrors('c', 'NOSPACE') });
     cluster.after(14, () => Object.assign(cluster, { alarms: [] }));
-    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ how: 'done' });
+    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ status: 'done' });
   });
 
   test('releases the lock when it is cancelled', async () => {
     const cluster = startFakeCluster({ c: 'lagging' });
     const user = new AbortController();
     cluster.after(10, () => user.abort());
-    expect(await runAction(drainReady('b'), { signal: user.signal })).toMatchObject({ how: 'cancelled' });
+    expect(await runAction(drainReady('b'), { signal: user.signal })).toMatchObject({ status: 'cancelled' });
     expect(cluster.now()).toBeLessThan(30);
     expect(cluster.lock.holder()).toBeUndefined();
   });
@@ -112,24 +112,24 @@ describe('drain-ready', () => {
   test.each([
     ['healthy', 'done'],
     ['stalled', 'failed'],
-  ] as const)('writes to an idle cluster to find out that a voter is %s', async (state, how) => {
+  ] as const)('writes to an idle cluster to find out that a voter is %s', async (state, status) => {
     startFakeCluster({ c: state }).idleIndex = 1000n;
-    expect(await runAction(drainReady('b', 10))).toMatchObject({ how });
+    expect(await runAction(drainReady('b', 10))).toMatchObject({ status });
   });
 
   test('writes to an idle cluster again after a long wait', async () => {
     const cluster = startFakeCluster({ c: restartedAt(0) });
     const writtenAt: number[] = [];
     Object.assign(cluster, { idleIndex: 1000n, pollSeconds: 3 });
-    cluster.hooks.passEntry = () => writtenAt.push(cluster.now());
+    cluster.hooks.commitNoop = () => writtenAt.push(cluster.now());
     // Two entries early on are enough for a yes until they are a minute old.
     cluster.after(25, () => Object.assign(cluster, { idleIndex: 1010n }));
-    expect(await runAction(drainReady('b', 120))).toMatchObject({ how: 'done' });
+    expect(await runAction(drainReady('b', 120))).toMatchObject({ status: 'done' });
     expect(writtenAt.filter((seconds) => seconds >= 60)).toHaveLength(2);
   });
 });
 
-const waitForB = (timeoutSeconds: number) => planFor('b', (member) => planBack(member, timeoutSeconds));
+const waitForB = (timeoutSeconds: number) => planFor('b', (member) => planWaitForRestart(member, timeoutSeconds));
 
 describe('the lock behind a yes', () => {
   const abortAfter = (seconds: number) => {
@@ -149,7 +149,7 @@ describe('the lock behind a yes', () => {
     const prepared = cluster.lock.holder();
     expect(prepared).toMatchObject({ memberId: idOf('b'), phase: 'prepared' });
     cluster.set({ c: 'lagging' });
-    expect((await run()).how).not.toBe('done');
+    expect((await run()).status).not.toBe('done');
     expect(cluster.lock.holder()).toEqual(prepared);
   });
 
@@ -157,28 +157,31 @@ describe('the lock behind a yes', () => {
     const cluster = startFakeCluster({ ...fiveMembers, c: 'lagging', d: 'lagging' });
     cluster.after(10, () => cluster.set({ b: restartedAt(10) }));
     cluster.after(20, () => cluster.set({ c: 'healthy', d: 'healthy' }));
-    expect(await runAction(drainReady('b'))).toMatchObject({ how: 'done' });
-    expect(await runAction(drainReady('c', 5))).toMatchObject({ how: 'stopped' });
+    expect(await runAction(drainReady('b'))).toMatchObject({ status: 'done' });
+    expect(await runAction(drainReady('c', 5))).toMatchObject({ status: 'stopped' });
   });
 
   test.each(['getLatest', 'grantLease', 'putIf'] as const)('the answer is unknown if %s is denied', async (call) => {
     startFakeCluster().hooks[call] = () => {
       throw new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7, code: 'permission-denied' });
     };
-    const { how, summary } = await runAction(drainReady('b'));
-    expect([how, summary]).toEqual(['unknown', expect.stringContaining('readwrite permission on etcdoc/reservation')]);
+    const { status, summary } = await runAction(drainReady('b'));
+    expect([status, summary]).toEqual([
+      'unknown',
+      expect.stringContaining('readwrite permission on etcdoc/reservation'),
+    ]);
   });
 
   test('there is no yes if the final write of the lock fails', async () => {
     const cluster = startFakeCluster();
-    cluster.hooks.passEntry = () => Object.assign(cluster.hooks, { putIf: failWithTimeout });
-    expect(await runAction(drainReady('b', 10))).toMatchObject({ how: 'failed' });
+    cluster.hooks.commitNoop = () => Object.assign(cluster.hooks, { putIf: failWithTimeout });
+    expect(await runAction(drainReady('b', 10))).toMatchObject({ status: 'failed' });
   });
 
   test('there is no yes if another run takes the lock during the write probe', async () => {
     const cluster = startFakeCluster();
-    cluster.hooks.passEntry = () => cluster.lock.giveToOther(1200, 'c');
-    expect((await runAction(drainReady('b', 10))).how).not.toBe('done');
+    cluster.hooks.commitNoop = () => cluster.lock.giveToOther(1200, 'c');
+    expect((await runAction(drainReady('b', 10))).status).not.toBe('done');
     expect(cluster.lock.holder()?.memberId).toBe(idOf('c'));
   });
 });
@@ -195,7 +198,7 @@ describe('waiting for a member to come back', () => {
     );
     cluster.after(20, whileCatchingUp);
     cluster.after(20, () => cluster.set({ b: restartedAt(12) }));
-    expect(await runAction(waitForB(60))).toMatchObject({ how: 'done' });
+    expect(await runAction(waitForB(60))).toMatchObject({ status: 'done' });
     expect(whileCatchingUp).toHaveReturnedWith(idOf('b'));
     expect(cluster.lock.holder()).toBeUndefined();
   });
@@ -206,7 +209,7 @@ describe('waiting for a member to come back', () => {
   ] as const)('fails when the member %s', async (_, state, timeoutSeconds) => {
     const cluster = startFakeCluster({ b: state });
     cluster.pollSeconds = 60;
-    expect(await runAction(waitForB(timeoutSeconds))).toMatchObject({ how: 'failed' });
+    expect(await runAction(waitForB(timeoutSeconds))).toMatchObject({ status: 'failed' });
     expect(cluster.now()).toBeLessThan(1200);
   });
 
@@ -214,7 +217,7 @@ describe('waiting for a member to come back', () => {
     const cluster = startFakeCluster();
     cluster.lock.giveToOther(600);
     cluster.after(8, () => cluster.set({ b: restartedAt(8) }));
-    expect(await runAction(waitForB(60))).toMatchObject({ how: 'done' });
+    expect(await runAction(waitForB(60))).toMatchObject({ status: 'done' });
     expect(cluster.lock.holder()?.by).toBe('other');
   });
 });

@@ -1,15 +1,15 @@
 import { onTestFinished, vi } from 'vitest';
 import type { ActionOptions } from '../../../../src/actions/action-context.ts';
-import type { MakePlan } from '../../../../src/actions/prepare-action.ts';
-import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
-import { decodeLock, encodeLock } from '../../../../src/collector/wire/lock-key.ts';
+import type { MakePlan } from '../../../../src/actions/run-action.ts';
+import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
+import { decodeLock, encodeLock } from '../../../../src/collector/transport/lock-key.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import type { ActionResult } from '../../../../src/model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../../../../src/model/actions/plan.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
 import type { ClusterSample, MaintenanceLock } from '../../../../src/model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../../../../src/model/view/view.ts';
-import { connectionTo } from '../../../lab/connection-to.ts';
+import { toLabConnection } from '../../../lab/connection.ts';
 import { beginning, idOf } from '../../samples.ts';
 import { buildSample, type Cluster } from '../member-states.ts';
 import { loadActions } from './load-actions.ts';
@@ -20,7 +20,7 @@ const { prepareAction } = await loadActions();
 /** Runs before a call to the named member. It can change the cluster, delay the call, or fail it by throwing. */
 type Hook = (member: string) => unknown;
 
-const connection = connectionTo({ endpoints: ['https://a:2379'], tls: undefined });
+const connection = toLabConnection({ endpoints: ['https://a:2379'], tls: undefined });
 
 export const sleep = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
 
@@ -99,7 +99,7 @@ export function startFakeCluster(members: Cluster = {}) {
       read: () => ({ seconds: 0.001, revision: 900n }),
       memberList: () => ({ members: takeSample().members }),
       hashKv: () => ({ hash: cluster.hashes[name] ?? 1, hashRevision: 900n, compactRevision: 0n }),
-      passEntry: () => {
+      commitNoop: () => {
         if (cluster.idleIndex !== undefined) cluster.idleIndex += 1n;
       },
       compact: (revision: bigint) => record(`compact ${name} ${revision}`),
@@ -129,7 +129,7 @@ export function startFakeCluster(members: Cluster = {}) {
   }
 
   io.setTimeout.mockImplementation((ms = 0) => sleep(ms / 1000));
-  io.createMemberClients.mockReturnValue({ client: connect, writer: connect, see() {}, close() {} });
+  io.createMemberClients.mockReturnValue({ client: connect, writer: connect, setView() {}, close() {} });
   io.watchMembers.mockImplementation((_, { windowSeconds }) => {
     const monitor = createMonitor({ windowSeconds });
     const poll = () => sleep(cluster.pollSeconds).then(() => monitor.push(takeSample()));
@@ -156,9 +156,9 @@ type RunOptions = ActionOptions & {
 export async function startAction(makePlan: MakePlan, options: RunOptions = {}): Promise<ActionResult> {
   const { signal = new AbortController().signal } = options;
   const prepared = await prepareAction(makePlan, connection, signal, options);
-  if (!('plan' in prepared)) throw new Error(`there is no plan: ${prepared.because}`);
+  if (!('plan' in prepared)) throw new Error(`there is no plan: ${prepared.reason}`);
   options.onPlanned?.();
-  const run = await prepared.agree(async () => true);
+  const run = await prepared.confirm(async () => true);
   for await (const event of run?.(signal) ?? []) if (event.kind === 'result') return event.result;
   throw new Error('the action finished without a result');
 }

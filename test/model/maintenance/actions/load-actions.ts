@@ -1,6 +1,6 @@
 import { registerHooks } from 'node:module';
 
-type Actions = typeof import('../../../../src/actions/prepare-action.ts');
+type Actions = typeof import('../../../../src/actions/run-action.ts');
 
 const mockedModules = ['/poll/watch-members.ts', '/wire/member-clients.ts', 'node:timers/promises'];
 /** Node.js loads a module again for each query string, so other tests in this process keep the real src/actions. */
@@ -18,7 +18,7 @@ export async function loadActions(): Promise<Actions> {
     },
   });
   try {
-    return await import(new URL(`../../../../src/actions/prepare-action.ts${query}`, import.meta.url).href);
+    return await import(new URL(`../../../../src/actions/run-action.ts${query}`, import.meta.url).href);
   } finally {
     hooks.deregister();
   }

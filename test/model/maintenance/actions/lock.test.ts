@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
+import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import { defragAll, failWithTimeout, finish, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
 
@@ -11,7 +11,7 @@ test('two actions that start at the same moment run one after the other', async 
   // Both read the key before either has written it.
   cluster.hooks.grantLease = () => sleep(1);
   const results = await finish(Promise.all([startAction(defragInPlace), startAction(defragInPlace)]));
-  expect(results).toMatchObject([{ how: 'done' }, { how: 'done' }]);
+  expect(results).toMatchObject([{ status: 'done' }, { status: 'done' }]);
   expect(cluster.changes).toEqual([...'bcabca'].map((name) => `defragment ${name}`));
 });
 
@@ -19,7 +19,7 @@ test('an action gives up when the lock is held for too long, and leaves the lock
   const cluster = startFakeCluster();
   cluster.pollSeconds = 300;
   cluster.lock.giveToOther(7200);
-  expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+  expect(await runAction(defragAll)).toMatchObject({ status: 'stopped' });
   expect([cluster.changes, cluster.lock.holder()?.by]).toEqual([[], 'other']);
 });
 
@@ -39,7 +39,7 @@ test('without a writable lock, a random delay lets an action see another that st
     cluster.after(7, () => cluster.set({ c: 'defragmenting' }));
     throw new EtcdError('rpc', 'etcdserver: mvcc: database space exceeded');
   };
-  expect(await runAction(defragInPlace)).toMatchObject({ how: 'stopped' });
+  expect(await runAction(defragInPlace)).toMatchObject({ status: 'stopped' });
   expect(cluster.changes).toEqual([]);
 });
 
@@ -76,7 +76,7 @@ test('a lock that has expired is taken again before the next member', async () =
     holders.push(cluster.lock.holder()?.action);
     cluster.lock.expire();
   };
-  expect(await runAction(defragInPlace)).toMatchObject({ how: 'done' });
+  expect(await runAction(defragInPlace)).toMatchObject({ status: 'done' });
   expect(holders).toEqual(['defrag', 'defrag', 'defrag']);
 });
 
@@ -86,7 +86,7 @@ test('an action stops when another has taken its expired lock, and leaves that l
     cluster.lock.expire();
     cluster.lock.giveToOther(600);
   };
-  expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+  expect(await runAction(defragAll)).toMatchObject({ status: 'stopped' });
   expect([cluster.changes, cluster.lock.holder()?.by]).toEqual([['defragment b'], 'other']);
 });
 
@@ -96,7 +96,7 @@ test.each([
 ] as const)('nothing changes when the lock is unknown because %s fails', async (call, error) => {
   const cluster = startFakeCluster();
   cluster.hooks[call] = () => Promise.reject(error);
-  expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+  expect(await runAction(defragAll)).toMatchObject({ status: 'stopped' });
   expect(cluster.changes).toEqual([]);
 });
 
@@ -110,7 +110,7 @@ test.each(['defragmenting', 'hung'] as const)('an action waits for the lock whil
       cluster.hooks = {};
     });
   };
-  expect(await runAction(defragInPlace, { onPlanned })).toMatchObject({ how: 'done' });
+  expect(await runAction(defragInPlace, { onPlanned })).toMatchObject({ status: 'done' });
 });
 
 test('a write of the lock whose response is lost does not make the run wait for itself', async () => {
@@ -123,14 +123,14 @@ test('a write of the lock whose response is lost does not make the run wait for 
     isFirst = false;
     return failWithTimeout();
   };
-  expect(await runAction(defragInPlace)).toMatchObject({ how: 'done' });
+  expect(await runAction(defragInPlace)).toMatchObject({ status: 'done' });
   expect([isFirst, cluster.lock.holder()]).toEqual([false, undefined]);
 });
 
 test('a key without a lease is replaced if its member is gone, and named otherwise', async () => {
   const cluster = startFakeCluster();
   cluster.lock.giveToOther(0, 'e');
-  expect(await runAction(defragInPlace)).toMatchObject({ how: 'done' });
+  expect(await runAction(defragInPlace)).toMatchObject({ status: 'done' });
   cluster.pollSeconds = 300;
   cluster.lock.giveToOther(0);
   expect((await runAction(defragInPlace)).summary).toContain('etcdctl del etcdoc/reservation');

@@ -1,7 +1,7 @@
 import type { setTimeout as realSetTimeout } from 'node:timers/promises';
 import { vi } from 'vitest';
 import type { watchMembers as realWatchMembers } from '../../../../src/collector/poll/watch-members.ts';
-import type { createMemberClients as realCreateMemberClients } from '../../../../src/collector/wire/member-clients.ts';
+import type { createMemberClients as realCreateMemberClients } from '../../../../src/collector/transport/member-clients.ts';
 
 // The copy of src/actions that load-actions.ts loads imports these in place of the real functions.
 

@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { MakePlan } from '../../../../src/actions/prepare-action.ts';
-import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
+import type { MakePlan } from '../../../../src/actions/run-action.ts';
+import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import { planDisarm } from '../../../../src/model/actions/disarm.ts';
-import { planCompaction, planMoveLeader } from '../../../../src/model/actions/single.ts';
+import { planCompaction, planMoveLeader } from '../../../../src/model/actions/single-step.ts';
 import { alarmErrors } from '../member-states.ts';
 import { defragAll, failWithTimeout, planFor, prepare, runAction, startFakeCluster } from './fake-cluster.ts';
 
@@ -11,9 +11,9 @@ describe('planning', () => {
   test('hands out no run unless the user confirms, and changes nothing', async () => {
     const cluster = startFakeCluster();
     const prepared = await prepare(defragAll);
-    if (!('plan' in prepared)) throw new Error(prepared.because);
+    if (!('plan' in prepared)) throw new Error(prepared.reason);
     const ask = vi.fn(async () => false);
-    expect(await prepared.agree(ask)).toBeUndefined();
+    expect(await prepared.confirm(ask)).toBeUndefined();
     expect(ask.mock.calls).toMatchObject([[{ confirm: { word: 'cdf8' } }]]);
     expect([cluster.changes, cluster.lock.holder()]).toEqual([[], undefined]);
   });
@@ -34,7 +34,7 @@ describe('planning', () => {
 describe('a defragmentation', () => {
   test('does the followers first, then moves the leader, and releases the lock', async () => {
     const cluster = startFakeCluster({ d: 'learner' });
-    expect(await runAction(defragAll)).toMatchObject({ how: 'done', left: [] });
+    expect(await runAction(defragAll)).toMatchObject({ status: 'done', remaining: [] });
     expect(cluster.changes).toEqual(['defragment b', 'defragment c', 'move-leader b', 'defragment a']);
     expect(cluster.lock.holder()).toBeUndefined();
   });
@@ -42,30 +42,30 @@ describe('a defragmentation', () => {
   test('stops before the next member when a voter has failed', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.defragment = () => cluster.set({ a: 'defragmenting' });
-    expect(await runAction(defragAll)).toMatchObject({ how: 'stopped', left: { length: 2 } });
+    expect(await runAction(defragAll)).toMatchObject({ status: 'stopped', remaining: { length: 2 } });
     expect(cluster.changes).toEqual(['defragment b']);
   });
 
   test('writes nothing when another cluster answers after the confirmation', async () => {
     const cluster = startFakeCluster();
     const write = vi.fn();
-    cluster.hooks = { grantLease: write, passEntry: write, defragment: write };
+    cluster.hooks = { grantLease: write, commitNoop: write, defragment: write };
     const onPlanned = () => Object.assign(cluster, { clusterId: 'ffff000011112222' });
-    expect(await runAction(defragAll, { onPlanned })).toMatchObject({ how: 'stopped' });
+    expect(await runAction(defragAll, { onPlanned })).toMatchObject({ status: 'stopped' });
     expect(write).not.toHaveBeenCalled();
   });
 
   test('does not start when no write is committed', async () => {
     const cluster = startFakeCluster();
-    cluster.hooks.passEntry = failWithTimeout;
-    expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+    cluster.hooks.commitNoop = failWithTimeout;
+    expect(await runAction(defragAll)).toMatchObject({ status: 'stopped' });
     expect(cluster.changes).toEqual([]);
   });
 
   test('does not start when a voter of an idle cluster stores no writes', async () => {
     const cluster = startFakeCluster({ c: 'stalled' });
     cluster.idleIndex = 1000n;
-    expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+    expect(await runAction(defragAll)).toMatchObject({ status: 'stopped' });
     expect(cluster.changes).toEqual([]);
   });
 
@@ -74,7 +74,7 @@ describe('a defragmentation', () => {
     async (error) => {
       const cluster = startFakeCluster();
       cluster.hooks.defragment = (member) => member === 'b' && Promise.reject(error);
-      expect(await runAction(defragAll, { continueOnError: true })).toMatchObject({ how: 'failed' });
+      expect(await runAction(defragAll, { continueOnError: true })).toMatchObject({ status: 'failed' });
       expect([cluster.changes, cluster.lock.holder()]).toEqual([[], undefined]);
     },
   );
@@ -85,14 +85,14 @@ describe('a defragmentation', () => {
   ])('goes on after a harmless failure only with --continue-on-error=%s', async (continueOnError, changes) => {
     const cluster = startFakeCluster();
     cluster.hooks.status = (member) => member === 'b' && failWithTimeout();
-    expect(await runAction(defragAll, { continueOnError })).toMatchObject({ how: 'failed' });
+    expect(await runAction(defragAll, { continueOnError })).toMatchObject({ status: 'failed' });
     expect(cluster.changes).toEqual(changes);
   });
 
   test('ends when access is denied, even with --continue-on-error', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.status = (member) => member === 'b' && Promise.reject(new EtcdError('auth', 'permission denied'));
-    expect(await runAction(defragAll, { continueOnError: true })).toMatchObject({ how: 'failed' });
+    expect(await runAction(defragAll, { continueOnError: true })).toMatchObject({ status: 'failed' });
     expect(cluster.changes).toEqual([]);
   });
 
@@ -113,7 +113,7 @@ describe('a defragmentation', () => {
       cluster.set({ b: state });
       cluster.after(45, () => cluster.set({ b: 'healthy' }));
     };
-    expect(await runAction(defragAll)).toMatchObject({ how: 'done' });
+    expect(await runAction(defragAll)).toMatchObject({ status: 'done' });
   });
 
   test('fails when the defragmented member does not catch up', async () => {
@@ -121,31 +121,31 @@ describe('a defragmentation', () => {
     cluster.pollSeconds = 10;
     cluster.hooks.defragment = () => cluster.set({ b: 'farBehind' });
     const { outcomes } = await runAction(defragAll);
-    expect(outcomes.map(({ how }) => how)).toEqual(['failed', 'stopped']);
+    expect(outcomes.map(({ status }) => status)).toEqual(['failed', 'stopped']);
     expect(cluster.changes).toEqual(['defragment b']);
   });
 
   test('spares a leader that does not hand over', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.moveLeader = failWithTimeout;
-    expect(await runAction(defragAll)).toMatchObject({ how: 'failed' });
+    expect(await runAction(defragAll)).toMatchObject({ status: 'failed' });
     expect(cluster.changes).toEqual(['defragment b', 'defragment c']);
   });
 
   test('fails when a member is down at the end', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.defragment = (member) => member === 'a' && cluster.set({ c: 'down' });
-    expect(await runAction(defragAll)).toMatchObject({ how: 'failed', left: [] });
+    expect(await runAction(defragAll)).toMatchObject({ status: 'failed', remaining: [] });
   });
 
   test.each([
-    ['passEntry', []],
+    ['commitNoop', []],
     ['defragment', ['defragment b']],
   ] as const)('starts no further step when it is cancelled during %s', async (call, changes) => {
     const cluster = startFakeCluster();
     const user = new AbortController();
     cluster.hooks[call] = () => user.abort();
-    expect(await runAction(defragAll, { signal: user.signal })).toMatchObject({ how: 'cancelled' });
+    expect(await runAction(defragAll, { signal: user.signal })).toMatchObject({ status: 'cancelled' });
     expect([cluster.changes, cluster.lock.holder()]).toEqual([changes, undefined]);
   });
 
@@ -153,7 +153,7 @@ describe('a defragmentation', () => {
     const cluster = startFakeCluster({ d: 'healthy' });
     const plan: MakePlan = (view) =>
       planDefragmentation(view, { compaction: false, moveLeader: false, wholeCluster: true });
-    expect(await runAction(plan, { onPlanned: () => cluster.set({ d: 'learner' }) })).toMatchObject({ how: 'done' });
+    expect(await runAction(plan, { onPlanned: () => cluster.set({ d: 'learner' }) })).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['defragment b', 'defragment c', 'defragment a']);
   });
 });
@@ -163,7 +163,7 @@ describe('a leader move', () => {
 
   test('goes to the named member', async () => {
     const cluster = startFakeCluster();
-    expect(await runAction(moveToC)).toMatchObject({ how: 'done' });
+    expect(await runAction(moveToC)).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['move-leader c']);
   });
 
@@ -173,7 +173,7 @@ describe('a leader move', () => {
       abort.abort();
       failWithTimeout();
     };
-    expect(await runAction(moveToC, { signal: abort.signal })).toMatchObject({ how: 'cancelled' });
+    expect(await runAction(moveToC, { signal: abort.signal })).toMatchObject({ status: 'cancelled' });
   });
 
   test('is done when the leader changes shortly after the call has timed out', async () => {
@@ -182,7 +182,7 @@ describe('a leader move', () => {
       cluster.after(3, () => Object.assign(cluster, { leader: 'c', term: 3n }));
       failWithTimeout();
     };
-    expect(await runAction(moveToC)).toMatchObject({ how: 'done' });
+    expect(await runAction(moveToC)).toMatchObject({ status: 'done' });
   });
 
   test('fails when another member wins the election', async () => {
@@ -191,7 +191,7 @@ describe('a leader move', () => {
       Object.assign(cluster, { leader: 'b', term: 3n });
       failWithTimeout();
     };
-    expect(await runAction(moveToC)).toMatchObject({ outcomes: [{ how: 'failed' }] });
+    expect(await runAction(moveToC)).toMatchObject({ outcomes: [{ status: 'failed' }] });
   });
 });
 
@@ -203,16 +203,16 @@ describe('a compaction', () => {
     [500n, 500],
   ])('to revision %s calls every voter with revision %i', async (requested, revision) => {
     const cluster = startFakeCluster({ d: 'learner' });
-    expect(await runAction((view) => planCompaction(view, requested))).toMatchObject({ how: 'done' });
+    expect(await runAction((view) => planCompaction(view, requested))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['a', 'b', 'c'].map((name) => `compact ${name} ${revision}`));
   });
 
   test.each([
     ['a', 'failed'],
     ['b', 'done'],
-  ])('succeeds with the first answer: a timeout at %s is %s', async (name, how) => {
+  ])('succeeds with the first answer: a timeout at %s is %s', async (name, status) => {
     startFakeCluster().hooks.compact = (member) => member === name && failWithTimeout();
-    expect(await runAction(compact)).toMatchObject({ how });
+    expect(await runAction(compact)).toMatchObject({ status });
   });
 });
 
@@ -226,7 +226,7 @@ describe('disarming', () => {
 
   test('clears CORRUPT when all voters have the same data', async () => {
     const cluster = startCorruptCluster();
-    expect(await runAction(disarmCorrupt)).toMatchObject({ how: 'done' });
+    expect(await runAction(disarmCorrupt)).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['disarm CORRUPT']);
   });
 
@@ -243,7 +243,7 @@ describe('disarming', () => {
   ])('leaves CORRUPT on when %s', async (_, arrange) => {
     const cluster = startCorruptCluster();
     arrange(cluster);
-    expect(await runAction(disarmCorrupt, { continueOnError: true })).toMatchObject({ how: 'failed' });
+    expect(await runAction(disarmCorrupt, { continueOnError: true })).toMatchObject({ status: 'failed' });
     expect(cluster.changes).toEqual([]);
   });
 
@@ -255,6 +255,6 @@ describe('disarming', () => {
     cluster.alarms = alarmErrors('c', 'NOSPACE');
     cluster.hooks[call] = failWithTimeout;
     const { outcomes } = await runAction((view) => planDisarm(view));
-    expect(outcomes.map(({ how }) => how)).toEqual(steps);
+    expect(outcomes.map(({ status }) => status)).toEqual(steps);
   });
 });

@@ -1,0 +1,88 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { runProgram } from '../../test/cli/program.ts';
+import { startCluster } from '../../test/lab/cluster.ts';
+import { restart, terminate } from '../../test/lab/faults.ts';
+import { startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
+import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { eventually } from '../../test/lab/wait.ts';
+import { ownFiles } from '../../test/released/offer/own-files.ts';
+import { openProgram } from '../../test/terminal/program.ts';
+
+/** The part of the config file that users write by hand. */
+const customConfig = `metrics:
+  keysStored: { gauge: etcd_debugging_mvcc_keys_total }
+  leases: { rate: etcd_debugging_lease_granted_total }
+thresholds:
+  metrics:
+    keysStored: { warning: 1, for: 1s }
+    walFsyncP99: { warning: 1, critical: 5 }
+    backendCommitP99: { warning: 1, critical: 5 }
+  checks:
+    member-down: { for: 5m }
+    learner: false
+`;
+
+/** Has the program under test record a node reboot on a real cluster and save its screen settings. */
+export async function writeUserFiles(releaseFolder: string): Promise<void> {
+  const { recording, config } = ownFiles(releaseFolder);
+  writeFileSync(config, customConfig);
+  const cluster = await startCluster({ members: 3, version: '3.5', names: ['cp-1', 'cp-2', 'cp-3'] });
+  const load = startKubernetesLoad(cluster);
+  try {
+    writeFileSync(recording, gzipSync(await recordNodeReboot(cluster, config)));
+  } finally {
+    await load.stop();
+    await cluster.stop();
+  }
+  writeFileSync(config, `${customConfig}${await saveView(recording, config)}\n`);
+}
+
+async function recordNodeReboot(cluster: LabCluster, config: string): Promise<string> {
+  const [local, , rebooted] = cluster.members;
+  if (local === undefined || rebooted === undefined) throw new Error('the cluster needs three members');
+  const kubernetes = createFakeKubernetes(cluster);
+  await kubernetes.addNodes();
+  await kubernetes.putPod('web', rebooted.name);
+  await kubernetes.holdLease('kube-scheduler', { holder: `${local.name}_1`, renewedAt: Date.now(), seconds: 600 });
+
+  const file = join(cluster.directory, 'recording.ndjson');
+  const stop = new AbortController();
+  const source = ['--endpoints', cluster.endpoints.join(), '--data-dir', local.dataDir, '--host-root', '/'];
+  const recorder = runProgram(['record', file, '--interval', '1', '--config', config, ...source], {
+    signal: stop.signal,
+  });
+  const countLines = () => readFileSync(file, 'utf8').split('\n').length;
+  const steps = [
+    () => kubernetes.putNode(rebooted.name, 'cordoned', { cordonedAt: Date.now() }),
+    () => kubernetes.deletePod('web'),
+    () => terminate(rebooted),
+    () => restart(cluster, rebooted),
+    () => kubernetes.addNodes(),
+    async () => stop.abort(),
+  ];
+  for (const step of steps) {
+    const before = await eventually(countLines);
+    await eventually(() => countLines() >= before + 6, { label: 'six more samples' });
+    await step();
+  }
+  await recorder;
+  return readFileSync(file, 'utf8');
+}
+
+/** Changes the sort order, window and layout, and returns the `view:` section that the key V shows. */
+async function saveView(recording: string, config: string): Promise<string> {
+  const args = ['top', '--replay', recording, '--speed', '100000', '--config', config];
+  const terminal = await openProgram(args, { columns: 120, rows: 40 });
+  try {
+    await terminal.until((screen) => /replay ended/i.test(screen), 'the end of the recording');
+    for (const key of 'sIwAvV') terminal.send(key);
+    const section = /^view:(?:\n {2}.*)+/m;
+    await terminal.until((screen) => section.test(screen), 'the view section');
+    return section.exec(terminal.screen())?.[0] ?? '';
+  } finally {
+    await terminal.close();
+  }
+}

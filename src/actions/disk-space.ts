@@ -1,0 +1,43 @@
+import { etcdReserveBytes } from '../collector/etcd-files/wal-file.ts';
+import type { LocalConnection } from '../collector/wal/local-connection.ts';
+import { type DataLocation, resolveWalDirectory } from '../collector/wal/wal-files.ts';
+import type { LocalDiskSpace } from '../model/actions/space.ts';
+import { guardedFs } from '../system/guarded-fs/guarded-fs.ts';
+import { formatBytes } from '../util/format.ts';
+
+/**
+ * Returns an error message if the bytes do not fit, or undefined if they fit or the free space is unknown. Keeps a
+ * reserve if the directory shares a disk with the local `etcd`.
+ */
+export async function checkFreeSpace(
+  directory: string,
+  bytes: number,
+  etcd: DataLocation | undefined,
+  subject = 'the snapshot',
+): Promise<string | undefined> {
+  const { bavail, bsize, blocks } = await guardedFs.statfs(directory);
+  if (blocks === 0) return undefined;
+  const isShared = etcd !== undefined && (await isOnEtcdDisk(directory, etcd));
+  const free = bavail * bsize;
+  const missing = bytes + (isShared ? etcdReserveBytes : 0) - free;
+  if (missing <= 0) return undefined;
+  const reserveNote = isShared ? `, of which etcd needs ${formatBytes(etcdReserveBytes)}` : '';
+  return `${subject} needs ${formatBytes(bytes)}, but ${directory} has ${formatBytes(free)} free${reserveNote}: ${formatBytes(missing)} short`;
+}
+
+/** Returns the space available for a copy on the local etcd's disk, or undefined if that is unknown. */
+export async function readLocalDisk({ dataDir }: LocalConnection): Promise<LocalDiskSpace | undefined> {
+  const disk = dataDir === undefined ? undefined : await guardedFs.statfs(dataDir).catch(() => undefined);
+  if (disk === undefined || disk.blocks === 0) return undefined;
+  return { freeBytes: disk.bavail * disk.bsize - etcdReserveBytes };
+}
+
+async function isOnEtcdDisk(directory: string, etcd: DataLocation): Promise<boolean> {
+  const readDevice = (path: string) =>
+    guardedFs.stat(path).then(
+      ({ dev }) => dev,
+      () => undefined,
+    );
+  const targetDevice = await readDevice(directory);
+  return (await Promise.all([etcd.dataDir, await resolveWalDirectory(etcd)].map(readDevice))).includes(targetDevice);
+}

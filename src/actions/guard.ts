@@ -1,2 +1,0 @@
-// Merged into src/actions/run-plan.ts
-export * from './run-plan.ts';

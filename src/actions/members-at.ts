@@ -1,2 +1,0 @@
-// Merged into src/actions/member-states.ts
-export * from './member-states.ts';

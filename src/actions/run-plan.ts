@@ -1,2 +1,0 @@
-// Merged into src/actions/prepare-action.ts
-export * from './prepare-action.ts';

@@ -1,2 +1,0 @@
-// Merged into src/actions/snapshot/give-snapshot.ts
-export * from './give-snapshot.ts';

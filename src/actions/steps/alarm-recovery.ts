@@ -1,0 +1,143 @@
+import { streamEvents } from '../../diagnostics/diagnostic.ts';
+import { hashKvDiagnostic } from '../../diagnostics/hashkv.ts';
+import { keyspaceDiagnostic } from '../../diagnostics/keyspace/keyspace.ts';
+import { writersDiagnostic } from '../../diagnostics/writers.ts';
+import type { CompareStep, CountKeysStep, DisarmStep, GrowthStep, TryWriteStep } from '../../model/actions/plan.ts';
+import { describeDataGrowth } from '../../model/actions/space.ts';
+import { formatAlarmTypes, isAlarmActive } from '../../model/view/alarms.ts';
+import { isVoter } from '../../model/view/quorum.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { errorMessage } from '../../text/errors.ts';
+import { formatDuration, formatSeconds, plural } from '../../util/format.ts';
+import { FatalStepError, type RunStep, StepCanceledError, type StepContext, toProgress } from '../action-context.ts';
+
+/** Runs `etcdoc diagnose hashkv`. A voter that cannot be compared counts as a mismatch. */
+export const runCompareStep: RunStep<CompareStep> = async function* (_, context) {
+  const started = performance.now();
+  const { view, client, deadlineMs } = context;
+  const { members } = await client(view.members.find(isVoter)?.id ?? '').memberList(deadlineMs);
+  if (members.some(({ id, learner }) => !learner && !view.members.some((member) => member.id === id)))
+    throw new FatalStepError('the data cannot be compared, because not all voters are queried: remove --no-expand');
+  const run = hashKvDiagnostic.run({ ...context, signal: context.cancelled, confirmed: false, load: {} });
+  for await (const event of streamEvents(hashKvDiagnostic, run)) {
+    if (event.kind === 'progress') yield toProgress(`comparing the data: ${event.text}`);
+    else if (event.result.verdict !== 'ok')
+      throw new FatalStepError(`${event.result.summary} (see etcdoc diagnose hashkv)`);
+    else return { text: event.result.summary, seconds: (performance.now() - started) / 1000 };
+  }
+  throw new FatalStepError('the data was not compared');
+};
+
+const disarmTimeoutMs = 15_000;
+
+/** Disarms the alarms until no member reports them. The members' state decides success, not the call's result. */
+export const runDisarmStep: RunStep<DisarmStep> = async function* (
+  { alarms },
+  { writer, view, refresh, deadlineMs, cancelled },
+) {
+  const started = performance.now();
+  yield toProgress(`disarming ${formatAlarmTypes(alarms)}`);
+  let latest = view;
+  let leaderId = '';
+  let active = alarms;
+  while (true) {
+    let problem: string | undefined;
+    leaderId = latest.leader.id ?? leaderId;
+    for (const type of active)
+      for (const { memberId } of latest.alarms.filter((alarm) => alarm.type === type))
+        await writer(leaderId)
+          .disarm(type, memberId, deadlineMs)
+          .catch((error) => {
+            problem = errorMessage(error);
+          });
+    latest = await refresh();
+    active = active.filter((type) => isAlarmActive(latest, type));
+    const [first] = active;
+    if (first === undefined) break;
+    if (cancelled.aborted) throw new StepCanceledError(`the ${first} alarm is still active`);
+    if (performance.now() - started > disarmTimeoutMs)
+      throw new Error(problem ?? `the ${first} alarm is back${first === 'NOSPACE' ? ': a member is still full' : ''}`);
+  }
+  const text = `${formatAlarmTypes(alarms)} ${plural(alarms, 'is', 'are')} disarmed`;
+  return { text, seconds: (performance.now() - started) / 1000 };
+};
+
+/** The key has a lease, so it expires even if etcdoc is killed. */
+const testKey = new TextEncoder().encode('etcdoc/write-test');
+const leaseSeconds = 60;
+
+export const runTryWriteStep: RunStep<TryWriteStep> = async function* (_, { writer, view, deadlineMs }) {
+  yield toProgress('writing a key');
+  const { grantLease, put, revokeLease } = writer(view.leader.id ?? '');
+  const lease = await grantLease(leaseSeconds, deadlineMs);
+  try {
+    const seconds = await put({ key: testKey, value: new Uint8Array(), lease }, deadlineMs);
+    return { text: `writes work: a test write took ${formatSeconds(seconds)}`, seconds };
+  } finally {
+    await revokeLease(lease, deadlineMs);
+  }
+};
+
+/** Runs `etcdoc diagnose keyspace` and returns its summary. */
+export const runContentsStep: RunStep<CountKeysStep> = async function* (_, context) {
+  const { view, connection, client, deadlineMs, cancelled } = context;
+  const started = performance.now();
+  const runContext = { view, connection, client, deadlineMs, signal: cancelled, confirmed: false, load: {} };
+  if (keyspaceDiagnostic.needs !== 'members' || keyspaceDiagnostic.effect !== 'read')
+    throw new Error('it reads members');
+  for await (const event of streamEvents(keyspaceDiagnostic, keyspaceDiagnostic.run(runContext))) {
+    if (event.kind === 'result') return { text: event.result.summary, seconds: (performance.now() - started) / 1000 };
+    yield toProgress(`counting keys: ${event.text}`);
+  }
+  throw new Error('the keys were not counted');
+};
+
+/** Measures database growth while running `etcdoc diagnose writers`. Fails if the database fills up again. */
+export const runGrowthStep: RunStep<GrowthStep> = async function* ({ seconds }, context) {
+  const first = await context.refresh();
+  const writerSearch = findTopWriter({ ...context, view: { ...first, windowSeconds: seconds } });
+  const until = first.at + seconds * 1000;
+  let last = first;
+  let full = isFull(first) ? first : undefined;
+  while (last.at < until && !context.cancelled.aborted) {
+    yield toProgress(`watching writes, ${Math.ceil((until - last.at) / 1000)} s left`);
+    last = await context.refresh(1000);
+    full ??= isFull(last) ? last : undefined;
+  }
+  const { writer, text } = await writerSearch;
+  if (context.cancelled.aborted) throw new Error('watching the writes was interrupted');
+  if (full === undefined)
+    return { text: `${describeDataGrowth(first, last)}; ${text}`, seconds: (last.at - first.at) / 1000 };
+  const after = full === first ? 'already' : `after ${formatDuration((full.at - first.at) / 1000)}`;
+  const detail = writer === undefined ? 'writers cannot be identified while all writes are rejected' : text;
+  throw new FatalStepError(
+    `the database is full again ${after}: stop ${writer ?? 'the writer'} first, then try again; ${detail}`,
+  );
+};
+
+const isFull = (view: ClusterView): boolean => isAlarmActive(view, 'NOSPACE');
+
+type WriterSummary = {
+  /** The top writer, described by the resource that it writes if its name is unknown. */
+  readonly writer?: string | undefined;
+  readonly text: string;
+};
+
+/** Watches all keys if the WAL cannot be read. The user agreed to that as part of the plan. */
+async function findTopWriter({ view, connection, client, deadlineMs, cancelled }: StepContext): Promise<WriterSummary> {
+  if (writersDiagnostic.needs !== 'members' || writersDiagnostic.effect !== 'read') throw new Error('it reads members');
+  const subject = { view, connection, load: {} };
+  try {
+    const confirmed = (await writersDiagnostic.getPrompt?.(subject)) !== undefined;
+    const run = writersDiagnostic.run({ ...subject, confirmed, client, deadlineMs, signal: cancelled });
+    for await (const event of streamEvents(writersDiagnostic, run)) {
+      if (event.kind !== 'result') continue;
+      const { summary, table } = event.result;
+      const [name, resource] = table?.rows[0] ?? [];
+      return { text: summary, writer: name === '-' ? resource && `the writer of ${resource}` : name };
+    }
+    return { text: 'the search for writers was interrupted' };
+  } catch (error) {
+    return { text: `writers could not be identified: ${errorMessage(error)}` };
+  }
+}

@@ -1,0 +1,139 @@
+import { isDenied, withRootHint } from '../../collector/transport/grpc/rpc-errors.ts';
+import { toDataLocation } from '../../collector/wal/local-connection.ts';
+import { adviseDefragCleanup } from '../../model/actions/defrag.ts';
+import type { CompactStep, DefragmentStep, NamedMember } from '../../model/actions/plan.ts';
+import { countEntriesBehind, explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
+import { isVoter } from '../../model/view/quorum.ts';
+import { waitAtMost } from '../../system/deadline.ts';
+import { errorMessage } from '../../text/errors.ts';
+import { formatBytes, formatDuration, formatInteger, formatSeconds, joinLabels } from '../../util/format.ts';
+import {
+  defaultKeepAlive,
+  FatalStepError,
+  noTimeoutMs,
+  type RunStep,
+  StepCanceledError,
+  type StepContext,
+  toProgress,
+} from '../action-context.ts';
+import { checkFreeSpace } from '../disk-space.ts';
+
+/**
+ * Calls every voter. The first call compacts the cluster, but each member responds only once it has freed the old
+ * revisions itself. A compaction cannot be undone, so canceling only ends the wait.
+ */
+export const runCompactStep: RunStep<CompactStep> = async function* (step, context) {
+  const { client, writer, view, options, deadlineMs, cancelled } = context;
+  const voters = view.members.filter(isVoter);
+  const started = performance.now();
+  const readLatestRevision = async () =>
+    (await withRootHint(client(voters[0]?.id ?? '').read('linearizable', deadlineMs))).revision;
+  const revision = step.revision ?? (await readLatestRevision());
+  const unconfirmed: NamedMember[] = [];
+  for (const member of voters) {
+    yield toProgress(`compacting to revision ${formatInteger(revision)}: ${member.label}`);
+    const { timeoutMs = noTimeoutMs, keepAlive = defaultKeepAlive } = options;
+    const isFirst = member === voters[0];
+    const call = cancelled.aborted && !isFirst ? undefined : writer(member.id).compact(revision, timeoutMs, keepAlive);
+    const isDone = await awaitUnlessCanceled(call, cancelled).catch((error: unknown) => {
+      // The first call has compacted the cluster. A later failure only leaves that member unconfirmed.
+      if (isFirst) throw error;
+      return false;
+    });
+    if (isFirst && !isDone) await waitForCompaction(revision, call, context);
+    if (!isDone) unconfirmed.push(member);
+  }
+  const seconds = (performance.now() - started) / 1000;
+  const text = `compacted to revision ${formatInteger(revision)} in ${formatSeconds(seconds)}`;
+  const caveat = unconfirmed.length === 0 ? '' : `; ${joinLabels(unconfirmed)} could still be removing old revisions`;
+  return { text: text + caveat, seconds, isInterrupted: cancelled.aborted && unconfirmed.length > 0 };
+};
+
+/** Returns false if the user canceled before the call finished. */
+async function awaitUnlessCanceled(call: Promise<void> | undefined, cancelled: AbortSignal): Promise<boolean> {
+  if (call === undefined) return false;
+  while (!(await waitAtMost(call, 200))) {
+    if (!cancelled.aborted) continue;
+    call.catch(() => undefined);
+    return false;
+  }
+  return true;
+}
+
+/** Waits until the members report the compaction, which is long before they have removed the old revisions. */
+async function waitForCompaction(
+  revision: bigint,
+  call: Promise<void> | undefined,
+  { refresh, deadlineMs }: StepContext,
+) {
+  const giveUpAt = performance.now() + deadlineMs;
+  while (((await refresh()).compactRevision ?? -1) < revision) {
+    if (call !== undefined && (await waitAtMost(call, 0))) return;
+    if (performance.now() > giveUpAt)
+      throw new StepCanceledError(
+        `compaction to revision ${formatInteger(revision)} was requested and can still complete`,
+      );
+  }
+}
+
+/** Maximum time for which a member's lag can fail to shrink. */
+const maxStallMs = 60_000;
+
+/** Defragments a member and waits for it to catch up. */
+export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step, context) {
+  const { client, writer, view, options, deadlineMs, cancelled } = context;
+  const { id, label } = step.member;
+  const readSize = async () => (await client(id).status(deadlineMs)).status.dbSizeBytes;
+  await assertFreeSpace(step, context);
+  const before = await readSize();
+  const started = performance.now();
+  const elapsed = () => (performance.now() - started) / 1000;
+  // The call ignores cancellation, because etcd would continue anyway.
+  const call = writer(id).defragment(options.timeoutMs ?? noTimeoutMs, options.keepAlive ?? defaultKeepAlive);
+  const estimate = step.seconds === undefined ? '' : ` of about ${formatDuration(Math.max(1, step.seconds))}`;
+  const version = view.members.find((member) => member.id === id)?.version;
+  const throwFatal = (error: unknown) => {
+    if (isDenied(error)) throw new FatalStepError(`${label} was not defragmented: ${errorMessage(error)}`);
+    // Some releases crash on the next write after a failed defragmentation, so do not risk another member.
+    throw new FatalStepError(
+      `${label} could not be defragmented: ${errorMessage(error)}; ${adviseDefragCleanup(label, version, errorMessage(error))}`,
+    );
+  };
+  do {
+    const note = cancelled.aborted ? '; it cannot be interrupted, so the run stops afterwards' : '';
+    yield toProgress(`defragmenting ${label}: ${formatDuration(Math.round(elapsed()))}${estimate}${note}`);
+  } while (!(await waitAtMost(call, 1000).catch(throwFatal)));
+  const seconds = elapsed();
+  const after = await readSize();
+  if (!cancelled.aborted) yield* waitForCatchUp(step, context);
+  const text = `${label} is defragmented: ${formatBytes(before)} before, ${formatBytes(after)} now, in ${formatSeconds(seconds)}`;
+  return { text, seconds, bytes: { before, after }, isInterrupted: cancelled.aborted };
+};
+
+/** etcd copies the data in use next to the database. Free space is only known for the local member. */
+async function assertFreeSpace({ member }: DefragmentStep, { view, connection }: StepContext): Promise<void> {
+  const etcd = toDataLocation(connection);
+  if (etcd === undefined || view.writes?.memberId !== member.id) return;
+  const inUse = view.members.find(({ id }) => id === member.id)?.readings.dbInUseBytes.value ?? 0;
+  const problem = await checkFreeSpace(etcd.dataDir, inUse, etcd, 'the copy of the data');
+  if (problem !== undefined) throw new Error(problem);
+}
+
+async function* waitForCatchUp({ member }: DefragmentStep, { refresh }: StepContext) {
+  let minLag = Number.POSITIVE_INFINITY;
+  let lastProgress = performance.now();
+  while (true) {
+    const current = (await refresh()).members.find(({ id }) => id === member.id);
+    if (current === undefined) throw new Error(`${member.label} is defragmented but is no longer a member`);
+    if (explainIneligibility(current) === undefined && isCaughtUp(current)) return;
+    const lag = countEntriesBehind(current);
+    if (lag !== undefined && lag < minLag) {
+      minLag = lag;
+      lastProgress = performance.now();
+    }
+    const state = explainIneligibility(current) ?? `${member.label} lags by ${formatInteger(lag ?? 0)} entries`;
+    if (performance.now() - lastProgress > maxStallMs)
+      throw new Error(`${member.label} is defragmented but has not caught up: ${state}`);
+    yield toProgress(`waiting for ${member.label} to catch up: ${state}`);
+  }
+}

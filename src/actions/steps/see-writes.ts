@@ -1,2 +1,0 @@
-// Merged into src/actions/steps/end-alarm.ts
-export * from './end-alarm.ts';

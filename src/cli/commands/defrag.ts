@@ -1,2 +1,0 @@
-// Merged into src/cli/commands/single-actions.ts
-export * from './single-actions.ts';

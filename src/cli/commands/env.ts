@@ -1,2 +1,0 @@
-// Merged into src/cli/commands/discover.ts
-export * from './discover.ts';

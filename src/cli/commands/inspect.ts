@@ -1,2 +1,0 @@
-// Merged into src/cli/commands/diagnose.ts
-export * from './diagnose.ts';

@@ -1,0 +1,181 @@
+import { Command, Option } from 'commander';
+import { UsageError } from '../../text/errors.ts';
+import { addDefragFlags } from '../options/defrag-settings.ts';
+import { addHelp, type HelpSections } from '../options/help.ts';
+import { asEnum, asSeconds, asTimeOrAge } from '../options/parsers.ts';
+import { addActionFlags, addConnectionFlags } from '../options/shared-flags.ts';
+import { splitCommaList } from '../options/user-input.ts';
+import { version } from '../process/version.ts';
+import { setRunner } from './set-runner.ts';
+
+const load = () => import('../run/maintenance.ts');
+
+const exitCodes: HelpSections['exitCodes'] = [
+  ['0', 'done, or nothing to do'],
+  ['1', 'refused, failed or not confirmed'],
+  ['2', 'invalid usage or configuration'],
+  ['3', 'all members are unreachable'],
+  ['130', 'interrupted by Ctrl-C (143 for SIGTERM, 129 for a closed terminal)'],
+];
+
+const confirmationNote =
+  'On a terminal, the command shows its plan and asks. Elsewhere it needs --yes. It refuses to run if it would harm the cluster.';
+
+export function createRescueCommand(): Command {
+  const command = new Command('rescue')
+    .description('recover from a full database')
+    .argument('<problem>', 'nospace', asEnum(['nospace'])('rescue'))
+    .option(
+      '--without <members>',
+      'continue although these members are down (names or ids)',
+      (text: string, previous: readonly string[] = []) => [...previous, ...splitCommaList(text)],
+    );
+  return configureAction(command, async () => (await load()).runRescue, {
+    examples: [['Free space and disarm the NOSPACE alarm', 'etcdoc rescue nospace']],
+    notes: [
+      'The command finds what fills the database, compacts, defragments all members, disarms NOSPACE, verifies that writes work and estimates when the database will be full again. It deletes no key, and says so if the live data is too large.',
+      'If a member is down, it refuses and prints the command with --without. One more failure can then cost quorum.',
+      confirmationNote,
+    ],
+  });
+}
+
+export function createCompactCommand(): Command {
+  const command = new Command('compact')
+    .description('compact old revisions')
+    .argument('[revision]', 'the oldest revision to keep; the latest by default', parseRevision);
+  return configureAction(command, async () => (await load()).runCompact, {
+    examples: [['Compact to the latest revision', 'etcdoc compact']],
+    notes: [confirmationNote],
+  });
+}
+
+export function createDisarmCommand(): Command {
+  const command = new Command('disarm')
+    .description('disarm an alarm once its cause is fixed')
+    .argument(
+      '[alarms...]',
+      'nospace, corrupt or both; nospace by default',
+      (text: string, previous: readonly string[] = []) => [
+        ...previous,
+        asEnum(['nospace', 'corrupt'])('disarm')(text.toLowerCase()).toUpperCase(),
+      ],
+    );
+  return configureAction(command, async () => (await load()).runDisarm, {
+    examples: [
+      ['Disarm NOSPACE after freeing space', 'etcdoc disarm'],
+      ['Disarm CORRUPT after replacing the corrupt member', 'etcdoc disarm corrupt'],
+    ],
+    notes: [
+      'Only the named alarms are disarmed: NOSPACE if there is space again, and CORRUPT if all voters hold the same data.',
+      confirmationNote,
+    ],
+  });
+}
+
+export function createMoveLeaderCommand(): Command {
+  const command = new Command('move-leader')
+    .description('move the leader to another voter')
+    .argument('[to]', 'name or id of the new leader; the healthiest follower by default');
+  return configureAction(command, async () => (await load()).runMoveLeader, {
+    examples: [
+      ['Move the leader to the healthiest follower', 'etcdoc move-leader'],
+      ['Move it to cp-2', 'etcdoc move-leader cp-2'],
+    ],
+    notes: [confirmationNote],
+  });
+}
+
+export function createSnapshotCommand(): Command {
+  const command = new Command('snapshot')
+    .description('save a snapshot of the database')
+    .argument('<file>', 'the file to write, or - for standard output')
+    .option('--replace', 'replace an existing file once the new snapshot is verified');
+  return configureAction(command, async () => (await load()).runSnapshot, {
+    examples: [
+      ['Save a verified snapshot', 'etcdoc snapshot backup.db'],
+      [
+        'Compress it, and delete it on failure',
+        'set -o pipefail; etcdoc snapshot - | gzip > backup.db.gz || rm backup.db.gz',
+      ],
+    ],
+    notes: [
+      'A snapshot changes nothing in etcd, so there is no confirmation. The file gets its final name only after its checksum is verified.',
+      'With -, all text goes to stderr, including that of -o json. The snapshot is complete only if the exit code is 0.',
+    ],
+  });
+}
+
+export function createDrainReadyCommand(): Command {
+  const command = new Command('drain-ready')
+    .description('prepare a member for a reboot, or wait until it is back')
+    .argument('<member>', 'name or id of the member')
+    .option('--wait', 'only wait until the member has restarted and caught up')
+    .addOption(new Option('--release', 'release the maintenance lock without a restart').conflicts(['wait', 'since']))
+    .option(
+      '--since <time>',
+      'with --wait, also accept a restart after this time or age, such as 10m',
+      asTimeOrAge('--since'),
+    )
+    .option('--timeout <time>', 'maximum time to wait', asSeconds(1)('--timeout'), 1800);
+  return configureAction(command, async () => (await load()).runDrainReady, {
+    examples: [
+      ['Before the reboot, wait until it is safe and move the leader', 'etcdoc drain-ready cp-1 --yes'],
+      ['After the reboot, wait until the member has caught up', 'etcdoc drain-ready cp-1 --wait'],
+    ],
+    notes: [
+      'The command takes the maintenance lock, which blocks other actions until the member is back, for 20 minutes at most. --wait also releases it, and accepts only a restart that it observes or that came after --since.',
+      'docs/maintenance.md has a complete script for a rolling reboot.',
+      confirmationNote,
+    ],
+  });
+}
+
+const configureAction = (command: Command, run: Parameters<typeof setRunner>[1], help: HelpSections): Command =>
+  setRunner(addConnectionFlags(addHelp(addActionFlags(command), { ...help, exitCodes })), run);
+
+function parseRevision(text: string): bigint {
+  if (/^[1-9]\d{0,17}$/.test(text)) return BigInt(text);
+  throw new UsageError('compact', `invalid revision "${text}"`, 'use a positive integer');
+}
+
+const defragHelp: HelpSections = {
+  examples: [
+    ['Defragment all members', 'etcdoc defrag --cluster'],
+    ['Only members that use over 80% of their quota', "etcdoc defrag --cluster --defrag-rule 'dbQuotaUsage > 0.8'"],
+  ],
+  notes: [
+    'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
+    'On a terminal, defrag shows its plan and asks. Elsewhere it runs without --yes, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
+  ],
+  exitCodes: [
+    ['0', 'done, or nothing to do'],
+    ['1', 'a member failed, the cluster was unhealthy, or the plan was not confirmed'],
+    ['2', 'invalid usage or configuration'],
+    ['3', 'all members are unreachable'],
+  ],
+};
+
+const ignoredFlags = [
+  '-w, --write-out <format>',
+  '--debug [bool]',
+  '--hex [bool]',
+  '--max-recv-bytes <bytes>',
+  '--max-request-bytes <bytes>',
+];
+
+export function createDefragCommand(): Command {
+  const command = new Command('defrag')
+    .description('defragment members to free disk space')
+    .version(version, '--version', 'print the version');
+  addHelp(addDefragFlags(addActionFlags(command)), defragHelp);
+  addConnectionFlags(command);
+  // Match the flag syntax of etcdctl and etcd-defrag.
+  const findOption = (name: string) => command.options.find(({ long }) => long === name);
+  const srv = findOption('--discovery-srv');
+  if (srv !== undefined) Object.assign(srv, { short: '-d', flags: `-d, ${srv.flags}` });
+  Object.assign(findOption('--insecure-skip-tls-verify') ?? {}, { optional: true });
+  for (const flag of ignoredFlags)
+    command.addOption(new Option(flag, 'accepted for etcdctl compatibility and ignored').hideHelp());
+  return setRunner(command, async () => (await import('../run/defrag.ts')).runDefragCommand);
+}

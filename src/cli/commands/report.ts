@@ -1,2 +1,0 @@
-// Merged into src/cli/commands/record.ts
-export * from './record.ts';

@@ -1,2 +1,0 @@
-// Merged into src/cli/commands/top.ts
-export * from './top.ts';

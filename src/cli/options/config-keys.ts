@@ -1,2 +1,0 @@
-// Merged into src/cli/options/config-values.ts
-export * from './config-values.ts';

@@ -1,2 +1,0 @@
-// Merged into src/cli/options/parsers.ts
-export * from './parsers.ts';

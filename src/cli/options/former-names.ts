@@ -1,2 +1,0 @@
-// Merged into src/cli/options/settings.ts
-export * from './settings.ts';

@@ -1,2 +1,0 @@
-// Merged into src/cli/options/thresholds.ts
-export * from './thresholds.ts';

@@ -1,2 +1,0 @@
-// Merged into src/cli/options/config-schema.ts
-export * from './config-schema.ts';

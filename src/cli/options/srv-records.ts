@@ -1,2 +1,0 @@
-// Merged into src/cli/options/read-connection.ts
-export * from './read-connection.ts';

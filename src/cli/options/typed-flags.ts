@@ -1,2 +1,0 @@
-// Merged into src/cli/options/typed-text.ts
-export * from './typed-text.ts';

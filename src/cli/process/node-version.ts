@@ -1,2 +1,0 @@
-// Merged into src/cli/process/version.ts
-export * from './version.ts';

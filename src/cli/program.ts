@@ -1,2 +1,0 @@
-// Merged into src/cli/command-line.ts
-export * from './command-line.ts';

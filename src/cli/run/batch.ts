@@ -1,2 +1,0 @@
-// Merged into src/cli/run/top.ts
-export * from './top.ts';

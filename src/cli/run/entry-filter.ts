@@ -1,2 +1,0 @@
-// Merged into src/cli/run/entries.ts
-export * from './entries.ts';

@@ -1,2 +1,0 @@
-// Merged into src/cli/run/screen-host.ts
-export * from './screen-host.ts';

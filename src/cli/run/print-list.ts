@@ -1,2 +1,0 @@
-// Merged into src/cli/run/keys.ts
-export * from './keys.ts';

@@ -1,2 +1,0 @@
-// Merged into src/cli/run/env.ts
-export * from './env.ts';

@@ -1,2 +1,0 @@
-// Merged into src/cli/run/batch.ts
-export * from './batch.ts';

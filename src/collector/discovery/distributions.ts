@@ -1,2 +1,0 @@
-// Merged into src/collector/discovery/discover.ts
-export * from './discover.ts';

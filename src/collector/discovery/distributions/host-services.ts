@@ -1,0 +1,208 @@
+import { isAbsolute, join } from 'node:path';
+import { type DistributionId, distributionProfiles } from '../../../model/commands/distributions.ts';
+import {
+  absentOutcome,
+  type DiscoveryOutcome,
+  type DistributionProbe,
+  dropAbsent,
+  notEtcd,
+  probeFile,
+  toFailedOutcome,
+} from '../candidate.ts';
+import { type ClientPair, listConfiguredPair, toClientPair } from '../client-pairs.ts';
+import { parseShellVariables, readFlags, splitCommandLine } from '../command-line.ts';
+import { type ContainerRun, parseContainerRun } from '../containers.ts';
+import {
+  evaluateRead,
+  evaluateSettings,
+  listReadableCerts,
+  readEtcdConfigFile,
+  resolveEtcdSettings,
+  toMissingOutcome,
+} from '../evaluate-settings.ts';
+import { existsOnHost, type HostFiles } from '../host-files.ts';
+import { readUnit, type SystemdUnit } from '../systemd/read-unit.ts';
+import { parseClientEndpoints } from '../urls.ts';
+
+/** kubespray: one environment file for both etcd and etcdctl. */
+export const kubespray = createEnvFileProbe('kubespray', ['/etc/etcd.env']);
+
+/** kubespray's second cluster, for Kubernetes events. */
+export const kubesprayEvents = createEnvFileProbe('kubespray-events', ['/etc/etcd-events.env']);
+
+/** etcdadm, which EKS Anywhere uses for separate etcd machines: one file for etcdctl, another for etcd. */
+export const etcdadm = createEnvFileProbe('etcdadm', ['/etc/etcd/etcdctl.env', '/etc/etcd/etcd.env']);
+
+/** The environment files of the Debian and Red Hat packages. */
+export const debian = createEnvFileProbe('debian', ['/etc/default/etcd']);
+export const redHat = createEnvFileProbe('red-hat', ['/etc/etcd/etcd.conf']);
+
+/** The first file decides whether the distribution is installed. The others add variables. */
+function createEnvFileProbe(id: DistributionId, [path, ...others]: readonly [string, ...string[]]): DistributionProbe {
+  const probe = (host: HostFiles) => [
+    probeFile(host, path, (first) => {
+      const texts = [...others.flatMap((file) => host.text(file) ?? []), first];
+      return evaluateEnvironment(host, Object.assign({}, ...texts.map(parseShellVariables)));
+    }),
+  ];
+  return { id, probe };
+}
+
+/** Uses etcd's `ETCD_*` variables, and etcdctl's `ETCDCTL_*` variables if there are any. */
+function evaluateEnvironment(host: HostFiles, environment: Readonly<Record<string, string>>): DiscoveryOutcome {
+  const ca = environment.ETCDCTL_CACERT ?? environment.ETCDCTL_CA_FILE;
+  const endpoints = parseClientEndpoints(environment.ETCDCTL_ENDPOINTS, ca !== undefined);
+  return evaluateRead(host, resolveEtcdSettings(host, {}, environment), {
+    endpoints: endpoints.length > 0 ? endpoints : undefined,
+    ca,
+    pairs: listConfiguredPair(environment.ETCDCTL_CERT, environment.ETCDCTL_KEY),
+  });
+}
+
+/** OpenShift: the operator's environment file for etcdctl, which has paths inside the pod. */
+export const openshift: DistributionProbe = {
+  id: 'openshift',
+  probe: (host) => [probeFile(host, openshiftEnvFile, (text) => evaluateOpenshift(host, text))],
+};
+
+const openshiftCertDir = '/etc/kubernetes/static-pod-resources/etcd-certs';
+const openshiftEnvFile = `${openshiftCertDir}/configmaps/etcd-scripts/etcd.env`;
+const openshiftManifest = '/etc/kubernetes/manifests/etcd-pod.yaml';
+
+function evaluateOpenshift(host: HostFiles, text: string): DiscoveryOutcome {
+  const variables = parseShellVariables(text);
+  const onHost = Object.entries(variables).map(([name, value]) => [
+    name,
+    value.replace(/^\/etc\/kubernetes\/static-pod-certs(?=\/)/, openshiftCertDir),
+  ]);
+  const environment = Object.fromEntries(onHost) as Record<string, string>;
+  const outcome = evaluateEnvironment(host, environment);
+  if (outcome.state !== 'parsed') return outcome;
+  const port = readMetricsPort(host);
+  // etcd uses the same certificate as server, as peer and as client.
+  const { ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert } = environment;
+  const found = {
+    ...outcome.found,
+    dataDir: host.path('/var/lib/etcd'),
+    metricsUrls:
+      port === undefined
+        ? []
+        : outcome.found.endpoints.map((url) => `https://${new URL(url).hostname}:${port}/metrics`),
+    certificateFiles: listReadableCerts(host, [
+      ['CA', ca],
+      ['client certificate', cert],
+    ]),
+  };
+  return { ...outcome, found };
+}
+
+/** Reads only the port from --listen-metrics-urls, because the address is a wildcard. */
+const readMetricsPort = (host: HostFiles): string | undefined =>
+  /--listen-metrics-urls=https:\/\/\S+?:(\d+)/.exec(host.text(openshiftManifest) ?? '')?.[1];
+
+/** etcd.service: its command line, environment and environment files, even if it runs a container. */
+export const systemd: DistributionProbe = {
+  id: 'systemd',
+  probe: (host) => {
+    const unit = readUnit(host, 'etcd.service');
+    if (unit === undefined) return [{ path: '/etc/systemd/system/etcd.service', outcome: absentOutcome }];
+    const container = parseContainerRun(host, unit.args, unit.environment);
+    const path = [...unit.environmentFiles, ...(container?.environmentFiles ?? [])].findLast((file) =>
+      existsOnHost(host, file),
+    );
+    return [{ path: path ?? unit.path, outcome: evaluateUnit(host, unit, container) }];
+  },
+};
+
+function evaluateUnit(host: HostFiles, unit: SystemdUnit, container: ContainerRun | undefined): DiscoveryOutcome {
+  const containerFiles = container?.environmentFiles ?? [];
+  const denied = unit.denied ?? containerFiles.find((file) => host.check(file) === 'denied');
+  if (denied !== undefined) return toFailedOutcome(denied, { state: 'denied' });
+  const toAbsolute = (path: string) => (isAbsolute(path) ? path : join(unit.directory, path));
+  const { args, environment } = container ?? unit;
+  const read = resolveEtcdSettings(host, readFlags(args), environment, container?.hostPath ?? toAbsolute);
+  if (read.state === 'none') return read.outcome;
+  const missing = unit.missing ?? containerFiles.find((file) => !existsOnHost(host, file));
+  // The file with the real address is missing, so the default address would be a guess.
+  if (missing !== undefined && !read.settings['listen-client-urls'])
+    return toMissingOutcome(`the environment file ${missing}`);
+  return evaluateSettings(host, container?.publishPorts(read.settings) ?? read.settings);
+}
+
+/** An etcd config file in a common location. */
+export const configFile: DistributionProbe = {
+  id: 'config-file',
+  probe: (host) => {
+    const paths = [
+      '/etc/etcd/etcd.conf.yml',
+      '/etc/etcd/etcd.conf.yaml',
+      '/etc/etcd/etcd.yml',
+      '/etc/etcd/etcd.yaml',
+      '/etc/etcd/conf.yml',
+    ];
+    return dropAbsent(paths.map((path) => ({ path, outcome: evaluateRead(host, readEtcdConfigFile(host, path)) })));
+  },
+};
+
+/** Canonical Kubernetes: a file with the arguments of etcd, one per line. */
+export const canonicalK8s = createSnapProbe({
+  id: 'k8s-snap',
+  args: '/var/snap/k8s/common/args',
+  data: '/var/snap/k8s/current',
+  common: '/var/snap/k8s/common',
+  dqlite: '/var/snap/k8s/common/args/k8s-dqlite',
+  pairs: [toClientPair('/etc/kubernetes/pki/apiserver-etcd-client')],
+});
+
+/** MicroK8s uses dqlite, unless it is old or configured for etcd. */
+export const microk8s = createSnapProbe({
+  id: 'microk8s',
+  args: '/var/snap/microk8s/current/args',
+  data: '/var/snap/microk8s/current',
+  common: '/var/snap/microk8s/common',
+  dqlite: '/var/snap/microk8s/current/var/kubernetes/backend',
+  pairs: [],
+});
+
+type SnapDefinition = {
+  readonly id: DistributionId;
+  readonly args: string;
+  /** The values of SNAP_DATA and SNAP_COMMON. */
+  readonly data: string;
+  readonly common: string;
+  /** A path that exists when dqlite is used. */
+  readonly dqlite: string;
+  readonly pairs: readonly ClientPair[];
+};
+
+function createSnapProbe(snap: SnapDefinition): DistributionProbe {
+  return {
+    id: snap.id,
+    probe: (host) => {
+      const path = `${snap.args}/etcd`;
+      if (usesDqlite(host, snap))
+        return [{ path, outcome: notEtcd(`${distributionProfiles[snap.id].name} uses dqlite instead of etcd`) }];
+      return [
+        probeFile(host, path, (text) =>
+          evaluateRead(host, resolveEtcdSettings(host, parseArgsFile(text, snap)), { pairs: snap.pairs }),
+        ),
+      ];
+    },
+  };
+}
+
+/** The API server's arguments decide, because etcd's arguments file remains after a switch to dqlite. */
+function usesDqlite(host: HostFiles, snap: SnapDefinition): boolean {
+  const servers = parseArgsFile(host.text(`${snap.args}/kube-apiserver`) ?? '', snap)['etcd-servers'];
+  if (servers !== undefined) return servers.startsWith('unix:');
+  return existsOnHost(host, snap.dqlite) && !existsOnHost(host, `${snap.args}/etcd`);
+}
+
+function parseArgsFile(text: string, { data, common }: SnapDefinition): Record<string, string> {
+  const args = splitCommandLine(text.replace(/^\s*#.*$/gm, ''));
+  const variables: Readonly<Record<string, string>> = { SNAP_DATA: data, SNAP_COMMON: common };
+  const expanded = args.map((arg) =>
+    arg.replace(/\$\{?(SNAP_DATA|SNAP_COMMON)\}?/g, (_, variable: string) => variables[variable] ?? ''),
+  );
+  return readFlags(expanded);
+}

@@ -1,2 +1,0 @@
-// Merged into src/collector/discovery/distributions/environment.ts
-export * from './environment.ts';

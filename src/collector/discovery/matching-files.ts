@@ -1,2 +1,0 @@
-// Merged into src/collector/discovery/host-files.ts
-export * from './host-files.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/discovery/etcd-here.ts
-export * from './etcd-here.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/discovery/container-run.ts
-export * from './container-run.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/discovery/systemd/unit-text.ts
-export * from './unit-text.ts';

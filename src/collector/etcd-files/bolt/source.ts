@@ -1,2 +1,0 @@
-// Merged into src/collector/etcd-files/bolt/pages.ts
-export * from './pages.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/etcd-files/requests.ts
-export * from './requests.ts';

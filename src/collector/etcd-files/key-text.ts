@@ -1,2 +1,0 @@
-// Merged into src/collector/etcd-files/key-place.ts
-export * from './key-place.ts';

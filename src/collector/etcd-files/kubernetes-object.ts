@@ -1,2 +1,0 @@
-// Merged into src/collector/etcd-files/who-wrote.ts
-export * from './who-wrote.ts';

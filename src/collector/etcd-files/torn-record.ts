@@ -1,2 +1,0 @@
-// Merged into src/collector/etcd-files/log-file.ts
-export * from './log-file.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/host/local-hosts.ts
-export * from './local-hosts.ts';

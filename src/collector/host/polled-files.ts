@@ -1,2 +1,0 @@
-// Merged into src/collector/host/kernel-files.ts
-export * from './kernel-files.ts';

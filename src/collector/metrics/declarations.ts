@@ -1,2 +1,0 @@
-// Merged into src/collector/metrics/scrape.ts
-export * from './scrape.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/metrics/find-series.ts
-export * from './find-series.ts';

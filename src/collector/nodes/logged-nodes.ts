@@ -1,2 +1,0 @@
-// Merged into src/collector/nodes/read-schedule.ts
-export * from './read-schedule.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/poll/linearizable-reads.ts
-export * from './linearizable-reads.ts';

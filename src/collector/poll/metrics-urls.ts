@@ -1,0 +1,90 @@
+import { listSeries, type MetricSet } from '../../model/sample/metric-set.ts';
+import type { EndpointSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
+import { getRemainingMs } from '../../system/deadline.ts';
+import type { Scraper } from '../metrics/scrape.ts';
+import { toSampleError } from '../transport/etcd-error.ts';
+import { collectMemberHosts } from '../transport/member-addresses.ts';
+
+export type MetricsUrls = ReturnType<typeof createMetricsUrls>;
+
+/** Maps configured metrics URLs to members by the ID on each page, so the order of the URLs does not matter. */
+export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
+  const owners = new Map<string, string | undefined>();
+  const triedAt = new Map<string, number>();
+  const errors = new Map<string, SampleError>();
+  const identify = async (url: string, deadlineAt: number) => {
+    triedAt.set(url, performance.now());
+    try {
+      const { set } = await scraper.scrape(url, getRemainingMs(deadlineAt));
+      const owner = findPageMemberId(set);
+      owners.set(url, owner);
+      if (owner !== undefined) errors.delete(url);
+      else errors.set(url, { kind: 'parse', text: 'the page does not identify its member' });
+    } catch (error) {
+      errors.set(url, toSampleError(error));
+    }
+  };
+  const isOnHosts = (url: string, hosts: ReadonlySet<string>) => hosts.has(new URL(url).hostname);
+  return {
+    /** Scrapes unidentified URLs. A failed one is retried after `retryMs`, or at once with `retryNow`. */
+    identify: async (deadlineAt: number, retryNow: boolean) => {
+      const isDue = (url: string) => performance.now() - (triedAt.get(url) ?? Number.NEGATIVE_INFINITY) > retryMs;
+      const due = urls.filter((url) => !owners.has(url) && (retryNow || isDue(url)));
+      await Promise.all(due.map((url) => identify(url, deadlineAt)));
+    },
+    listIdentified: () => [...owners].flatMap(([url, id]) => (id === undefined ? [] : [{ url, id }])),
+    /** The URLs that could not be identified. */
+    listFailed: (): EndpointSample[] => [...errors].map(([endpoint, error]) => ({ endpoint, error })),
+    /** Returns a notice for each URL that none of these members uses. */
+    describeUnused: (members: readonly MemberSample[]) =>
+      urls.flatMap((url) => {
+        if (members.some((member) => isAccountedFor(member, url))) return [];
+        const reason = errors.get(url)?.text ?? explainUnused(owners.get(url), members);
+        return reason === undefined ? [] : [`metrics URL ${url} is not used: ${reason}`];
+      }),
+    /** Lists a member's URLs, including pages on its hosts that have no member ID. */
+    listForMember: (id: string, hosts: ReadonlySet<string>) =>
+      urls.filter((url) => {
+        const owner = owners.get(url);
+        return owner === undefined ? owners.has(url) && isOnHosts(url, hosts) : owner === id;
+      }),
+    /** Lists the URLs on these hosts that have never been read, but could work later. */
+    listUnread: (hosts: ReadonlySet<string>) => urls.filter((url) => !owners.has(url) && isOnHosts(url, hosts)),
+  };
+}
+
+/** Whether the member uses the URL, or its errors already explain why not. */
+function isAccountedFor(member: MemberSample, url: string): boolean {
+  const { status, endpoint, metrics, metricsError } = member;
+  if (metrics?.from === url || metricsError?.attempts?.some((attempt) => attempt.url === url)) return true;
+  const isUnreachable = status === undefined;
+  return isUnreachable && collectMemberHosts(member, endpoint === '' ? [] : [endpoint]).has(new URL(url).hostname);
+}
+
+/** Returns undefined if the reason is not known yet. */
+function explainUnused(owner: string | undefined, members: readonly MemberSample[]): string | undefined {
+  if (owner === undefined) return undefined;
+  const member = members.find(({ id }) => id === owner);
+  if (member === undefined) return `it belongs to member ${owner}, which is not queried`;
+  const { name, metrics } = member;
+  // A peer daemon is only a temporary fallback.
+  return metrics && !metrics.relay ? `the metrics of ${name || owner} are read from ${metrics.from}` : undefined;
+}
+
+export function findPageMemberId(set: MetricSet): string | undefined {
+  return listSeries(set, 'etcd_server_id')[0]?.labels.server_id;
+}
+
+/** Defaults the path to `/metrics`. */
+export function toMetricsUrl(url: string): string {
+  const parsed = new URL(url);
+  if (parsed.pathname === '/') parsed.pathname = '/metrics';
+  return parsed.href;
+}
+
+export const listDefaultMetricsUrls = (endpoint: string): readonly string[] => [
+  toMetricsUrl(endpoint),
+  `http://${new URL(endpoint).hostname}:2381/metrics`,
+];
+
+const retryMs = 30_000;

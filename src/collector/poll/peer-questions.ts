@@ -1,2 +1,0 @@
-// Merged into src/collector/poll/peer-ports.ts
-export * from './peer-ports.ts';

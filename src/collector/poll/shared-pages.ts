@@ -1,2 +1,0 @@
-// Merged into src/collector/poll/shared-addresses.ts
-export * from './shared-addresses.ts';

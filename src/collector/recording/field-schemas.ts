@@ -1,0 +1,83 @@
+import * as z from 'zod';
+import { maxMetricValue } from '../../model/sample/metric-set.ts';
+import { type ErrorCode, type ErrorKind, errorCodes, errorKinds, type SampleError } from '../../model/sample/sample.ts';
+import { shorten, shortenAll } from '../../text/shorten.ts';
+
+// zod generates its parsers at run time by default. The executable has no JIT, and would interpret them.
+z.config({ jitless: true });
+
+/** Requires exactly one schema for each field of a model type, so that a forgotten field does not compile. */
+export type FieldSchemas<T> = Readonly<Record<keyof T, z.ZodType>>;
+
+export const zText = z.string().overwrite(shorten);
+export const zTexts = z.array(z.string()).overwrite(shortenAll);
+/** Milliseconds within the range of a Date. Every number is bounded, or a loop over time might never end. */
+export const zTime = z.number().min(-8.64e15).max(8.64e15);
+export const zSeconds = z.number().min(-8.64e12).max(8.64e12);
+export const zNumber = z.number().min(-maxMetricValue).max(maxMetricValue);
+export const zBigInt = z
+  .string()
+  .regex(/^-?\d{1,20}$/)
+  .transform(BigInt);
+export const zUnsigned = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
+
+const eachValue = z.array(zNumber.nullable());
+
+/** These are most of a recording, so a plain loop checks them. The schema runs only to describe an error. */
+export const zSeriesValues = z.custom<readonly (number | null)[]>().transform((values, { issues }) => {
+  const numbers = toNumbers(values);
+  if (numbers === undefined) issues.push(...((eachValue.safeParse(values).error?.issues ?? []) as typeof issues));
+  return numbers ?? z.NEVER;
+});
+
+function toNumbers(values: unknown): Float64Array | undefined {
+  if (!Array.isArray(values)) return undefined;
+  const numbers = new Float64Array(values.length);
+  for (let index = 0; index < values.length; index += 1) {
+    const item: unknown = values[index];
+    if (item === null) numbers[index] = Number.NaN;
+    else if (typeof item === 'number' && Math.abs(item) <= maxMetricValue) numbers[index] = item;
+    else return undefined;
+  }
+  return numbers;
+}
+
+/** A later release may add codes. An unknown code is dropped, and the error keeps its kind. */
+const code = z.enum(errorCodes).optional().catch(undefined);
+const attempts = z
+  .array(z.object({ url: zText, code }))
+  .max(1000)
+  .readonly();
+
+export const recordedError = z
+  .object({
+    kind: z.enum(errorKinds),
+    code,
+    text: zText,
+    attempts: attempts.optional(),
+  } satisfies FieldSchemas<SampleError>)
+  .overwrite((error) => {
+    const legacy = error.code === undefined ? inferLegacyCode(error) : undefined;
+    return legacy === undefined ? error : { ...error, code: legacy };
+  });
+
+/** The messages of releases that stored no codes: up to 0.8, and up to 0.11 for TLS. This list is frozen. */
+const legacyMessages: readonly (readonly [ErrorKind, RegExp, ErrorCode])[] = [
+  ['refused', /^connection refused|^nothing listens on/, 'port-closed'],
+  ['refused', /^no route to/, 'no-route'],
+  ['refused', /^not permitted to connect/, 'connect-forbidden'],
+  ['timeout', /^\S+ could not be connected to/, 'connect-timeout'],
+  ['auth', /no password is sent/, 'password-withheld'],
+  ['auth', /user name is empty/, 'user-required'],
+  ['auth', /authentication failed/, 'wrong-password'],
+  ['auth', /permission denied/, 'permission-denied'],
+  ['tls', /^the certificate of .* expired on/, 'server-cert-expired'],
+  ['tls', /^the certificate of .* is not signed by/, 'server-ca-unknown'],
+  ['tls', /^the certificate of .* is not valid for that name/, 'server-name-mismatch'],
+  ['tls', /^the client certificate .* expired on/, 'client-cert-expired'],
+  ['tls', /^the server requires a client certificate/, 'client-cert-missing'],
+  ['tls', /^the server rejects the client certificate/, 'client-cert-rejected'],
+];
+
+const inferLegacyCode = (error: SampleError): ErrorCode | undefined =>
+  legacyMessages.find(([kind, pattern]) => kind === error.kind && pattern.test(error.text))?.[2];

@@ -1,2 +1,0 @@
-// Merged into src/collector/recording/recording-files.ts
-export * from './recording-files.ts';

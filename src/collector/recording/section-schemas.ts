@@ -1,0 +1,224 @@
+import * as z from 'zod';
+import type {
+  AutoDiagnostics,
+  KeyspaceSample,
+  LoggedExit,
+  LoggedStall,
+  LoggedWarning,
+  UnfinishedStart,
+} from '../../model/sample/auto-diagnostics.ts';
+import {
+  type CaFile,
+  caFlags,
+  type HostSample,
+  type HungFileSystem,
+  hostCounters,
+  hostGauges,
+  type StartFiles,
+  type VolatileData,
+  volatileStorages,
+} from '../../model/sample/host-sample.ts';
+import {
+  type ComponentLease,
+  type ControlPlaneSample,
+  componentKinds,
+  type MemberNode,
+  type RoleNodes,
+} from '../../model/sample/kubernetes-sample.ts';
+import {
+  certificateUsages,
+  type KnownPeer,
+  type PeerCertificate,
+  type PeerPortSample,
+  type PeerTlsSample,
+  peerTlsStates,
+  portStates,
+} from '../../model/sample/peer-port-sample.ts';
+import { maxPolledMembers, type StartFlags } from '../../model/sample/sample.ts';
+import * as written from '../../model/sample/writes-sample.ts';
+import { type FieldSchemas, zNumber, zSeconds, zText, zTexts, zTime, zUnsigned } from './field-schemas.ts';
+
+// Schemas for the optional sections of a sample: nodes, hosts, diagnostics, peer ports and WAL writes.
+
+export const hungFileSystemSchema = z.object({
+  mountPoint: zText,
+  type: zText,
+  path: zText,
+  seconds: zSeconds,
+} satisfies FieldSchemas<HungFileSystem>);
+
+export const memberNodeSchema = z.object({
+  name: zText,
+  cordoned: z.boolean(),
+  cordonedAt: zTime.optional(),
+  ready: z.boolean().optional(),
+  kubeletAt: zTime.optional(),
+  podsLeft: zUnsigned.optional(),
+  hasAllPods: z.boolean().optional(),
+  evictedAt: zTime.optional(),
+  isUpgrading: z.boolean().optional(),
+  kubeletVersion: zText.optional(),
+} satisfies FieldSchemas<MemberNode>);
+
+export const startFlagsSchema = z.object({
+  heartbeatMs: zUnsigned.optional(),
+  electionMs: zUnsigned.optional(),
+  forcesNewCluster: z.boolean().optional(),
+  tuning: z.array(zText).optional(),
+} satisfies FieldSchemas<StartFlags>);
+
+const volatileData = z.object({ storage: z.enum(volatileStorages), path: zText } satisfies FieldSchemas<VolatileData>);
+const caFile = z.object({
+  flag: z.enum(caFlags),
+  path: zText,
+  notAfter: zTime,
+  change: z.enum(['extended', 'replaced']).optional(),
+} satisfies FieldSchemas<CaFile>);
+const startFiles = z.object({
+  volatileData: volatileData.optional(),
+  caFiles: z.array(caFile).max(caFlags.length).readonly().optional(),
+} satisfies FieldSchemas<StartFiles>);
+
+const hostNumber = zNumber.min(0).optional();
+const hostNames = [...hostCounters, ...hostGauges];
+const hostNumbers = Object.fromEntries(hostNames.map((name) => [name, hostNumber]));
+export const hostSchema = z.object({
+  ...(hostNumbers as Record<(typeof hostNames)[number], typeof hostNumber>),
+  upSeconds: zSeconds,
+  etcdStartSeconds: zSeconds.optional(),
+  startFiles: startFiles.optional(),
+  from: zText.optional(),
+} satisfies FieldSchemas<HostSample>);
+
+const lease = z.object({
+  kind: z.enum(componentKinds),
+  host: zText.optional(),
+  since: zTime.optional(),
+  renewedAt: zTime,
+  seconds: zSeconds,
+} satisfies FieldSchemas<ComponentLease>);
+
+const roleNodes = z.object({
+  role: zText,
+  names: z.array(zText).max(2000).readonly(),
+} satisfies FieldSchemas<RoleNodes>);
+
+export const controlPlaneSchema = z.object({
+  readAt: zTime,
+  leases: z.array(lease).max(100).readonly(),
+  problem: zText.optional(),
+  roleNodes: roleNodes.optional(),
+} satisfies FieldSchemas<ControlPlaneSample>);
+
+const stall = z.object({ memberId: zText, at: zTime, seconds: zSeconds } satisfies FieldSchemas<LoggedStall>);
+
+const exit = z.object({
+  memberId: zText.optional(),
+  name: zText.optional(),
+  at: zTime,
+  kind: zText,
+  subject: zText.optional(),
+  text: zText,
+  count: zNumber,
+  hasRestarted: z.boolean(),
+  hitStartLimit: z.boolean().optional(),
+  dataDir: zText.optional(),
+  walDir: zText.optional(),
+  manifest: zText.optional(),
+} satisfies FieldSchemas<LoggedExit>);
+
+const warning = z.object({
+  memberId: zText.optional(),
+  count: zNumber,
+  text: zText,
+  title: zText.optional(),
+  advice: zText.optional(),
+} satisfies FieldSchemas<LoggedWarning>);
+
+const start = z.object({
+  memberId: zText.optional(),
+  at: zTime,
+  lastLine: zText,
+  title: zText.optional(),
+  advice: zText.optional(),
+} satisfies FieldSchemas<UnfinishedStart>);
+
+const keyspace = z.object({
+  resource: zText,
+  keys: zNumber,
+  bytes: zUnsigned,
+  totalBytes: zUnsigned.optional(),
+  secrets: zNumber,
+  inUseBytes: zUnsigned,
+} satisfies FieldSchemas<KeyspaceSample>);
+
+export const autoDiagnosticsSchema = z.object({
+  diskStalls: z.array(stall).optional(),
+  exits: z.array(exit).optional(),
+  warnings: z.array(warning).optional(),
+  starts: z.array(start).optional(),
+  keyspace: keyspace.optional(),
+} satisfies FieldSchemas<AutoDiagnostics>);
+
+const certificate = z.object({
+  subject: zText,
+  issuer: zText,
+  names: zTexts,
+  fitsHost: z.boolean(),
+  usages: z.array(z.enum(certificateUsages)).max(certificateUsages.length),
+  notBefore: zTime,
+  notAfter: zTime,
+  isOfOurCa: z.boolean().optional(),
+} satisfies FieldSchemas<PeerCertificate>);
+
+export const peerTlsSchema = z.object({
+  at: zTime,
+  state: z.enum(peerTlsStates),
+  certificate: certificate.optional(),
+  chainNames: zTexts.optional(),
+  trustedNames: zTexts.optional(),
+} satisfies FieldSchemas<PeerTlsSample>);
+
+const knownPeer = z.object({ name: zText, peerUrls: zTexts, clientUrls: zTexts } satisfies FieldSchemas<KnownPeer>);
+
+export const peerPortSchema = z.object({
+  at: zTime,
+  url: zText,
+  state: z.enum(portStates),
+  clientState: z.enum(portStates).optional(),
+  certificate: certificate.optional(),
+  wantsCertificate: z.boolean().optional(),
+  members: z.array(knownPeer).max(maxPolledMembers).optional(),
+  foundAt: zText.optional(),
+} satisfies FieldSchemas<PeerPortSample>);
+
+const writeCount = { puts: zUnsigned, deletes: zUnsigned, bytes: zUnsigned } satisfies FieldSchemas<written.WriteCount>;
+const writtenKey = z.object({
+  key: zText,
+  writes: zUnsigned,
+  bytes: zUnsigned,
+} satisfies FieldSchemas<written.WrittenKey>);
+const writer = z.object({
+  ...writeCount,
+  resource: zText,
+  namespace: zText.optional(),
+  writer: zText.optional(),
+  owner: zText.optional(),
+  objects: zUnsigned,
+  keys: z.array(writtenKey).max(100).readonly(),
+} satisfies FieldSchemas<written.WriterSample>);
+const node = z.object({
+  name: zText,
+  state: z.enum(written.nodeStates),
+  cordonedAt: zTime.optional(),
+} satisfies FieldSchemas<written.NodeSample>);
+export const writesSchema = z.object({
+  seconds: zSeconds,
+  memberId: zText.optional(),
+  index: zUnsigned.optional(),
+  writers: z.array(writer).max(1000).readonly(),
+  others: z.object(writeCount),
+  nodes: z.array(node).max(1000).readonly().optional(),
+  unread: z.object({ entries: zUnsigned, bytes: zUnsigned }).optional(),
+  problem: zText.optional(),
+} satisfies FieldSchemas<written.WritesSample>);

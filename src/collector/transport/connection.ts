@@ -1,0 +1,69 @@
+import type { DistributionId } from '../../model/commands/distributions.ts';
+import type { ConfiguredPeers } from '../discovery/candidate.ts';
+/** How to reach a cluster, as decided by flags, variables, the config file and discovery. */
+export type Connection = {
+  /** URLs with scheme, host and port. */
+  readonly endpoints: readonly string[];
+  /** Whether the user set the endpoints. If so, any that belong to no member are reported. */
+  readonly hasExplicitEndpoints?: boolean | undefined;
+  /** Where to get the member list while none of `endpoints` responds. */
+  readonly peers?: ConfiguredPeers | undefined;
+  readonly tls: TlsFiles;
+  /** `doubt` describes a likely typing mistake, and is shown if etcd rejects the credentials. */
+  readonly user?: { readonly name: string; readonly password: string; readonly doubt?: string | undefined } | undefined;
+  readonly dialTimeoutMs: number;
+  readonly commandTimeoutMs: number;
+  /** Configured or discovered URLs. They are tried before the URLs derived from the endpoints. */
+  readonly metricsUrls: readonly string[];
+  /** Whether the user set the metrics URLs. If so, a notice explains each unused one. */
+  readonly hasExplicitMetricsUrls?: boolean | undefined;
+  /** Metric families to parse in addition to those in the registry. */
+  readonly families?: readonly string[] | undefined;
+  /** If undefined, no peer daemons are queried. */
+  readonly daemons?: PeerDaemons | undefined;
+  /** The source of discovered endpoints, for errors: `discovery: RKE2, /var/lib/...`. */
+  readonly origin?: string | undefined;
+  /** The user whose process named the endpoints, when that user must not get a password: `mallory (uid 1000)`. */
+  readonly untrustedUser?: string | undefined;
+  /** Where the host's root is mounted, if not at `/`. */
+  readonly hostRoot?: string | undefined;
+  /** The distribution that discovery found on this host. */
+  readonly distribution?: DistributionId | undefined;
+  /** The local member's data directory, as a path that etcdoc can open. */
+  readonly dataDir?: string | undefined;
+  /** Certificates whose expiry is monitored, each with a display label. */
+  readonly certificateFiles?: readonly { readonly what: string; readonly path: string }[] | undefined;
+  /** Whether to poll every member in the member list, rather than only `endpoints`. */
+  readonly expand: boolean;
+  /** Disables reading Kubernetes nodes, both from etcd and from the WAL. */
+  readonly withoutNodes?: boolean | undefined;
+};
+
+/** `etcdoc serve` on the members' hosts. A CA enables TLS, and a token file enables bearer authentication. */
+type PeerDaemons = {
+  readonly port: number;
+  readonly ca?: string | undefined;
+  readonly tokenFile?: string | undefined;
+  /** The source of each setting, for errors. */
+  readonly caFrom?: string | undefined;
+  readonly tokenFrom?: string | undefined;
+};
+
+/** PEM files. They are read again when they change on disk. */
+export type TlsFiles = {
+  readonly ca?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  /** The source of each setting, for errors: a flag, a variable or a line of the config file. */
+  readonly caFrom?: string | undefined;
+  readonly certFrom?: string | undefined;
+  readonly keyFrom?: string | undefined;
+  readonly insecureSkipVerify: boolean;
+};
+
+/** The default of etcdctl. */
+const defaultDialMs = 2000;
+
+/** Returns how far the dial timeout exceeds the default. A first response is allowed that much extra time. */
+export const getExtraDialMs = ({ dialTimeoutMs }: Pick<Connection, 'dialTimeoutMs'>): number =>
+  Math.max(0, dialTimeoutMs - defaultDialMs);

@@ -1,0 +1,198 @@
+import { raceAbort, startDeadline } from '../../../system/deadline.ts';
+import type { Connection } from '../connection.ts';
+import { parseEndpoint } from '../endpoint.ts';
+import { createDeadlineErrors, EtcdError } from '../etcd-error.ts';
+import type { TlsStore } from '../tls-store.ts';
+import type { Authenticate, TokenCache } from './credentials.ts';
+import { type CallOptions, type GrpcCall, type GrpcCallOptions, grpcCodes, RpcFailure } from './grpc-call.ts';
+import { createHttp2Link, type Http2Connection, type Http2Link } from './http2-link.ts';
+import { type Responder, toResponder } from './responses.ts';
+import { explainRpcFailure, isDenied, needsNewToken } from './rpc-errors.ts';
+import { rpcs } from './rpcs.ts';
+
+/** Shared by all clients of one cluster. */
+export type ClientContext = {
+  readonly dialTimeoutMs: Connection['dialTimeoutMs'];
+  readonly tls: TlsStore;
+  readonly tokens: TokenCache;
+  /** Aborts every call that has no signal of its own. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called when a connection closes unexpectedly. */
+  readonly onLost?: (() => void) | undefined;
+};
+
+/** `seconds` excludes the time to connect. */
+type Timed<T> = { readonly message: T; readonly seconds: number };
+
+export type SendCall = <T>(
+  call: GrpcCall<T>,
+  deadlineMs: number,
+  signal?: AbortSignal,
+  check?: ServerCheck,
+) => Promise<Timed<T>>;
+
+/** Restricts a call to one server. Each new connection is identified before it is used. */
+type ServerCheck = {
+  readonly timeoutMs: number;
+  /** Names the server if it is the wrong one, and otherwise returns undefined. */
+  readonly findMismatch: (from: Responder) => string | undefined;
+};
+
+/** The pause in renewals after a member has rejected a fresh token. Each one costs etcd a password hash. */
+const renewalBackoffMs = 30_000;
+
+export class WrongServerError extends EtcdError {}
+
+/** Each call has its own deadline and rejects with an EtcdError. */
+type Caller = { readonly link: Http2Link; readonly send: SendCall };
+
+/** Connects on the first call, and authenticates if a user is configured. */
+export function createCaller(endpoint: string, context: ClientContext): Caller {
+  const url = parseEndpoint(endpoint);
+  const link = createHttp2Link(url, context.tls, context);
+  /** Decided again for each connection, because a different process can be listening by then. */
+  let decision:
+    | { readonly mono: number | undefined; readonly reason: ReturnType<TokenCache['getWithholdReason']> }
+    | undefined;
+  const servers = new WeakMap<Http2Connection, Responder>();
+
+  const explain = (error: unknown) => {
+    if (error instanceof EtcdError) return error;
+    const status = error instanceof RpcFailure ? error : new RpcFailure(grpcCodes.unknown, String(error), error);
+    return explainRpcFailure(status, { url, tls: context.tls.current(), hasReceivedData: link.hasReceivedData() });
+  };
+
+  /** Returns the reason to withhold credentials on this connection, or undefined if they are safe to send. */
+  const getWithholdReason = async (): Promise<string | undefined> => {
+    const mono = link.connectedMono();
+    if (decision === undefined || decision.mono !== mono)
+      decision = { mono, reason: context.tokens.getWithholdReason(url, link.localAddress()) };
+    return decision.reason;
+  };
+
+  /** Throws if the connection leads to the wrong server. */
+  const expectServer = async (
+    { timeoutMs, findMismatch }: ServerCheck,
+    connection: Http2Connection,
+    options: GrpcCallOptions,
+  ) => {
+    const from = servers.get(connection) ?? (await identify(connection, timeoutMs, options));
+    servers.set(connection, from);
+    const other = findMismatch(from);
+    if (other !== undefined) throw new WrongServerError('other', `${url.origin} is served by ${other}`);
+  };
+
+  const identify = async (connection: Http2Connection, timeoutMs: number, { headers, signal }: GrpcCallOptions) => {
+    const errors = createDeadlineErrors(`${url.host} did not respond within ${timeoutMs} ms`);
+    const { deadline, done } = startDeadline(timeoutMs, signal, errors);
+    try {
+      const options = { headers, signal: deadline };
+      const request = rpcs.status(connection, options).catch((error: unknown) => {
+        // Some releases allow Status only for the root role, but MemberList for every user.
+        const explained = explain(error);
+        if (isDenied(explained) && !needsNewToken(explained)) return rpcs.memberList(connection, options);
+        throw error;
+      });
+      return toResponder((await raceAbort(deadline, request)).header);
+    } catch (error) {
+      if (deadline.aborted && !signal.aborted) link.drop(deadline.reason);
+      throw error;
+    } finally {
+      done();
+    }
+  };
+
+  /** Closes the connection when the deadline passes, because it can be half open. */
+  const attempt = async <T>(
+    call: GrpcCall<T>,
+    { deadline, suspend }: Pick<ReturnType<typeof startDeadline>, 'deadline' | 'suspend'>,
+    getToken: () => Promise<string | undefined>,
+    check?: ServerCheck,
+  ): Promise<Timed<T>> => {
+    deadline.throwIfAborted();
+    try {
+      const connection = await raceAbort(deadline, link.connect());
+      const token = await getToken();
+      const headers: Record<string, string> = token === undefined ? {} : { token };
+      const options: CallOptions = { headers, signal: deadline, suspend, link };
+      if (check !== undefined) await expectServer(check, connection, options);
+      const started = performance.now();
+      const message = await raceAbort(deadline, call(connection, options));
+      return { message, seconds: (performance.now() - started) / 1000 };
+    } catch (error) {
+      if (deadline.aborted) {
+        if (!(deadline.reason instanceof EtcdError) || deadline.reason.kind !== 'timeout') {
+          link.drop();
+          throw deadline.reason;
+        }
+        const timeout = link.isDialing()
+          ? new EtcdError('timeout', deadline.reason.message, { code: 'connect-timeout' })
+          : deadline.reason;
+        // The other calls on this connection wait for the same member, so they get the same error.
+        link.drop(timeout);
+        throw timeout;
+      }
+      throw explain(error);
+    }
+  };
+
+  /** When a fresh token was last rejected. A successful call resets this. */
+  let rejectedAt: number | undefined;
+
+  /** Like `attempt`, and records whether the member accepts the token. */
+  const trackAttempt = async <T>(isFreshToken: boolean, ...args: Parameters<typeof attempt<T>>): Promise<Timed<T>> => {
+    try {
+      const response = await attempt(...args);
+      rejectedAt = undefined;
+      return response;
+    } catch (error) {
+      if (isFreshToken && needsNewToken(error)) rejectedAt = performance.now();
+      throw error;
+    }
+  };
+
+  const authenticate =
+    (time: Parameters<typeof attempt>[1]): Authenticate =>
+    async (user) => {
+      try {
+        return (await attempt(rpcs.authenticate(user), time, async () => undefined)).message.token;
+      } catch (error) {
+        if (error instanceof EtcdError && /authentication is not enabled/.test(error.message)) return undefined;
+        throw error;
+      }
+    };
+
+  const send: SendCall = async (call, deadlineMs, signal, check) => {
+    const time = startDeadline(
+      deadlineMs,
+      signal ?? context.signal,
+      createDeadlineErrors(`${url.host} did not respond within ${deadlineMs} ms`),
+    );
+    let token: string | undefined;
+    const getToken = async () => {
+      token = (await getWithholdReason()) === undefined ? await context.tokens.get(authenticate(time)) : undefined;
+      return token;
+    };
+    try {
+      try {
+        return await trackAttempt(false, call, time, getToken, check);
+      } catch (error) {
+        if (!needsNewToken(error)) throw error;
+        if (rejectedAt !== undefined && performance.now() - rejectedAt < renewalBackoffMs) throw error;
+        const { message, grpcCode } = error;
+        const reason = await getWithholdReason();
+        if (reason !== undefined)
+          throw new EtcdError('auth', `${message}: ${reason}`, { cause: error, code: 'password-withheld', grpcCode });
+        const rejected = token;
+        context.tokens.invalidate(rejected);
+        const renewed = await context.tokens.get(authenticate(time));
+        if (renewed === undefined || renewed === rejected) throw error;
+        return await trackAttempt(true, call, time, getToken, check);
+      }
+    } finally {
+      time.done();
+    }
+  };
+
+  return { link, send };
+}

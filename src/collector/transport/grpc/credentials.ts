@@ -1,0 +1,96 @@
+import { isLoopback } from '../../../util/address.ts';
+import type { TcpAddress } from '../../discovery/tcp-table.ts';
+import type { Connection } from '../connection.ts';
+import { parseEndpoint } from '../endpoint.ts';
+import { EtcdError } from '../etcd-error.ts';
+
+/** Returns a token, or undefined if authentication is disabled. */
+export type Authenticate = (user: { name: string; password: string }) => Promise<string | undefined>;
+
+/**
+ * One user's token, shared by the clients of all members. Authenticate costs a raft proposal and a password hash, so it
+ * is repeated only when a server rejects the token, and at most every 30 seconds after a wrong password.
+ */
+export type TokenCache = ReturnType<typeof createTokenCache>;
+
+const wrongPasswordMs = 30_000;
+
+export function createTokenCache(
+  user: Connection['user'],
+  rule: PasswordRule = () => undefined,
+  now: () => number = () => performance.now(),
+) {
+  let current: Promise<string | undefined> | undefined;
+  let value: string | undefined;
+  let rejection: { readonly error: EtcdError; readonly at: number } | undefined;
+  return {
+    /** Returns undefined if credentials are safe to send to the endpoint, or if there is no user. */
+    getWithholdReason: user === undefined ? () => undefined : rule,
+    get: async (authenticate: Authenticate) => {
+      if (user === undefined) return undefined;
+      if (rejection !== undefined && now() - rejection.at < wrongPasswordMs) throw rejection.error;
+      const pending = current ?? authenticate(user);
+      current = pending;
+      try {
+        value = await pending;
+        rejection = undefined;
+        return value;
+      } catch (caught) {
+        const error = addHint(caught, user.doubt);
+        if (current === pending) current = undefined;
+        if (error instanceof EtcdError && error.kind === 'auth') rejection = { error, at: now() };
+        throw error;
+      }
+    },
+    /** Call when a server has rejected this token, so that the next `get` fetches a new one. */
+    invalidate: (token: string | undefined) => {
+      if (token === value) current = undefined;
+    },
+  };
+}
+
+function addHint(error: unknown, hint: string | undefined): unknown {
+  if (hint === undefined || !(error instanceof EtcdError) || error.errorCode !== 'wrong-password') return error;
+  const { kind, grpcCode } = error;
+  return new EtcdError(kind, `authentication failed: ${hint}`, { cause: error, code: 'wrong-password', grpcCode });
+}
+
+/** Why the password and token are withheld from an endpoint, or undefined if they are safe to send. */
+type WithholdReason = string | undefined;
+
+/** `local` is the server's address if it is on this machine. Only the lookup of its listener is asynchronous. */
+export type PasswordRule = (endpoint: URL, local?: TcpAddress) => WithholdReason | Promise<WithholdReason>;
+
+/**
+ * Members advertise their own addresses, so those are trusted less than configured endpoints. Without TLS, a password
+ * always goes to the configured endpoints. It goes to other addresses only if no configured endpoint uses TLS, and
+ * leaves this machine only if a configured endpoint is remote too.
+ */
+export function createPasswordRule(connection: Pick<Connection, 'endpoints'> & Partial<Connection>): PasswordRule {
+  const { endpoints, origin: foundBy, untrustedUser, hostRoot, tls } = connection;
+  const trustHint = 'if you trust it, pass it with --endpoints';
+  if (untrustedUser !== undefined)
+    return () => `the password is not sent to an address taken from a process of ${untrustedUser}: ${trustHint}`;
+  const configured = endpoints.map(parseEndpoint);
+  const origins = new Set(configured.map(({ origin }) => origin));
+  const isAllPlain = configured.every(({ protocol }) => protocol === 'http:');
+  const hasRemote = configured.some(({ hostname }) => !isLoopback(hostname));
+  const checkAddress = ({ protocol, hostname, origin }: URL): WithholdReason => {
+    if (protocol === 'https:' || origins.has(origin)) return undefined;
+    if (isAllPlain && (hasRemote || isLoopback(hostname))) return undefined;
+    return `the password is not sent to ${origin} without TLS: make the member advertise https, or pass that URL with --endpoints`;
+  };
+  if (foundBy === undefined) return checkAddress;
+  // Loaded lazily. Like discovery, it reads the settings of a running etcd.
+  const portOwner = import('../../discovery/port-owner.ts');
+  const checkListener = async (endpoint: URL, local: TcpAddress): Promise<WithholdReason> => {
+    const listener = (await portOwner).findUntrustedListener(local, hostRoot);
+    if (listener === undefined) return checkAddress(endpoint);
+    return `the password is not sent to ${endpoint.origin}, where a process of ${listener} is listening: ${trustHint}`;
+  };
+  return (endpoint, local) => {
+    // While etcd is down, any user can listen on its port. Only a certificate proves that the server is etcd.
+    const isVerified = endpoint.protocol === 'https:' && tls?.insecureSkipVerify !== true;
+    return isVerified || local === undefined ? checkAddress(endpoint) : checkListener(endpoint, local);
+  };
+}

@@ -1,0 +1,193 @@
+import { knownAlarms } from '../../../model/sample/alarms.ts';
+import type { StatusSample } from '../../../model/sample/sample.ts';
+import { shorten, shortenAll } from '../../../text/shorten.ts';
+import { StalledConnectionError, sendHedged } from '../hedged-request.ts';
+import type { KeyWrite } from '../key-write.ts';
+import { type GrpcCall, grpcCodes, RpcFailure } from './grpc-call.ts';
+import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
+import {
+  type KeyValue,
+  type MemberMessage,
+  type StatusResponse,
+  toHexId,
+  toResponder,
+  type WatchResponse,
+} from './responses.ts';
+import { type KeyRange, type RangeRequest, rpcs } from './rpcs.ts';
+
+/** An entry of the member list. The ID is lowercase hex. */
+export type ListedMember = {
+  readonly id: string;
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+  readonly learner: boolean;
+};
+
+export type KeyWithValue = Omit<KeyValue, 'key'>;
+
+export type SnapshotPart = { readonly bytes: Uint8Array; readonly remainingBytes: number };
+
+/**
+ * Read-only calls to one endpoint. Each has its own deadline and rejects with an EtcdError. A member serves the member
+ * list and serializable reads locally, while linearizable reads go through the leader.
+ */
+export type EtcdClient = ReturnType<typeof createEtcdClient>;
+
+/** Connects on the first call. */
+export function createEtcdClient(endpoint: string, context: MemberContext) {
+  const caller = createMemberCaller(endpoint, context);
+  const { link, send, sendToMember, close } = caller;
+  return {
+    endpoint,
+    /** Hedged, because Status decides whether a member is up and must not depend on one connection. */
+    status: (deadlineMs: number, signal?: AbortSignal) => {
+      const requestStatus = async (via: MemberCaller, timeoutMs: number) => {
+        let connectedMono: number | undefined;
+        const request: GrpcCall<StatusResponse> = (connection, options) => {
+          connectedMono = options.link.connectedMono();
+          return rpcs.status(connection, options);
+        };
+        const { message, seconds } = await via.sendToMember(request, timeoutMs, signal);
+        return { from: toResponder(message.header), status: toStatusSample(message, seconds, connectedMono) };
+      };
+      const sendHedge = async (timeoutMs: number, ended: AbortSignal) => {
+        const second = createMemberCaller(endpoint, context);
+        ended.addEventListener('abort', second.close);
+        return requestStatus(second, timeoutMs);
+      };
+      const dropStalled = () => link.drop(new StalledConnectionError(endpoint));
+      return sendHedged({ send: () => requestStatus(caller, deadlineMs), sendHedge, dropStalled }, deadlineMs);
+    },
+    memberList: async (deadlineMs: number, signal?: AbortSignal) => {
+      const { message } = await send(rpcs.memberList, deadlineMs, signal);
+      return { from: toResponder(message.header), members: message.members.map(toListedMember) };
+    },
+    /** Returns alarms in the format of Status.errors. The request goes through raft, so never poll it. */
+    alarmList: async (deadlineMs: number, signal?: AbortSignal): Promise<readonly string[]> => {
+      const { alarms } = (await send(rpcs.alarmList, deadlineMs, signal)).message;
+      return shortenAll(
+        alarms.map(({ memberID, alarm }) => `memberID:${memberID} alarm:${knownAlarms[alarm - 1] ?? alarm}`),
+      );
+    },
+    /** Reads the nonexistent key "health", so no value is transferred. */
+    read: async (mode: 'serializable' | 'linearizable', deadlineMs: number, signal?: AbortSignal) => {
+      const request = { key: healthKey, limit: 1n, serializable: mode === 'serializable', want: 'keys' } as const;
+      const { message, seconds } = await sendToMember(rpcs.range(request), deadlineMs, signal);
+      return { seconds, revision: message.header?.revision ?? 0n };
+    },
+    /** Counts a range and returns its first `limit` keys, with value lengths if `want` is `sizes`. Serializable. */
+    keys: async ({ limit, ...range }: KeysRequest, deadlineMs: number, signal?: AbortSignal) => {
+      const request = { ...range, limit: BigInt(limit), serializable: true };
+      const { message } = await send(rpcs.range(request), deadlineMs, signal);
+      return { count: Number(message.count), keys: message.kvs.map((kv) => ({ key: kv.key, valueBytes: kv.value })) };
+    },
+    /** A serializable read of one key that the user wants to see. Returns undefined if it does not exist. */
+    get: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal): Promise<KeyWithValue | undefined> => {
+      const request = { key, limit: 1n, serializable: true, want: 'sizes' } as const;
+      return (await send(rpcs.get(request), deadlineMs, signal)).message.kvs[0];
+    },
+    /** Reads a range with its values, serializable by default. */
+    values: async ({ limit, want = 'sizes', serializable = true, ...range }: ValuesRequest, deadlineMs: number) => {
+      const request = { ...range, want, limit: BigInt(limit), serializable };
+      const { header, count, kvs, more } = (await send(rpcs.get(request), deadlineMs)).message;
+      return { from: toResponder(header), revision: header?.revision ?? 0n, count: Number(count), kvs, more };
+    },
+    /** A timed linearizable read of one key, which also shows whether consistent reads work. */
+    getLatest: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
+      const request = { key, limit: 1n, serializable: false, want: 'sizes' } as const;
+      const { message, seconds } = await sendToMember(rpcs.get(request), deadlineMs, signal);
+      const found: KeyWithValue | undefined = message.kvs[0];
+      return { seconds, found };
+    },
+    /** Streams the writes to a range for `forMs`. Keep that short, because the member sends every value. */
+    watch: async (
+      range: KeyRange,
+      onWrites: (writes: readonly KeyWrite[]) => void,
+      { forMs, deadlineMs, signal }: { forMs: number; deadlineMs: number; signal?: AbortSignal | undefined },
+    ) => {
+      const watch = rpcs.watch(range, forMs, (response) => onWrites(toWrites(response)));
+      await send(watch, forMs + deadlineMs, signal);
+    },
+    /**
+     * Streams the member's database, followed by its 32-byte SHA-256. While `onPart` is pending, the member waits and
+     * cannot reuse freed database pages. There is no overall deadline, only the idle timeout `silenceMs`. An EtcdError
+     * from `onPart` aborts the call and is rethrown.
+     */
+    snapshot: async (
+      onPart: (part: SnapshotPart) => Promise<void>,
+      { silenceMs, signal }: { silenceMs: number; signal?: AbortSignal | undefined },
+    ) => {
+      const snapshot = rpcs.snapshot(async ({ blob: bytes, remainingBytes }, { suspend }) => {
+        // A member that cannot read its database sends empty parts forever. They must not reset the timeout.
+        if (bytes.length === 0) return;
+        await suspend(() => onPart({ bytes, remainingBytes: Number(remainingBytes) }));
+      });
+      await sendToMember(snapshot, silenceMs, signal);
+    },
+    hashKv: async (revision: bigint, deadlineMs: number, signal?: AbortSignal) => {
+      const { message } = await sendToMember(rpcs.hashKV({ revision }), deadlineMs, signal);
+      const { hash, compactRevision, hashRevision } = message;
+      return { hash, compactRevision, hashRevision };
+    },
+    /** In ms since epoch. Undefined before the first TLS connection. */
+    servingCertNotAfter: () => {
+      const date = Date.parse(link.certificate()?.validTo ?? '');
+      return Number.isNaN(date) ? undefined : date;
+    },
+    close,
+  };
+}
+
+export type ValuesRequest = Pick<RangeRequest, 'key' | 'end' | 'revision' | 'minModRevision'> & {
+  /** If false, the read is linearizable. */
+  readonly serializable?: boolean;
+  readonly limit: number;
+  readonly want?: RangeRequest['want'];
+};
+
+type KeysRequest = KeyRange & { readonly limit: number; readonly want: 'count' | 'keys' | 'sizes' };
+
+function toWrites({ events, canceled, cancelReason }: WatchResponse): readonly KeyWrite[] {
+  if (canceled) throw new RpcFailure(grpcCodes.unknown, cancelReason || 'the member closed the watch');
+  return events.flatMap(({ type, kv }): KeyWrite[] => {
+    if (kv === undefined) return [];
+    const { key, value } = kv;
+    const bytes = key.length + value.length;
+    return [type === 1 ? { kind: 'delete', key, bytes } : { kind: 'put', key, value, bytes }];
+  });
+}
+
+const healthKey = new TextEncoder().encode('health');
+
+function toStatusSample(response: StatusResponse, rttSeconds: number, connectedMono: number | undefined): StatusSample {
+  return {
+    version: shorten(response.version),
+    leaderId: toHexId(response.leader),
+    term: response.raftTerm,
+    raftIndex: response.raftIndex,
+    appliedIndex: response.raftAppliedIndex,
+    revision: response.header?.revision ?? 0n,
+    dbSizeBytes: toPositive(response.dbSize) ?? 0,
+    dbInUseBytes: toPositive(response.dbSizeInUse),
+    quotaBytes: toPositive(response.dbSizeQuota),
+    ...(response.dbSizeQuota < 0n && { hasNoQuota: true }),
+    storageVersion: response.storageVersion === '' ? undefined : shorten(response.storageVersion),
+    downgradeTo: response.downgradeInfo?.enabled ? shorten(response.downgradeInfo.targetVersion) : undefined,
+    learner: response.isLearner,
+    errors: shortenAll(response.errors),
+    rttSeconds,
+    connectedMono,
+  };
+}
+
+function toListedMember(member: MemberMessage): ListedMember {
+  const { name, peerURLs, clientURLs, isLearner } = member;
+  const urls = { peerUrls: shortenAll(peerURLs), clientUrls: shortenAll(clientURLs) };
+  return { id: toHexId(member.ID) ?? '0', name: shorten(name), ...urls, learner: isLearner };
+}
+
+/** Zero means that this etcd version does not have the field. */
+function toPositive(value: bigint): number | undefined {
+  return value > 0n ? Math.min(Number(value), Number.MAX_SAFE_INTEGER) : undefined;
+}

@@ -1,0 +1,165 @@
+import type { X509Certificate } from 'node:crypto';
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, type OutgoingHttpHeaders } from 'node:http2';
+import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import { awaitWithTimeout } from '../../../system/deadline.ts';
+import type { TcpAddress } from '../../discovery/tcp-table.ts';
+import { EtcdError } from '../etcd-error.ts';
+import { openSocket } from '../open-socket.ts';
+import type { TlsStore } from '../tls-store.ts';
+
+/** A single connection. Requests fail once it is lost, because a new one can lead to another server. */
+export type Http2Connection = {
+  request(method: string, path: string, headers: OutgoingHttpHeaders): ClientHttp2Stream;
+};
+
+/** An HTTP/2 connection to an endpoint that is opened on demand, and reopened after a loss. */
+export type Http2Link = ReturnType<typeof createHttp2Link>;
+
+/** A certificate that expires within this time can be renewed any day. */
+const renewalWindowMs = 90 * 86_400_000;
+
+/** The flow control window. The default of 64 KiB limits a response to 10 MB/s at 5 ms RTT. */
+const windowBytes = 4 * 1024 * 1024;
+
+type OpenSession = { readonly http2: ClientHttp2Session; readonly connection: Http2Connection };
+
+type LinkOptions = {
+  readonly dialTimeoutMs: number;
+  /** Called when the server or the network closes the connection. */
+  readonly onLost?: (() => void) | undefined;
+  readonly certRefreshMs?: number | undefined;
+};
+
+/** Each new connection uses the current TLS files. */
+export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
+  const { dialTimeoutMs, onLost, certRefreshMs = 60_000 } = options;
+  let session: Promise<OpenSession> | undefined;
+  let connecting = new AbortController();
+  let hasReceivedData = false;
+  let isDialing = false;
+  let certificate: X509Certificate | undefined;
+  let seenMono = 0;
+  let connectedMono: number | undefined;
+  let localServer: TcpAddress | undefined;
+
+  const newSocket = (onDial?: (isDialing: boolean) => void) =>
+    openSocket(url, {
+      tls: tls.current(),
+      timeoutMs: dialTimeoutMs,
+      protocol: 'h2',
+      signal: connecting.signal,
+      onDial,
+    });
+
+  /** Only a new connection sees a renewed certificate, and the current one can last for months. */
+  const refreshCertificate = () => {
+    const leftMs = Date.parse(certificate?.validTo ?? '') - Date.now();
+    if (!(leftMs < renewalWindowMs) || performance.now() - seenMono < certRefreshMs) return;
+    seenMono = performance.now();
+    newSocket().then(
+      (opened) => {
+        certificate = opened.certificate;
+        opened.socket.on('error', () => undefined).end();
+        opened.socket.unref();
+      },
+      // The current connection still works. If it is lost, the next one reports the error.
+      () => undefined,
+    );
+  };
+
+  const open = async (): Promise<OpenSession> => {
+    const dropped = connecting.signal;
+    hasReceivedData = false;
+    const { socket, certificate: presented } = await newSocket((value) => {
+      isDialing = value;
+    });
+    certificate = presented;
+    seenMono = performance.now();
+    connectedMono = seenMono;
+    localServer = findLocalServer(socket);
+    if (url.protocol === 'https:' && (socket as TLSSocket).alpnProtocol !== 'h2') {
+      socket.destroy();
+      throw new EtcdError('rpc', `${url.host} speaks TLS but not HTTP/2, so it is not an etcd client port`);
+    }
+    const opened = connect(url, { createConnection: () => socket, settings: { initialWindowSize: windowBytes } });
+    opened.once('connect', () => opened.setLocalWindowSize(windowBytes));
+    // The streams report errors. Without a listener here, they would also crash the process.
+    opened.on('error', () => undefined);
+    opened.once('remoteSettings', () => {
+      hasReceivedData = true;
+    });
+    opened.once('close', () => {
+      if (!dropped.aborted) onLost?.();
+    });
+    opened.unref();
+    const request: Http2Connection['request'] = (method, path, headers) => {
+      refreshCertificate();
+      opened.ref();
+      const stream = opened.request({ ...headers, ':method': method, ':path': path });
+      stream.once('close', () => opened.unref());
+      return stream;
+    };
+    return { http2: opened, connection: { request } };
+  };
+
+  const getSession = async (): Promise<OpenSession> => {
+    const current = session ?? open();
+    session = current;
+    const forget = () => {
+      if (session === current) session = undefined;
+    };
+    try {
+      const ready = await current;
+      if (!ready.http2.closed && !ready.http2.destroyed) return ready;
+    } catch (error) {
+      forget();
+      throw error;
+    }
+    // The server closed the connection between two requests.
+    forget();
+    return getSession();
+  };
+
+  const drop = (reason?: EtcdError) => {
+    const dropped = session;
+    session = undefined;
+    connecting.abort(reason);
+    connecting = new AbortController();
+    dropped?.then(
+      ({ http2 }) => http2.destroy(reason),
+      () => undefined,
+    );
+  };
+
+  return {
+    /** Returns the same object for as long as the connection lasts. Rejects with an EtcdError. */
+    connect: async () => (await getSession()).connection,
+    /** Returns whether the server acknowledges a ping in time, which it does even during a long call. */
+    ping: async (timeoutMs: number) => {
+      const { http2 } = await getSession();
+      const pinged = new Promise<boolean>((resolve) => {
+        if (!http2.ping((error) => resolve(error === null))) resolve(false);
+      });
+      return awaitWithTimeout(pinged, timeoutMs).catch(() => false);
+    },
+    /** Closes the connection; calls on it fail with `reason`. The next call opens a new one. */
+    drop,
+    /** Whether the latest connection attempt has not completed its TCP handshake. */
+    isDialing: () => isDialing,
+    /** Whether the server has sent HTTP/2 settings on the current connection. */
+    hasReceivedData: () => hasReceivedData,
+    /** When the current connection was opened, in monotonic ms. */
+    connectedMono: () => connectedMono,
+    /** The server's address, if the server is on this machine. */
+    localAddress: () => localServer,
+    /** The server's certificate. If it expires soon, it is reread periodically over a separate connection. */
+    certificate: () => certificate,
+  };
+}
+
+/** Both ends of a connection within one machine have the same address. */
+function findLocalServer({ localAddress, remoteAddress, remotePort }: Socket): TcpAddress | undefined {
+  if (remoteAddress === undefined || remotePort === undefined || remoteAddress !== localAddress) return undefined;
+  return { address: remoteAddress, port: remotePort };
+}

@@ -1,0 +1,79 @@
+import type { ErrorCode } from '../../../model/sample/sample.ts';
+import { createClosedError, type FailureContext, toConnectionError } from '../connection-errors.ts';
+import { EtcdError } from '../etcd-error.ts';
+import { grpcCodes, type RpcFailure } from './grpc-call.ts';
+
+/** Converts a failed call to a user-facing error, from the server's status or the connection's failure. */
+export function explainRpcFailure(status: RpcFailure, context: FailureContext): EtcdError {
+  const { code, message, cause } = status;
+  if (cause instanceof EtcdError) return cause;
+  if (
+    /stream closed with error code|session has been destroyed|receiving a GOAWAY/i.test(message) ||
+    code === grpcCodes.canceled
+  ) {
+    return createClosedError(context, cause);
+  }
+  if (cause instanceof Error) {
+    if (/PROTOCOL_ERROR|Protocol error|FRAME_SIZE/i.test(`${message} ${cause.message}`)) {
+      const hint = context.url.protocol === 'http:' ? ` (TLS? try https://${context.url.host})` : '';
+      return new EtcdError('rpc', `${context.url.host} does not speak gRPC${hint}`, { cause });
+    }
+    return toConnectionError(cause, context);
+  }
+  if (/^HTTP \d+/.test(message)) return new EtcdError('rpc', `${context.url.host} does not speak gRPC (${message})`);
+  return new EtcdError(isAuthFailure(status) ? 'auth' : 'rpc', message, {
+    cause,
+    grpcCode: code,
+    code: parseAuthCode(message),
+  });
+}
+
+/** etcd's gRPC status codes do not distinguish these cases, so its own messages are parsed here, once. */
+function parseAuthCode(message: string): ErrorCode | undefined {
+  if (message.includes('user name is empty')) return 'user-required';
+  if (message.includes('authentication failed')) return 'wrong-password';
+  return message.includes('permission denied') ? 'permission-denied' : undefined;
+}
+
+/** etcd's messages for an unknown token, and for one issued before the last change of users or roles. */
+const staleToken = /invalid auth token|revision of auth store is old|revision in header is old/;
+
+/** Whether the call was rejected for its token before it had any effect, so that it is safe to retry. */
+export function needsNewToken(error: unknown): error is EtcdError & { readonly grpcCode: number } {
+  if (!(error instanceof EtcdError) || error.grpcCode === undefined) return false;
+  const { grpcCode, message, errorCode } = error;
+  const lacksUser = errorCode === 'user-required' || errorCode === 'password-withheld';
+  return lacksUser || grpcCode === grpcCodes.unauthenticated || staleToken.test(message);
+}
+
+export const isDenied = (error: unknown): error is EtcdError => error instanceof EtcdError && error.kind === 'auth';
+
+/** Whether etcd refused a write because of a NOSPACE or CORRUPT alarm. */
+export const isAlarmRefusal = (error: unknown): boolean =>
+  error instanceof EtcdError && /database space exceeded|corrupt cluster/.test(error.message);
+
+export function isLearnerRefusal(error: unknown): boolean {
+  return error instanceof EtcdError && /not supported for learner/.test(error.message);
+}
+
+function isAuthFailure({ code, message }: RpcFailure): boolean {
+  return (
+    code === grpcCodes.permissionDenied ||
+    code === grpcCodes.unauthenticated ||
+    staleToken.test(message) ||
+    message.includes('auth token') ||
+    parseAuthCode(message) !== undefined
+  );
+}
+
+/** Awaits a privileged call. If it is denied, the error says that the root role is required. */
+export async function withRootHint<T>(call: Promise<T>): Promise<T> {
+  try {
+    return await call;
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    const { message, grpcCode } = error;
+    const text = `this requires a user with the root role (--user): ${message}`;
+    throw new EtcdError('auth', text, { cause: error, ...(grpcCode !== undefined && { grpcCode }) });
+  }
+}

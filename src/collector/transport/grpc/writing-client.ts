@@ -1,0 +1,103 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { KnownAlarm } from '../../../model/sample/alarms.ts';
+import { EtcdError } from '../etcd-error.ts';
+import type { GrpcCall } from './grpc-call.ts';
+import type { Http2Link } from './http2-link.ts';
+import { createMemberCaller, type MemberContext } from './member-caller.ts';
+import { withRootHint } from './rpc-errors.ts';
+import { type PutRequest, writingRpcs as rpcs } from './rpcs.ts';
+
+/**
+ * Calls that write data or change a member's state, for use only after the user has confirmed. Each has its own
+ * deadline and rejects with an EtcdError.
+ * Every key is put with a lease, so none is left behind, even if a put arrives late or etcdoc is killed.
+ */
+export type WritingClient = ReturnType<typeof createWritingClient>;
+
+export function createWritingClient(endpoint: string, context: MemberContext) {
+  const { send, sendToMember, close } = createMemberCaller(endpoint, context);
+  return {
+    /** Returns the lease ID. */
+    grantLease: async (seconds: number, deadlineMs: number, signal?: AbortSignal) =>
+      (await send(rpcs.grantLease({ seconds }), deadlineMs, signal)).message.ID,
+    /** Returns the latency in seconds. */
+    put: async (put: PutRequest, deadlineMs: number, signal?: AbortSignal) =>
+      (await send(rpcs.put(put), deadlineMs, signal)).seconds,
+    /** Puts a key unless it has changed since `modRevision`. Returns whether it was put. */
+    putIf: async (put: PutRequest, modRevision: bigint, deadlineMs: number) =>
+      (await send(rpcs.putIf({ ...put, modRevision }), deadlineMs)).message.succeeded,
+    delete: async (key: Uint8Array, deadlineMs: number) => void (await send(rpcs.delete({ key }), deadlineMs)),
+    /** Returns whether the lease still existed. */
+    renewLease: async (lease: bigint, deadlineMs: number) =>
+      (await send(rpcs.keepAlive({ lease }), deadlineMs)).message.TTL > 0n,
+    /**
+     * Commits a raft entry that changes nothing, by deleting a nonexistent key. etcd accepts this with a full database,
+     * and checks permissions and the CORRUPT alarm only after the commit.
+     */
+    commitNoop: (deadlineMs: number) =>
+      ignoreError(/permission denied|corrupt cluster/, send(rpcs.delete({ key: missingKey }), deadlineMs)),
+    /** Also succeeds if the lease has already expired. */
+    revokeLease: (lease: bigint, deadlineMs: number, signal?: AbortSignal) =>
+      ignoreError(/lease not found/, send(rpcs.revokeLease({ lease }), deadlineMs, signal)),
+    /** Resolves when this member has removed the older revisions, or if they were already compacted. */
+    compact: (revision: bigint, deadlineMs: number, keepAlive: KeepAlive) => {
+      const compacted = withRootHint(sendToMember(withKeepAlive(rpcs.compact({ revision }), keepAlive), deadlineMs));
+      return ignoreError(/required revision has been compacted/, compacted);
+    },
+    /** Blocks all other requests to the member, and continues even if the call is canceled. */
+    defragment: async (deadlineMs: number, keepAlive: KeepAlive) => {
+      await withRootHint(sendToMember(withKeepAlive(rpcs.defragment, keepAlive), deadlineMs));
+    },
+    /** Must be sent to the leader. */
+    moveLeader: async (to: string, deadlineMs: number) => {
+      await withRootHint(sendToMember(rpcs.moveLeader({ to: BigInt(`0x${to}`) }), deadlineMs));
+    },
+    /** Disarms one alarm of one member. ID 0 selects an alarm that belongs to no member. */
+    disarm: async (type: KnownAlarm, id: string, deadlineMs: number) => {
+      await withRootHint(send(rpcs.disarm({ type, memberId: BigInt(`0x${id}`) }), deadlineMs));
+    },
+    close,
+  };
+}
+
+/** Longer than a jumbo frame, so the entry fails on a network that drops large packets. */
+const missingKey = new TextEncoder().encode(`etcdoc/no-such-key/${'-'.repeat(10_000)}`);
+
+async function ignoreError(pattern: RegExp, call: Promise<unknown>): Promise<void> {
+  try {
+    await call;
+  } catch (error) {
+    if (!(error instanceof EtcdError) || !pattern.test(error.message)) throw error;
+  }
+}
+
+/** Ping settings that detect a dead or hung member during a long call. */
+export type KeepAlive = { readonly everyMs: number; readonly timeoutMs: number };
+
+/** etcd closes connections that ping more often than every five seconds. Go clients use at least ten. */
+const minKeepAliveMs = 10_000;
+
+/** Wraps a call so that it fails when the member misses a ping. */
+const withKeepAlive =
+  <T>(call: GrpcCall<T>, keepAlive: KeepAlive): GrpcCall<T> =>
+  async (connection, options) => {
+    const ended = new AbortController();
+    const response = call(connection, options);
+    try {
+      return await Promise.race([response, pingUntilLost(options.link, keepAlive, ended.signal)]);
+    } finally {
+      ended.abort();
+      // After a missed ping, the call also rejects, because its connection is dropped.
+      response.catch(() => undefined);
+    }
+  };
+
+async function pingUntilLost(link: Http2Link, { everyMs, timeoutMs }: KeepAlive, ended: AbortSignal): Promise<never> {
+  while (true) {
+    await pause(Math.max(everyMs, minKeepAliveMs), undefined, { signal: ended });
+    if (await link.ping(timeoutMs)) continue;
+    const timeout = new EtcdError('timeout', `the member has not responded to a ping for ${timeoutMs} ms`);
+    link.drop(timeout);
+    throw timeout;
+  }
+}

@@ -1,0 +1,52 @@
+import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
+import { EtcdError } from './etcd-error.ts';
+
+/** A connection stalled while another to the same address worked, so the server is not at fault. */
+export class StalledConnectionError extends EtcdError {
+  constructor(endpoint: string) {
+    super('reset', `the connection to ${endpoint} stalled`);
+  }
+}
+
+/** Maximum wait before a second connection is tried, however long the deadline is. */
+const maxHedgeDelayMs = 1000;
+
+type HedgedRequest<T> = {
+  /** Uses the existing connection. */
+  readonly send: () => Promise<T>;
+  /** Uses a new connection, which must close when `signal` aborts. */
+  readonly sendHedge: (deadlineMs: number, signal: AbortSignal) => Promise<T>;
+  /** Closes the first connection after the second one has won. */
+  readonly dropStalled: () => void;
+};
+
+/**
+ * Sends a read-only request. A slow response can mean a dead connection to a healthy server, so the request is repeated
+ * on a second connection within the same deadline, and the first response wins. If both fail, the first connection's
+ * error is thrown.
+ */
+export async function sendHedged<T>(
+  { send, sendHedge, dropStalled }: HedgedRequest<T>,
+  deadlineMs: number,
+  isResponding = () => false,
+): Promise<T> {
+  const deadlineAt = performance.now() + deadlineMs;
+  const primary = send();
+  const settled = primary.then(
+    () => undefined,
+    () => undefined,
+  );
+  if ((await waitAtMost(settled, Math.min(deadlineMs / 2, maxHedgeDelayMs))) || isResponding()) return primary;
+  const ended = new AbortController();
+  const hedge = sendHedge(getRemainingMs(deadlineAt), ended.signal).then((response) => {
+    if (!ended.signal.aborted) dropStalled();
+    return response;
+  });
+  try {
+    return await Promise.any([primary, hedge]);
+  } catch {
+    return await primary;
+  } finally {
+    ended.abort();
+  }
+}

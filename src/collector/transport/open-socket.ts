@@ -1,0 +1,109 @@
+import type { X509Certificate } from 'node:crypto';
+import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { startDeadline } from '../../system/deadline.ts';
+import { createDnsLookup } from '../../system/host-addresses.ts';
+import { getUrlPort, stripBrackets } from '../../util/address.ts';
+import { toConnectionError } from './connection-errors.ts';
+import { EtcdError } from './etcd-error.ts';
+import { explainServerCertError } from './tls-errors.ts';
+import type { TlsMaterial } from './tls-store.ts';
+
+type OpenSocketOptions = {
+  readonly tls: TlsMaterial;
+  /** Covers DNS, TCP and TLS together. */
+  readonly timeoutMs: number;
+  readonly protocol: 'h2' | 'http/1.1';
+  readonly signal: AbortSignal;
+  /** Called with true at the start, and with false when the TCP handshake is complete. */
+  readonly onDial?: ((isDialing: boolean) => void) | undefined;
+};
+
+type OpenedSocket = { readonly socket: Socket; readonly certificate: X509Certificate | undefined };
+
+/** Connects without a proxy, and verifies the server's certificate for https. Rejects with an EtcdError. */
+export function openSocket(url: URL, options: OpenSocketOptions): Promise<OpenedSocket> {
+  const { tls, timeoutMs, protocol, signal, onDial } = options;
+  onDial?.(true);
+  return new Promise((resolve, reject) => {
+    const host = stripBrackets(url.hostname);
+    const target = { host, port: getUrlPort(url), lookup: createDnsLookup(timeoutMs) };
+    const socket =
+      url.protocol === 'https:' ? openTlsSocket(target, tls, protocol) : connectTcp({ ...target, noDelay: true });
+    let connected = false;
+    const { deadline, done } = startDeadline(timeoutMs, signal, {
+      timedOut: () => {
+        const problem = connected
+          ? 'accepts connections but did not complete the TLS handshake'
+          : 'did not accept a connection';
+        return new EtcdError('timeout', `${url.host} ${problem} within ${timeoutMs} ms`, {
+          code: connected ? undefined : 'connect-timeout',
+        });
+      },
+      stopped: (reason) =>
+        reason instanceof EtcdError ? reason : new EtcdError('other', `${url.host} is no longer needed`),
+    });
+    const settle = () => {
+      done();
+      socket.off('error', onError);
+      socket.off('close', onClose);
+    };
+    const fail = (error: unknown) => {
+      settle();
+      // The socket can still emit an error, which would crash the process without a listener.
+      socket.on('error', () => undefined);
+      socket.destroy();
+      reject(toConnectionError(error, { url, tls }));
+    };
+    const onClose = () => fail(new EtcdError('reset', describeEarlyClose(url)));
+    const onError = (error: NodeJS.ErrnoException) => (error.code === 'ECONNRESET' ? onClose() : fail(error));
+    const onReady = () => {
+      const certificate = 'getPeerX509Certificate' in socket ? socket.getPeerX509Certificate() : undefined;
+      const rejection = verifyServer(socket, url, certificate, tls);
+      if (rejection !== undefined) return fail(rejection);
+      settle();
+      resolve({ socket, certificate });
+    };
+    socket.once('connect', () => {
+      connected = true;
+      onDial?.(false);
+    });
+    socket.on('error', onError);
+    socket.on('close', onClose);
+    socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', onReady);
+    deadline.addEventListener('abort', () => fail(deadline.reason));
+    if (deadline.aborted) fail(deadline.reason);
+  });
+}
+
+type Target = { readonly host: string; readonly port: number; readonly lookup: LookupFunction };
+
+function openTlsSocket(target: Target, tls: TlsMaterial, protocol: string): TLSSocket {
+  const socket = connectTls({
+    ...target,
+    ...(isIP(target.host) === 0 ? { servername: target.host } : {}),
+    ...(tls.context === undefined ? {} : { secureContext: tls.context }),
+    ALPNProtocols: [protocol],
+    // `verifyServer` checks the certificate before any data is sent. Node's own rejection would not expose it.
+    rejectUnauthorized: false,
+  });
+  socket.setNoDelay(true);
+  return socket;
+}
+
+function verifyServer(
+  socket: Socket | TLSSocket,
+  url: URL,
+  certificate: X509Certificate | undefined,
+  tls: TlsMaterial,
+): EtcdError | undefined {
+  if (!('authorized' in socket) || socket.authorized || tls.files.insecureSkipVerify) return undefined;
+  const reason: unknown = socket.authorizationError;
+  const code = reason instanceof Error ? ((reason as NodeJS.ErrnoException).code ?? reason.message) : String(reason);
+  return explainServerCertError(code, url.host, certificate, tls);
+}
+
+function describeEarlyClose(url: URL): string {
+  if (url.protocol === 'http:') return `${url.host} closed the connection immediately`;
+  return `${url.host} closed the connection during the TLS handshake; if it does not use TLS, try http://${url.host}`;
+}

@@ -1,0 +1,153 @@
+import type { ClockSample } from '../../model/sample/sample.ts';
+import { raceAbort, startDeadline } from '../../system/deadline.ts';
+import { toConnectionError } from './connection-errors.ts';
+import { toRedactedUrl } from './endpoint.ts';
+import { createDeadlineErrors, EtcdError } from './etcd-error.ts';
+import { sendHedged } from './hedged-request.ts';
+import { openSocket } from './open-socket.ts';
+import type { OpenSocket, PageAgent, PageRequest, ResponseHead } from './page-agent.ts';
+import type { TlsStore } from './tls-store.ts';
+
+/** Reads pages over connections that stay open between reads. */
+export type HttpPageReader = ReturnType<typeof createHttpPageReader>;
+
+/** `seconds` is the duration of the request, and `mono` is its completion time in monotonic ms. */
+export type FetchedPage = {
+  readonly body: Buffer;
+  readonly seconds: number;
+  readonly mono: number;
+  /** The server's clock, from the Date header. */
+  readonly clock?: ClockSample | undefined;
+};
+
+export type HttpPageOptions = {
+  readonly tls: TlsStore;
+  readonly dialTimeoutMs: number;
+  /** The page's name in errors, such as `metrics page`. */
+  readonly label: string;
+  readonly maxMiB: number;
+  /** Called for each request. If it throws, the read fails with that error. */
+  readonly headers: () => Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+};
+
+/** Follows no redirects, uses no proxy, and rejects pages that are compressed or larger than `maxMiB`. */
+export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...options }: HttpPageOptions) {
+  const { label, maxMiB, headers } = options;
+  const grpcOnlyHosts = new Set<string>();
+  const connect: OpenSocket = (url, done) => {
+    openSocket(url, {
+      tls: tls.current(),
+      timeoutMs: dialTimeoutMs,
+      protocol: 'http/1.1',
+      signal: connecting.signal,
+    }).then(
+      ({ socket }) => {
+        // After a TLS alert the socket emits an error and then ends normally. undici would report only the end.
+        socket.once('error', (error) => socket.destroy(error));
+        if ('alpnProtocol' in socket && socket.alpnProtocol === false) grpcOnlyHosts.add(url.host);
+        else grpcOnlyHosts.delete(url.host);
+        done(null, socket);
+      },
+      (error: Error) => done(error, null),
+    );
+  };
+  let agent: Promise<PageAgent> | undefined;
+  let connecting = new AbortController();
+  const loadAgent = async () => (await import('./page-agent.ts')).openPageAgent(connect);
+
+  const fetchPage = async (url: URL, signal: AbortSignal, via: Promise<PageAgent>, onHead: () => void) => {
+    const requestHeaders = headers();
+    const { get } = await via;
+    const sentAt = Date.now();
+    let receivedAt = sentAt;
+    const accept: PageRequest['accept'] = (head, bytes) => {
+      if (bytes === 0) {
+        onHead();
+        receivedAt = Date.now();
+        validateHead(head, url);
+      } else if (bytes > maxMiB * 1024 * 1024) {
+        throw new EtcdError('too-large', `the ${label} of ${url.host} is larger than ${maxMiB} MiB`);
+      }
+    };
+    const { head, body } = await get(url, { headers: requestHeaders, signal, accept });
+    return { body, clock: estimateClockOffset(head.headers.date, sentAt, receivedAt) };
+  };
+
+  const fetchHedged = (url: URL, signal: AbortSignal, deadlineMs: number) => {
+    let isResponding = false;
+    const onHead = () => {
+      isResponding = true;
+    };
+    const stalled = new AbortController();
+    const send = () => {
+      agent ??= loadAgent();
+      return fetchPage(url, AbortSignal.any([signal, stalled.signal]), agent, onHead);
+    };
+    const sendHedge = (_: number, ended: AbortSignal) => {
+      const second = loadAgent();
+      ended.addEventListener('abort', () => void second.then((hedgeAgent) => hedgeAgent.destroy()));
+      return fetchPage(url, signal, second, onHead);
+    };
+    return sendHedged({ send, sendHedge, dropStalled: () => stalled.abort() }, deadlineMs, () => isResponding);
+  };
+
+  return {
+    /** The deadline covers the whole response. Rejects with an EtcdError. */
+    read: async (url: URL, deadlineMs: number) => {
+      const started = performance.now();
+      const timeoutMessage = `${url.host} did not send a complete ${label} within ${deadlineMs} ms`;
+      const { deadline, done } = startDeadline(deadlineMs, stop, createDeadlineErrors(timeoutMessage));
+      try {
+        deadline.throwIfAborted();
+        // A request that still waits for its connection ignores the signal.
+        const { body, clock } = await raceAbort(deadline, fetchHedged(url, deadline, deadlineMs));
+        const mono = performance.now();
+        const seconds = (mono - started) / 1000;
+        return { body, seconds, mono, ...(clock && { clock }) };
+      } catch (error) {
+        if (deadline.aborted) throw deadline.reason;
+        throw toConnectionError(error, { url, tls: tls.current(), lacksHttp1: grpcOnlyHosts.has(url.host) });
+      } finally {
+        done();
+      }
+    },
+    /** Closes the connections. The next read reconnects with the current TLS files. */
+    drop: () => {
+      connecting.abort();
+      connecting = new AbortController();
+      agent?.then((dropped) => dropped.destroy());
+      agent = undefined;
+    },
+  };
+}
+
+function validateHead({ statusCode, headers }: ResponseHead, url: URL): void {
+  if (statusCode !== 200) {
+    const kind = statusCode === 401 || statusCode === 403 ? 'auth' : 'http';
+    throw new EtcdError(kind, describeHttpStatus(url, statusCode, headers.location));
+  }
+  const encoding = headers['content-encoding'];
+  if (encoding !== undefined && encoding !== 'identity') {
+    throw new EtcdError('http', `${url.host} sent an unexpectedly compressed page (${String(encoding)})`);
+  }
+}
+
+/** The Date header has whole seconds, and was written between `sentAt` and `receivedAt` (wall clock ms). */
+export function estimateClockOffset(date: unknown, sentAt: number, receivedAt: number): ClockSample | undefined {
+  const stated = typeof date === 'string' ? Date.parse(date) : Number.NaN;
+  if (Number.isNaN(stated) || receivedAt < sentAt) return undefined;
+  const [minMs, maxMs] = [stated - receivedAt, stated + 1000 - sentAt];
+  return { offsetSeconds: (minMs + maxMs) / 2000, errorSeconds: (maxMs - minMs) / 2000 };
+}
+
+function describeHttpStatus(url: URL, status: number, location: unknown): string {
+  const redacted = toRedactedUrl(url);
+  if (status >= 300 && status < 400) {
+    // The target can contain secrets from the requested URL.
+    const target = typeof location === 'string' ? URL.parse(location, url.href) : null;
+    return `${redacted} redirects (HTTP ${status}) to ${target === null ? 'nowhere' : toRedactedUrl(target)}, which is not followed`;
+  }
+  const hint = status === 400 && url.protocol === 'http:' ? `; if it uses TLS, try https://${url.host}` : '';
+  return `${redacted} returned HTTP ${status}${hint}`;
+}

@@ -1,0 +1,133 @@
+import type { X509Certificate } from 'node:crypto';
+import { certificateUsages, type PeerCertificate, type TlsErrorCode } from '../../model/sample/peer-port-sample.ts';
+import { EtcdError } from './etcd-error.ts';
+import type { TlsMaterial } from './tls-store.ts';
+
+const untrustedCodes = new Set([
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'UNABLE_TO_GET_ISSUER_CERT',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'CERT_SIGNATURE_FAILURE',
+  'CERT_UNTRUSTED',
+  'INVALID_CA',
+]);
+
+/** `code` is the result of OpenSSL's verification. */
+export function explainServerCertError(
+  code: string,
+  host: string,
+  certificate: X509Certificate | undefined,
+  tls: TlsMaterial,
+): EtcdError {
+  const label = `the certificate of ${host}${certificate === undefined ? '' : ` (${formatDn(certificate.subject)})`}`;
+  if (untrustedCodes.has(code)) {
+    const trustedCa = tls.files.ca ?? 'any trusted CA';
+    const issuer = certificate === undefined ? '' : `; it was issued by ${formatDn(certificate.issuer)}`;
+    return tlsError('server-ca-unknown', `${label} is not signed by ${trustedCa}${issuer}: pass that CA with --cacert`);
+  }
+  if (code === 'CERT_HAS_EXPIRED') {
+    const isExpired = certificate !== undefined && Date.parse(certificate.validTo) < Date.now();
+    return isExpired
+      ? tlsError(
+          'server-cert-expired',
+          `${label} expired on ${formatDay(certificate.validTo)}: renew it on that member`,
+        )
+      : tlsError('server-ca-expired', `a CA certificate in the chain of ${label} has expired: renew the CA`);
+  }
+  if (code === 'CERT_NOT_YET_VALID')
+    return tlsError(
+      'server-cert-not-yet-valid',
+      `${label} is not valid before ${formatDay(certificate?.validFrom ?? '')}: check the clocks`,
+    );
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    const names = certificate?.subjectAltName?.replaceAll(/IP Address:|DNS:/g, '');
+    return tlsError(
+      'server-name-mismatch',
+      `${label} is not valid for that name, only for ${names ?? 'no host'}: use one of these as the endpoint, or reissue it with this name`,
+    );
+  }
+  return tlsError(undefined, `${label} was not accepted: ${code}`);
+}
+
+/** Also inspects the client certificate, because the server's alert is often vague or wrong. */
+export function explainTlsAlert(code: string, message: string, tls: TlsMaterial | undefined): EtcdError | undefined {
+  const alert = /ALERT_([A-Z_]+)|alert (?:number )?(\d+)/.exec(`${code} ${message}`);
+  if (alert === null || tls === undefined) return undefined;
+  const name = alert[1] ?? alertNames[alert[2] ?? ''] ?? `alert ${alert[2]}`;
+  const { clientCertificate: clientCert, files } = tls;
+  if (/PROTOCOL_VERSION/.test(name)) return tlsError('tls-version', 'the server does not support TLS 1.2 or later');
+  if (name === 'INTERNAL_ERROR')
+    return tlsError(
+      'server-internal-error',
+      'the server aborts the TLS handshake with an internal error: check its certificate and key',
+    );
+  if (!/CERT|UNKNOWN_CA|HANDSHAKE_FAILURE|ACCESS_DENIED/.test(name)) return undefined;
+  if (clientCert === undefined)
+    return tlsError(
+      'client-cert-missing',
+      `the server requires a client certificate: pass one with --cert and --key (${formatAlert(name)})`,
+    );
+  if (Date.parse(clientCert.validTo) < Date.now())
+    return tlsError(
+      'client-cert-expired',
+      `the client certificate ${files.cert} expired on ${formatDay(clientCert.validTo)}: renew it`,
+    );
+  if (Date.parse(clientCert.validFrom) > Date.now()) {
+    return tlsError(
+      'client-cert-not-yet-valid',
+      `the client certificate ${files.cert} is not valid before ${formatDay(clientCert.validFrom)}: check the clocks`,
+    );
+  }
+  if (!listKeyUsages(clientCert).includes('clientAuth'))
+    return tlsError(
+      'client-cert-usage',
+      `the client certificate ${files.cert} lacks the key usage clientAuth: pass one that has it`,
+    );
+  return tlsError(
+    name === 'UNKNOWN_CA' ? 'client-ca-unknown' : 'client-cert-rejected',
+    `the server rejects the client certificate ${files.cert}, issued by ${formatDn(clientCert.issuer)} (${formatAlert(name)}): use one signed by a CA that it trusts`,
+  );
+}
+
+const tlsError = (code: TlsErrorCode | undefined, text: string) => new EtcdError('tls', text, { code });
+
+const alertNames: Readonly<Record<string, string>> = {
+  40: 'HANDSHAKE_FAILURE',
+  42: 'BAD_CERTIFICATE',
+  43: 'UNSUPPORTED_CERTIFICATE',
+  44: 'CERTIFICATE_REVOKED',
+  45: 'CERTIFICATE_EXPIRED',
+  46: 'CERTIFICATE_UNKNOWN',
+  48: 'UNKNOWN_CA',
+  49: 'ACCESS_DENIED',
+  70: 'PROTOCOL_VERSION',
+  80: 'INTERNAL_ERROR',
+  116: 'CERTIFICATE_REQUIRED',
+};
+
+function formatAlert(name: string): string {
+  return name.toLowerCase().replaceAll('_', ' ');
+}
+
+function formatDay(date: string): string {
+  const timestamp = Date.parse(date);
+  return Number.isNaN(timestamp) ? 'an unknown date' : new Date(timestamp).toISOString().slice(0, 10);
+}
+
+/** Formats a distinguished name on one line. */
+export function formatDn(name: string): string {
+  return name.split('\n').join(', ');
+}
+
+const usageIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
+const anyUsage = '2.5.29.37.0';
+
+/** A certificate without an extended key usage is valid for both. */
+export function listKeyUsages(certificate: X509Certificate): PeerCertificate['usages'] {
+  // Despite its name, this is the extended key usage.
+  const usages = certificate.keyUsage ?? [];
+  const isUnrestricted = usages.length === 0 || usages.includes(anyUsage);
+  return certificateUsages.filter((usage) => isUnrestricted || usages.includes(usageIds[usage]));
+}

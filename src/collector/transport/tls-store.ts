@@ -1,0 +1,65 @@
+import type { X509Certificate } from 'node:crypto';
+import type { SecureContext } from 'node:tls';
+import { toCredentialFile } from '../../system/credential-file.ts';
+import { readCertificates, readKeyPair, readTrustedCas, type TrustedCas } from '../../system/pem/pem-files.ts';
+import { buildSecureContext } from '../../system/pem/secure-context.ts';
+import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
+import { errorMessage } from '../../text/errors.ts';
+import type { TlsFiles } from './connection.ts';
+import { EtcdError } from './etcd-error.ts';
+
+/** The TLS files are read together, so an old key is never paired with a new certificate. */
+export type TlsMaterial = {
+  readonly files: TlsFiles;
+  /** Undefined if no file is configured, which means the default CAs and no client certificate. */
+  readonly context: SecureContext | undefined;
+  readonly clientCertificate: X509Certificate | undefined;
+  /** Whether every block of the CA file was usable. */
+  readonly isCaIntact: boolean;
+};
+
+/** Reloads the TLS files when they change. The last good ones stay in use while the new ones are unusable. */
+export type TlsStore = WatchedFiles<TlsMaterial>;
+
+/** Throws an EtcdError that names the unusable file. */
+export function openTlsStore(files: TlsFiles): TlsStore {
+  if ((files.cert === undefined) !== (files.key === undefined)) {
+    const [present, missing] = files.cert === undefined ? ['key', 'certificate'] : ['certificate', 'key'];
+    throw new EtcdError('tls', `a client ${present} was given without its ${missing}: pass both --cert and --key`);
+  }
+  let wasIntact = false;
+  const watched = watchFiles([files.ca, files.cert, files.key], (isFirst) => {
+    try {
+      const material = loadTls(files, isFirst ? files : {}, wasIntact);
+      wasIntact = material.isCaIntact;
+      return material;
+    } catch (error) {
+      throw new EtcdError('tls', errorMessage(error), { cause: error });
+    }
+  });
+  return {
+    ...watched,
+    problem: () => {
+      const reason = watched.problem();
+      return reason && `TLS files changed but are not usable yet, so the previous ones stay in use: ${reason}`;
+    },
+  };
+}
+
+/** A CA bundle that was intact is read strictly, because a broken block suggests a half-written file. */
+function loadTls(files: TlsFiles, { caFrom, certFrom, keyFrom }: Partial<TlsFiles>, wasIntact: boolean): TlsMaterial {
+  const [ca, cert, key] = [
+    toCredentialFile(files.ca, caFrom),
+    toCredentialFile(files.cert, certFrom),
+    toCredentialFile(files.key, keyFrom),
+  ];
+  const trusted: TrustedCas | undefined = ca && (wasIntact ? readCertificates(ca) : readTrustedCas(ca));
+  const pair = cert && key && readKeyPair(cert, key);
+  const errorFile = cert ?? ca;
+  return {
+    files,
+    context: errorFile && buildSecureContext({ ca: trusted?.pem, ...pair }, errorFile),
+    clientCertificate: pair?.leaf,
+    isCaIntact: trusted?.warning === undefined,
+  };
+}

@@ -1,0 +1,200 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { WritesSample } from '../../model/sample/writes-sample.ts';
+import { HungError } from '../../system/guarded-fs/call-queue.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
+import { errorMessage } from '../../text/errors.ts';
+import { shorten } from '../../text/shorten.ts';
+import { readRequest } from '../etcd-files/raft-requests.ts';
+import { findLocalWal, type LocalConnection } from './local-connection.ts';
+import { type DataLocation, resolveWalDirectory } from './wal-files.ts';
+import { createWalFollower } from './wal-follower.ts';
+import { createWriteCounter, type WalListener } from './write-counter.ts';
+
+/** The share of one core that decoding can use. Entries beyond this budget are only counted. */
+const maxCpuShare = 0.1;
+/** Decoded regardless of the budget, because a busy host can use it up while etcdoc waits for a CPU. */
+const minDecodedEntries = 64;
+/** Limits how long decoding blocks the event loop, and so how much it can skew a latency measurement. */
+const sliceMs = 5;
+/** A slow disk delays a sample by about this long at most. The next sample gets the remaining entries. */
+const maxWaitMs = 1000;
+/** Faster reads do not count as waiting, so that a large backlog on a healthy disk is read in full. */
+const slowLoadMs = 50;
+export const emptyWrites: WritesSample = { seconds: 0, writers: [], others: { puts: 0, deletes: 0, bytes: 0 } };
+
+type Follower = ReturnType<typeof createWalFollower>;
+
+/** Counts writes by writer in a local WAL, which is opened on the first `read`. */
+export function createWalSampler(location: DataLocation, withoutNodes = false) {
+  let wal: { readonly directory: string; readonly follower: Follower } | undefined;
+  const counter = createWriteCounter(withoutNodes);
+  let readAt: number | undefined;
+  let [isReading, closed] = [false, false];
+
+  const readNew = async (follower: Follower, budgetMs: number, listener?: WalListener) => {
+    const unread = { entries: 0, bytes: 0 };
+    let [count, leftMs, waitedMs] = [0, budgetMs, 0];
+
+    /** Returns whether entries of the chunk are left. */
+    const readSlice = (): boolean => {
+      const start = performance.now();
+      let spentMs = 0;
+      for (; spentMs < sliceMs; spentMs = performance.now() - start) {
+        const hasBudget = count < minDecodedEntries || spentMs < leftMs;
+        const entry = follower.next(hasBudget);
+        if (entry === undefined) break;
+        count += 1;
+        // Elections and membership changes are not client requests.
+        if (entry.type !== 0 || entry.data.length === 0) continue;
+        if (hasBudget) addRequest(entry.data, listener);
+        else [unread.entries, unread.bytes] = [unread.entries + 1, unread.bytes + entry.data.length];
+      }
+      leftMs -= spentMs;
+      return spentMs >= sliceMs;
+    };
+
+    let loadStartedAt = performance.now();
+    for await (const _ of follower.loadNew()) {
+      const loadMs = performance.now() - loadStartedAt;
+      if (loadMs > slowLoadMs) waitedMs += loadMs;
+      while (readSlice()) await nextTurn();
+      if (waitedMs > maxWaitMs) break;
+      loadStartedAt = performance.now();
+    }
+    return unread.entries > 0 ? unread : undefined;
+  };
+
+  const addRequest = (data: Uint8Array, listener?: WalListener) => {
+    try {
+      counter.add(readRequest(data), listener);
+    } catch {
+      // A v2 request, with which etcd 3.5 and older publish their members. It writes no key.
+    }
+  };
+
+  const openWal = async () => {
+    const directory = await resolveWalDirectory(location);
+    return { directory, follower: createWalFollower(directory) };
+  };
+
+  const readSample = async (intervalSeconds: number, clusterId: string | undefined, listener?: WalListener) => {
+    const now = performance.now();
+    wal ??= await openWal();
+    const { directory, follower } = wal;
+    const isForeign = () => clusterId !== undefined && (follower.owner()?.clusterId ?? clusterId) !== clusterId;
+    const gaps = follower.gaps();
+    let unread: WritesSample['unread'];
+    if (isForeign()) for await (const _ of follower.loadNew()) follower.skipChunk();
+    else unread = await readNew(follower, intervalSeconds * 1000 * maxCpuShare, listener);
+    const isNew = await follower.openAtEnd();
+    follower.erase();
+    const counts = counter.take();
+    const owner = follower.owner();
+    if (isForeign())
+      return { ...emptyWrites, problem: `${directory} belongs to another cluster (${owner?.clusterId})` };
+    if (isNew || unread !== undefined || follower.gaps() > gaps) listener?.onMissed();
+    const seconds = isNew ? 0 : (now - (readAt ?? now)) / 1000;
+    readAt = now;
+    const from = { memberId: owner?.memberId, index: follower.index() || undefined };
+    return isNew ? { ...emptyWrites, ...from } : { seconds, ...from, ...counts, ...(unread && { unread }) };
+  };
+
+  const closeWal = () => {
+    wal?.follower.close();
+    wal = undefined;
+  };
+
+  return {
+    /** Returns the writes since the last call, with any failure in `problem`. Skips the WAL of another cluster. */
+    read: async (
+      intervalSeconds: number,
+      clusterId: string | undefined,
+      listener?: WalListener,
+    ): Promise<WritesSample> => {
+      // A last sample can still be taken during shutdown.
+      if (closed) return emptyWrites;
+      isReading = true;
+      try {
+        return await readSample(intervalSeconds, clusterId, listener);
+      } catch (error) {
+        closeWal();
+        counter.take();
+        return { ...emptyWrites, problem: shorten(describeWalError(error)) };
+      } finally {
+        isReading = false;
+        if (closed) closeWal();
+      }
+    },
+    close: () => {
+      closed = true;
+      if (!isReading) closeWal();
+    },
+  };
+}
+
+function describeWalError(error: unknown): string {
+  if (error instanceof HungError) return 'the WAL cannot be read: its file system is not responding';
+  const { code, path } = error as NodeJS.ErrnoException;
+  if (code === 'EACCES' || code === 'EPERM') return `only root can read the WAL in ${path}`;
+  if (code === 'ENOENT') return `there is no WAL in ${path}`;
+  return `the WAL cannot be read: ${errorMessage(error)}`;
+}
+
+/** Scanning the host's processes is slow, and a missing etcd rarely appears. */
+const searchEveryMs = 60_000;
+
+/** Counts writes in the WAL of the local member, and keeps searching until that WAL is found. */
+export function createLocalWalSampler(connection: LocalConnection) {
+  const { dataDir, walDir, withoutNodes } = connection;
+  const isPathFixed = connection.searchLocal === undefined;
+  let sampler: ReturnType<typeof createWalSampler> | undefined;
+  let isFirst = true;
+  let problem: string | undefined;
+  /** A failure triggers a new search, because a restarted container has its files elsewhere. */
+  let hasFailed = false;
+  let searchAt = isPathFixed ? Number.POSITIVE_INFINITY : 0;
+  let isClosed = false;
+
+  const openConfigured = async () => {
+    isFirst = false;
+    if (dataDir === undefined) return;
+    const isMissing =
+      !isPathFixed &&
+      walDir === undefined &&
+      (await guardedFs.exists(await resolveWalDirectory({ dataDir }))) === false;
+    if (!isMissing && !isClosed) sampler = createWalSampler({ dataDir, walDir }, withoutNodes);
+  };
+
+  const search = async (clusterId: string | undefined) => {
+    const { location, reason, couldBeLocal } = await findLocalWal(connection, clusterId);
+    if (location !== undefined && !isClosed) {
+      sampler?.close();
+      sampler = createWalSampler(location, withoutNodes);
+    }
+    problem = couldBeLocal ? reason : undefined;
+  };
+
+  return {
+    /** Returns the writes since the last call, or undefined if no queried member is local. */
+    read: async (
+      intervalSeconds: number,
+      clusterId: string | undefined,
+      listener?: WalListener,
+    ): Promise<WritesSample | undefined> => {
+      if (isFirst) await openConfigured();
+      if ((sampler === undefined || hasFailed) && clusterId !== undefined && performance.now() >= searchAt) {
+        searchAt = performance.now() + searchEveryMs;
+        await search(clusterId);
+      }
+      if (sampler === undefined)
+        return problem === undefined ? undefined : { ...emptyWrites, problem: shorten(problem) };
+      const sample = await sampler.read(intervalSeconds, clusterId, listener);
+      hasFailed = sample.problem !== undefined;
+      return sample;
+    },
+    close: () => {
+      isClosed = true;
+      sampler?.close();
+    },
+  };
+}

@@ -1,2 +1,0 @@
-// Merged into src/collector/wire/grpc/rpc-error-text.ts
-export * from './rpc-error-text.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/wire/grpc/tokens.ts
-export * from './tokens.ts';

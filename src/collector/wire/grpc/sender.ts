@@ -1,2 +1,0 @@
-// Merged into src/collector/wire/grpc/answers.ts
-export * from './answers.ts';

@@ -1,2 +1,0 @@
-// Merged into src/collector/wire/peer-port.ts
-export * from './peer-port.ts';

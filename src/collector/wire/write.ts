@@ -1,4 +1,0 @@
-/** `bytes` is the size on the wire. `value` is a view into the receive buffer and must not be retained. */
-export type Write =
-  | { readonly kind: 'put'; readonly key: Uint8Array; readonly value: Uint8Array; readonly bytes: number }
-  | { readonly kind: 'delete'; readonly key: Uint8Array; readonly bytes: number };

@@ -1,2 +1,0 @@
-// Merged into src/collector/write-log/write-log.ts
-export * from './write-log.ts';

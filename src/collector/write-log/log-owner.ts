@@ -1,2 +1,0 @@
-// Merged into src/collector/write-log/wal-segment.ts
-export * from './wal-segment.ts';

@@ -1,2 +1,0 @@
-// Merged into src/daemon/daemon.ts
-export * from './daemon.ts';

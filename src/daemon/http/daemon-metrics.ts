@@ -1,2 +1,0 @@
-// Merged into src/daemon/http/metrics-page.ts
-export * from './metrics-page.ts';

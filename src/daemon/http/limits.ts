@@ -1,2 +1,0 @@
-// Merged into src/daemon/http/traffic.ts
-export * from './traffic.ts';

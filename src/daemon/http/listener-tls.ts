@@ -1,2 +1,0 @@
-// Merged into src/daemon/http/transport.ts
-export * from './transport.ts';

@@ -1,2 +1,0 @@
-// Merged into src/daemon/outputs/receiver.ts
-export * from './receiver.ts';

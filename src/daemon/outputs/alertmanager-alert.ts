@@ -1,2 +1,0 @@
-// Merged into src/daemon/outputs/alertmanager.ts
-export * from './alertmanager.ts';

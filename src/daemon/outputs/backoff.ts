@@ -1,2 +1,0 @@
-// Merged into src/daemon/outputs/delivery.ts
-export * from './delivery.ts';

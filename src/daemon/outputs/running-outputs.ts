@@ -1,2 +1,0 @@
-// Merged into src/daemon/outputs/outputs.ts
-export * from './outputs.ts';

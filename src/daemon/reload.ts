@@ -1,2 +1,0 @@
-// Merged into src/daemon/run.ts
-export * from './run.ts';

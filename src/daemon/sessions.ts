@@ -1,2 +1,0 @@
-// Merged into src/daemon/assembly.ts
-export * from './assembly.ts';

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/each-member.ts
-export * from './each-member.ts';

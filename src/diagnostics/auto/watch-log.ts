@@ -1,0 +1,175 @@
+import { getStartTime } from '../../model/history/process-start.ts';
+import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
+import type { ClusterSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
+import { sumSeries } from '../../model/sample/series-index.ts';
+import type { FindServers, LocalServer } from './local-servers.ts';
+import type { Watcher } from './watcher.ts';
+
+/** While etcd stays down, its log is read again if it has changed: fixing one error often reveals the next. */
+const recheckMs = { first: 2000, max: 30_000 };
+/** An exit explains a crash loop for this long after etcd has started again. */
+const keepMs = 120_000;
+
+type MemberRun = { readonly answeredAt: number; readonly startedAt: number | undefined };
+type LogTailResult = {
+  readonly fingerprint: string | undefined;
+  readonly exit: LoggedExit | undefined;
+  readonly warning: LoggedWarning | undefined;
+  readonly start: UnfinishedStart | undefined;
+};
+
+/** Reads the end of the log of a local etcd that is down, does not serve clients, or has restarted. */
+export function watchExits(findServers: FindServers): Watcher {
+  const runs = new Map<string, MemberRun>();
+  const reads = new Map<LocalServer, LogTailResult>();
+  const restarted = new Set<string>();
+  let down: readonly string[] = [];
+  let servers: readonly LocalServer[] = [];
+  let exits: readonly LoggedExit[] = [];
+  let isNewIncident = false;
+  let [lastRunMono, delayMs] = [Number.NEGATIVE_INFINITY, recheckMs.first];
+
+  const trackRuns = ({ members, at }: ClusterSample) => {
+    for (const id of runs.keys()) if (!members.some((member) => member.id === id)) runs.delete(id);
+    for (const { id, status, metrics } of members) {
+      if (status === undefined) continue;
+      const before = runs.get(id)?.startedAt;
+      const now = (metrics && getStartTime(metrics.set)) ?? before;
+      if (before !== undefined && now !== before) restarted.add(id);
+      runs.set(id, { answeredAt: at, startedAt: now });
+    }
+  };
+
+  return {
+    observe(sample) {
+      trackRuns(sample);
+      const before = down;
+      down = listDown(sample);
+      isNewIncident ||= restarted.size > 0 || down.some((id) => !before.includes(id));
+      if (isNewIncident) return sample.mono >= lastRunMono + recheckMs.first;
+      return down.length > 0 && servers.length > 0 && sample.mono >= lastRunMono + delayMs;
+    },
+    async run(sample, signal) {
+      const affected = [...down, ...restarted];
+      restarted.clear();
+      lastRunMono = sample.mono;
+      delayMs = isNewIncident ? recheckMs.first : Math.min(2 * delayMs, recheckMs.max);
+      if (isNewIncident) {
+        isNewIncident = false;
+        servers = await findServers(sample);
+        reads.clear();
+      }
+      servers = servers.filter((server) => isAffected(server, sample, affected));
+      for (const server of servers) {
+        const { fingerprintLog, readLastExit, readRepeatedWarning, readUnfinishedStart } = await import(
+          './read-log-tail.ts'
+        );
+        const fingerprint = await fingerprintLog(server);
+        if (fingerprint !== undefined && fingerprint === reads.get(server)?.fingerprint) continue;
+        const exit = await readLastExit(server, signal);
+        const isRunning = hasTimedOut(server, sample);
+        const warning = isRunning ? await readRepeatedWarning(server, signal) : undefined;
+        const start = isRunning ? await readUnfinishedStart(server, signal) : undefined;
+        reads.set(server, { fingerprint, exit, warning, start });
+      }
+      exits = [...reads.values()].flatMap(({ exit }) => exit ?? []);
+      // A start is in progress, and can fail at any moment.
+      if (exits.some(({ hasRestarted, at }) => hasRestarted && sample.at < at + recheckMs.max))
+        delayMs = recheckMs.first;
+    },
+    report({ at, members }) {
+      const current = exits.flatMap((exit) => {
+        // Without a WAL, only the name identifies the member.
+        const memberId = exit.memberId ?? members.find(({ name }) => name === exit.name)?.id;
+        const answeredAt = runs.get(memberId ?? '')?.answeredAt ?? 0;
+        const hasRestarted = exit.hasRestarted || answeredAt > exit.at + 1000;
+        return (hasRestarted || down.length === 0) && at > exit.at + keepMs ? [] : { ...exit, memberId, hasRestarted };
+      });
+      if (current.length === 0) exits = [];
+      const downReads = down.length === 0 ? [] : [...reads.values()];
+      const warnings = downReads.flatMap(({ warning }) => warning ?? []);
+      const starts = downReads
+        .flatMap(({ start }) => start ?? [])
+        .filter(({ memberId = '', at }) => at > (runs.get(memberId)?.answeredAt ?? 0));
+      if (current.length + warnings.length + starts.length === 0) return undefined;
+      return {
+        ...(current.length > 0 && { exits: current }),
+        ...(warnings.length > 0 && { warnings }),
+        ...(starts.length > 0 && { starts }),
+      };
+    },
+  };
+}
+
+/** The IDs of the members without a Status, and the failing endpoints that belong to no member. */
+function listDown({ clusterId, members, endpoints }: ClusterSample): readonly string[] {
+  const listed = clusterId === undefined ? [] : members;
+  return [
+    ...listed.filter(({ statusError }) => canBeExit(statusError)).map(({ id }) => id),
+    ...endpoints.filter(({ error }) => canBeExit(error)).map(({ endpoint }) => endpoint),
+  ];
+}
+
+/** A timeout counts too: etcd opens its ports before it loads its data, and another process can hold them. */
+const canBeExit = (error: SampleError | undefined): boolean =>
+  error !== undefined && !['auth', 'dns', 'local', 'address', 'unstarted'].includes(error.kind);
+
+function isAffected(
+  { memberId }: LocalServer,
+  { clusterId, members }: ClusterSample,
+  affected: readonly string[],
+): boolean {
+  const member = clusterId === undefined ? undefined : members.find(({ id }) => id === memberId);
+  return member === undefined || affected.includes(member.id);
+}
+
+const hasTimedOut = ({ memberId }: LocalServer, { members, endpoints }: ClusterSample): boolean =>
+  [members.find(({ id }) => id === memberId)?.statusError, ...endpoints.map(({ error }) => error)].some(
+    (error) => error?.kind === 'timeout',
+  );
+
+const maxStalls = 20;
+
+/** Dates the disk stalls that a local member had before etcdoc first read its metrics. */
+export function watchStalls(findServers: FindServers): Watcher {
+  const seen = new Set<string>();
+  const pending: MemberSample[] = [];
+  let stalls: readonly LoggedStall[] = [];
+  return {
+    observe({ members }) {
+      for (const member of members) {
+        if (member.metrics === undefined || seen.has(member.id)) continue;
+        seen.add(member.id);
+        if (hasStalled(member)) pending.push(member);
+      }
+      return pending.length > 0;
+    },
+    async run(sample, signal) {
+      const members = pending.splice(0);
+      const servers = await findServers(sample);
+      for (const member of members) {
+        const server = servers.find(({ memberId }) => memberId === member.id);
+        const since = readStartTime(member);
+        if (server === undefined || since === undefined) continue;
+        const { readStalls } = await import('./read-log-tail.ts');
+        const found = (await readStalls(server, since, signal)).map((stall) => ({ memberId: member.id, ...stall }));
+        stalls = [...stalls, ...found].toSorted((a, b) => a.at - b.at).slice(-maxStalls);
+      }
+    },
+    report({ members }) {
+      // A restart resets the histogram that these lines belong to.
+      stalls = stalls.filter(
+        ({ memberId, at }) => at >= (readStartTime(members.find(({ id }) => id === memberId)) ?? 0),
+      );
+      return stalls.length === 0 ? undefined : { diskStalls: stalls };
+    },
+  };
+}
+
+const readStartTime = (member: MemberSample | undefined) => member?.metrics && getStartTime(member.metrics.set);
+
+function hasStalled({ metrics }: MemberSample): boolean {
+  const countUpTo = (le: string) =>
+    metrics && sumSeries(metrics.set, 'etcd_disk_wal_fsync_duration_seconds_bucket', { le });
+  return (countUpTo('+Inf') ?? 0) > (countUpTo('1.024') ?? Number.POSITIVE_INFINITY);
+}

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/auto/watch-exits.ts
-export * from './watch-exits.ts';

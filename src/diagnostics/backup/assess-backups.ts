@@ -1,0 +1,117 @@
+import { type Level, levelRank } from '../../model/core/severity.ts';
+import { summarizeNames } from '../../model/files/archive.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { formatDuration } from '../../util/format.ts';
+import { hasSnapshotName, type SnapshotSearch } from './find-snapshots.ts';
+import { type BackupSettings, findMaxCronGap } from './settings.ts';
+import type { CheckedSnapshot, NonSnapshot } from './verify-backup.ts';
+
+export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
+  /** Newest first. */
+  readonly checked: readonly CheckedSnapshot[];
+  readonly nonSnapshots: readonly NonSnapshot[];
+  /** The value of --backups. */
+  readonly explicitDir: string | undefined;
+  /** The number of older snapshots that were not checked. */
+  readonly more: number;
+  readonly directories: readonly string[];
+  /** Where the distribution stores its backups, if not on this host. */
+  readonly elsewhere: string | undefined;
+  readonly settings: BackupSettings | undefined;
+  /** The device ID of etcd's data directory. */
+  readonly dataDevice: number | undefined;
+  readonly view: ClusterView | undefined;
+  /** Epoch ms. */
+  readonly at: number;
+};
+
+export type BackupProblem = { readonly level: Exclude<Level, 'ok'>; readonly text: string };
+
+const unknown = (text: string): BackupProblem => ({ level: 'unknown', text });
+const warning = (text: string): BackupProblem => ({ level: 'warning', text });
+const critical = (text: string): BackupProblem => ({ level: 'critical', text });
+
+type Rule = (evidence: BackupEvidence, newest: CheckedSnapshot) => BackupProblem | undefined;
+
+/** Returns the problems, most severe first. */
+export function assessBackups(evidence: BackupEvidence): readonly BackupProblem[] {
+  const newest = evidence.checked.find(({ state }) => state === 'whole');
+  if (newest === undefined) return [explainNoneIntact(evidence)];
+  return rules
+    .flatMap((rule) => rule(evidence, newest) ?? [])
+    .toSorted((a, b) => levelRank[b.level] - levelRank[a.level]);
+}
+
+function explainNoneIntact({
+  checked,
+  more,
+  denied,
+  unfinished,
+  explicitDir,
+  elsewhere,
+  settings,
+}: BackupEvidence): BackupProblem {
+  const unverified = checked.find(({ state }) => state === 'unread');
+  const [first] = checked;
+  if (unverified !== undefined)
+    return unknown(`it is unknown whether an intact snapshot exists: ${unverified.path} was not verified`);
+  const [unsearched] = unfinished;
+  if (unsearched !== undefined)
+    return unknown(`no intact snapshot was found, but ${unsearched} was only partly searched`);
+  if (denied.length > 0) return unknown(`permission denied for ${summarizeNames(denied)}: run as root`);
+  if (first !== undefined)
+    return critical(more > 0 ? `the newest ${checked.length} snapshots are all damaged` : 'no snapshot is intact');
+  const where = explicitDir === undefined ? 'on this host' : `in ${explicitDir}`;
+  if (settings?.bucket !== undefined) return unknown(`no snapshot was found ${where}; S3 was not checked`);
+  if (elsewhere !== undefined) return unknown(`no snapshot was found on this host: ${elsewhere}`);
+  return critical(`no snapshot was found ${where}`);
+}
+
+const daySeconds = 86_400;
+/** The tolerated delay of a scheduled snapshot. */
+const graceSeconds = 3600;
+
+/** Each rule checks the newest intact snapshot. */
+const rules: readonly Rule[] = [
+  ({ settings, checked, at }, { changedAt }) => {
+    const gap = settings?.schedule === undefined ? undefined : findMaxCronGap(settings.schedule);
+    const maxAge = gap === undefined ? daySeconds : gap + graceSeconds;
+    const age = (at - changedAt) / 1000;
+    if (age <= maxAge) return undefined;
+    const fresh = checked.find((file) => file.state === 'unread' && (at - file.changedAt) / 1000 <= maxAge);
+    if (fresh !== undefined)
+      return unknown(`${fresh.path} was not verified, and the newest verified snapshot is ${formatDuration(age)} old`);
+    const planned = gap === undefined ? '' : `, and one is due every ${formatDuration(gap)}`;
+    return warning(`the newest intact snapshot is ${formatDuration(age)} old${planned}`);
+  },
+  ({ checked }) => {
+    const [first] = checked;
+    return first?.state === 'damaged'
+      ? warning('the newest snapshot is damaged; only an older one is intact')
+      : undefined;
+  },
+  ({ nonSnapshots }, { changedAt }) => {
+    const newer = nonSnapshots.find((file) => file.changedAt > changedAt && hasSnapshotName(file.path));
+    return newer && warning(`${newer.path} is not a snapshot; only an older file is an intact one`);
+  },
+  ({ view }, { database, changedAt }) => {
+    if (view === undefined || database === undefined || database.members.length === 0) return undefined;
+    const isMember = database.members.some(({ id }) => view.members.some((member) => member.id === id));
+    if (!isMember)
+      return warning(
+        `the newest intact snapshot is from another cluster: none of its members (${database.members.map(({ name, id }) => name || id).join(', ')}) is in this one`,
+      );
+    const isAhead = view.revision !== undefined && changedAt < view.at && database.revision > Number(view.revision);
+    return isAhead
+      ? warning(
+          'the newest intact snapshot is ahead of this cluster: the cluster was restored since, or the snapshot is from another one',
+        )
+      : undefined;
+  },
+  ({ dataDevice, settings, view }, { device }) => {
+    // Every K3s and RKE2 server takes its own snapshots.
+    const hasCopies = settings !== undefined && (view?.members.length ?? 0) > 1;
+    if (settings?.bucket !== undefined || hasCopies || dataDevice !== device) return undefined;
+    return warning("the snapshots are on the same disk as etcd's data: keep a copy elsewhere");
+  },
+];

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/backup/settings.ts
-export * from './settings.ts';

@@ -1,0 +1,89 @@
+import { readMetas } from '../../collector/etcd-files/bolt/meta.ts';
+import { readSnapshot, type SnapshotResult } from '../../inspect/snapshot/read-snapshot.ts';
+import { formatSnapshotFailure } from '../../inspect/snapshot/snapshot-failure.ts';
+import { readFirstPages } from '../../inspect/walk.ts';
+import { type CommandStep, prefixStep } from '../../model/core/step.ts';
+import { listArchiveNotes, summarizeNames } from '../../model/files/archive.ts';
+import { assessInspection } from '../../model/files/assess.ts';
+import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
+import { describeFileError } from '../../system/input/input-error.ts';
+import { formatBytes } from '../../util/format.ts';
+import type { SnapshotCandidate } from './find-snapshots.ts';
+
+/** The states appear in JSON output: `whole` means intact, and `unread` means not verified. */
+type SnapshotStatus = {
+  readonly state: 'whole' | 'damaged' | 'unread';
+  /** Why the snapshot is damaged or unverified, or which entries of its archive were skipped. */
+  readonly why?: string | undefined;
+  /** The reason as a step, with the command that opens the file. */
+  readonly fix?: CommandStep | undefined;
+  readonly checksum?: Checksum | undefined;
+  /** Undefined if the snapshot was only streamed, or not read at all. */
+  readonly database?: DatabaseSummary | undefined;
+};
+
+type Verification = SnapshotStatus | { readonly state: 'other'; readonly why: string };
+
+export type CheckedSnapshot = SnapshotCandidate & SnapshotStatus;
+
+export type NonSnapshot = SnapshotCandidate & { readonly why: string };
+
+/** Reads the whole snapshot. Checks only for truncation if time runs out. */
+export async function verifyBackup(
+  snapshot: SnapshotCandidate,
+  timeoutMs: number,
+  cancel: AbortSignal,
+): Promise<Verification> {
+  if (timeoutMs <= 0) return checkTruncation(snapshot);
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), timeoutMs);
+  const signal = AbortSignal.any([cancel, timeout.signal]);
+  try {
+    return assessFile(snapshot.path, await readSnapshot(snapshot.path, { signal }));
+  } catch (error) {
+    return signal.aborted
+      ? checkTruncation(snapshot)
+      : { state: 'unread', why: `not verified: ${describeFileError(error)}` };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+function checkTruncation({ path, bytes }: SnapshotCandidate): SnapshotStatus {
+  const [meta] = readMetas(readFirstPages(path) ?? Buffer.alloc(0));
+  const needed = meta === undefined ? 0 : meta.pages * meta.pageBytes;
+  return bytes < needed
+    ? { state: 'damaged', why: `it is truncated: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
+    : { state: 'unread', why: 'skipped to save time' };
+}
+
+function assessFile(path: string, snapshot: SnapshotResult): Verification {
+  const result = assessSnapshot(path, snapshot);
+  const { entry, others = [], closed = [] } = snapshot.packed ?? {};
+  const rest = [...others, ...closed];
+  if (result.state !== 'damaged' || rest.length === 0) return result;
+  return { state: 'unread', why: `${entry} in it is damaged; not verified: ${summarizeNames(rest)}` };
+}
+
+function assessSnapshot(path: string, snapshot: SnapshotResult): Verification {
+  if (snapshot.kind === 'none') {
+    const { state, text } = snapshot.failure;
+    if (state !== 'closed') return { state, why: text };
+    const [step] = snapshot.failure.steps;
+    const fix = typeof step === 'object' ? prefixStep(text, step) : undefined;
+    return { state: 'unread', why: formatSnapshotFailure(snapshot.failure), fix };
+  }
+  const { level, headline, notes } = assessInspection({ path, ...snapshot });
+  const [outline, database] =
+    snapshot.kind === 'database' ? [snapshot.database, snapshot.database] : [snapshot.outline];
+  const { checksum } = outline;
+  if (level === 'critical') return { state: 'damaged', why: notes[0]?.text, checksum, database };
+  if (level === 'unknown')
+    return {
+      state: 'unread',
+      why: database?.changed ? 'it changed while it was read' : `${headline} ${notes.at(-1)?.text}`,
+      checksum,
+    };
+  const remarks = listArchiveNotes(snapshot.packed, outline).map(({ text }) => text);
+  return { state: 'whole', why: remarks.join(' ') || undefined, checksum, database };
+}

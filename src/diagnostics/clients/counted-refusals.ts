@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/clients/refusal-words.ts
-export * from './refusal-words.ts';

@@ -1,0 +1,23 @@
+import { getDiagnosis } from '../model/summary/diagnosis.ts';
+import type { EventEntry } from '../model/view/finding.ts';
+import type { ClusterView } from '../model/view/view.ts';
+
+export const describeClusterNow = (view: ClusterView | undefined): string =>
+  view === undefined ? 'Now: the state of the cluster is unknown.' : `Now: ${getDiagnosis(view).headline}`;
+
+/** A log line and an event are related if they are at most this far apart. */
+const maxDistanceMs = 30_000;
+
+/** Returns a sentence with a leading space, or '' if etcdoc saw no event around that time. */
+export function describeNearbyEvent(view: ClusterView | undefined, at: number | undefined): string {
+  if (view === undefined || at === undefined) return '';
+  const near = view.events.filter((event) => isRelevant(event) && Math.abs(event.at - at) <= maxDistanceMs);
+  const [nearest] = near.toSorted((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
+  if (nearest === undefined) return '';
+  const subject = nearest.subjectName === undefined ? '' : `${nearest.subjectName} `;
+  return ` At that time etcdoc saw: ${subject}${nearest.text}.`;
+}
+
+/** Excludes etcdoc's own start, and info findings, which can be months old. */
+const isRelevant = ({ kind, about, alertKey }: EventEntry): boolean =>
+  kind !== 'OK' && !(kind === 'INFO' && alertKey !== undefined) && about !== 'start';

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/fsync/probe.ts
-export * from './probe.ts';

@@ -1,0 +1,142 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { escapeKey } from '../../collector/etcd-files/keys.ts';
+import type { EtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
+import { getPrefixEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
+import type { KeyValue } from '../../collector/transport/grpc/responses.ts';
+import { isDenied } from '../../collector/transport/grpc/rpc-errors.ts';
+import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
+import { createKeyTable, type KeyListQuery } from '../../inspect/keys/key-table.ts';
+import type { KeyList, ListedKey } from '../../model/files/key-list.ts';
+import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import { errorMessage } from '../../text/errors.ts';
+import { joinNames } from '../../util/format.ts';
+import { createProgress } from '../diagnostic.ts';
+import { callAnyMember } from '../member-calls.ts';
+import { type FetchPage, walkRange } from './walk-range.ts';
+
+type Cluster = {
+  readonly view: ClusterView;
+  readonly client: (memberId: string) => EtcdClient;
+  readonly deadlineMs: number;
+};
+
+/** Sizes require the member to send the values. */
+type KeyQuery = KeyListQuery & { readonly withSizes: boolean };
+
+/** Reports the number of keys read so far for a sorted list, and undefined at the end. */
+type OnCount = (keys: number | undefined) => void;
+
+/** Lists the keys at the latest revision from one member, preferably a follower. */
+export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount: OnCount): Promise<KeyList> {
+  const attempts = callAnyMember(
+    { view: cluster.view, signal: new AbortController().signal },
+    async function* (member) {
+      yield createProgress(0, 1, member.label);
+      return { member, ...(await startListing(cluster, member, query.prefixes)) };
+    },
+  );
+  let step = await attempts.next();
+  while (step.done !== true) step = await attempts.next();
+  const { member, revision, prefixes, notes } = step.value;
+
+  const throttle = createThrottle();
+  const want = query.withSizes ? 'sizes' : 'keys';
+  const fetchPage: FetchPage<KeyValue> = (range) =>
+    throttle(() => cluster.client(member.id).values({ ...range, revision, want }, cluster.deadlineMs));
+  async function* fetchPages(): AsyncGenerator<readonly KeyValue[]> {
+    try {
+      for (const prefix of prefixes)
+        for (const range of toRanges(prefix, query.after)) yield* walkRange(fetchPage, range);
+    } catch (error) {
+      const isCompacted = /has been compacted/.test(errorMessage(error));
+      const reason = isCompacted ? `revision ${revision} was compacted meanwhile` : errorMessage(error);
+      throw new Error(`${member.label}: ${reason}`, { cause: error });
+    }
+  }
+  const pages = query.order === 'key' ? streamKeys(fetchPages(), query) : sortKeys(fetchPages(), query, onCount);
+  return { source: member.label, revision: Number(revision), pages, notes };
+}
+
+/** Returns the latest revision and the prefixes that the user can read. Rejects if none is readable. */
+async function startListing({ client, deadlineMs }: Cluster, member: MemberView, requested: KeyListQuery['prefixes']) {
+  const fetchRevision = async (prefix: Uint8Array, serializable: boolean) => {
+    const key = prefix.length === 0 ? unboundedKey : prefix;
+    return (await client(member.id).values({ key, limit: 0, want: 'count', serializable }, deadlineMs)).revision;
+  };
+  const results = await Promise.allSettled(requested.map((prefix) => fetchRevision(prefix, true)));
+  const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+  const prefixes = requested.filter((_, index) => results[index]?.status === 'fulfilled');
+  const [first] = prefixes;
+  if (first === undefined || !failures.every(isDenied)) throw failures.find((error) => !isDenied(error)) ?? failures[0];
+  const denied = requested.filter((prefix) => !prefixes.includes(prefix)).map(escapeKey);
+  const newest = await fetchRevision(first, false).catch(() => undefined);
+  const notes = [
+    ...(denied.length > 0 ? [`This user is not allowed to read ${joinNames(denied)}.`] : []),
+    ...(newest === undefined ? [`No leader has confirmed that ${member.label} has the newest keys.`] : []),
+  ];
+  return { revision: newest ?? (await fetchRevision(first, true)), prefixes, notes };
+}
+
+/** Returns the range of keys that have the prefix and sort after `after`, or no range if there can be none. */
+function toRanges(prefix: Uint8Array, after: Uint8Array | undefined): KeyRange[] {
+  const next = Buffer.concat([after ?? Buffer.alloc(0), Buffer.of(0)]);
+  const [key, end] = [Buffer.compare(next, prefix) > 0 ? next : prefix, getPrefixEnd(prefix)];
+  return end === unboundedKey || Buffer.compare(key, end) < 0 ? [{ key, end }] : [];
+}
+
+type Pages = AsyncIterable<readonly KeyValue[]>;
+
+async function* streamKeys(pages: Pages, { withSizes }: KeyQuery): AsyncGenerator<readonly ListedKey[]> {
+  for await (const page of pages)
+    yield page.map(({ key, value, version, modRevision }) => ({
+      key: escapeKey(key),
+      size: withSizes ? value.length : undefined,
+      writes: Number(version),
+      revision: Number(modRevision),
+    }));
+}
+
+/** Sorts on the client, because etcd would load all values at once to sort them. */
+async function* sortKeys(pages: Pages, { order, withSizes }: KeyQuery, onCount: OnCount) {
+  const table = createKeyTable();
+  let keys = 0;
+  try {
+    for await (const page of pages) {
+      for (const { key, value, version, modRevision } of page) {
+        const row = table.add(key);
+        table.set(row, 'size', value.length);
+        table.set(row, 'writes', Number(version));
+        table.set(row, 'revision', Number(modRevision));
+      }
+      keys += page.length;
+      onCount(keys);
+    }
+  } finally {
+    onCount(undefined);
+  }
+  yield* table.sorted(order, withSizes ? ['size', 'writes', 'revision'] : ['writes', 'revision'], false);
+}
+
+/** The member gets a pause three times as long as it worked. */
+const pauseFactor = 3;
+const pauseMs = { min: 5, max: 1000 };
+
+/** Inserts pauses between calls. The fastest call approximates the RTT, which does not count as work. */
+function createThrottle(): <T>(call: () => Promise<T>) => Promise<T> {
+  let fastestMs = Number.POSITIVE_INFINITY;
+  let owedMs = 0;
+  return async (call) => {
+    if (owedMs >= pauseMs.min) {
+      await wait(Math.min(owedMs, pauseMs.max));
+      owedMs = 0;
+    }
+    const start = performance.now();
+    try {
+      return await call();
+    } finally {
+      const elapsedMs = performance.now() - start;
+      fastestMs = Math.min(fastestMs, elapsedMs);
+      owedMs += pauseFactor * (elapsedMs - fastestMs);
+    }
+  };
+}

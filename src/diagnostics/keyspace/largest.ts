@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/keyspace/keyspace.ts
-export * from './keyspace.ts';

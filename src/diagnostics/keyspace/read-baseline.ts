@@ -1,0 +1,77 @@
+import * as z from 'zod';
+import { readSamples } from '../../collector/recording/read-samples.ts';
+import { NotRecordingError } from '../../collector/recording/recording-files.ts';
+import { createMonitor } from '../../model/monitor.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import { readInputBytes } from '../../system/input/input-files.ts';
+import { decodeText } from '../../system/input/text.ts';
+import { errorMessage, UsageError } from '../../text/errors.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { type KeyspaceBaseline, parseKeyspaceBaseline } from './baseline.ts';
+
+const reportSchema = z.object({
+  schema: z.literal('etcdoc.diagnose/v1'),
+  results: z.array(z.object({ id: z.string(), data: z.unknown() })),
+});
+
+/** Reads the file for --compare, which is a `keyspace` result as JSON or a recording. */
+export async function readKeyspaceBaseline(path: string): Promise<KeyspaceBaseline> {
+  const counted = await readReport(path);
+  if (counted !== undefined) return counted;
+  try {
+    return await readRecording(path);
+  } catch (error) {
+    throw new UsageError(
+      '--compare',
+      error instanceof NotRecordingError ? `${path} is neither a keyspace result nor a recording` : errorMessage(error),
+      advice,
+    );
+  }
+}
+
+const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
+
+/** Returns undefined if the file is not a `diagnose` report. */
+async function readReport(path: string): Promise<KeyspaceBaseline | undefined> {
+  let value: unknown;
+  try {
+    value = JSON.parse(decodeText(await readInputBytes(path, 16)));
+  } catch {
+    return undefined;
+  }
+  const parsed = reportSchema.safeParse(value).data;
+  if (parsed === undefined) return undefined;
+  const baseline = parseKeyspaceBaseline(parsed.results.find(({ id }) => id === 'keyspace')?.data);
+  if (baseline === undefined) throw new UsageError('--compare', `${path} has no keyspace result`, advice);
+  return baseline;
+}
+
+const maxResources = 1000;
+
+async function readRecording(path: string): Promise<KeyspaceBaseline> {
+  const written = new Map<string, { puts: number; deletes: number }>();
+  let last: ClusterSample | undefined;
+  let seconds = 0;
+  for await (const sample of readSamples(path)) {
+    if (last === undefined || sample.members.some(({ metrics }) => metrics !== undefined)) last = sample;
+    seconds += sample.writes?.seconds ?? 0;
+    for (const { resource, puts, deletes } of sample.writes?.writers ?? []) {
+      if (!written.has(resource) && written.size >= maxResources) continue;
+      const sum = getOrCreate(written, resource, () => ({ puts: 0, deletes: 0 }));
+      sum.puts += puts;
+      sum.deletes += deletes;
+    }
+  }
+  if (last === undefined) throw new UsageError('--compare', `${path} has no sample`, advice);
+  const view = createMonitor({ windowSeconds: 60 }).push(last);
+  const sizes = view.members.flatMap(({ readings }) => readings.dbSizeBytes.value ?? []);
+  return {
+    kind: 'recorded',
+    at: last.at,
+    clusterId: last.clusterId,
+    keys: view.totals.keys,
+    databaseBytes: sizes.length === 0 ? undefined : Math.max(...sizes),
+    seconds,
+    written,
+  };
+}

@@ -1,0 +1,78 @@
+import { EtcdError } from '../collector/transport/etcd-error.ts';
+import { isStatusDenied } from '../model/sample/access.ts';
+import type { MemberRole, MemberView } from '../model/view/view.ts';
+import { awaitWithTimeout } from '../system/deadline.ts';
+import { errorMessage } from '../text/errors.ts';
+import { plural } from '../util/format.ts';
+import { createProgress, type DiagnosticContext, type Progress } from './diagnostic.ts';
+
+/** `refused` means that the member responded but rejected the credentials. */
+export type CallResult<T> =
+  | { readonly value: T; readonly error?: undefined; readonly refused?: undefined }
+  | { readonly value?: undefined; readonly error: string; readonly refused: boolean };
+
+/** Runs the call with a deadline. Never rejects. */
+export async function tryCall<T>(
+  { deadlineMs, signal }: Pick<DiagnosticContext, 'deadlineMs' | 'signal'>,
+  call: () => Promise<T>,
+): Promise<CallResult<T>> {
+  try {
+    return { value: await awaitWithTimeout(call(), deadlineMs, signal) };
+  } catch (error) {
+    return { error: errorMessage(error), refused: error instanceof EtcdError && error.kind === 'auth' };
+  }
+}
+
+export type MemberResult<T> = { readonly member: MemberView; readonly value: T };
+
+/**
+ * Calls all members in parallel and yields progress as they respond. Returns the results in member order, or undefined
+ * if canceled. `call` must not reject and must enforce its own deadline.
+ */
+export async function* callEachMember<T>(
+  members: readonly MemberView[],
+  { signal }: Pick<DiagnosticContext, 'signal'>,
+  call: (member: MemberView) => Promise<T>,
+): AsyncGenerator<Progress, readonly MemberResult<T>[] | undefined> {
+  const total = members.length;
+  const results = new Map<string, MemberResult<T>>();
+  const pending = new Map(
+    members.map((member) => [member.id, call(member).then((value): MemberResult<T> => ({ member, value }))]),
+  );
+  yield createProgress(0, total, `querying ${plural(total, '# member')}`);
+  while (pending.size > 0 && !signal.aborted) {
+    const result = await Promise.race(pending.values());
+    pending.delete(result.member.id);
+    results.set(result.member.id, result);
+    if (signal.aborted) break;
+    yield createProgress(results.size, total, `${result.member.label} is done`);
+  }
+  if (signal.aborted) return undefined;
+  return members.flatMap((member) => results.get(member.id) ?? []);
+}
+
+/** Followers are less busy than the leader, and learners can lag. A member that denies Status has no known role. */
+const rolePreference: readonly MemberRole[] = ['follower', 'leader', 'learner', 'unknown'];
+
+/** Tries the members in order until a call succeeds. Rejects with the last error. */
+export async function* callAnyMember<T>(
+  { view, signal }: Pick<DiagnosticContext, 'view' | 'signal'>,
+  call: (member: MemberView) => AsyncGenerator<Progress, T>,
+): AsyncGenerator<Progress, T> {
+  const members = view.members
+    .filter(
+      ({ access, role, sample }) =>
+        (access === 'full' || access === 'api-only' || isStatusDenied(sample)) && rolePreference.includes(role),
+    )
+    .toSorted((a, b) => rolePreference.indexOf(a.role) - rolePreference.indexOf(b.role));
+  let lastError: unknown = new Error('all members are unreachable');
+  for (const member of members) {
+    try {
+      return yield* call(member);
+    } catch (error) {
+      signal.throwIfAborted();
+      lastError = error;
+    }
+  }
+  throw lastError;
+}

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/object/conclusion.ts
-export * from './conclusion.ts';

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/object/protobuf/numbered.ts
-export * from './numbered.ts';

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/object/json.ts
-export * from './json.ts';

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/perf/load.ts
-export * from './load.ts';

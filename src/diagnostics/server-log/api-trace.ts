@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/server-log/api-server.ts
-export * from './api-server.ts';

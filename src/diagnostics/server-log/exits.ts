@@ -1,0 +1,293 @@
+import { formatBytes } from '../../util/format.ts';
+import { formatExampleLine } from './line-stats.ts';
+import type { LogKind } from './log-pattern.ts';
+import { fatalPattern } from './match-pattern.ts';
+import type { LogLine } from './parse/log-entry.ts';
+import { classifyProgram } from './parse/programs.ts';
+
+/** One source's report of an exit of etcd's process. */
+export type ExitReport = {
+  readonly source: 'etcd' | 'systemd' | 'the container runtime' | 'the kernel';
+  /** An exit has at most one report per role, so a repeated role belongs to the next exit. */
+  readonly role: 'warned' | 'logged' | 'printed' | 'cause' | 'exit' | 'result' | 'status' | 'kill';
+  /** Epoch ms. */
+  readonly at: number | undefined;
+  /** As in a shell, 128 plus the signal number if the process was killed by a signal. */
+  readonly exitCode?: number | undefined;
+  readonly kind: LogKind;
+  readonly text: string;
+  /** The fatal line, if etcd logged one. */
+  readonly line?: LogLine | undefined;
+  /** The name of the log, and the report's position in reading order. */
+  readonly log?: string | undefined;
+  readonly order?: number | undefined;
+};
+
+/** One exit, combined from all reports of it. */
+export type ServerExit = Pick<ExitReport, 'at' | 'exitCode' | 'kind' | 'line'> & {
+  readonly reports: readonly ExitReport[];
+};
+
+/** Exit reasons other than etcd's own fatal messages, most specific first. */
+export const exitKinds = {
+  outOfMemory: {
+    id: 'out-of-memory',
+    title: 'OOM killed',
+    severity: 'critical',
+    advice:
+      'The kernel killed etcd because the host, service or container ran out of memory. Give it more memory, or reduce large requests: etcdoc diagnose clients.',
+  },
+  execFailed: {
+    id: 'not-run',
+    title: 'failed to start',
+    severity: 'critical',
+    advice:
+      'systemd could not run etcd: its executable, user, directory or environment file is missing or not accessible. Check the unit.',
+  },
+  timedOut: {
+    id: 'service-timeout',
+    title: 'service timed out',
+    severity: 'warning',
+    advice:
+      'systemd killed etcd because starting or stopping took too long. Startup lasts until the member has a leader, so start the other members too.',
+  },
+  watchdog: {
+    id: 'watchdog',
+    title: 'killed by the watchdog',
+    severity: 'warning',
+    advice:
+      'systemd killed etcd because it sent no watchdog signal. etcd never sends one, so remove WatchdogSec= from its unit.',
+  },
+  killed: {
+    id: 'killed',
+    title: 'killed',
+    severity: 'warning',
+    advice:
+      'etcd received SIGKILL: from the OOM killer (see the kernel log), from kubelet or systemd after a slow stop, or from a person.',
+  },
+  startLimit: {
+    id: 'start-limit',
+    title: 'systemd gave up',
+    severity: 'critical',
+    advice:
+      'etcd failed so often that systemd no longer starts it. Fix the cause, run systemctl reset-failed and start the unit.',
+  },
+  failed: {
+    id: 'service-failed',
+    title: 'service failed',
+    severity: 'warning',
+    advice: 'The service exited abnormally. See the preceding log lines.',
+  },
+  stopped: {
+    id: 'stopped',
+    title: 'stopped',
+    severity: 'info',
+    advice:
+      'etcd was asked to stop, or its host shut down. Kubelet stops it when its manifest changes or its probe fails.',
+  },
+} as const satisfies Readonly<Record<string, LogKind>>;
+
+const { stopped, timedOut, startLimit, failed } = exitKinds;
+
+const toSignalExitCode = (signal: number): number => 128 + signal;
+const [sigint, sigkill, sigterm] = [toSignalExitCode(2), toSignalExitCode(9), toSignalExitCode(15)];
+
+export function classifyExitCode(exitCode: number): LogKind {
+  if (exitCode === sigkill) return exitKinds.killed;
+  return [0, sigint, sigterm].includes(exitCode) ? stopped : failed;
+}
+
+/** All reports of one exit fall within this window. */
+const sameExitMs = 5000;
+/** etcd keeps logging for a while after a stop signal. */
+export const maxShutdownMs = 30_000;
+/** The most exits that can fall within one window. */
+const maxOpenExits = 50;
+
+function isSameExit(a: ExitReport, b: ExitReport): boolean {
+  const gapMs = Math.abs((a.at ?? 0) - (b.at ?? 0));
+  if (gapMs > (a.kind === stopped && b.kind === stopped ? maxShutdownMs : sameExitMs)) return false;
+  // A support bundle has the same lines in both the journal and syslog.
+  if (a.role === b.role) return a.log !== b.log && a.kind === b.kind && gapMs < 1000;
+  const isCompatible = (kind: LogKind, accepts: (report: ExitReport) => boolean) =>
+    (a.kind !== kind || accepts(b)) && (b.kind !== kind || accepts(a));
+  return (
+    isCompatible(stopped, ({ kind }) => kind === stopped || kind === timedOut) &&
+    // A start that systemd refuses has a result, but no process.
+    isCompatible(startLimit, ({ kind, role }) => kind === startLimit || role === 'result')
+  );
+}
+
+/** Groups the reports into exits, oldest first. */
+export function groupExitReports(reports: readonly ExitReport[]): readonly ServerExit[] {
+  const groups: ExitReport[][] = [];
+  for (const report of reports.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0))) {
+    const open = groups.slice(-maxOpenExits).filter((group) => group.every((other) => isSameExit(report, other)));
+    // With one-second timestamps, a source can report several exits before another source reports the first.
+    const lastAt = open.at(-1)?.[0]?.at ?? 0;
+    const group = open.find(([first]) => lastAt - (first?.at ?? 0) < 1000);
+    if (group === undefined) groups.push([report]);
+    else group.push(report);
+  }
+  return groups.map((group) => {
+    const withLine = group.filter(({ line }) => line !== undefined);
+    const primary =
+      withLine.find(({ kind }) => kind !== fatalPattern) ??
+      withLine.find(({ role }) => role === 'logged') ??
+      withLine[0];
+    return {
+      at: primary?.at ?? group[0]?.at,
+      exitCode: group.find(({ exitCode }) => exitCode !== undefined)?.exitCode,
+      kind:
+        primary?.kind ??
+        Object.values(exitKinds).find((kind) => group.some((report) => report.kind === kind)) ??
+        failed,
+      line: primary?.line,
+      reports: group,
+    };
+  });
+}
+
+export function describeServerExit({ reports, line }: ServerExit): string {
+  const others = reports.filter((report) => report.line === undefined);
+  const bySource = [...Map.groupBy(others, ({ source }) => source)].map(
+    ([by, group]) => `${by}: ${[...new Set(group.map(({ text }) => text))].join(', ')}`,
+  );
+  const isKernelOnly = reports.every(({ source }) => source === 'the kernel');
+  const parts = line === undefined ? bySource : [`etcd: ${formatExampleLine(line, undefined)}`, ...bySource];
+  return (
+    parts.join('; ') +
+    (isKernelOnly ? '; if the host runs several processes with that name, it could be another one' : '')
+  );
+}
+
+/** An event of etcd's service, as logged by systemd, journald or the kernel. */
+export type ServiceEvent =
+  | { readonly type: 'end'; readonly report: ExitReport }
+  | { readonly type: 'start' }
+  | { readonly type: 'restart' | 'dropped'; readonly count: number };
+
+/** A line from a program other than etcd. */
+export type OtherLine = {
+  readonly text: string;
+  readonly program?: string | undefined;
+  readonly at?: number | undefined;
+};
+
+/** Units whose main process is etcd or embeds it. Excludes units such as `etcd-backup` and `etcdoc`. */
+const etcdUnit =
+  /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
+const unitName = /(?<![\w@.-])([\w@.-]{1,120})\.(?:service|scope)\b/;
+
+const kindsByResult: Readonly<Record<string, LogKind>> = {
+  'oom-kill': exitKinds.outOfMemory,
+  timeout: exitKinds.timedOut,
+  watchdog: exitKinds.watchdog,
+  'start-limit-hit': exitKinds.startLimit,
+};
+
+type SystemdRule = readonly [
+  regex: RegExp,
+  toEvent: (match: readonly string[], at: number | undefined) => ServiceEvent,
+];
+
+const toExitEvent = (report: Omit<ExitReport, 'source'>): ServiceEvent => ({
+  type: 'end',
+  report: { ...report, source: 'systemd' },
+});
+const createExitRule = (regex: RegExp, role: ExitReport['role'], kind: LogKind): SystemdRule => [
+  regex,
+  ([text = ''], at) => toExitEvent({ role, kind, at, text }),
+];
+
+/** systemd's messages about a unit, in the wording of both new and old releases. */
+const systemdRules: readonly SystemdRule[] = [
+  [
+    /main process exited, code=(exited|killed|dumped), status=(\d{1,3})[\w/]{0,20}/i,
+    ([text = '', code, status], at) => {
+      const exitCode = code === 'exited' ? Number(status) : toSignalExitCode(Number(status));
+      // systemd reserves these codes for its own setup failures.
+      const kind =
+        code === 'exited' && exitCode >= 200 && exitCode < 246 ? exitKinds.execFailed : classifyExitCode(exitCode);
+      return toExitEvent({ role: 'exit', at, exitCode, kind, text });
+    },
+  ],
+  [
+    /Failed with result '([\w-]{1,30})'/,
+    ([text = '', result = ''], at) =>
+      toExitEvent({
+        role: 'result',
+        at,
+        text,
+        kind: Object.hasOwn(kindsByResult, result) ? (kindsByResult[result] as LogKind) : exitKinds.failed,
+      }),
+  ],
+  createExitRule(/Failed at step \w{1,30} spawning .{1,200}/, 'cause', exitKinds.execFailed),
+  createExitRule(/Failed to load environment files.{0,200}/, 'cause', exitKinds.execFailed),
+  createExitRule(/(?:start operation|State '[\w-]{1,20}'|stop[\w-]{0,12}) timed out/i, 'cause', exitKinds.timedOut),
+  createExitRule(/watchdog timeout(?: \(limit \w{1,20}\))?/i, 'cause', exitKinds.watchdog),
+  // In a K3s or k0s unit, the victim could be another process.
+  createExitRule(
+    /(?<=^\S{0,40}etcd\S{0,99} ).{0,60}(?:OOM killer|systemd-oomd killed)/,
+    'cause',
+    exitKinds.outOfMemory,
+  ),
+  createExitRule(/start request repeated too quickly/i, 'cause', exitKinds.startLimit),
+  createExitRule(/Deactivated successfully|(?<=: )Succeeded(?=\.)/, 'result', exitKinds.stopped),
+  [/restart counter is at (\d{1,9})/, ([, count]) => ({ type: 'restart', count: Number(count) })],
+  [/Suppressed (\d{1,12}) messages from/, ([, count]) => ({ type: 'dropped', count: Number(count) })],
+  [/^Started /, () => ({ type: 'start' })],
+];
+
+const killedByKernel = /\bKilled process (\d{1,9}) \((etcd|k3s-server)\)(?:.{0,99}?anon-rss:(\d{1,15})kB)?/;
+
+/** `units` are known to run etcd, regardless of their names. */
+export function parseServiceEvent(
+  { text, program, at }: OtherLine,
+  units: readonly string[] = [],
+): ServiceEvent | undefined {
+  if ((program ?? 'kernel') === 'kernel' && text.includes('Killed process ')) return parseOomKill(text, at);
+  const [exited, code] = (text.startsWith('exited ') && /^exited with code (\d{1,3})/.exec(text)) || [];
+  if (exited !== undefined && program !== undefined && classifyProgram(program).kind === 'etcd') {
+    const [exitCode, source] = [Number(code), 'the container runtime'] as const;
+    return {
+      type: 'end',
+      report: { source, role: 'exit', at, exitCode, kind: classifyExitCode(exitCode), text: exited },
+    };
+  }
+  // Between fork and exec, systemd logs as `(etcd)`.
+  if (program !== undefined && !/^(?:systemd(?:-journald?)?$|\()/.test(program)) return undefined;
+  if (!text.includes('.service') && !text.includes('.scope')) return undefined;
+  const head = text.slice(0, 500);
+  const [full = '', unit = ''] = unitName.exec(head) ?? [];
+  if (!etcdUnit.test(unit) && !units.includes(unit) && !units.includes(full)) return undefined;
+  for (const [regex, toEvent] of systemdRules) {
+    const match = regex.exec(head);
+    if (match !== null) return toEvent(match, at);
+  }
+  return undefined;
+}
+
+function parseOomKill(line: string, at: number | undefined): ServiceEvent | undefined {
+  const [, pid, name, kibibytes] = killedByKernel.exec(line) ?? [];
+  if (pid === undefined) return undefined;
+  const memory = kibibytes === undefined ? '' : `, which held ${formatBytes(Number(kibibytes) * 1024)}`;
+  const text = `out of memory, killed process ${pid} (${name})${memory}`;
+  const { outOfMemory: kind } = exitKinds;
+  return { type: 'end', report: { source: 'the kernel', role: 'kill', at, exitCode: toSignalExitCode(9), kind, text } };
+}
+
+const stopSignal = /^received signal; shutting down|^(?:pkg\/)?osutil: received \w+ signal, shutting down/;
+/** etcd logs these as warnings, but exits afterwards. */
+const fatalWarning = /^(?:failed to verify flags|failed to start etcd|server error$|etcdmain: error verifying flags)/;
+
+/** Returns a report if this etcd line announces an exit. */
+export function toExitReport(line: LogLine, kind: LogKind | undefined): ExitReport | undefined {
+  const { at, level, message } = line;
+  if (stopSignal.test(message))
+    return { source: 'etcd', role: 'logged', at, kind: exitKinds.stopped, text: 'received a signal to stop' };
+  if (level !== 'fatal' && !fatalWarning.test(message)) return undefined;
+  const role = level !== 'fatal' ? 'warned' : /^(?:panic|fatal error): /.test(message) ? 'printed' : 'logged';
+  const copy = structuredClone(line);
+  return { source: 'etcd', role, at, kind: kind?.severity === 'critical' ? kind : fatalPattern, text: '', line: copy };
+}

@@ -1,0 +1,220 @@
+import { spawn } from 'node:child_process';
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
+import type { ServerLogLocation } from '../../model/commands/distribution.ts';
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
+import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
+import { describeFileError } from '../../system/input/input-error.ts';
+import { openInputFiles } from '../../system/input/input-files.ts';
+import { type OpenOptions, standardInput, streamRawBytes } from '../../system/input/open-file.ts';
+import { formatBytes, formatInteger } from '../../util/format.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import type { EtcdLocation, LogTail } from '../diagnostic.ts';
+import { createFileSource, type FoundLogs, type LogSource } from './log-source.ts';
+
+export const getLogLocations = (location: EtcdLocation): readonly ServerLogLocation[] =>
+  location.logs ?? getDistributionProfile(location.distribution).logs;
+
+/** Uses the first location that has a log since `since` (epoch ms). */
+export function findServerLog(
+  locations: readonly ServerLogLocation[],
+  { root }: EtcdLocation,
+  since: number,
+  tail?: LogTail,
+): FoundLogs {
+  for (const location of locations) {
+    const found =
+      'unit' in location
+        ? { sources: [createJournalSource(location.unit, root, since, tail?.lines)] }
+        : findLogFiles(location.files, root, since, tail?.bytes);
+    if (found.sources.length > 0) return found;
+  }
+  return { sources: [] };
+}
+
+export function describeMissingLog(locations: readonly ServerLogLocation[]): string {
+  const searched =
+    locations.length > 0
+      ? `Searched ${locations.map((location) => ('unit' in location ? `the journal of ${location.unit}` : location.files)).join(', ')}`
+      : 'etcd writes neither to a known file nor to the journal of a service';
+  return `No log was found. ${searched}${process.geteuid?.() === 0 ? '' : '; most hosts let only root read it'}.`;
+}
+
+/** More than kubelet retains, but little enough not to burden the disk that etcd might be waiting for. */
+const defaultMaxBytes = 64 * 1024 * 1024;
+
+function findLogFiles(pattern: string, root: string, since: number, maxBytes = defaultMaxBytes): FoundLogs {
+  const host = openHost(root);
+  const files = globHostFiles(host, pattern)
+    .flatMap((path) => statFile(host.path(path)) ?? [])
+    .filter(({ changedAt }) => changedAt >= since)
+    .toSorted((a, b) => b.changedAt - a.changedAt);
+  let budget = maxBytes;
+  const sources = files.flatMap(({ path, bytes }) => {
+    const remaining = budget;
+    budget -= bytes;
+    // A compressed file would expand to many times the size of the tail.
+    if (remaining <= 0 || (maxBytes < defaultMaxBytes && /\.(?:gz|zst|xz|bz2|lz4)$/.test(path))) return [];
+    const source =
+      bytes <= remaining ? createFileSource(path, bytes, true) : createTailSource(path, bytes - remaining, remaining);
+    return {
+      ...source,
+      open: (options: OpenOptions) => source.open({ ...options, guard: (read) => guardRead(path, read) }),
+    };
+  });
+  const glob = quoteShellArg(root === '/' ? pattern : root + pattern);
+  const limit = `Only the newest ${formatBytes(maxBytes)} of ${formatBytes(maxBytes - budget)} were read. To read all of it: etcdoc diagnose logs --log-file ${glob}`;
+  // Oldest first, like the lines within a file.
+  return { sources: sources.reverse(), limit: budget < 0 ? limit : undefined };
+}
+
+function statFile(path: string) {
+  if (!canBlockOn(path)) return undefined;
+  try {
+    const stat = statSync(path);
+    return stat.isFile() ? { path, bytes: stat.size, changedAt: stat.mtimeMs } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Starts at the first full line after `start`. A compressed file is read from its beginning. */
+const createTailSource = (path: string, start: number, bytes: number): LogSource => ({
+  ...createFileSource(path, bytes, true),
+  async *open(options) {
+    for await (const content of openInputFiles(path, options))
+      yield content.packing.length > 0 || content.kind !== undefined
+        ? content
+        : { ...content, bytes: skipPartialLine(streamRawBytes(path, options, start)) };
+  },
+});
+
+async function* skipPartialLine(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+  let hasSkipped = false;
+  for await (const chunk of bytes) {
+    const from: number = hasSkipped ? 0 : chunk.indexOf('\n') + 1;
+    hasSkipped ||= from > 0;
+    if (hasSkipped) yield chunk.subarray(from);
+  }
+}
+
+/** Reads the journal of a unit, or the kernel log if `unit` is undefined. `since` is in epoch ms. */
+export function createJournalSource(
+  unit: string | undefined,
+  root: string,
+  since: number,
+  maxLines = defaultMaxLines,
+): LogSource {
+  const name = unit === undefined ? 'the kernel log' : `the journal of ${unit}`;
+  // -k would be limited to the current boot.
+  const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
+  const filter = [...match, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
+  return { name, isLocal: true, open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }] };
+}
+
+/** Keeps the read to a few seconds, even if other programs log to the same journal. */
+const defaultMaxLines = 200_000;
+const journalTimeoutMs = 20_000;
+
+export const journalAccessHint = 'only root and members of the systemd-journal group can read service logs';
+
+/** Yields the newest line first. Throws at the end if the read was incomplete. */
+async function* readJournal(
+  filter: readonly string[],
+  root: string,
+  maxLines: number,
+  signal?: AbortSignal,
+): AsyncGenerator<Buffer, void> {
+  const chroot = root === '/' ? [] : ['chroot', root];
+  // Up to 3.3, etcd's journal lines have no timestamp of their own. -q would hide the warning about permissions.
+  const format = ['-r', '-n', String(maxLines), '-o', 'short-unix'];
+  const [program = '', ...args] = [...chroot, 'journalctl', ...filter, ...format];
+  const manualCommand = `journalctl ${filter.join(' ')} -o short-iso | etcdoc diagnose logs --log-file -`;
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const exited = new Promise<number | null | 'missing'>((resolve) => {
+    child.once('error', () => resolve('missing')).once('close', resolve);
+  });
+  const missing = new Error(`${program} cannot be run here; on a host that has it, run: ${manualCommand}`);
+  if (child.pid === undefined) throw missing;
+  let [stderr, lines, hasTimedOut] = ['', 0, false];
+  child.stderr.on('data', (text: Buffer) => {
+    stderr = (stderr + text.toString()).slice(0, 1000);
+  });
+  const stop = () => {
+    child.kill('SIGKILL');
+    child.stdout.destroy();
+    child.stderr.destroy();
+  };
+  const timer = setTimeout(() => {
+    hasTimedOut = true;
+    stop();
+  }, journalTimeoutMs);
+  signal?.addEventListener('abort', stop, { once: true });
+  try {
+    for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
+      for (let index = chunk.indexOf(10); index >= 0; index = chunk.indexOf(10, index + 1)) lines += 1;
+      yield chunk;
+    }
+    const code = await exited;
+    if (code === 'missing') throw missing;
+    if (/not seeing messages from|insufficient permissions/.test(stderr)) throw new Error(journalAccessHint);
+    if (code !== 0) throw new Error(stderr.trim().split('\n', 1)[0] || `journalctl exited with code ${code}`);
+    if (lines >= maxLines)
+      throw new Error(
+        `only its newest ${formatInteger(maxLines)} lines were read. Use a shorter --since, or read all of it: ${manualCommand}`,
+      );
+  } catch (error) {
+    throw hasTimedOut
+      ? new Error(
+          `its oldest part was not read within ${journalTimeoutMs / 1000} s. To read all of it: ${manualCommand}`,
+        )
+      : error;
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', stop);
+    stop();
+  }
+}
+
+/** The user could pass `/`. */
+const maxDirEntries = 20_000;
+const maxDepth = 12;
+
+/** Expands directories recursively, and deduplicates files by inode. */
+export function expandLogPaths(paths: readonly string[]): FoundLogs {
+  const sources: LogSource[] = [];
+  const gaps = new Set<string>();
+  const seen = new Set<string>();
+  let budget = maxDirEntries;
+  const visit = (path: string, depth: number, root: string): void => {
+    try {
+      const stat = statSync(path, { bigint: true });
+      const identity = `${stat.dev} ${stat.ino}`;
+      if (seen.has(identity)) return;
+      seen.add(identity);
+      if (stat.isFile()) sources.push(createFileSource(path, Number(stat.size), false));
+      // A pipe that was not passed explicitly might never end.
+      else if (!stat.isDirectory()) sources.push(...(depth === 0 ? [createFileSource(path, undefined, false)] : []));
+      else
+        for (const name of readdirSync(path).toSorted()) {
+          budget -= 1;
+          if (budget < 0 || depth >= maxDepth)
+            return void gaps.add(`${root}: it contains too many files: pass a subdirectory`);
+          visit(join(path, name), depth + 1, root);
+        }
+    } catch (error) {
+      gaps.add(`${path}: ${describeFileError(error)}`);
+    }
+  };
+  for (const path of new Set(paths))
+    if (path !== standardInput) visit(path, 0, path);
+    else if (isStdinConsumed) gaps.add('standard input can only be read once: save it to a file and pass that');
+    else {
+      isStdinConsumed = true;
+      sources.push(createFileSource(path, undefined, false));
+    }
+  return { sources, gaps: [...gaps] };
+}
+
+let isStdinConsumed = false;

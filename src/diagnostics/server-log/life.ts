@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/server-log/evidence.ts
-export * from './evidence.ts';

@@ -1,0 +1,84 @@
+import type { ClusterView } from '../../model/view/view.ts';
+import { redactUrls } from '../../text/clean.ts';
+import type { LogLine } from './parse/log-entry.ts';
+
+/** Statistics for the lines that match one pattern. */
+export type LineStats = {
+  readonly count: number;
+  readonly first?: number | undefined;
+  readonly last?: number | undefined;
+  /** The longest logged duration. */
+  readonly seconds?: number | undefined;
+  /** The line with that duration, or the newest. */
+  readonly example: LogLine;
+};
+
+export const toLineStats = (line: LogLine, seconds?: number): LineStats => ({
+  count: 1,
+  first: line.at,
+  last: line.at,
+  seconds,
+  example: line,
+});
+
+export function mergeLineStats(current: LineStats | undefined, added: LineStats): LineStats {
+  if (current === undefined) return added;
+  const isLonger = (added.seconds ?? 0) > (current.seconds ?? 0);
+  const isNewer = current.seconds === undefined && (added.last ?? 0) >= (current.last ?? 0);
+  return {
+    count: current.count + added.count,
+    first: minDefined(current.first, added.first),
+    last: maxDefined(current.last, added.last),
+    seconds: isLonger ? added.seconds : current.seconds,
+    example: isLonger || isNewer ? added.example : current.example,
+  };
+}
+
+const minDefined = (a: number | undefined, b: number | undefined) =>
+  a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
+const maxDefined = (a: number | undefined, b: number | undefined) =>
+  a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
+
+const peerFields = ['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id'];
+
+/** The details that follow the message of an example, and the fields that can hold each. */
+const detailFields: readonly (readonly [label: string, fields: readonly string[]])[] = [
+  ['took', ['took', 'exceeded-duration', 'time spent', 'clock-drift']],
+  ['peer', [...peerFields, 'to', 'follower-peer-id', 'peer-ids']],
+  ['client', ['remote-addr', 'remote']],
+  ['alarm', ['alarm']],
+  ['error', ['error']],
+];
+
+export const joinError = ({ message, fields }: LogLine): string => `${message} ${fields.error ?? ''}`;
+
+/** etcd logs these for any error at startup. "discovery failed" rarely has to do with discovery. */
+const genericExit = /^(?:discovery failed|listener failed|failed to start etcd|failed to verify flags|server error)$/;
+
+/** The reason in a fatal line, with the file, address or variable that it names. */
+export function formatExitLine({ message, fields }: LogLine): string {
+  const { error } = fields;
+  const parts = error && genericExit.test(message) ? [error] : [message.replace(/^etcdmain: /, ''), error];
+  const reason = parts.filter(Boolean).join(': ');
+  const names = [
+    ...['path', 'dir', 'data-dir', 'wal-dir', 'file', 'address', 'url', 'flag'].map((name) => fields[name]),
+    fields['environment-variable']?.split('=', 1)[0],
+  ].filter((value) => value && !reason.includes(value));
+  const text = redactUrls(names.length === 0 ? reason : `${reason} (${names.join(', ')})`).replace(/\.$/, '');
+  return text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
+}
+
+const maxLength = 240;
+
+/** Formats the message and its key details, and replaces member IDs with names where known. */
+export function formatExampleLine({ message, fields }: LogLine, view: ClusterView | undefined): string {
+  const details = detailFields.flatMap(([label, names]) => {
+    const value = names.map((name) => fields[name]).find((text) => text !== undefined && text !== '');
+    return value === undefined ? [] : [`${label} ${value}`];
+  });
+  const text = redactUrls([message, ...details].join(', ')).replace(
+    /\b[0-9a-f]{12,16}\b/g,
+    (id) => view?.members.find((member) => member.id === id)?.label ?? id,
+  );
+  return text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
+}

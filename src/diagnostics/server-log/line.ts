@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/server-log/parse/log-entry.ts
-export * from './parse/log-entry.ts';

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/server-log/places.ts
-export * from './places.ts';

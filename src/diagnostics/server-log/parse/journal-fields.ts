@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/server-log/parse/layout.ts
-export * from './layout.ts';

@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/server-log/parse/unwrap.ts
-export * from './unwrap.ts';

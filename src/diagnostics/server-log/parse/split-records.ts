@@ -1,0 +1,164 @@
+import { isLineStart } from './envelopes.ts';
+import { createJsonDocument, isJsonDocumentStart, type JsonDocument } from './json-document.ts';
+import {
+  type BlockParser,
+  createLineMeta,
+  type LineMeta,
+  type LogRecordHandler,
+  maxLogLineChars,
+  stripFormatting,
+  takeLineHead,
+} from './line-meta.ts';
+import { createTableParser, parseTableHeader } from './table.ts';
+import type { Unwrapper } from './unwrap.ts';
+import { createWrapJoiner, detectWrapWidth, minWrapWidth } from './wrapped.ts';
+
+export type ChunkSink = { readonly write: (chunk: string) => void; readonly end: () => void };
+
+/** Lines are batched to detect the width at which a terminal wrapped them. */
+const batchLines = 256;
+/** A few lines of description can precede a table header. */
+const maxHeaderLine = 20;
+
+/** Power loss and logrotate leave runs of NUL bytes. The journal's export format has only shorter runs. */
+const nulRun = '\0'.repeat(8);
+
+/** Splits text into records. Most are one line, some span several, and one line of JSON can hold millions. */
+export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
+  const joiner = createWrapJoiner((line, number) => unwrapper.line(line, createLineMeta(number)));
+  let block: BlockParser | undefined;
+  let width: number | undefined;
+  let lines: string[] = [];
+  let [size, lineNumber] = [0, 0];
+  let partial = '';
+  let [isQuote, previousLength] = [false, 0];
+  /** Receives the chunks of a line that is too long to buffer. */
+  let overflow: Pick<JsonDocument, 'write' | 'end'> | undefined;
+
+  function endRecord(): void {
+    joiner.end();
+    block?.end();
+    block = undefined;
+  }
+
+  function read(line: string): void {
+    lineNumber += 1;
+    if (block === undefined ? joiner.consume(line, width) : block.consume(line, lineNumber)) return;
+    endRecord();
+    if (isJsonDocumentStart(line)) block = createJsonDocument(unwrapper.text);
+    else if (isJournalEntryStart(line)) block = createJournalParser(unwrapper.record);
+    if (block?.consume(line, lineNumber)) return;
+    const header = lineNumber <= maxHeaderLine ? parseTableHeader(line) : undefined;
+    if (header === undefined) joiner.begin(line, lineNumber);
+    else block = createTableParser(header, unwrapper.record, unwrapper.text);
+  }
+
+  function flushBatch(): void {
+    const batch = lines;
+    [lines, size] = [[], 0];
+    width = detectWrapWidth(batch, width);
+    for (const line of batch) read(line);
+  }
+
+  function add(chunk: string): void {
+    if (overflow === undefined) partial += chunk;
+    else overflow.write(chunk, lineNumber);
+    if (partial.length <= maxLogLineChars) return;
+    flushBatch();
+    joiner.end();
+    lineNumber += 1;
+    const head = takeLineHead(partial);
+    if (/^\s*[[{]\s*["[{]/.test(head)) overflow = createJsonDocument(unwrapper.text);
+    else unwrapper.line(stripFormatting(head), createLineMeta(lineNumber, 'too-long'));
+    overflow ??= { write: () => undefined, end: () => undefined };
+    overflow.write(partial, lineNumber);
+    partial = '';
+  }
+
+  function endLine(): void {
+    if (overflow === undefined) {
+      const line = stripFormatting(partial.includes(nulRun) ? partial.replace(/\0{8,}/g, '') : partial);
+      // Email and Markdown quote with `>`, but the continuation of a wrapped line can start with it too.
+      const quoted = line.startsWith('>') ? line.replace(/^(?:> ?){1,9}/, '') : undefined;
+      isQuote =
+        quoted !== undefined &&
+        (isQuote ||
+          previousLength < minWrapWidth ||
+          (quoted !== '' && isLineStart(quoted)) ||
+          quoted.includes('"level"'));
+      previousLength = line.length;
+      lines.push(isQuote ? (quoted ?? line) : line);
+      size += line.length;
+      if (lines.length >= batchLines || size > maxLogLineChars) flushBatch();
+    }
+    overflow?.end();
+    overflow = undefined;
+    partial = '';
+  }
+
+  return {
+    write(chunk) {
+      let from = 0;
+      for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', from)) {
+        add(chunk.slice(from, end));
+        endLine();
+        from = end + 1;
+      }
+      add(chunk.slice(from));
+    },
+    end() {
+      if (partial !== '' || overflow !== undefined) endLine();
+      flushBatch();
+      endRecord();
+      unwrapper.end();
+    },
+  };
+}
+
+const journalHeader = /^(?:__CURSOR=|__REALTIME_TIMESTAMP=|[A-Z][a-z]{2} (\d{4}-\d\d-\d\d [\d:.]{8,18} \S{1,9}) \[s=)/;
+const journalField = /^(?: {4})?([A-Z_][A-Z\d_]{1,63})(=|$)/;
+const maxJournalFields = 200;
+
+/** Whether the line starts an entry of `journalctl -o verbose` or `-o export`. */
+const isJournalEntryStart = (line: string): boolean => journalHeader.test(line);
+
+/** Parses one such entry, which has one line per field. */
+function createJournalParser(emit: LogRecordHandler): BlockParser {
+  const fields = new Map<string, string>();
+  let meta: LineMeta | undefined;
+  let [lastField, isBinary, isVerbose, size] = ['', false, false, 0];
+
+  function append(name: string, text: string): void {
+    size += text.length + 1;
+    lastField = name;
+    if (size > maxLogLineChars && meta !== undefined) meta.truncation = 'too-long';
+    else if (fields.size < maxJournalFields || fields.has(name)) fields.set(name, (fields.get(name) ?? '') + text);
+  }
+
+  return {
+    consume(line, lineNumber) {
+      const [header, time] = journalHeader.exec(line) ?? [];
+      if (meta !== undefined && header !== undefined && !(lastField === '__CURSOR' && line.startsWith('__R')))
+        return false;
+      meta ??= createLineMeta(lineNumber);
+      const [head, name, separator] = journalField.exec(line) ?? [];
+      if (time !== undefined) {
+        isVerbose = true;
+        append('time', time);
+      } else if (head !== undefined && name !== undefined) {
+        isBinary = separator === '';
+        fields.delete(name);
+        append(name, line.slice(head.length));
+      } else if (isBinary) append(lastField, `\n${line}`);
+      else if (isVerbose && line.startsWith('     ')) append(lastField, `\n${line.slice(lastField.length + 5)}`);
+      else return line === '';
+      return true;
+    },
+    end() {
+      // A value that contains a newline is prefixed with its eight-byte length.
+      const text = fields.get('MESSAGE') ?? '';
+      fields.set('MESSAGE', text.slice(text.lastIndexOf('\0', 10) + 1));
+      if (meta !== undefined) emit(Object.fromEntries(fields), meta, '');
+    },
+  };
+}

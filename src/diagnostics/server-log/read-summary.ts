@@ -1,0 +1,128 @@
+import { formatStep } from '../../model/core/step.ts';
+import { plural } from '../../util/format.ts';
+import { formatDayTime } from '../../util/time.ts';
+import type { Conclusion, HostContext, LogSelection } from '../diagnostic.ts';
+import { toIsoOrNull } from './api-server.ts';
+import { journalAccessHint } from './find-logs.ts';
+import type { UnparsedReason } from './parse/log-entry.ts';
+import type { LogReadResult } from './read.ts';
+
+const unparsedAdvice: Readonly<Record<UnparsedReason, string>> = {
+  pager: 'truncated by a pager: use journalctl --no-pager and redirect to a file',
+  cut: 'truncated: save the log to a file instead of copying it from a terminal',
+  'too-long': 'too long to read: view it with less',
+  form: 'in an unknown format: pass the log as etcd wrote it',
+};
+
+/** Returns undefined if the whole log was read. Otherwise the verdict cannot be ok, as a gap could hide a problem. */
+export function summarizeLogGaps({ unread, dropped, failures }: LogReadResult): string | undefined {
+  const count = unread.reduce((sum, group) => sum + group.count, 0);
+  const parts = [
+    count > 0 && `${plural(count, '# line')} could not be read`,
+    dropped > 0 && `journald dropped ${plural(dropped, '# line')}`,
+    failures.length > 0 && 'the log was only partly read',
+  ];
+  return parts.filter((text) => text !== false).join(', ') || undefined;
+}
+
+const maxListed = 5;
+const formatList = (names: readonly string[]): string =>
+  names.slice(0, maxListed).join(', ') + (names.length > maxListed ? ` and ${names.length - maxListed} more` : '');
+
+export const buildLogGapNotes = ({ unread, dropped, failures }: LogReadResult): Conclusion['notes'] => [
+  ...unread.map(
+    ({ why, count, log, line }) =>
+      `Not counted: ${plural(count, '# line')} from etcd, ${count === 1 ? '' : 'starting at '}line ${line} of ${log}, ${unparsedAdvice[why]}.`,
+  ),
+  dropped > 0 &&
+    `journald dropped ${plural(dropped, '# line')} of the service, so the real counts are higher. Raise LogRateLimitBurst= in the unit to keep more.`,
+  ...failures.slice(0, maxListed),
+  failures.length > maxListed && `${failures.length - maxListed} more unread files are listed in -o json.`,
+];
+
+export function explainEmptyLog(read: LogReadResult): string {
+  const { names, nonLogs, unread, window } = read;
+  const [only] = names.length === 0 && nonLogs.length === 1 ? nonLogs : [];
+  if (only !== undefined) return `${only.name} is not a log: ${only.why}`;
+  if (unread.length > 0) return 'no etcd log line could be read';
+  return `no etcd log line was found${window.older > 0 ? ` since ${formatDayTime(window.since)}` : ''}`;
+}
+
+/** Describes which logs were read, and what was skipped. */
+export function buildLogReadNotes(
+  read: LogReadResult,
+  members: readonly { readonly label: string }[],
+  log: LogSelection,
+) {
+  const { names, withLines, nonLogs, lines, cut, failures } = read;
+  const shown = withLines.length > 0 ? withLines : names;
+  const skipped = names.length - shown.length + (names.length > 0 || nonLogs.length > 1 ? nonLogs.length : 0);
+  const isEmpty = withLines.length + failures.length === 0;
+  return [
+    ...read.notes,
+    isEmpty &&
+      names.some((name) => name.startsWith('the journal of ')) &&
+      process.geteuid?.() !== 0 &&
+      `The journal possibly has more: ${journalAccessHint}.`,
+    cut > 0 &&
+      `${plural(cut, '# line')} ${plural(cut, 'is', 'are')} truncated, so some figures can be missing. Use journalctl --no-pager.`,
+    describeWindow(read, log),
+    ...read.assumptions.slice(0, maxListed),
+    members.length > 1 &&
+      `Lines from ${members.length} members: ${formatList(members.map(({ label }) => label).sort())}.${read.isMixed ? ' Most lines do not name their member. Pass one file per member, or use kubectl logs --prefix.' : ''}`,
+    shown.length > 0 &&
+      (withLines.length > 0 || failures.length === 0) &&
+      `Read: ${formatList(shown)}: ${plural(lines, '# line')} from etcd; times are UTC.`,
+    skipped > 0 && `Skipped: ${plural(skipped, '# file')} without etcd log lines.`,
+    read.unconfirmed.length > 0 &&
+      `Nothing shows that etcd wrote ${formatList(read.unconfirmed)}. Pass it as the only file to read it as an etcd log.`,
+    withLines.length === 0 &&
+      log.files === undefined &&
+      'Pass another log with --log-file FILE, or - for standard input.',
+  ];
+}
+
+function describeWindow({ window: { since, older, end }, lines }: LogReadResult, log: LogSelection): string | false {
+  const ignored =
+    older === 0 ? 'no line is older' : `${plural(older, '# older line')} ${plural(older, 'is', 'are')} ignored`;
+  if (end === undefined || log.since === undefined || 'at' in log.since) {
+    if (lines === 0) return older > 0 && `All ${plural(older, '# line')} from etcd are older than that (see --since).`;
+    return log.since !== undefined && older > 0 && `Counted from ${formatDayTime(since)}: ${ignored}.`;
+  }
+  if (since < end - log.since.seconds * 1000)
+    return `Counted from ${formatDayTime(since)}, which is earlier than --since asks for, because a pipe cannot be buffered until its end. Pass a file, or give --since a date.`;
+  return `--since counts back from the end of the log, ${formatDayTime(end)}: ${ignored}.`;
+}
+
+export const toLogReadData = (read: LogReadResult) => ({
+  files: read.withLines,
+  since: toIsoOrNull(Number.isFinite(read.window.since) ? read.window.since : undefined),
+  isComplete: summarizeLogGaps(read) === undefined,
+  cutLines: read.cut,
+  unreadLines: read.unread.map(({ why, count, log, line }) => ({ why, count, file: log, firstLine: line })),
+  droppedLines: read.dropped,
+  notRead: read.failures.map(formatStep),
+});
+
+/** A problem counts as ongoing if it was logged within this time before the end of the log. */
+const recentMs = 900_000;
+
+export const recentLogLabel = `the last ${recentMs / 60_000} minutes of the log`;
+
+/** In epoch ms. Without etcd lines, a local log ends now, and a file ends at the latest of `times`. */
+export const findLogEnd = (
+  { to }: LogReadResult,
+  { files }: LogSelection,
+  times: readonly (number | undefined)[],
+): number => to ?? (files === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0)));
+
+export const isNearLogEnd = (at: number | undefined, end: number): boolean => (at ?? end) >= end - recentMs;
+
+/** A file can come from any cluster, so the live state is shown only if the log belongs to the monitored one. */
+export function isLogFromCluster({ members }: LogReadResult, { view, log }: HostContext): boolean {
+  if (log.files === undefined) return true;
+  if (members.some((member) => view?.members.some(({ id }) => id === member.id))) return true;
+  const clusters = members.flatMap(({ clusterId }) => clusterId ?? []);
+  if (view?.clusterId !== undefined && clusters.length > 0) return clusters.includes(view.clusterId);
+  return log.isClusterImplicit !== true;
+}

@@ -1,0 +1,137 @@
+import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import { shorten } from '../../text/shorten.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { parseDuration } from '../../util/duration.ts';
+import type { LogLine } from './parse/log-entry.ts';
+
+/** A slow request from etcd's server log. */
+export type LoggedRequest = {
+  readonly at?: number | undefined;
+  /** Only the "request stats" lines of 3.5 and later have the client address. */
+  readonly from?: { readonly address: string; readonly port: number } | undefined;
+  /** For example, `Range`, `Txn` or `Put`. */
+  readonly method: string;
+  /** The first key of the request, if any, and its resource. */
+  readonly key?: string | undefined;
+  readonly resource?: string | undefined;
+  readonly seconds: number;
+  /** The number of keys and bytes in the response. */
+  readonly count: number;
+  readonly bytes: number;
+};
+
+/** etcd's own threshold for a slow request. */
+const slowSeconds = 0.3;
+
+/** Keeps nothing of the request body but its first key. */
+export function parseSlowRequest(line: LogLine): LoggedRequest | undefined {
+  if (line.message !== 'request stats') return parseSlowApply(line);
+  const request = parseRequestStats(line);
+  // At debug level, etcd logs every request.
+  return line.level === 'debug' && request.seconds < slowSeconds ? undefined : request;
+}
+
+/** Since 3.5, etcd logs the total time for serving a request. */
+function parseRequestStats({ at, fields }: LogLine): LoggedRequest {
+  const [, address = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(fields.remote ?? '') ?? [];
+  return {
+    at,
+    from: address === '' ? undefined : { address, port: Number(port) },
+    method: /[^/]*$/.exec(fields['response type'] ?? '')?.[0] ?? '',
+    ...extractKey(fields['request content'] ?? ''),
+    seconds: toSeconds(fields['time spent']),
+    // etcd logs -1 for calls that it does not measure.
+    count: Math.max(0, Number(fields['response count']) || 0),
+    bytes: Math.max(0, Number(fields['response size']) || 0),
+  };
+}
+
+/** Parses a slow apply in the zap or the legacy format. */
+function parseSlowApply({ at, message, fields }: LogLine): LoggedRequest | undefined {
+  const legacy = /request \\?"(.*?)\\?" (?:with result \\?"(.*?)\\?" )?took too long [([]([^\s)\]]+)/.exec(message);
+  if (legacy === null && message !== 'apply request took too long') return undefined;
+  const [, request = fields.request ?? '', response = fields.response ?? '', took = fields.took] = legacy ?? [];
+  const isRange = /read-only range/.test(`${fields.prefix ?? ''}${message}`);
+  const readNumber = (name: string) => Number(new RegExp(`\\b${name}:(\\d+)`).exec(response)?.[1] ?? 0);
+  return {
+    at,
+    method: isRange ? 'Range' : (methods.find(([regex]) => regex.test(request))?.[1] ?? ''),
+    ...extractKey(request),
+    seconds: toSeconds(took),
+    count: readNumber('range_response_count'),
+    bytes: readNumber('size'),
+  };
+}
+
+const methods: readonly (readonly [regex: RegExp, method: string])[] = [
+  [/\btxn:|\bcompare:/, 'Txn'],
+  [/\bput:/, 'Put'],
+  [/\bdelete_range:/, 'DeleteRange'],
+];
+
+function extractKey(request: string): Pick<LoggedRequest, 'key' | 'resource'> {
+  const key = /\bkey:\s*\\*"((?:[^"\\]|\\[^"])*)/.exec(request)?.[1];
+  if (key === undefined) return {};
+  // The lowest possible key is a NUL byte, which releases escape in two ways.
+  if (/^\\+(?:000|x00)$/.test(key)) return { resource: 'all keys' };
+  return { key: shorten(key), resource: parseKeyScope(key).resource || 'no key' };
+}
+
+const toSeconds = (text: string | undefined) => (parseDuration(text ?? '') ?? 0) / 1000;
+
+/** The slow requests of one client or resource. */
+export type SlowRequests = {
+  readonly count: number;
+  readonly longestSeconds: number;
+  /** The first key of the slowest request, and the number of keys that it returned. */
+  readonly longest?: { readonly key: string; readonly keys: number } | undefined;
+  /** The total size of the responses. */
+  readonly bytes: number;
+  readonly last: number | undefined;
+  /** The most frequent kind of request. */
+  readonly mostly: string;
+};
+
+type Group = { -readonly [Name in keyof Omit<SlowRequests, 'mostly'>]: SlowRequests[Name] } & {
+  readonly kinds: Map<string, number>;
+};
+
+/** Clients and keys are untrusted input, so the number of groups is capped. */
+const maxGroups = 1000;
+const overflowGroup = '(others)';
+
+const createGroup = (): Group => ({
+  count: 0,
+  longestSeconds: 0,
+  longest: undefined,
+  bytes: 0,
+  last: undefined,
+  kinds: new Map(),
+});
+
+export function createSlowRequestTally() {
+  const groups = new Map<string, Group>();
+  return {
+    add(groupName: string, { at, seconds, bytes, key, count }: LoggedRequest, kind: string): void {
+      const name = groups.has(groupName) || groups.size < maxGroups ? groupName : overflowGroup;
+      const group = getOrCreate(groups, name, createGroup);
+      group.count += 1;
+      if (seconds >= group.longestSeconds) group.longest = key === undefined ? undefined : { key, keys: count };
+      group.longestSeconds = Math.max(group.longestSeconds, seconds);
+      group.bytes += bytes;
+      group.last = Math.max(group.last ?? 0, at ?? 0) || undefined;
+      if (group.kinds.has(kind) || group.kinds.size < maxGroups)
+        group.kinds.set(kind, (group.kinds.get(kind) ?? 0) + 1);
+    },
+    /** Sorted by count, descending. */
+    groups: (): ReadonlyMap<string, SlowRequests> =>
+      new Map(
+        [...groups]
+          .toSorted(([, a], [, b]) => b.count - a.count)
+          .map(([name, { kinds, ...sums }]) => [name, { ...sums, mostly: pickMostFrequent(kinds) }]),
+      ),
+  };
+}
+
+const pickMostFrequent = (kinds: ReadonlyMap<string, number>): string =>
+  [...kinds].toSorted((a, b) => b[1] - a[1])[0]?.[0] ?? '';

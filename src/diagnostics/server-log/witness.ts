@@ -1,2 +1,0 @@
-// Merged into src/diagnostics/server-log/ending.ts
-export * from './ending.ts';

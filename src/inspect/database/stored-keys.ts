@@ -1,2 +1,0 @@
-// Merged into src/inspect/database/read-database.ts
-export * from './read-database.ts';

@@ -1,0 +1,69 @@
+import { findAuthor } from '../../collector/etcd-files/authorship.ts';
+import { escapeKey } from '../../collector/etcd-files/keys.ts';
+import { parseLeaseRenewal } from '../../collector/etcd-files/kubernetes-objects.ts';
+import { readBytesField } from '../../collector/etcd-files/protobuf-fields.ts';
+import {
+  classifyEntry,
+  decodeWrite,
+  forEachOperation,
+  type KeyOperation,
+} from '../../collector/etcd-files/raft-requests.ts';
+import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
+import { bool, decodeMessage, uint64 } from '../../collector/transport/grpc/responses.ts';
+import type { DetailedEntry, DetailedWrite } from '../../model/files/wal.ts';
+import { shorten } from '../../text/shorten.ts';
+import { describeWrite } from '../wal/describe-entry.ts';
+
+/** Includes both branches of a transaction. The result holds no reference to the entry's bytes. */
+export function decodeWalEntry(entry: RaftEntry, resolveAuthor = findAuthor): DetailedEntry {
+  const { index, term, type, data } = entry;
+  const kind = classifyEntry(entry);
+  const bytes = data.length;
+  if (type !== 0) return { index, term, kind, bytes, writes: [] };
+  try {
+    const operations: KeyOperation[] = [];
+    const user = forEachOperation(data, (operation) => operations.push(operation));
+    const writes = operations.map((operation) => decodeOperation(operation, user, resolveAuthor));
+    return { index, term, kind, bytes, writes, user: user && shorten(user), lease: readLeaseId(kind, data) };
+  } catch {
+    return { index, term, kind, bytes, writes: [] };
+  }
+}
+
+const putLeaseFields = { lease: uint64(3), ignoreLease: bool(6) };
+
+function decodeOperation(
+  operation: KeyOperation,
+  user: string | undefined,
+  resolveAuthor: typeof findAuthor,
+): DetailedWrite {
+  const { message, branch } = operation;
+  const write = decodeWrite(operation);
+  const described = { ...describeWrite(write, user, resolveAuthor), key: escapeKey(write.key), branch };
+  if (write.kind === 'delete') {
+    const end = readBytesField(message, 2);
+    return { ...described, end: end?.length ? escapeKey(end) : undefined };
+  }
+  const { lease, ignoreLease } = decodeMessage(putLeaseFields, message);
+  const renewed = controlPlaneLease.test(described.key) ? parseLeaseRenewal(write.value) : undefined;
+  const renewedAt = renewed && Math.floor(renewed / 1000);
+  return { ...described, renewedAt, lease: formatLeaseId(lease), keepsLease: ignoreLease || undefined };
+}
+
+/** These leases provide a timestamp every two seconds, even when idle. Node leases use each node's own clock. */
+const controlPlaneLease = /\/leases\/kube-system\/kube-(controller-manager|scheduler)$/;
+
+/** The field numbers of the request and of the lease ID inside it. */
+const leaseFields: Readonly<Record<string, readonly [request: number, lease: number]>> = {
+  'lease grant': [8, 2],
+  'lease revoke': [9, 1],
+};
+
+function readLeaseId(kind: string, data: Uint8Array): string | undefined {
+  const fields = leaseFields[kind];
+  const request = fields && readBytesField(data, fields[0]);
+  return request && formatLeaseId(decodeMessage({ id: uint64(fields[1]) }, request).id);
+}
+
+/** Matches the output of etcdctl. */
+const formatLeaseId = (id: bigint): string | undefined => (id === 0n ? undefined : id.toString(16).padStart(16, '0'));

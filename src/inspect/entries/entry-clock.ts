@@ -1,2 +1,0 @@
-// Merged into src/inspect/entries/log-marks.ts
-export * from './log-marks.ts';

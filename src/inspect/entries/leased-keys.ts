@@ -1,2 +1,0 @@
-// Merged into src/inspect/entries/search-log.ts
-export * from './search-log.ts';

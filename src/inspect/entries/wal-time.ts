@@ -1,0 +1,90 @@
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
+import { readRaftEntry, readSnapshotIndex } from '../../collector/etcd-files/wal-file.ts';
+import type { DetailedEntry, WalCoverage } from '../../model/files/wal.ts';
+import { runInSlices } from '../../system/slices.ts';
+import { readWalFiles } from '../wal/read-wal.ts';
+import { decodeWalEntry } from './decode-entry.ts';
+
+/** `files` is sorted oldest first. */
+export type WalFiles = { readonly directory: string; readonly files: readonly string[] };
+
+export function findLastSnapshotIndex(wal: WalFiles): Promise<number | undefined> {
+  return findLastValue(wal, ({ type, data }) =>
+    type === 'snapshot' ? readSnapshotIndex(data) || undefined : undefined,
+  );
+}
+
+/** Returns the newest object timestamp in the WAL in epoch ms, if there is one. */
+export function findLastObjectTime(wal: WalFiles): Promise<number | undefined> {
+  const clock = createEntryClock(readWalMtime(wal));
+  return findLastValue(wal, ({ type, data }) => {
+    if (type === 'entry') clock.add(decodeWalEntry(readRaftEntry(data)));
+    return clock.now();
+  });
+}
+
+/** An mtime from before etcd 3 was released means that a copy lost the real one. */
+const minMtimeMs = Date.UTC(2016, 0);
+
+/** Returns an upper bound for the time of all entries, in epoch ms. For a copy, it can be the time of copying. */
+export function readWalMtime({ directory, files }: WalFiles): number {
+  const { mtimeMs } = statSync(join(directory, files.at(-1) ?? ''));
+  return mtimeMs < minMtimeMs ? Date.now() : Math.ceil(mtimeMs);
+}
+
+/** Returns the last value that `read` extracts. Reads the newest file first, and stops at the first match. */
+async function findLastValue({ directory, files }: WalFiles, read: (record: WalRecord) => number | undefined) {
+  let found: number | undefined;
+  const add = (record: WalRecord): boolean => {
+    try {
+      found = read(record) ?? found;
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  for (const file of files.toReversed()) {
+    await runInSlices(readWalFiles(directory, [file], false, { add, onCorrupt: () => undefined }));
+    if (found !== undefined) break;
+  }
+  return found;
+}
+
+/** Object timestamps have whole seconds. */
+export const timeResolutionMs = 1000;
+/** Kubernetes renews its leases more often than this. */
+const maxSteadyGapMs = 60_000;
+/** The tolerated clock skew between hosts. */
+const maxSkewMs = 300_000;
+
+/**
+ * Estimates entry times from the Kubernetes objects in them, because the WAL has no timestamps. An entry was written
+ * between the newest time seen so far and the next newer one. Times well after `lastWritten` come from a wrong clock
+ * and are ignored, because they would mask all later ones.
+ */
+export function createEntryClock(lastWritten: number) {
+  let now: number | undefined;
+  let first: number | undefined;
+  /** The first time that another follows closely. Earlier objects can be much older than their entries. */
+  let firstSteady: number | undefined;
+
+  return {
+    /** If the entry advances the clock, returns an upper bound for the time of the preceding entries. */
+    add: ({ writes }: DetailedEntry): number | undefined => {
+      const previous = now;
+      for (const { changedAt = 0, renewedAt = 0 } of writes) {
+        const at = Math.max(changedAt, renewedAt) * timeResolutionMs;
+        if (at > (now ?? 0) && at <= lastWritten + maxSkewMs) now = at;
+      }
+      if (now === undefined || now === previous) return undefined;
+      first ??= now;
+      if (previous !== undefined && now - previous <= maxSteadyGapMs) firstSteady ??= previous;
+      return now + timeResolutionMs;
+    },
+    /** A lower bound for the time of the last entry. */
+    now: (): number | undefined => now,
+    getCoverage: (): Pick<WalCoverage, 'from' | 'to'> => ({ from: firstSteady ?? first, to: now }),
+  };
+}

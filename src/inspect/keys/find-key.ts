@@ -1,2 +1,0 @@
-// Merged into src/inspect/keys/open-database.ts
-export * from './open-database.ts';

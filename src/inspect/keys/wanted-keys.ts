@@ -1,2 +1,0 @@
-// Merged into src/inspect/keys/key-table.ts
-export * from './key-table.ts';

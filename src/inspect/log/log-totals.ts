@@ -1,2 +1,0 @@
-// Merged into src/inspect/log/read-log.ts
-export * from './read-log.ts';

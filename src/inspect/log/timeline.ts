@@ -1,2 +1,0 @@
-// Merged into src/inspect/log/log-totals.ts
-export * from './log-totals.ts';

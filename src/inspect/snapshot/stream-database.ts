@@ -1,2 +1,0 @@
-// Merged into src/inspect/snapshot/unpack-snapshot.ts
-export * from './unpack-snapshot.ts';

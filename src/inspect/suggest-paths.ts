@@ -1,0 +1,55 @@
+import { basename, dirname, join, resolve } from 'node:path';
+import { hasBoltPages } from '../collector/etcd-files/bolt/meta.ts';
+import { detectFileKind } from '../system/input/file-kinds.ts';
+import { plural } from '../util/format.ts';
+import { quoteShellArg } from '../util/strings.ts';
+import { readFirstPages, tryStatPath, type WalkEntry, walkDirectory } from './walk.ts';
+
+/** Whether the command accepts several paths, and whether it accepts snapshots. */
+type AcceptedInput = { readonly several?: boolean; readonly snapshots?: boolean };
+
+const maxSuggestionDepth = 4;
+const maxSuggestedPaths = 7;
+
+/** Suggests a corrected command for the etcd data in or around a directory. Returns undefined if there is none. */
+export function suggestNearbyPaths(
+  directory: string,
+  command: string,
+  accepts: AcceptedInput = {},
+): string | undefined {
+  const { several = false, snapshots = true } = accepts;
+  const formatCommand = (paths: readonly string[]) => [command, ...paths.map(quoteShellArg)].join(' ');
+  const parent = resolve(directory, '..');
+  if (basename(resolve(directory)) === 'snap' && basename(parent) === 'member')
+    return `it is part of a data directory: ${formatCommand([join(directory, '../..')])}`;
+  const members: string[] = [];
+  const files: WalkEntry[] = [];
+  for (const entry of walkDirectory(
+    directory,
+    (folder) => folder.depth < maxSuggestionDepth && !isMemberDirectory(folder),
+  )) {
+    if (isMemberDirectory(entry)) members.unshift(dirname(entry.path));
+    else if (snapshots && entry.stat.isFile() && isPossibleSnapshot(entry)) files.push(entry);
+  }
+  const [newest] = files.toSorted((a, b) => b.stat.mtimeMs - a.stat.mtimeMs);
+  const suggested = members.toSorted().slice(0, several ? maxSuggestedPaths : 1);
+  const qualifier = suggested.length < members.length ? ', including' : '';
+  const hints = [
+    members.length > 0 &&
+      `it contains ${plural(members, '# data directory', '# data directories')}${qualifier}: ${formatCommand(suggested)}`,
+    newest !== undefined &&
+      `${plural(files, 'it contains a possible snapshot', 'it contains possible snapshots, the newest is')}: ${formatCommand([newest.path])}`,
+  ];
+  return hints.filter((text) => text !== false).join(' ; ') || undefined;
+}
+
+const isMemberDirectory = ({ name, path }: WalkEntry): boolean =>
+  name === 'member' && ['snap', 'wal'].some((part) => tryStatPath(join(path, part)) !== undefined);
+
+function isPossibleSnapshot({ path }: WalkEntry): boolean {
+  const bytes = readFirstPages(path) ?? Buffer.alloc(0);
+  return (
+    hasBoltPages(bytes) ||
+    (detectFileKind(bytes)?.isContainer === true && /etcd|snap|backup|on-demand|\.db\b/i.test(resolve(path)))
+  );
+}

@@ -1,2 +1,0 @@
-// Merged into src/model/actions/defrag.ts
-export * from './defrag.ts';

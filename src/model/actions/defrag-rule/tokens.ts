@@ -1,2 +1,0 @@
-// Merged into src/model/actions/defrag-rule/parse.ts
-export * from './parse.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/actions/room.ts
-export * from './room.ts';

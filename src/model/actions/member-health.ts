@@ -1,2 +1,0 @@
-// Merged into src/model/actions/outcome.ts
-export * from './outcome.ts';

@@ -1,0 +1,106 @@
+import { formatInteger } from '../../util/format.ts';
+import { listReachableMembers } from '../maintenance/peer-links.ts';
+import { pickSuccessor } from '../maintenance/successor.ts';
+import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
+import { findDenialReason } from '../sample/connection-errors.ts';
+import { isAlarmActive } from '../view/alarms.ts';
+import { hasIssue } from '../view/member-state.ts';
+import { isVoter } from '../view/quorum.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import { type ActionPlan, confirmCluster, confirmMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
+import { findChangeBlocker, findLeaderBlocker, reportNoResponse, toNamedMember } from './preconditions.ts';
+
+/** Moves the leader to `target`, which defaults to the healthiest follower. */
+export function planMoveLeader(view: ClusterView, target: MemberView | undefined): ActionPlan | NoPlan {
+  // The target is checked separately below, for a more specific message.
+  const blocker = findChangeBlocker(view, target);
+  if (blocker !== undefined) return blocker;
+  if (isAlarmActive(view, 'NOSPACE'))
+    return refuseAction('the NOSPACE alarm is active, and moving the leader does not clear it', {
+      where: 'to clear it (this moves the leader if needed)',
+      command: 'etcdoc rescue nospace',
+    });
+  const leader = view.members.find(({ id }) => id === view.leader.id);
+  if (leader === undefined) return refuseAction('the leader is not among the queried members', 'remove --no-expand');
+  if (view.members.filter(isVoter).length === 1) return refuseAction(`${leader.label} is the only voter`);
+  if (target?.id === leader.id) return skipAction(`${leader.label} is already the leader`);
+  const to = target ?? pickSuccessor(view);
+  if (to === undefined) return refuseAction('no other voter is caught up', 'run etcdoc check');
+  const problem = findLeaderBlocker(to, view);
+  if (problem !== undefined)
+    return refuseAction(problem, 'name another voter, or omit the name to use the healthiest follower');
+  return {
+    action: 'move-leader',
+    title: `move the leader from ${leader.label} to ${to.label}`,
+    steps: [{ kind: 'move-leader', from: toNamedMember(leader), to: toNamedMember(to) }],
+    cautions: [
+      'Writes pause for a few milliseconds, and in-flight writes can fail.',
+      ...listPartitionCautions(to, view),
+      ...(hasIssue(to, 'slow') ? [`${to.label} has a slow disk and would slow down every write as the leader.`] : []),
+    ],
+    confirm: confirmMember(to),
+  };
+}
+
+function listPartitionCautions(to: MemberView, view: ClusterView): string[] {
+  const voters = view.members.filter(isVoter);
+  const reached = listReachableMembers(to, voters, view);
+  return voters
+    .filter((voter) => !reached.includes(voter))
+    .map(({ label }) => `${label} and ${to.label} cannot reach each other, so ${label} would have no leader.`);
+}
+
+/** `revision` is the oldest revision to keep, and defaults to the latest. */
+export function planCompaction(view: ClusterView, revision: bigint | undefined): ActionPlan | NoPlan {
+  const blocker = findChangeBlocker(view);
+  if (blocker !== undefined) return blocker;
+  const { revision: latest = 0n, compactRevision = 0 } = view;
+  if (revision !== undefined && revision > latest)
+    return refuseAction(
+      `revision ${formatInteger(revision)} does not exist yet: the latest is ${formatInteger(latest)}`,
+    );
+  if ((revision ?? latest) <= compactRevision)
+    return skipAction(`the history is already compacted to revision ${formatInteger(compactRevision)}`);
+  return {
+    action: 'compact',
+    title: `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}`,
+    steps: [{ kind: 'compact', revision }],
+    cautions: [
+      'Clients that read or watch an older revision get an error and must start over.',
+      'The database files do not shrink. etcd reuses the space, or etcdoc defrag frees it.',
+    ],
+    confirm: confirmCluster(view),
+  };
+}
+
+/** Prefers a healthy, caught-up follower, and works without quorum. Writes to standard output if there is no `file`. */
+export function planSnapshot(view: ClusterView, file: string | undefined, replace: boolean): ActionPlan | NoPlan {
+  const candidates = view.members.filter(
+    ({ access, role }) => access !== 'down' && (role === 'follower' || role === 'leader'),
+  );
+  const rank = (member: MemberView) =>
+    (explainIneligibility(member) === undefined ? 0 : 4) +
+    (isCaughtUp(member) ? 0 : 2) +
+    (member.role === 'leader' ? 1 : 0);
+  const [from] = candidates.toSorted((a, b) => rank(a) - rank(b));
+  if (from === undefined) {
+    if (findDenialReason(view) === undefined && view.members.some(({ access }) => access !== 'down'))
+      return refuseAction('only learners are reachable, and they do not serve snapshots');
+    return reportNoResponse(view);
+  }
+  const { healthy, needed } = view.quorum;
+  const problem =
+    explainIneligibility(from) ??
+    (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters respond` : undefined);
+  return {
+    action: 'snapshot',
+    title: `take a snapshot of ${from.label}`,
+    steps: [{ kind: 'snapshot', member: toNamedMember(from), file, replace, bytes: from.readings.dbSizeBytes.value }],
+    cautions: [
+      ...(problem === undefined ? [] : [`It is possibly not the latest state: ${problem}.`]),
+      ...(isAlarmActive(view, 'CORRUPT')
+        ? ["The CORRUPT alarm is active: the members hold different data, and this is one member's copy."]
+        : []),
+    ],
+  };
+}

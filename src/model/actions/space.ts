@@ -1,0 +1,89 @@
+import { formatBytes, formatDuration, formatRatio } from '../../util/format.ts';
+import { hasNoQuota } from '../core/reading.ts';
+import { isAlarmActive } from '../view/alarms.ts';
+import { quotaFullRatio } from '../view/quota.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import { toRuleVariables } from './defrag-rule.ts';
+import type { DefragCondition, DisarmStep } from './plan.ts';
+
+const defaultQuotaBytes = 2 * 2 ** 30;
+
+/** Returns one line for each member that uses more than the share `below` of its quota. */
+export function listFullMembers(
+  { members }: Pick<ClusterView, 'members'>,
+  { below, quotaBytes }: Omit<DisarmStep, 'kind' | 'alarms'>,
+): string[] {
+  return members.flatMap(({ label, readings }) => {
+    const quota = quotaBytes ?? readings.quotaBytes.value;
+    const size = readings.dbSizeBytes.value;
+    if (quota === undefined || size === undefined || size <= quota * below) return [];
+    return [`${label} uses ${formatRatio(size / quota)} of its quota`];
+  });
+}
+
+export function isFullOfLiveData({ readings: { dbInUseBytes, quotaBytes } }: MemberView): boolean {
+  return (dbInUseBytes.value ?? 0) > (quotaBytes.value ?? Number.POSITIVE_INFINITY) * quotaFullRatio;
+}
+
+/** Evaluates a defrag rule for a member. Returns undefined if its sizes are unknown. */
+export function shouldDefragment(
+  { readings }: MemberView,
+  { rule, quotaBytes }: DefragCondition,
+  { alarms }: Pick<ClusterView, 'alarms'>,
+): boolean | undefined {
+  const [size, inUse] = [readings.dbSizeBytes.value, readings.dbInUseBytes.value];
+  if (size === undefined || inUse === undefined) return undefined;
+  const memberQuota = hasNoQuota(readings.quotaBytes) ? Number.POSITIVE_INFINITY : readings.quotaBytes.value;
+  const quota = quotaBytes ?? memberQuota ?? defaultQuotaBytes;
+  const matchesWith = (inUseBytes: number) =>
+    rule.matches(toRuleVariables({ sizeBytes: size, inUseBytes, quotaBytes: quota }));
+  // etcd accounts for compacted space only at its next write. NOSPACE blocks writes, so everything could be free.
+  return matchesWith(inUse) || (isAlarmActive({ alarms }, 'NOSPACE') && matchesWith(0));
+}
+
+export type LocalDiskSpace = { readonly freeBytes: number };
+
+/** The local member is the one whose WAL etcdoc reads. */
+export const hasLocalWal = ({ id }: Pick<MemberView, 'id'>, { writes }: ClusterView): boolean =>
+  writes?.memberId === id;
+
+/** Returns a message if this is the local member and its disk has no space for a copy of its data. */
+export function findDiskShortage(
+  member: MemberView,
+  view: ClusterView,
+  disk: LocalDiskSpace | undefined,
+): string | undefined {
+  const copy = member.readings.dbInUseBytes.value;
+  if (disk === undefined || copy === undefined || !hasLocalWal(member, view) || copy <= disk.freeBytes)
+    return undefined;
+  return `${member.label} lacks disk space for defragmentation: the copy of its data needs ${formatBytes(copy)}, but only ${formatBytes(Math.max(0, disk.freeBytes))} is available`;
+}
+
+export function formatDbSizes(sizeBytes: number | undefined, inUseBytes: number | undefined): string {
+  const inUse = inUseBytes === undefined ? '' : `, ${formatBytes(inUseBytes)} in use`;
+  return sizeBytes === undefined ? '' : `${formatBytes(sizeBytes)}${inUse}`;
+}
+
+/** A few writes can change the size in use by this much, especially after a defragmentation. */
+const minGrowthBytes = 512 * 1024;
+
+/** Describes how fast the data grew between two views, and when it will fill the quota at that rate. */
+export function describeDataGrowth(first: ClusterView, last: ClusterView): string {
+  if (first.revision !== undefined && first.revision === last.revision) return 'the data is not growing';
+  const seconds = (last.at - first.at) / 1000;
+  const before = new Map(first.members.map(({ id, readings }) => [id, readings.dbInUseBytes.value]));
+  const increases = last.members.flatMap(({ id, readings: { dbInUseBytes, quotaBytes } }) => {
+    const from = before.get(id);
+    if (from === undefined || dbInUseBytes.value === undefined) return [];
+    return [{ bytes: dbInUseBytes.value - from, left: (quotaBytes.value ?? Number.NaN) - dbInUseBytes.value }];
+  });
+  const largest = increases.toSorted((a, b) => b.bytes - a.bytes)[0];
+  if (largest === undefined || seconds <= 0) return 'the growth rate is unknown, because no member reports its size';
+  if (largest.bytes < minGrowthBytes)
+    return `the data grows by less than ${formatBytes((minGrowthBytes / seconds) * 60)}/min`;
+  const rate = largest.bytes / seconds;
+  const forecast = Number.isNaN(largest.left)
+    ? ''
+    : `: without compaction it will be full again in ${formatDuration(largest.left / rate)}`;
+  return `the data grows by ${formatBytes(rate * 60)}/min${forecast}`;
+}

@@ -1,2 +1,0 @@
-// Merged into src/model/alerts/alerts.ts
-export * from './alerts.ts';

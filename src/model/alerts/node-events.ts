@@ -1,2 +1,0 @@
-// Merged into src/model/alerts/event-log.ts
-export * from './event-log.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/alerts/notices.ts
-export * from './notices.ts';

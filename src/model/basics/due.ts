@@ -1,2 +1,0 @@
-// Merged into src/model/basics/clock.ts
-export * from './clock.ts';

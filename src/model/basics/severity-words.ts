@@ -1,2 +1,0 @@
-// Merged into src/model/basics/severity.ts
-export * from './severity.ts';

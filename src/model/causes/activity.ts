@@ -1,2 +1,0 @@
-// Merged into src/model/causes/burst.ts
-export * from './burst.ts';

@@ -1,0 +1,97 @@
+import { listChecksTagged } from '../checks/checks.ts';
+import type { Commands } from '../commands/commands.ts';
+import type { CheckId } from '../core/check-id.ts';
+import type { Severity } from '../core/severity.ts';
+import { isPresent, type Optional, type Step } from '../core/step.ts';
+import type { ChartId, ProblemTraits } from '../core/traits.ts';
+import type { Moment } from '../history/moment.ts';
+import type { CauseId, Confidence } from '../view/cause.ts';
+import type { Facts } from '../view/derive-view.ts';
+import type { Alert, Finding } from '../view/finding.ts';
+import type { MemberView } from '../view/view.ts';
+
+/** An entry in the table in causes.ts. */
+export type CauseDefinition = ProblemTraits & {
+  readonly id: CauseId;
+  readonly title: string;
+  /** The inputs of the cause, for the generated documentation. */
+  readonly reads: string;
+  /** At severity info, the screen shows the cause as a note. */
+  readonly isNote?: true;
+  /** Another field of the status line already shows the cause. */
+  readonly isInStatusLine?: true;
+  /** The timeline omits the title, because the finding repeats it. */
+  readonly isTitleRedundant?: true;
+  /** Checks whose finding already names this cause, so that the cause is not appended to it. */
+  readonly namedBy?: readonly CheckId[] | undefined;
+  /** Returns `[]` if the cause does not apply. */
+  readonly find: (context: CauseContext) => PossibleCause | readonly PossibleCause[];
+};
+
+/** A possible cause, before evaluateCauses compares it with the others. */
+export type PossibleCause = {
+  /** The affected member or endpoint. Defaults to the whole cluster. */
+  readonly about?: Pick<MemberView, 'id' | 'label'> | undefined;
+  readonly confidence: Confidence;
+  /** Defaults to the worst severity of the findings that it explains. */
+  readonly severity?: Severity | undefined;
+  /** See `Cause`. */
+  readonly headline: string;
+  readonly brief?: string | undefined;
+  readonly effect?: string | undefined;
+  /** Strongest first. If empty, the texts of the supporting findings are used. */
+  readonly evidence: readonly Optional<Detailed<string>>[];
+  readonly against?: string | undefined;
+  /** Names the measurement, if a host without idle CPU time would produce it too. */
+  readonly canBeCpu?: Optional<string>;
+  /** Safest first. */
+  readonly steps: readonly Optional<Detailed<Step>>[];
+  readonly dont?: string | undefined;
+  /** Overrides the chart of the definition. */
+  readonly chart?: ChartId | undefined;
+  /** The start time (wall-clock ms), used if no alert provides one. */
+  readonly since?: number | undefined;
+  /** The findings that point to this cause. */
+  readonly support: readonly Finding[];
+  /** The findings that result from this cause. A check id stands for all findings of that check. */
+  readonly consequences?: readonly (CheckId | Finding)[] | undefined;
+  /** Like `consequences`, but limited to findings about the same subject. */
+  readonly ownConsequences?: readonly CheckId[] | undefined;
+};
+
+/** Evidence or a step. Details appear only in the full output. */
+export type Detailed<T> = T | { readonly detail: T };
+
+export const detail = <T>(item: Optional<T>): Optional<{ readonly detail: T }> => isPresent(item) && { detail: item };
+
+export type CauseContext = {
+  readonly moment: Moment;
+  readonly view: Facts;
+  readonly findings: readonly Finding[];
+  readonly alerts: readonly Alert[];
+  readonly commands: Commands;
+};
+
+export const downtimeChecks = listChecksTagged('absence');
+
+/** The symptoms that clients see when a member cannot serve their requests. */
+export const slowRequestChecks = [
+  'grpc-failed',
+  'grpc-slow',
+  'proposals-failed',
+  'proposals-pending',
+  'slow-read-index',
+  'slow-apply',
+] as const;
+
+/** The symptoms on all members when the leader or its network is slow. */
+export const slowLeaderChecks = [
+  'leader-changes',
+  'no-leader',
+  'linearizable-read',
+  'proposals-pending',
+  'proposals-failed',
+  'slow-read-index',
+  'grpc-slow',
+  'heartbeat-failures',
+] as const;

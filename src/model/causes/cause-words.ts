@@ -1,2 +1,0 @@
-// Merged into src/model/causes/causes.ts
-export * from './causes.ts';

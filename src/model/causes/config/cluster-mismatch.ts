@@ -1,0 +1,166 @@
+import { formatInteger } from '../../../util/format.ts';
+import {
+  type ForeignCluster,
+  findForeignClusters,
+  formatClusterSize,
+  isDisplaced,
+  isIntendedCluster,
+} from '../../checks/members/foreign-clusters.ts';
+import type { Optional, Step } from '../../core/step.ts';
+import { isLearner } from '../../sample/access.ts';
+import { isNeverWritten } from '../../sample/intended-cluster.ts';
+import type { OtherCluster } from '../../sample/sample.ts';
+import type { Finding } from '../../view/finding.ts';
+import { listUnavailableVoters } from '../../view/quorum.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
+import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
+import { formatJoinFlags, listMemberAddSteps, listNodeJoinSteps } from '../members/join-steps.ts';
+
+/** Endpoints belong to another cluster. One cluster is called the wrong one only if that is certain. */
+export const clusterMismatch: CauseDefinition = {
+  id: 'cluster-mismatch',
+  title: 'endpoint of another cluster',
+  reads: 'cluster id of every endpoint, and voters and revision of each cluster',
+  namedBy: ['cluster-mismatch'],
+  find: (context) => {
+    const others = findForeignClusters(context.view);
+    const isCertain = isIntendedCluster(context.view, others);
+    return [
+      ...getFindings(context, ['cluster-mismatch']).map((finding) => {
+        const other = others.find(({ endpoints: [first] }) => first.endpoint === finding.subject);
+        return other === undefined
+          ? explainMultipleClusters(finding)
+          : explainForeignEndpoint(context, finding, other, isCertain);
+      }),
+      ...context.view.members.filter(isDisplaced).map((member) => {
+        const other = others.find(({ expectedMember }) => expectedMember?.id === member.id);
+        return explainDisplacedMember(context, member, other, isCertain);
+      }),
+    ];
+  },
+};
+
+const changeNothing = 'remove a member or change a data directory until you know which cluster is in use';
+
+function explainMultipleClusters(finding: Finding): PossibleCause {
+  return {
+    confidence: 'high',
+    headline: `The endpoints belong to ${finding.value} different clusters.`,
+    dont: changeNothing,
+    support: [finding],
+    evidence: [finding.text],
+    steps: [
+      'Find out which cluster your clients use (for example, --etcd-servers of kube-apiserver)',
+      'Pass only the endpoints of that cluster with --endpoints',
+    ],
+  };
+}
+
+/** Either the endpoint list is wrong, or this etcd should have joined the cluster. */
+function explainForeignEndpoint(
+  context: CauseContext,
+  finding: Finding,
+  { details, expectedMember }: ForeignCluster,
+  isCertain: boolean,
+): PossibleCause {
+  const isEmpty = isCertain && details !== undefined && isNeverWritten(details);
+  const voter = pickLeaderOrVoter(context.view);
+  const isNamed = details?.name && !context.view.members.some(({ label }) => label === details.name);
+  // A voter counts toward quorum as soon as it is added.
+  const isOnlyMissingVoter =
+    expectedMember && !isLearner(expectedMember.sample) && listUnavailableVoters(context.view).length === 1;
+  return {
+    about: { id: finding.subject, label: finding.subjectName },
+    confidence: 'high',
+    headline: expectedMember
+      ? `${isNamed ? details.name : finding.subjectName} was added, but is running as a separate cluster.`
+      : `${finding.subjectName} belongs to another cluster.`,
+    dont: isCertain ? 'change anything on the members of this cluster' : changeNothing,
+    support: [finding],
+    consequences: isOnlyMissingVoter ? ['quorum-margin', 'quorum-lost', 'no-leader', 'even-members'] : [],
+    evidence: [
+      expectedMember && 'it was started with --initial-cluster-state new',
+      details && `the other cluster: ${formatClusterSize(details)}`,
+      details ? detail(finding.text) : finding.text,
+      expectedMember === undefined &&
+        detail('either the endpoint is wrong, or a member was bootstrapped as a new cluster by mistake'),
+    ],
+    against: 'not down: it responds with a different cluster id',
+    steps: [
+      expectedMember === undefined && 'Remove it from --endpoints if it is meant to be a separate cluster',
+      ...(isEmpty
+        ? listJoinSteps(context, finding.subject, details, expectedMember)
+        : [
+            voter && {
+              ...context.commands.etcdctl(voter, 'member list'),
+              remark: 'shows whether it is a member of this cluster',
+            },
+            adviseKeepingData(details),
+          ]),
+    ],
+  };
+}
+
+/** An existing member now responds as another cluster, so its data directory was emptied or replaced. */
+function explainDisplacedMember(
+  context: CauseContext,
+  member: MemberView,
+  other: ForeignCluster | undefined,
+  isCertain: boolean,
+): PossibleCause {
+  const { details } = other ?? {};
+  const { healthy, needed } = context.view.quorum;
+  const isEmpty = isCertain && details !== undefined && isNeverWritten(details);
+  const voter = pickLeaderOrVoter(context.view);
+  return {
+    about: member,
+    confidence: 'high',
+    headline: `${member.label} is running as a separate cluster.`,
+    dont: 'take another voter down',
+    support: getFindings(context, ['member-down'], member.id),
+    consequences: ['cluster-mismatch', 'quorum-margin', 'peer-disconnected'],
+    evidence: [
+      'it was started without its data directory',
+      member.sample.statusError?.text,
+      details && `the other cluster: ${formatClusterSize(details)}`,
+    ],
+    against: 'not down: it responds with a different cluster id',
+    steps: [
+      `Restart ${member.label} with its original data directory. Check --data-dir and whether the disk is mounted`,
+      ...(isEmpty && voter && healthy >= needed
+        ? [
+            'Only if that data is permanently lost, remove the member. The others keep quorum:',
+            context.commands.etcdctl(voter, 'member remove', member.id),
+            adviseWipe(member.sample.endpoint),
+            ...listMemberAddSteps(context, member.sample.name, member.sample.peerUrls),
+          ]
+        : [adviseKeepingData(details)]),
+    ],
+  };
+}
+
+/** Names the endpoint, because following this advice on another host would destroy data. */
+const adviseWipe = (endpoint: string) =>
+  `Stop etcd at ${endpoint} and empty its data directory. No key was ever written to it (revision 1)`;
+
+/** Steps to join an etcd that was never written to. `listed` is its member list entry, if any. */
+function listJoinSteps(
+  context: CauseContext,
+  endpoint: string,
+  cluster: OtherCluster,
+  listed: MemberView | undefined,
+): readonly Optional<Step>[] {
+  const { name = '', peerUrls = [] } = cluster;
+  const wipe = adviseWipe(endpoint);
+  if (listed === undefined)
+    return [`If it should be a member of this cluster: ${wipe}`, ...listMemberAddSteps(context, name, peerUrls)];
+  if (context.commands.addsMembers) return [wipe, ...listNodeJoinSteps(context)];
+  return [wipe, `Start it again with ${formatJoinFlags(context, listed, name)}`];
+}
+
+/** A cluster that has been written to can be in use, even if it was started by mistake. */
+const adviseKeepingData = (cluster: OtherCluster | undefined): string =>
+  cluster?.revision === undefined
+    ? 'Keep its data directory: its contents are unknown'
+    : `Keep its data directory and find out who writes to it: it has its own data (revision ${formatInteger(cluster.revision)})`;

@@ -1,2 +1,0 @@
-// Merged into src/model/causes/judge-findings.ts
-export * from './judge-findings.ts';

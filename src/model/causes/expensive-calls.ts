@@ -1,2 +1,0 @@
-// Merged into src/model/causes/overload.ts
-export * from './overload.ts';

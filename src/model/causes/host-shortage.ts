@@ -1,2 +1,0 @@
-// Merged into src/model/causes/shortage.ts
-export * from './shortage.ts';

@@ -1,0 +1,192 @@
+import { formatDuration, joinLabels, plural } from '../../../util/format.ts';
+import type { CheckId } from '../../core/check-id.ts';
+import { isBreached, maxSeverity } from '../../core/severity.ts';
+import { pickHealthySuccessor } from '../../maintenance/successor.ts';
+import { hasSlowResponse } from '../../sample/access.ts';
+import type { Finding } from '../../view/finding.ts';
+import type { MemberView } from '../../view/view.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  downtimeChecks,
+  type PossibleCause,
+  slowLeaderChecks,
+} from '../cause-definition.ts';
+import { getFindings, getSoleMember } from '../evidence.ts';
+import { overload } from '../load/overload.ts';
+import { diskChecks, slowMemberChecks } from '../storage/slow-disk.ts';
+import {
+  detectThrottling,
+  guessShortage,
+  inferShortage,
+  measureCpuWait,
+  measureShortage,
+  minCpuWaitSeconds,
+  type Shortage,
+} from './shortage.ts';
+
+/** Members respond slowly or time out because their hosts starve them. A busy host alone is not a problem. */
+export const busyHost: CauseDefinition = {
+  id: 'busy-host',
+  title: 'resource starvation',
+  states: ['too-few-voters'],
+  reads:
+    'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio and hostSwapPagesPerSecond of a slow member; for remote members, the response times of Status and /metrics',
+  chart: 'slow-requests',
+  find: (context) => {
+    const starved = context.view.members.flatMap((member) => assessMember(context, member) ?? []);
+    // One member's likely shortage is the best guess for another member that is equally slow.
+    const likely = starved.find(({ shortage }) => shortage.resource === 'likely-cpu')?.shortage;
+    const groups = Map.groupBy(starved, ({ shortage }) =>
+      shortage.resource === 'cpu-or-network' ? (likely ?? shortage).summary : shortage.summary,
+    );
+    return [...groups].flatMap(([summary, group]) => explainGroup(context, summary, group) ?? []);
+  },
+};
+
+type Starved = {
+  readonly member: MemberView;
+  readonly shortage: Shortage;
+  readonly isMeasured: boolean;
+  readonly support: readonly Finding[];
+  /** The member times out for lack of CPU time. */
+  readonly isTimingOut: boolean;
+  /** The member is slow now, even if no check has reported that yet. */
+  readonly isSlowNow: boolean;
+};
+
+function assessMember(context: CauseContext, member: MemberView): Starved | undefined {
+  const { moment } = context;
+  const { id, sample } = member;
+  const isSlow = moment.last((past) => hasSlowResponse(past.member(id) ?? sample), slowWindowSeconds) !== undefined;
+  const hasSymptoms =
+    getFindings(context, symptomChecks, id).length + getFindings(context, ['peer-rtt-p99']).length > 0;
+  if (!isSlow && !hasSymptoms && !sample.host?.etcdThrottles) return undefined;
+  const { shortage, isMeasured, isGuess } = pickShortage(context, member);
+  if (shortage === undefined) return undefined;
+  const diskFindings = getFindings(context, diskChecks, id);
+  if (diskFindings.length > 0 && !shortage.looksLikeSlowDisk) return undefined;
+  const isWeak = isGuess || shortage.isSlight === true;
+  const support = [...getFindings(context, isWeak ? slowMemberChecks : latencyChecks, id), ...diskFindings];
+  if (isWeak && (support.length === 0 || hasOtherReason(context))) return undefined;
+  const isStopped = isMeasured && measureCpuWait(moment, member) < minCpuWaitSeconds;
+  const isSlowNow = isSlow && !isWeak && shortage.resource !== 'memory' && shortage.endedSeconds === undefined;
+  const isTimingOut = isSlowNow && !isStopped && sample.statusError?.kind === 'timeout';
+
+  // A member that is down for another reason gets its own cause.
+  if (member.access === 'down' && !isTimingOut) return undefined;
+  if (isSlowNow) support.unshift(...findTimeouts(context, member, isTimingOut));
+  return { member, shortage, isMeasured, support, isTimingOut, isSlowNow };
+}
+
+function pickShortage(context: CauseContext, member: MemberView) {
+  const measured = measureShortage(context, member) ?? detectThrottling(context.moment, member);
+  if (measured) return { shortage: measured, isMeasured: true, isGuess: false };
+  const inferred = inferShortage(context.moment, member);
+  const guessed = inferred?.needsNoFinding ? undefined : guessShortage(member);
+  return { shortage: guessed ?? inferred, isMeasured: false, isGuess: guessed !== undefined };
+}
+
+const findTimeouts = (context: CauseContext, { id, sample }: MemberView, isTimingOut: boolean): Finding[] => [
+  ...(isTimingOut ? getFindings(context, ['member-down'], id) : []),
+  ...(sample.metricsError?.kind === 'timeout' ? getFindings(context, ['metrics-unavailable'], id) : []),
+];
+
+/** Look-back window for slow responses. */
+const slowWindowSeconds = 10;
+const latencyChecks: readonly CheckId[] = [...slowMemberChecks, 'peer-rtt-p99'];
+const symptomChecks: readonly CheckId[] = [...latencyChecks, ...diskChecks];
+
+function explainGroup(context: CauseContext, summary: string, starved: readonly Starved[]): PossibleCause | undefined {
+  const ongoing = starved.filter(({ shortage }) => shortage.endedSeconds === undefined);
+  const group = ongoing.length > 0 ? ongoing : starved;
+  const first = group.find(({ shortage }) => shortage.summary === summary) ?? group[0];
+  const members = group.map(({ member }) => member);
+  const support = starved.flatMap((entry) => entry.support);
+  const slowLinks = starved.some(({ shortage }) => shortage.isSlight) ? [] : findRttFindings(context, starved);
+  const isClear = group.some(({ isSlowNow, shortage }) => isSlowNow && shortage.needsNoFinding);
+  if (first === undefined || (support.length + slowLinks.length === 0 && !isClear)) return undefined;
+  const { shortage, isMeasured } = first;
+  const isOver = ongoing.length === 0;
+  const timedOut = group.filter(({ isTimingOut }) => isTimingOut).map(({ member }) => member);
+  const isOtherDown = context.view.members.some((member) => member.access === 'down' && !timedOut.includes(member));
+  const isLeader = members.some(({ role }) => role === 'leader');
+  const consequences = [
+    ...slowLinks,
+    ...(isLeader && !isOtherDown ? getFindings(context, [...slowLeaderChecks, ...slowMemberChecks]) : []),
+    ...(timedOut.length > 0 && !isOtherDown ? getFindings(context, timeoutConsequences) : []),
+    ...(isOver ? [] : members.flatMap(({ id }) => getFindings(context, ['no-new-entry'], id))),
+  ];
+  const worst = [...support, ...consequences].map(({ severity }) => severity).reduce(maxSeverity, 'warning');
+  const successor = pickHealthySuccessor(context.view);
+  const mainReasons = new Set(group.flatMap((entry) => entry.shortage.evidence.slice(0, 1)));
+  const canMove =
+    isLeader && !isOver && timedOut.length === 0 && successor !== undefined && !members.includes(successor);
+  return {
+    about: getSoleMember(members),
+    confidence: isMeasured ? 'high' : 'medium',
+    // A member that is down ranks first.
+    severity: isOtherDown ? 'warning' : worst,
+    ...formatHeadline(context, members, shortage),
+    effect: isOver || timedOut.length > 0 ? undefined : describeEffect(members, isLeader),
+    dont: timedOut.length > 0 ? 'take a voter down: etcd is starved, not frozen' : undefined,
+    support,
+    consequences,
+    evidence: [
+      ...shortage.evidence,
+      ...[...mainReasons].filter((reason) => !shortage.evidence.includes(reason)).map(detail),
+      ...support.map(({ subjectName, text }) => detail(members.length > 1 ? `${subjectName}: ${text}` : text)),
+    ],
+    against: support.some(({ check }) => diskChecks.includes(check))
+      ? 'not only the disk: fsync latency includes this wait'
+      : undefined,
+    steps: isOver
+      ? ["Wait a minute: etcd's metrics still include that period"]
+      : [...shortage.steps, canMove && context.commands.moveLeader(successor, 'takes this host out of the write path')],
+  };
+}
+
+const timeoutConsequences = [...downtimeChecks, 'quorum-lost', 'nothing-committed', 'endpoint-down', 'stale'] as const;
+
+/** The RTT findings whose slow links all involve a starved member. */
+function findRttFindings(context: CauseContext, starved: readonly Starved[]): readonly Finding[] {
+  const isStarved = (id: string) => starved.some(({ member }) => member.id === id);
+  return getFindings(context, ['peer-rtt-p99']).filter(
+    ({ subject }) =>
+      isStarved(subject) ||
+      Object.entries(context.view.rtt[subject] ?? {}).every(([to, rtt]) => isStarved(to) || !isBreached(rtt.level)),
+  );
+}
+
+function formatHeadline(
+  { view }: CauseContext,
+  members: readonly MemberView[],
+  shortage: Shortage,
+): Pick<PossibleCause, 'headline' | 'brief'> {
+  const { resource, summary, endedSeconds } = shortage;
+  const isAll = members.length > 2 && members.length === view.members.length;
+  const subject = isAll ? `All ${members.length} members` : joinLabels(members);
+  const starved = `${resource === 'likely-cpu' ? 'probably ' : ''}starved of CPU`;
+  if (resource === 'memory') return { headline: `etcd on ${joinLabels(members)} is short of memory: ${summary}.` };
+  if (endedSeconds !== undefined) {
+    const state = resource === 'cpu-or-network' ? 'responded slowly' : `${plural(members, 'was', 'were')} ${starved}`;
+    return { headline: `${subject} ${state} until ${formatDuration(Math.round(endedSeconds))} ago.` };
+  }
+  const brief = `${subject} ${resource === 'cpu-or-network' ? `${plural(members, 'responds', 'respond')} slowly` : `${plural(members, 'is', 'are')} ${starved}`}`;
+  return { headline: resource === 'likely-cpu' ? `${brief}.` : `${brief}: ${summary}.`, brief };
+}
+
+function describeEffect(members: readonly MemberView[], isLeader: boolean): string {
+  if (members.length > 1) return 'Requests are slow and can fail.';
+  return isLeader ? 'It is the leader, so every write is slow.' : 'Its clients see slow responses.';
+}
+
+/** A measured disk, network or load problem outweighs a guess. So does a healthy member on an equally busy host. */
+const hasOtherReason = (context: CauseContext): boolean =>
+  getFindings(context, [...diskChecks, 'peer-rtt-p99', 'peer-disconnected', 'no-new-entry']).length > 0 ||
+  getFindings(context, ['write-load', 'unusual-writes']).length > 0 ||
+  context.view.members.some(
+    (member) => guessShortage(member) && getFindings(context, slowMemberChecks, member.id).length === 0,
+  ) ||
+  [overload.find(context)].flat().length > 0;

@@ -1,0 +1,306 @@
+import { formatBytes, formatCount, formatRatio, formatSeconds } from '../../../util/format.ts';
+import { getPeerHost } from '../../commands/endpoint.ts';
+import { type CommandStep, isPresent, onHost, type Step } from '../../core/step.ts';
+import type { ColumnDefinition, Moment } from '../../history/moment.ts';
+import { evaluateHostRate, evaluateQuery } from '../../metrics/evaluate-query.ts';
+import { createMetricContext } from '../../metrics/evaluation.ts';
+import { type MetricQuery, quantile, rate } from '../../metrics/query.ts';
+import { metricRegistry } from '../../metrics/registry.ts';
+import { hasSlowResponse, hasSlowScrape, hasSlowStatus } from '../../sample/access.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import type { MemberView } from '../../view/view.ts';
+import type { CauseContext } from '../cause-definition.ts';
+
+/** A lack of CPU or memory that slows a member down. */
+export type Shortage = {
+  /** Members with the same summary are reported together. */
+  readonly summary: string;
+  /** The scarce resource. `memory` and `cpu` are measured by the kernel, and the others are inferred. */
+  readonly resource: 'memory' | 'cpu' | 'likely-cpu' | 'cpu-or-network';
+  readonly evidence: readonly string[];
+  readonly steps: readonly Step[];
+  /** The shortage explains the disk latency that etcd reports. */
+  readonly looksLikeSlowDisk?: boolean;
+  /** Any other measured problem takes precedence. */
+  readonly isSlight?: boolean;
+  /** Slow responses are enough to report it. A busy host or a bad network path also needs a finding. */
+  readonly needsNoFinding?: boolean;
+  /** Seconds since the shortage ended. Undefined while it lasts. */
+  readonly endedSeconds?: number | undefined;
+};
+
+/** A shortage counts as ongoing through pauses up to this long. */
+const maxPauseSeconds = 8;
+/** How long etcd's metrics still show a shortage: RTTs are smoothed, and late heartbeats are counted per minute. */
+const lookbackSeconds = 90;
+
+/** Memoizes `detect`. The returned function finds its latest recent result, and how long ago that ended. */
+function trackLatest<T>(detect: (past: Moment, id: string) => T | undefined) {
+  const foundColumn: ColumnDefinition = (past, id) => Number(detect(past, id) !== undefined);
+  return (moment: Moment, id: string): { readonly found: T; readonly endedSeconds: number | undefined } | undefined => {
+    const isFound = moment.column(foundColumn, id);
+    const last = moment.last(({ sampleNumber }) => isFound.at(sampleNumber) === 1, lookbackSeconds);
+    const found = last && detect(last, id);
+    if (last === undefined || found === undefined) return undefined;
+    const seconds = moment.secondsSince(last);
+    return { found, endedSeconds: seconds > maxPauseSeconds ? seconds : undefined };
+  };
+}
+
+/** Detects throttling at the member's cgroup CPU limit, from the kernel's counters. */
+export function detectThrottling(moment: Moment, member: MemberView): Shortage | undefined {
+  const light = member.sample.host && findLightThrottling(moment, member.id);
+  if (light === undefined) return undefined;
+  const heavy = findHeavyThrottling(moment, member.id);
+  // The last seconds of heavy throttling look like light throttling.
+  const isHeavy =
+    heavy !== undefined && (heavy.endedSeconds ?? 0) - (light.endedSeconds ?? 0) < 3 * throttleWindowSeconds;
+  const last = isHeavy ? heavy : light;
+  const { throttles, wait } = last.found;
+  return {
+    summary: 'its CPU limit is too low',
+    resource: 'cpu',
+    evidence: [
+      `the kernel throttles ${member.label} at its CPU limit ${formatCount(throttles)} times per second`,
+      ...(wait === undefined ? [] : [`it waits ${formatSeconds(wait)} for a CPU each time it is runnable`]),
+    ],
+    steps: ["Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)"],
+    looksLikeSlowDisk: canExplainDiskLatency(member, wait ?? 0),
+    isSlight: !isHeavy,
+    needsNoFinding: isHeavy,
+    endedSeconds: last.endedSeconds,
+  };
+}
+
+/** Whether this run-queue wait per timeslice explains the disk latency that etcd reports. */
+const canExplainDiskLatency = ({ readings }: MemberView, waitSeconds: number): boolean =>
+  (readings.walFsyncP99.value ?? 0) <= Math.max(fastFsyncSeconds, waitSeconds * p99WaitFactor) &&
+  (readings.hostDiskWaitSeconds.value ?? 0) < fastFsyncSeconds;
+
+/** A p99 write can wait for a CPU this many times as long as the average timeslice does. */
+const p99WaitFactor = 20;
+/** A disk with a higher average latency is slow regardless of the CPU. */
+const fastFsyncSeconds = 0.01;
+
+/** Out of ten CFS periods per second. */
+const minThrottlesPerSecond = 2.5;
+const heavyThrottlesPerSecond = 5;
+/** Minimum total wait per second, so that a few timeslices of an idle or stopped process prove nothing. */
+export const minCpuWaitSeconds = 0.2;
+
+/** Kept short, because earlier timeslices would outweigh the few that a throttled member gets. */
+const throttleWindowSeconds = 4;
+
+/** The seconds per second that the member's threads currently wait for a CPU. */
+export const measureCpuWait = (moment: Moment, { sample }: MemberView): number =>
+  evaluateHostRate('etcdWaitSeconds', createMetricContext(moment, sample, throttleWindowSeconds)).value ?? 0;
+
+const findLightThrottling = trackLatest((moment, id) => measureThrottling(moment, id, minThrottlesPerSecond));
+const findHeavyThrottling = trackLatest((moment, id) => measureThrottling(moment, id, heavyThrottlesPerSecond));
+
+function measureThrottling(moment: Moment, id: string, minPerSecond: number) {
+  const member = moment.member(id);
+  if (!member?.host?.etcdThrottles) return undefined;
+  const context = createMetricContext(moment, member, throttleWindowSeconds);
+  const [throttles = 0, waited, timeslices] = (['etcdThrottles', 'etcdWaitSeconds', 'etcdTurns'] as const).map(
+    (counter) => evaluateHostRate(counter, context).value,
+  );
+  if (throttles < minPerSecond || (waited !== undefined && waited < minCpuWaitSeconds)) return undefined;
+  return { throttles, wait: waited !== undefined && timeslices ? waited / timeslices : undefined };
+}
+
+/** Detects from the kernel's per-process counters that a member waits for memory or CPU. */
+export function measureShortage(context: CauseContext, member: MemberView): Shortage | undefined {
+  const limit = detectThrottling(context.moment, member);
+  // Throttling explains the CPU waits in the window, even after it has ended.
+  if (limit?.endedSeconds !== undefined) return detectEtcdSwapping(member);
+  const waits = detectCpuWait(context, member);
+  return detectEtcdSwapping(member) ?? (limit && waits ? { ...limit, isSlight: false } : (limit ?? waits));
+}
+
+const thresholds = {
+  /** Per timeslice. On an oversubscribed host where etcd gets its share, the wait is a few ms at most. */
+  waitSeconds: 0.015,
+  stolenRatio: 0.5,
+  busyRatio: 0.95,
+  /** 1 MiB with 4 KiB pages. */
+  swapPagesPerSecond: 256,
+  faultsPerSecond: 10,
+};
+
+function detectCpuWait({ moment, view }: CauseContext, member: MemberView): Shortage | undefined {
+  const wait = member.readings.cpuWaitSeconds.value ?? 0;
+  if (wait < thresholds.waitSeconds) return undefined;
+  const waited = evaluateHostRate('etcdWaitSeconds', createMetricContext(moment, member.sample, view.windowSeconds));
+  if ((waited.value ?? 0) < minCpuWaitSeconds) return undefined;
+  const busy = describeBusyHost(member, member.readings.hostCpuRatio.value);
+  return {
+    ...busy,
+    evidence: [`${member.label} waits ${formatSeconds(wait)} for a CPU each time it is runnable`, ...busy.evidence],
+    looksLikeSlowDisk: canExplainDiskLatency(member, wait),
+  };
+}
+
+export function describeBusyHost(member: MemberView, busy: number | undefined): Shortage {
+  return {
+    summary: 'the host is overloaded',
+    resource: 'cpu',
+    evidence: busy === undefined ? [] : [`host CPU usage is ${formatRatio(busy)}`],
+    steps: [
+      'Move other work off the host, or give etcd priority (resources.requests.cpu for a pod, CPUWeight for a service)',
+      onHost(member, 'top', 'shows what uses the CPU'),
+    ],
+  };
+}
+
+function detectEtcdSwapping(member: MemberView): Shortage | undefined {
+  const { majorFaultsPerSecond, swappedBytes } = member.readings;
+  const [faults, bytes] = [majorFaultsPerSecond.value ?? 0, swappedBytes.value ?? 0];
+  const swaps = detectHostSwapping(member);
+  if (swaps === undefined || faults < thresholds.faultsPerSecond || bytes === 0) return undefined;
+  const swappedText = `${formatBytes(bytes)} of etcd's memory is swapped out, with ${formatCount(faults)} major page faults per second`;
+  return { ...swaps, evidence: [swappedText, ...swaps.evidence], looksLikeSlowDisk: true };
+}
+
+function detectHostSwapping(member: MemberView): Shortage | undefined {
+  const pages = member.readings.hostSwapPagesPerSecond.value ?? 0;
+  if (pages < thresholds.swapPagesPerSecond) return undefined;
+  return {
+    summary: 'the host is swapping',
+    resource: 'memory',
+    evidence: [`the host swaps ${formatCount(pages)} pages per second`],
+    steps: [
+      'Move other work off the host, or add memory. MemorySwapMax=0 keeps the etcd service out of swap',
+      onHost(member, 'top -o %MEM', 'shows what uses the memory'),
+    ],
+  };
+}
+
+/** Steal time never shows up as thread wait time. Other host metrics count only if etcd's are unreadable. */
+export function guessShortage(member: MemberView): Shortage | undefined {
+  const { hostCpuStolenRatio, hostCpuRatio, cpuWaitSeconds, swappedBytes } = member.readings;
+  const [stolen, busy] = [hostCpuStolenRatio.value ?? 0, hostCpuRatio.value ?? 0];
+  if (stolen >= thresholds.stolenRatio)
+    return {
+      summary: 'CPU steal is high',
+      resource: 'cpu',
+      evidence: [`CPU steal time is ${formatRatio(stolen)}`],
+      steps: [
+        'Give this VM dedicated CPUs, or move it. In a cloud, check its CPU credits',
+        onHost(member, 'top', 'st is the steal time'),
+      ],
+    };
+  const swaps = swappedBytes.value === undefined ? detectHostSwapping(member) : undefined;
+  const isBusy = cpuWaitSeconds.value === undefined && isSaturated(member);
+  return swaps ?? (isBusy ? describeBusyHost(member, busy) : undefined);
+}
+
+export const isSaturated = ({ readings }: MemberView): boolean =>
+  (readings.hostCpuRatio.value ?? 0) + (readings.hostCpuStolenRatio.value ?? 0) >= thresholds.busyRatio;
+
+/**
+ * Infers CPU starvation of a remote member from slow Status and metrics responses, which need no disk or peer. Network
+ * distance would delay all responses equally, and would not affect etcd's internal timings.
+ */
+export function inferShortage(moment: Moment, member: MemberView): Shortage | undefined {
+  const last = findSlowResponses(moment, member.id);
+  if (last === undefined) return undefined;
+  const { answers, inside } = last.found;
+  const variation = `response times of ${member.label} vary: ${answers}`;
+  const common = {
+    looksLikeSlowDisk: inside !== undefined || canExplainDiskLatency(member, 0),
+    endedSeconds: last.endedSeconds,
+  };
+  if (inside !== undefined)
+    return {
+      ...common,
+      summary: 'all responses are slow',
+      resource: 'likely-cpu',
+      needsNoFinding: true,
+      evidence: [variation, ...inside],
+      steps: [showThrottling(member), removeCpuLimit, showBusyHost(member)],
+    };
+  const ping = {
+    where: 'from here',
+    command: `ping -c 20 ${getPeerHost(member)}`,
+    remark: 'loss or high latency points to the network',
+  };
+  return {
+    ...common,
+    summary: 'CPU starvation or a bad network',
+    resource: 'cpu-or-network',
+    evidence: [variation, 'its metrics, which would show the difference, time out'],
+    steps: [showThrottling(member), removeCpuLimit, ping, showBusyHost(member)],
+  };
+}
+
+const removeCpuLimit = "If etcd's count grows, remove its CPU limit (resources.limits.cpu, CPUQuota or --cpus)";
+
+/** Works with cgroup v1 and v2, and also shows a limit on the enclosing pod or slice. */
+const showThrottling = (member: MemberView): CommandStep =>
+  onHost(
+    member,
+    "grep -rs 'nr_throttled [1-9]' /sys/fs/cgroup --include=cpu.stat",
+    "run it twice; etcd's cgroup is in /proc/PID/cgroup",
+  );
+
+const showBusyHost = (member: MemberView): CommandStep =>
+  onHost(member, 'top', 'otherwise check CPU usage and steal time');
+
+const responseWindowSeconds = 20;
+/** A CPU limit throttles a process for the rest of a 100 ms period. */
+const minSpreadSeconds = 0.09;
+
+const findSlowResponses = trackLatest((moment, id) => {
+  const member = moment.member(id);
+  // There is nothing to infer if the kernel reports the wait time.
+  if (member === undefined || member.host?.etcdWaitSeconds !== undefined || !hasSlowResponse(member)) return undefined;
+  const history = moment.past(responseWindowSeconds).flatMap((past) => past.member(id) ?? []);
+  const samples = history.slice(history.findIndex(hasSlowResponse));
+  const isMostly = (matches: (sample: MemberSample) => boolean, share: number) =>
+    samples.filter(matches).length >= share * samples.length;
+  // Require some responses, because a frozen or defragmenting member sends none.
+  const times = samples.flatMap(({ status }) => status?.rttSeconds ?? []);
+  if (times.length < 2 || !isMostly(hasSlowScrape, 0.7) || !isMostly(hasSlowStatus, 0.4)) return undefined;
+  // The first response time can include connection setup.
+  const [shortest, longest] = [Math.min(...times), Math.max(...times.slice(1))];
+  if (longest < Math.max(2 * shortest, shortest + minSpreadSeconds)) return undefined;
+  const pages = samples.flatMap(({ metrics }) => metrics?.seconds ?? []);
+  const page = pages.length === 0 ? 'metrics timed out' : `metrics ${formatSeconds(Math.max(...pages))}`;
+  const answers = `Status ${formatSeconds(shortest)} to ${formatSeconds(longest)}, ${page}`;
+  const inside = describeInternalDelays(moment, id);
+  const isErratic = times.length >= 4 && longest >= 4 * shortest && isMostly(({ metrics }) => !metrics, 0.7);
+  return inside !== undefined || isErratic ? { answers, inside } : undefined;
+});
+
+const lateHeartbeats = rate('etcd_server_heartbeat_send_failures_total');
+const medianFsync = quantile(0.5, 'etcd_disk_wal_fsync_duration_seconds');
+/** Above these values, the member's own load is the problem. */
+const maxLoad = { cores: 1, sentBytesPerSecond: 8 * 2 ** 20 };
+const slowCommitSeconds = 0.05;
+
+/** Evidence of delays inside the process despite a fast disk and a light load. */
+function describeInternalDelays(moment: Moment, id: string): readonly string[] | undefined {
+  const scraped = moment.last((past) => past.member(id)?.metrics !== undefined, responseWindowSeconds);
+  const member = scraped?.member(id);
+  if (scraped === undefined || member === undefined) return undefined;
+  const context = createMetricContext(scraped, member, responseWindowSeconds);
+  const read = (query: MetricQuery) => evaluateQuery(query, context).value;
+  const [cores, fsync] = [read(metricRegistry.cpuCores.query), read(medianFsync)];
+  const isBusy = (read(metricRegistry.clientSentBytesPerSecond.query) ?? 0) >= maxLoad.sentBytesPerSecond;
+  if (cores === undefined || cores >= maxLoad.cores || isBusy || (fsync ?? 0) > fastFsyncSeconds) return undefined;
+  const [heartbeats = 0, applies = 0, commit = 0] = [
+    lateHeartbeats,
+    metricRegistry.slowApplyPerSecond.query,
+    metricRegistry.backendCommitP99.query,
+  ].map(read);
+  const [delay] = [
+    heartbeats > 0 && `${formatCount(heartbeats)} heartbeats per second are late`,
+    applies > 0 && `${formatCount(applies)} requests per second are slow`,
+    commit >= slowCommitSeconds && `commits take ${formatSeconds(commit)} (p99)`,
+  ].filter(isPresent);
+  const disk = fsync === undefined ? '' : `not its disk (fsync ${formatSeconds(fsync)}), `;
+  return delay === undefined
+    ? undefined
+    : [`not only the network: inside etcd, ${delay}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
+}

@@ -1,2 +1,0 @@
-// Merged into src/model/causes/who-writes.ts
-export * from './who-writes.ts';

@@ -1,0 +1,133 @@
+import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../../../util/format.ts';
+import { listChecksTagged } from '../../checks/checks.ts';
+import { describeCalls, explainCpuUse } from '../../checks/load/unusual-cpu.ts';
+import { onHost } from '../../core/step.ts';
+import type { Finding } from '../../view/finding.ts';
+import type { MemberView } from '../../view/view.ts';
+import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
+import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
+import { getFindings, isOverThreshold, listReadingTexts } from '../evidence.ts';
+import { adviseRateLimit, adviseStopWriter } from './writer-advice.ts';
+
+export const loadChecks = listChecksTagged('load');
+
+/** A member cannot keep up although its disk and network are fine: slow requests, large reads or high CPU usage. */
+export const overload: CauseDefinition = {
+  id: 'overload',
+  title: 'overload',
+  diagnostic: 'clients',
+  reads:
+    'slowApplyPerSecond, clientSentBytesPerSecond, cpuCores and proposalsPending, while walFsyncP99 and peerRttP99 are normal',
+  chart: 'slow-requests',
+  find: (context) =>
+    context.view.members.flatMap((member) => {
+      if (member.access !== 'full' || isOverThreshold(member, 'walFsyncP99') || isOverThreshold(member, 'peerRttP99'))
+        return [];
+      const { slowApplyPerSecond, clientSentBytesPerSecond, cpuCores } = member.readings;
+      const support = getFindings(context, loadChecks, member.id);
+      const slow = (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond || support.length > 0;
+      const sent = clientSentBytesPerSecond.value ?? 0;
+      if (!(slow || sent >= gigabitBytesPerSecond)) return [];
+      const isBusy =
+        sent >= largeReadBytesPerSecond ||
+        (cpuCores.value ?? 0) >= busyCores ||
+        getFindings(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0;
+      return isBusy ? explainOverload(context, member, support, slow) : [];
+    }),
+};
+
+function explainOverload(context: CauseContext, member: MemberView, support: Finding[], slow: boolean): PossibleCause {
+  const { clientSentBytesPerSecond, walFsyncP99 } = member.readings;
+  const sent = clientSentBytesPerSecond.value ?? 0;
+  const hasLargeReads = sent >= largeReadBytesPerSecond;
+  const isLeader = member.role === 'leader';
+  const writer = hasLargeReads ? undefined : findMainWriter(context.moment);
+  return {
+    about: member,
+    confidence: slow && hasLargeReads && walFsyncP99.value !== undefined ? 'high' : 'medium',
+    severity: support.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+    headline: hasLargeReads
+      ? `${member.label} is busy with large reads: it sends ${formatBytes(sent)}/s to clients.`
+      : `${member.label} is overloaded${writer ? `: ${describeWriter(writer)}` : ''}.`,
+    brief: `${member.label} is ${hasLargeReads ? 'busy with large reads' : 'overloaded'}`,
+    effect: slow
+      ? 'Reads and writes work, but requests take longer than 100 ms.'
+      : 'Reads and writes work. That rate exceeds a gigabit link.',
+    support,
+    ownConsequences: ['follower-lag', 'heartbeat-failures', 'linearizable-read', 'backend-commit-p99', 'grpc-failed'],
+    consequences: isLeader ? ['leader-changes', 'no-leader', 'proposals-pending', 'slow-read-index'] : [],
+    evidence: [
+      ...listReadingTexts(member, [
+        'slowApplyPerSecond',
+        'clientSentBytesPerSecond',
+        'rangesPerSecond',
+        'cpuCores',
+        'proposalsPending',
+      ]),
+      writer && `${describeWriter(writer)}: ${formatWriterShare(writer)}`,
+      ...(explainCpuUse(context.moment, member, context.view)?.changed ?? []).slice(0, 2).map(describeCalls),
+    ],
+    against:
+      walFsyncP99.value !== undefined && walFsyncP99.level === 'ok'
+        ? `not its disk (fsync p99 ${formatSeconds(walFsyncP99.value)})`
+        : undefined,
+    steps: [
+      ...adviseStopWriter(context, writer),
+      hasLargeReads
+        ? onHost(
+            member,
+            'etcdoc diagnose clients',
+            'shows the heavy readers, such as unpaginated lists or restarting caches',
+          )
+        : onHost(member, 'top', 'check CPU and steal time; fewer or smaller requests help'),
+      context.commands.logs(member, '"apply request took too long" names the request'),
+      isLeader && 'Spread clients over all endpoints, and give etcd dedicated CPU',
+      ...adviseRateLimit(context),
+    ],
+  };
+}
+
+const minSlowAppliesPerSecond = 0.1;
+const largeReadBytesPerSecond = 8 * 2 ** 20;
+/** The capacity of a 1 Gbit/s link. More harms other traffic even if the member responds in time. */
+const gigabitBytesPerSecond = 120 * 2 ** 20;
+const busyCores = 1.5;
+
+/** Calls of one gRPC method use up a member's CPU, which then looks like a slow disk, network or host. */
+export const expensiveCalls: CauseDefinition = {
+  id: 'expensive-calls',
+  title: 'expensive calls',
+  chart: 'cpu',
+  diagnostic: 'clients',
+  states: ['notice'],
+  reads: 'the unusual-cpu finding',
+  namedBy: ['unusual-cpu'],
+  find: (context) =>
+    context.view.members.flatMap((member) => {
+      const support = getFindings(context, ['unusual-cpu'], member.id);
+      const usage = support.length > 0 ? explainCpuUse(context.moment, member, context.view) : undefined;
+      if (usage?.culprit === undefined) return [];
+      const { culprit, changed } = usage;
+      const isLogin = culprit.name === 'Authenticate';
+      const brief = `${member.label} is busy with ${isLogin ? 'password logins' : `${culprit.name} calls`}`;
+      return {
+        about: member,
+        confidence: isLogin ? 'high' : 'medium',
+        headline: `${brief}: ${formatPerSecond(culprit.perSecond)}, at ${formatRatio(usage.cores)} of a CPU.`,
+        brief,
+        effect: 'Reads and writes work, but can be slow.',
+        support,
+        ownConsequences: [...loadChecks, 'heartbeat-failures', 'linearizable-read'],
+        evidence: [
+          isLogin && 'each login checks a bcrypt hash, which is slow by design',
+          ...[culprit, ...changed.filter((calls) => calls !== culprit).slice(0, 2)].map(describeCalls),
+        ],
+        steps: [
+          isLogin
+            ? 'Change the clients to log in once and reuse the token, or to use client certificates'
+            : `Make the client call ${culprit.name} less often`,
+          onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
+        ],
+      };
+    }),
+};

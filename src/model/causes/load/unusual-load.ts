@@ -1,0 +1,196 @@
+import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../../../util/format.ts';
+import { capitalize } from '../../../util/strings.ts';
+import { formatClock } from '../../../util/time.ts';
+import { findRunawayRate, isRewritingSameKeys } from '../../checks/load/unusual-writes.ts';
+import { hasNoQuota } from '../../core/reading.ts';
+import { onHost } from '../../core/step.ts';
+import { describeRateChange, getRateOverTime, measureRateStreak } from '../../history/rate-over-time.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import { sumSeries } from '../../sample/series-index.ts';
+import { maxKeysPerWriter } from '../../sample/writes-sample.ts';
+import type { Cause } from '../../view/cause.ts';
+import type { Finding } from '../../view/finding.ts';
+import { getMaxRevision } from '../../view/revision.ts';
+import type { MemberView } from '../../view/view.ts';
+import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
+import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
+import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
+import { findMaxReading, getFindings } from '../evidence.ts';
+import { detectActivity, detectBurst } from './burst.ts';
+import { loadChecks } from './overload.ts';
+import { adviseObjectQuota, adviseRateLimit, adviseStopWriter } from './writer-advice.ts';
+
+/**
+ * Kubernetes renews leases every few seconds. Its clients count as gone only if the write rate stays this long below
+ * both `maxIdleRate` (per second) and a tenth of the baseline.
+ */
+const minIdleSeconds = 20;
+const idleFactor = 10;
+const maxIdleRate = 0.2;
+
+/** More writes than usual, for example while nodes are drained. */
+export const writeBurst: CauseDefinition = {
+  id: 'write-burst',
+  title: 'write burst',
+  diagnostic: 'writers',
+  isNote: true,
+  reads: 'revisions per second now and before, walFsyncP99',
+  find: (context) => (findRunawayRate(context.moment, context.alerts) ? [] : explainBurst(context, 'writes')),
+};
+
+/** More data read than usual, for example by a client that repeatedly lists everything. */
+export const readBurst: CauseDefinition = {
+  id: 'read-burst',
+  title: 'read burst',
+  diagnostic: 'clients',
+  isNote: true,
+  reads: 'bytes sent to clients by all members, now and before, walFsyncP99',
+  find: (context) => explainBurst(context, 'reads'),
+};
+
+/** Whether all watchers left together with the writers. Only then is `clients-gone` certain. */
+export const isUnusedCluster = ({ cause, confidence }: Cause): boolean =>
+  cause === 'clients-gone' && confidence === 'high';
+
+/** Writes have almost stopped: etcd is healthy, but its clients may be down. */
+export const clientsGone: CauseDefinition = {
+  id: 'clients-gone',
+  title: 'clients gone',
+  isNote: true,
+  reads: 'revisions per second now and before, watchers',
+  find: (context) => {
+    const rate = getRateOverTime(context.moment, getMaxRevision);
+    if (rate === undefined || rate.now >= maxIdleRate || hasWarnings(context)) return [];
+    // Without watchers, this applies even after the idle rate has become the baseline.
+    const isUnused = hasLostAllWatchers(context);
+    const seconds = measureRateStreak(
+      rate,
+      (value) => value < maxIdleRate && (isUnused || value < rate.baseline / idleFactor),
+    );
+    if (seconds < minIdleSeconds || (rate.baseline < 1 && !isUnused)) return [];
+    return {
+      severity: 'info',
+      support: [],
+      confidence: isUnused ? 'high' : 'medium',
+      headline: isUnused
+        ? 'etcd is healthy but has no clients. Is the API server down?'
+        : `Writes almost stopped at ${formatClock(context.view.at - seconds * 1000)}: the clients are possibly down.`,
+      since: context.view.at - seconds * 1000,
+      evidence: [describeRateChange(rate, formatPerSecond, ' revisions'), isUnused && 'all watchers are gone'],
+      steps: [context.commands.kubectl('get --raw /readyz', 'checks the API server')],
+    };
+  },
+};
+
+function explainBurst(context: CauseContext, kind: 'writes' | 'reads'): PossibleCause | [] {
+  const burst = detectBurst(context.moment, kind);
+  if (burst === undefined) return [];
+  const { rate, since } = burst;
+  const format = kind === 'writes' ? formatPerSecond : (bytes: number) => `${formatBytes(bytes)}B/s`;
+  const times = burst.times === undefined ? '' : ` (${burst.times}x the usual rate)`;
+  const disk = findMaxReading(context.view.members, 'walFsyncP99');
+  const activity = kind === 'writes' ? detectActivity(context.moment)?.text : undefined;
+  const writer = kind === 'writes' && activity === undefined ? findMainWriter(context.moment) : undefined;
+  const mostly = writer && `mostly ${describeWriteTarget(writer)}${writer.writer ? ` by ${writer.writer}` : ''}`;
+  const name = capitalize(activity ?? (kind === 'writes' ? 'write burst' : 'read burst'));
+  const stats = `${capitalize(kind)} at ${format(rate.now)}${times} since ${formatClock(since).slice(0, 5)}`;
+  const fsync = disk ? ` WAL fsync p99 is ${formatSeconds(disk.value)}.` : '';
+  return {
+    severity: 'info',
+    support: [],
+    confidence: 'high',
+    // The verdict comes first, because a narrow screen drops sentences from the end.
+    headline: `${name}${hasWarnings(context) ? '' : ': no impact'}. ${stats}${mostly ? `, ${mostly}` : ''}.${fsync}`,
+    since,
+    evidence: [describeRateChange(rate, format), disk && `WAL fsync p99 ${formatSeconds(disk.value)} at most`],
+    steps: ['No action is needed during a drain, rollout or backup. Otherwise find the client'],
+  };
+}
+
+const hasWarnings = ({ findings }: CauseContext): boolean => findings.some(({ severity }) => severity !== 'info');
+
+/** An API server has dozens of watchers, one per resource. */
+const minWatchers = 10;
+const lookbackSeconds = [30, 60, 120, 300, 600, 1200, 2400, Number.POSITIVE_INFINITY];
+
+function hasLostAllWatchers({ view, moment }: CauseContext): boolean {
+  const hasMany = ({ metrics }: MemberSample) =>
+    metrics !== undefined && (sumSeries(metrics.set, 'etcd_debugging_mvcc_watcher_total') ?? 0) >= minWatchers;
+  return (
+    view.totals.watchers === 0 && lookbackSeconds.some((seconds) => moment.since(seconds).sample.members.some(hasMany))
+  );
+}
+
+export const runawayWriter: CauseDefinition = {
+  id: 'runaway-writer',
+  title: 'runaway writer',
+  diagnostic: 'writers',
+  reads: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
+  find: (context) => {
+    const load = getFindings(context, ['write-load']);
+    const support = [...load, ...getFindings(context, ['unusual-writes'])];
+    const runaway = findRunawayRate(context.moment, context.alerts);
+    const rate = runaway ?? getRateOverTime(context.moment, getMaxRevision);
+    const repeats = rate !== undefined && isRewritingSameKeys(context.moment, rate);
+    const jumped = runaway !== undefined;
+    if (!jumped && load.every(({ severity }) => severity === 'info')) return [];
+    const leader = context.view.members.find(({ role }) => role === 'leader');
+    const growth = findMaxReading(context.view.members, 'dbGrowthBytesPerSecond');
+    const busiest = findMaxReading(context.view.members, 'clientReceivedBytesPerSecond');
+    const writer = findMainWriter(context.moment);
+    const stopSteps = adviseStopWriter(context, writer);
+    const showClients = busiest && onHost(busiest.member, 'etcdoc diagnose clients', 'shows the connected clients');
+    const baseline = rate && formatPerSecond(rate.baseline);
+    return {
+      confidence: jumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
+      severity: 'warning',
+      headline: writer ? `${describeWriter(writer)}: ${formatWriterShare(writer)}.` : describeWriteRate(runaway, load),
+      brief: writer && describeWriter(writer),
+      effect: 'Reads and writes work. Every write grows the database.',
+      support,
+      consequences: [...loadChecks, 'growth-forecast'],
+      evidence: [
+        writer && baseline !== undefined && `the usual rate is ${baseline}`,
+        writer && describeKeys(writer, repeats),
+        leader && describeQuota(leader),
+        detail(rate && describeRateChange(rate, formatPerSecond, ' revisions')),
+        detail(load[0]?.text),
+        detail(busiest && `${busiest.member.label} receives the most client traffic, ${formatBytes(busiest.value)}/s`),
+        detail(growth && growth.value > 0 && `the database grows by ${formatBytes(growth.value * 60)}/min`),
+      ],
+      steps: [
+        ...(stopSteps.length > 0
+          ? [...stopSteps, detail(showClients)]
+          : [
+              leader && context.commands.writers(leader),
+              showClients,
+              'Throttle or stop that client before the database is full',
+            ]),
+        ...adviseRateLimit(context),
+        ...(repeats ? [] : adviseObjectQuota(context)),
+      ],
+    };
+  },
+};
+
+/** At this rate an object counts as rewritten repeatedly, regardless of the key count. */
+const minRewritesPerSecond = 0.5;
+
+/** For example, "50 objects repeatedly, such as /registry/configmaps/ci/labels-7". */
+function describeKeys({ objects, keys: [first] }: WriterView, repeats: boolean): string | undefined {
+  if (first === undefined) return undefined;
+  const amount = objects >= maxKeysPerWriter ? `${maxKeysPerWriter} objects or more` : `${objects} objects`;
+  const count = repeats || first.writesPerSecond >= minRewritesPerSecond ? `${amount} repeatedly` : amount;
+  return objects === 1 ? `always the same object: ${first.key}` : `${count}, such as ${first.key}`;
+}
+
+function describeWriteRate(rate: ReturnType<typeof findRunawayRate>, load: readonly Finding[]): string {
+  if (rate) return `The write rate is ${formatPerSecond(rate.now)}, up from ${formatPerSecond(rate.baseline)}.`;
+  return `The write rate is above ${load.some(({ isCustomThreshold }) => isCustomThreshold) ? 'your threshold' : 'what etcd is designed for'}.`;
+}
+
+function describeQuota({ readings }: MemberView): string {
+  const { value } = readings.quotaUsedRatio;
+  if (hasNoQuota(readings.quotaUsedRatio)) return 'no quota is set: the database can fill the disk';
+  return `${value === undefined ? 'an unknown share' : formatRatio(value)} of the quota is used`;
+}

@@ -1,0 +1,81 @@
+import { formatBytes, formatDuration, formatRatio, plural } from '../../../util/format.ts';
+import { quoteShellArg } from '../../../util/strings.ts';
+import type { Optional, Step } from '../../core/step.ts';
+import type { KeyspaceSample } from '../../sample/auto-diagnostics.ts';
+import { deriveWrites, minWriterShare } from '../../view/writes.ts';
+import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
+import { type CauseContext, type Detailed, detail } from '../cause-definition.ts';
+
+/** Kubernetes components write on behalf of others and must not be stopped. */
+const systemWriters = /^(kubelet|kube-|k3s|rke2|cloud-controller-manager)/;
+/** Any client can choose its writer name, so only plain names appear in advice. */
+const plainName = /^[A-Za-z0-9][\w.@/-]{0,62}$/;
+
+/** Returns no steps for an unnamed writer or a Kubernetes component. Namespaced objects imply Kubernetes. */
+export function adviseStopWriter({ commands }: CauseContext, client: WriterView | undefined): readonly Step[] {
+  if (client?.writer === undefined || systemWriters.test(client.writer)) return [];
+  if (!plainName.test(client.writer)) return ['Stop or throttle that client'];
+  return [
+    `Stop or throttle ${client.writer}`,
+    ...(client.namespaces.length > 0
+      ? [commands.kubectl(`get all -A | grep ${quoteShellArg(client.writer)}`, 'finds where it runs')]
+      : []),
+  ];
+}
+
+const writeWindowSeconds = 600;
+/** In a shorter window, a single large object would appear to be filling the database. */
+const minWriteWindowSeconds = 4;
+
+/** Describes the largest contents of the database and its main writer, if known. */
+export function describeSpaceUse(context: CauseContext): string | undefined {
+  const keyspace = context.moment.sample.diagnostics?.keyspace;
+  return [keyspace && describeContents(keyspace), describeMainWriter(context)].filter(Boolean).join('; ') || undefined;
+}
+
+/** Pages are only partly filled, so even a database with a single resource is larger than its keys and values. */
+const minContentShare = 0.3;
+
+function describeContents({ resource, keys, bytes, totalBytes, secrets, inUseBytes }: KeyspaceSample) {
+  const share = (part: number) =>
+    `about ${formatBytes(Math.min(part, inUseBytes))} of the ${formatBytes(inUseBytes)} in use`;
+  if ((totalBytes ?? bytes) >= minContentShare * inUseBytes)
+    return `the largest sampled resource is ${resource} (${plural(keys, '# key')}, ${share(bytes)})`;
+  if (totalBytes === undefined) return undefined;
+  const unread = secrets > 0 ? ` or ${plural(secrets, '# Secret')} (not sampled)` : ' or leases';
+  return `current keys take ${share(totalBytes)}, so the rest is probably old revisions${unread}`;
+}
+
+/** For example, "configmaps in ci by label-sync: 13M/min, 81% of the bytes written in 10m". */
+function describeMainWriter({ moment }: CauseContext): string | undefined {
+  const writes = deriveWrites(moment, writeWindowSeconds);
+  // Deletes free space.
+  const filling = writes?.writers.filter((writer) => writer.deletesPerSecond <= writer.writesPerSecond / 2) ?? [];
+  const [first] = filling.toSorted((a, b) => b.bytesPerSecond - a.bytesPerSecond);
+  if (writes === undefined || first === undefined || writes.seconds < minWriteWindowSeconds) return undefined;
+  const filled = filling.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, writes.others.bytesPerSecond);
+  const share = first.bytesPerSecond / filled;
+  if (share < minWriterShare) return undefined;
+  const byWriter = first.writer === undefined ? '' : ` by ${first.writer}`;
+  return `${describeWriteTarget(first)}${byWriter}: ${formatBytes(first.bytesPerSecond * 60)}/min, ${formatRatio(share)} of the bytes written in ${formatDuration(writes.seconds)}`;
+}
+
+type Steps = readonly Optional<Detailed<Step>>[];
+
+export const adviseRateLimit = (context: CauseContext): Steps => [
+  detail(
+    hasKubernetesData(context)
+      ? 'To throttle a Kubernetes client, give its service account a FlowSchema whose PriorityLevelConfiguration has few shares (API Priority and Fairness)'
+      : 'Limit the rate in the client, because etcd has no per-client rate limit. On Kubernetes, use a FlowSchema (API Priority and Fairness)',
+  ),
+];
+
+export const adviseObjectQuota = (context: CauseContext): Steps => [
+  hasKubernetesData(context) &&
+    detail('To limit the objects in a namespace, add a ResourceQuota such as count/configmaps: 1000'),
+];
+
+export const hasKubernetesData = ({ view }: CauseContext): boolean =>
+  view.members.some(({ sample }) => sample.node !== undefined) || (view.writes?.writers.some(isNamespaced) ?? false);
+
+const isNamespaced = ({ namespaces }: WriterView): boolean => namespaces.length > 0;

@@ -1,0 +1,100 @@
+import { formatCount, formatDuration, plural } from '../../../util/format.ts';
+import { forgottenLearnerSeconds } from '../../checks/members/membership.ts';
+import { caughtUpEntries, measureLearnerWait, measureMemberStreak } from '../../history/member-history.ts';
+import { seesLeader } from '../../sample/access.ts';
+import { type CauseDefinition, detail } from '../cause-definition.ts';
+import { getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
+import { blocksLearnersText } from './join-steps.ts';
+
+/** A tool that adds a learner normally promotes it within this time. Kubernetes distributions poll less often. */
+const joinSeconds = 10;
+const distributionSeconds = 60;
+
+export const learnerNotPromoted: CauseDefinition = {
+  id: 'learner-not-promoted',
+  title: 'learner not promoted',
+  states: ['notice'],
+  reads: 'raft index of the learner over time, and its start time',
+  namedBy: ['learner'],
+  find: (context) => {
+    const { moment, view, commands } = context;
+    const leader = view.members.find(({ role }) => role === 'leader');
+    return view.members.flatMap((member) => {
+      if (member.role !== 'learner' || leader === undefined || !seesLeader(member.sample)) return [];
+      const support = getFindings(context, ['learner'], member.id);
+      const { seconds, isLowerBound } = measureLearnerWait(moment, member.id, forgottenLearnerSeconds);
+      const isJoining = !isLowerBound && seconds < (commands.addsMembers ? distributionSeconds : joinSeconds);
+      if (support.length === 0 || isJoining) return [];
+      const { voters } = view.quorum;
+      const waited = seconds < joinSeconds ? '' : ` for at least ${formatDuration(Math.floor(seconds))}`;
+      return {
+        about: member,
+        confidence: 'high',
+        headline: `Learner ${member.label} has caught up but is not promoted.`,
+        effect: `Reads and writes work, with ${plural(voters, '# voter')} instead of ${voters + 1}.`,
+        support,
+        evidence: [
+          `it has been a learner${waited} and cannot vote`,
+          commands.addsMembers && 'the distribution promotes the learners it adds; its log shows why it has not',
+          blocksLearnersText,
+          detail(`member id ${member.id}, raft index ${member.sample.status?.raftIndex}`),
+        ],
+        steps: [
+          commands.etcdctl(leader, 'member promote', member.id),
+          voters === 1 && 'Add a third member next: with two voters, losing either one stops all writes',
+        ],
+      };
+    });
+  },
+};
+
+/** A lagging learner that makes no progress for this long will not catch up on its own. */
+const minStallSeconds = 15;
+
+/** The raft index also stops advancing while a snapshot is being received. */
+const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incoming snapshot, remove it:';
+
+export const learnerStalled: CauseDefinition = {
+  id: 'learner-stalled',
+  title: 'learner stalled',
+  diagnostic: 'health',
+  reads: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
+  chart: 'behind',
+  namedBy: ['learner-stuck'],
+  find: (context) =>
+    context.view.members.flatMap((member) => {
+      const index = member.sample.status?.raftIndex;
+      const support = getFindings(context, ['learner-stuck', 'learner'], member.id);
+      const stuck = support.some(({ check }) => check === 'learner-stuck');
+      if (member.role !== 'learner' || index === undefined) return [];
+      const lag = member.readings.raftIndexLag.value ?? 0;
+      const stalledFor =
+        measureMemberStreak(context.moment, member.id, ({ status }) => status?.raftIndex === index) ?? 0;
+      if (!stuck && (lag <= caughtUpEntries || stalledFor < minStallSeconds)) return [];
+      const { disconnectedPeers } = getPeerConnections(context, member.id);
+      const voter = pickLeaderOrVoter(context.view);
+      return {
+        about: member,
+        confidence: stuck || stalledFor >= 4 * minStallSeconds || disconnectedPeers.length > 0 ? 'high' : 'medium',
+        severity: 'warning',
+        headline: `Learner ${member.label} is not catching up.`,
+        effect: 'Reads and writes work, because a learner does not vote. It cannot be promoted.',
+        support,
+        ownConsequences: ['follower-lag', 'revision-lag', 'peer-disconnected', 'member-unstarted'],
+        evidence: [
+          `its raft index has been ${index} for ${formatDuration(stalledFor)}`,
+          `it lags by ${formatCount(lag)} entries`,
+          disconnectedPeers.length > 0 && `${disconnectedPeers.join(', ')}: no active connection to it`,
+        ],
+        against: 'not just slow: its raft index is not advancing',
+        steps: [
+          context.commands.logs(member),
+          'Check its disk and its connection to the leader (port 2380)',
+          // A learner rejects `member remove`, so it must go to a voter.
+          voter && onlyWithoutSnapshot,
+          voter && context.commands.etcdctl(voter, 'member remove', member.id),
+          voter && detail('Add it again with an empty data directory: the voters have all data'),
+        ],
+      };
+    }),
+};

@@ -1,0 +1,198 @@
+import { formatDuration, joinNames } from '../../../util/format.ts';
+import { getPeerHost } from '../../commands/endpoint.ts';
+import { onHost } from '../../core/step.ts';
+import { timings } from '../../core/timings.ts';
+import { findFrequentDisconnects, findRecentExits } from '../../history/member-exits.ts';
+import { isHostUnreachable } from '../../sample/access.ts';
+import type { ErrorKind, MemberSample } from '../../sample/sample.ts';
+import { isStarting } from '../../view/member-state.ts';
+import type { MemberView } from '../../view/view.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  downtimeChecks,
+  type PossibleCause,
+} from '../cause-definition.ts';
+import { getFindings, getPeerConnections } from '../evidence.ts';
+import { type Exhaustion, findExhaustion } from '../host/exhaustion.ts';
+import { measureShortage } from '../host/shortage.ts';
+import { isReachableByPeersOnly } from '../network/partition.ts';
+import { withFailedReboot } from './node-maintenance.ts';
+import { describeDisconnects, describeMemberExits, explainCrashLoop, listCrashSteps } from './restart.ts';
+import { explainExit, withExitReason, withUnfinishedStart } from './server-log-evidence.ts';
+
+/** The process or host is gone (connection refused, reset or unroutable), or the process is crash-looping. */
+export const memberDown: CauseDefinition = {
+  id: 'member-down',
+  title: 'member down',
+  diagnostic: 'health',
+  states: ['no-leader', 'no-tolerance'],
+  isAbsence: true,
+  reads:
+    'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of its peers, and the last readings of its host',
+  namedBy: ['member-down'],
+  find: (context) => [
+    ...filterMembers(context, ({ state }) => state.kind === 'down' || state.kind === 'stopping')
+      .filter((member) => !isReachableByPeersOnly(context, member))
+      .map((member) => withLoggedExit(context, member, explainDownMember(context, member))),
+    ...(isAnyMemberUp(context) ? context.view.members : [])
+      .filter(({ state }) => state.kind === 'crash-looping')
+      .map((member) => withExitReason(explainExit(context, [member]), explainCrashLoop(context, member))),
+  ],
+};
+
+const withLoggedExit = (context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause =>
+  withExitReason(
+    explainExit(context, [member]),
+    withUnfinishedStart(context, [member], withFailedReboot(context, member, cause)),
+  );
+
+function explainDownMember(context: CauseContext, member: MemberView): PossibleCause {
+  const { disconnectedPeers } = getPeerConnections(context, member.id);
+  const { seen, repeated, isLoop } = findRecentExits(context.moment, member.id);
+  const exhaustion = findExhaustion(context, member);
+  const isStopping = member.state.kind === 'stopping';
+  const hasFailedToStart = isLoop || repeated.at(-1)?.by === 'peers';
+  const recent =
+    !hasFailedToStart &&
+    !exhaustion?.isCurrent &&
+    (isStopping || hasJustFailed(context, member, timings.restartSeconds));
+  const disconnects = describeDisconnects(context, member);
+  const suspectLoop = !recent && (hasFailedToStart || hasFrequentDisconnects(context, member));
+  const isPortClosed = member.sample.statusError?.code === 'port-closed';
+  return {
+    about: member,
+    confidence: rateConfidence(recent, disconnectedPeers.length > 0),
+    severity: recent ? 'info' : undefined,
+    headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(member, exhaustion, recent, suspectLoop)}.`,
+    brief: isStopping ? undefined : `${member.label} is ${isPortClosed && !recent ? 'down' : 'unreachable'}`,
+    dont: suspectLoop
+      ? 'take another voter down'
+      : 'take another voter down, or remove a member that still has its data',
+    support: getFindings(context, ['member-down'], member.id),
+    consequences: downtimeChecks,
+    ownConsequences: ['disk-space'],
+    evidence: [
+      exhaustion?.evidence,
+      hasFailedToStart && describeMemberExits(context, seen),
+      suspectLoop && disconnects,
+      member.sample.statusError?.text ?? 'no response',
+      describeLastResponse(member),
+      disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)} also lost the connection`,
+      !suspectLoop && detail(disconnects),
+    ],
+    against: isPortClosed ? 'not frozen: its host refuses connections immediately' : undefined,
+    steps: suspectLoop && !exhaustion ? listCrashSteps(context, member) : listStartSteps(context, member, exhaustion),
+  };
+}
+
+function rateConfidence(recent: boolean, peersAgree: boolean): PossibleCause['confidence'] {
+  if (recent) return 'low';
+  return peersAgree ? 'high' : 'medium';
+}
+
+function listStartSteps({ commands: { state, logs } }: CauseContext, member: MemberView, exhaustion?: Exhaustion) {
+  const start = isHostUnreachable(member.sample.statusError)
+    ? `Bring the host of ${member.label} back online`
+    : `Start etcd on ${member.label} with its existing data directory`;
+  if (exhaustion) return [...exhaustion.steps, start, logs(member)];
+  return [start, state(member), logs(member), 'If it crashes again or its data is gone, its log shows why'];
+}
+
+function describeState(
+  { sample }: MemberView,
+  resource: Exhaustion | undefined,
+  recent: boolean,
+  isLoop: boolean,
+): string {
+  if (resource !== undefined)
+    return resource.isCurrent ? `is down: ${resource.summary}` : `went down with ${resource.summary}`;
+  if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or disconnected';
+  if (recent) return 'is unreachable: restarting or failed';
+  return isLoop ? 'is down and possibly crash-looping' : 'is down';
+}
+
+/** Twice the kubelet's maximum restart backoff. */
+const maxLoopSeconds = 600;
+
+/** The member was down before etcdoc started, and a peer lost it so often that it could be in restart backoff. */
+const hasFrequentDisconnects = ({ moment }: CauseContext, { id, ageSeconds }: MemberView): boolean =>
+  ageSeconds === undefined &&
+  moment.historySeconds() < maxLoopSeconds &&
+  (findFrequentDisconnects(moment, id)?.everySeconds ?? maxLoopSeconds) < maxLoopSeconds;
+
+/** The process exists but does not respond: it is stopped, blocked on disk I/O, or its packets are dropped. */
+export const memberHung: CauseDefinition = {
+  id: 'member-hung',
+  title: 'member hung',
+  diagnostic: 'health',
+  states: ['no-leader', 'no-tolerance'],
+  isNote: true,
+  isAbsence: true,
+  reads: 'Status timeouts of each member, etcd_network_active_peers of its peers',
+  namedBy: ['member-down'],
+  find: (context) => filterMembers(context, isUnresponsive).map((member) => explainHungMember(context, member)),
+};
+
+function explainHungMember(context: CauseContext, member: MemberView): PossibleCause {
+  const joining = isStarting(member, 'joining');
+  const loading = isStarting(member, 'loading');
+  const recent = joining || loading || hasJustFailed(context, member, timings.pauseSeconds);
+  const { connectedPeers, disconnectedPeers } = getPeerConnections(context, member.id);
+  const connected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
+  const shortage = measureShortage(context, member);
+  return withLoggedExit(context, member, {
+    about: member,
+    confidence: rateConfidence(recent, connected),
+    severity: recent ? 'info' : undefined,
+    headline: joining
+      ? `${member.label} was just added and does not serve clients yet.`
+      : loading
+        ? `${member.label} is starting.`
+        : `${member.label} is not responding: frozen, powered off or cut off.`,
+    brief: joining || loading ? undefined : `${member.label} is not responding`,
+    dont: joining ? undefined : 'take another voter down',
+    support: getFindings(context, ['member-down'], member.id),
+    consequences: downtimeChecks,
+    evidence: [
+      shortage && `etcd is starved: ${shortage.summary}`,
+      ...(shortage?.evidence ?? []).map(detail),
+      member.sample.statusError?.text ?? 'no response',
+      describeLastResponse(member),
+      connected && `${joinNames(connectedPeers)}: connected to it`,
+      disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection`,
+    ],
+    against: loading ? undefined : 'not an exited process: connections are not refused',
+    steps: [
+      ...(shortage?.steps ?? []),
+      { where: 'from here', command: `ping -c 3 ${getPeerHost(member)}`, remark: 'shows whether the host responds' },
+      onHost(member, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T is stopped, D is waiting for the disk'),
+      onHost(member, 'iostat -x 1 3; dmesg | tail'),
+      'Kill and restart etcd only once the host is healthy',
+    ],
+  });
+}
+
+const reportedElsewhere: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch']);
+
+/** Leaves out what no-answer, certificate and cluster-mismatch report. */
+function filterMembers(context: CauseContext, matches: (member: MemberView) => boolean): MemberView[] {
+  if (!isAnyMemberUp(context)) return [];
+  return context.view.members.filter((member) => matches(member) && !isReportedElsewhere(member.sample));
+}
+
+/** If the metrics of a hung member respond, its disk or its load is the cause. */
+const isUnresponsive = ({ state, access }: MemberView): boolean =>
+  state.kind === 'starting' ? state.phase !== 'waiting-for-peers' : state.kind === 'hung' && access === 'down';
+
+const isAnyMemberUp = ({ view }: CauseContext): boolean => view.members.some(({ access }) => access !== 'down');
+
+const isReportedElsewhere = ({ statusError }: MemberSample): boolean => reportedElsewhere.has(statusError?.kind);
+
+/** On average, a member fails half an interval after its last response. One that never responded is not restarting. */
+const hasJustFailed = ({ view }: CauseContext, { ageSeconds }: MemberView, graceSeconds: number): boolean =>
+  ageSeconds !== undefined && ageSeconds - view.intervalSeconds / 2 < graceSeconds;
+
+const describeLastResponse = ({ ageSeconds }: MemberView): string =>
+  ageSeconds === undefined ? 'down since before etcdoc started' : `last response ${formatDuration(ageSeconds)} ago`;

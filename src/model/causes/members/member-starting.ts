@@ -1,0 +1,215 @@
+import { formatDuration, joinNames, plural } from '../../../util/format.ts';
+import { quoteShellArg } from '../../../util/strings.ts';
+import { parseUrlHost, parseUrlPort } from '../../commands/endpoint.ts';
+import {
+  formatTargetNames,
+  getTargetPeerUrl,
+  listPolledTargets,
+  type PolledTarget,
+  stripUrlScheme,
+} from '../../commands/polled-targets.ts';
+import { isPresent, onHost, type Step } from '../../core/step.ts';
+import { timings } from '../../core/timings.ts';
+import { measureMemberStreak } from '../../history/member-history.ts';
+import { seesLeader } from '../../sample/access.ts';
+import { isStarting } from '../../view/member-state.ts';
+import { isRebooting } from '../../view/reboots.ts';
+import { isPeerPortWaiting } from '../../view/starting.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  downtimeChecks,
+  type PossibleCause,
+  slowRequestChecks,
+} from '../cause-definition.ts';
+import { getFindings, getPeerConnections } from '../evidence.ts';
+import { addLoggedWarning } from '../general-evidence.ts';
+
+/** etcd opens its client port but serves nothing until it reaches its peers, so peer problems look like a hang. */
+export const memberStarting: CauseDefinition = {
+  id: 'member-starting',
+  title: 'waiting for peers',
+  diagnostic: 'logs',
+  states: ['unreachable', 'no-quorum', 'no-tolerance'],
+  reads: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
+  namedBy: ['member-down', 'endpoint-down'],
+  find: (context) => {
+    const { view } = context;
+    if (view.endpoints.length === 0 && view.members.every((member) => !isStarting(member, 'waiting-for-peers')))
+      return [];
+    const targets = listPolledTargets(view);
+    const waiting = targets.filter((target) => isWaiting(context, target));
+    const [first] = waiting;
+    if (first === undefined) return [];
+    const isServed = targets.some((target) => !waiting.includes(target) && isRunning(target));
+    // If other members are serving, a member that is down gets its own cause.
+    const down = isServed ? [] : targets.filter((target) => !waiting.includes(target));
+    const stopped = down.filter(({ error }) => error?.kind === 'refused');
+    const isNormalStart = isServed && waiting.every((target) => hasJustStarted(context, target));
+
+    const lost = first.member ? getPeerConnections(context, first.id).disconnectedPeers : [];
+    const cause: PossibleCause = {
+      about: waiting.length === 1 ? first.member : undefined,
+      confidence: isNormalStart ? 'low' : first.peerPort?.members || lost.length > 0 ? 'high' : 'medium',
+      severity: isNormalStart ? 'info' : undefined,
+      headline: formatHeadline(waiting, down, targets),
+      ...(isServed ? describeDegraded(context, waiting) : describeOutage(context, waiting)),
+      consequences: listWaitingEffects(context, waiting),
+      evidence: [
+        describeLiveness(first),
+        ...down.map(({ name, error }) => `${name}: ${error?.text}`),
+        lost.length > 0 && `${joinNames(lost)}: no connection to ${first.name}`,
+        describeKnownPeers(first),
+        describeWait(context, first),
+        first.peerPort?.certificate?.fitsHost === false ? describeCert(first) : detail(describeCert(first)),
+      ],
+      steps: stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets),
+    };
+    return stopped.length > 0 ? cause : addLoggedWarning(context, cause);
+  },
+};
+
+/** Without a member list, metrics pages that show a start are attributed to the endpoints that time out. */
+function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }: PolledTarget): boolean {
+  if (member)
+    return (
+      member.state.kind === 'starting' &&
+      member.state.phase === 'waiting-for-peers' &&
+      !isRebooting({ findings }, member)
+    );
+  if (isPeerPortWaiting(peerPort)) return true;
+  const starting = view.members.filter((other) => isStarting(other, 'waiting-for-peers'));
+  return (
+    error?.kind === 'timeout' &&
+    starting.length >= view.endpoints.filter((other) => other.error.kind === 'timeout').length
+  );
+}
+
+/** A member that rejects our credentials or certificate is running too. */
+const isRunning = ({ error, member }: PolledTarget): boolean =>
+  error === undefined ||
+  error.kind === 'auth' ||
+  error.kind === 'tls' ||
+  (member !== undefined && seesLeader(member.sample) === true);
+
+const describeDegraded = (context: CauseContext, waiting: readonly PolledTarget[]) => ({
+  dont: 'take another voter down',
+  support: waiting.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
+});
+
+const describeOutage = (context: CauseContext, waiting: readonly PolledTarget[]) => ({
+  severity: 'critical' as const,
+  effect: `${waiting.length === 1 ? 'It serves' : 'They serve'} no clients until a quorum of voters is connected.`,
+  dont: 'restore a snapshot or delete data before you have started the others',
+  support: getFindings(context, ['endpoint-down', 'member-down']),
+});
+
+/** The findings caused by members that wait for peers. Includes quorum loss only if no other member is down. */
+export function listWaitingEffects(
+  context: CauseContext,
+  waiting: readonly PolledTarget[],
+): PossibleCause['consequences'] {
+  const failed = listPolledTargets(context.view).filter(({ error }) => error !== undefined);
+  const noOtherFailed = waiting.length > 0 && failed.every(({ id }) => waiting.some((target) => target.id === id));
+  return [
+    ...downtimeChecks,
+    ...waiting.flatMap(({ id }) =>
+      context.findings.filter(({ subject, check }) => subject === id && waitingChecks.has(check)),
+    ),
+    ...(noOtherFailed ? (['quorum-lost', 'endpoint-down', 'split-view'] as const) : []),
+    ...(noOtherFailed && context.view.clusterId === undefined ? (['member-down'] as const) : []),
+    ...(waiting.length > 0 ? (['stale'] as const) : []),
+  ];
+}
+
+const waitingChecks: ReadonlySet<string> = new Set([
+  'member-down',
+  'linearizable-read',
+  'no-new-entry',
+  'follower-lag',
+  ...slowRequestChecks,
+]);
+
+function formatHeadline(
+  waiting: readonly PolledTarget[],
+  down: readonly PolledTarget[],
+  targets: readonly PolledTarget[],
+): string {
+  const subject =
+    waiting.length > 1 && waiting.length === targets.length
+      ? `All ${targets.length} members`
+      : formatTargetNames(waiting);
+  const prefix = `${subject} ${plural(waiting, 'is', 'are')} waiting for`;
+  const isNamed = down.length > 0 && down.length < 3 && down.every(({ name, label }) => name === label);
+  if (!isNamed) return `${prefix} ${plural(waiting, 'its', 'their')} peers.`;
+  const areDown = down.every(({ error }) => error?.kind === 'refused');
+  return `${prefix} ${formatTargetNames(down)}${areDown ? `, which ${plural(down, 'is', 'are')} down` : ''}.`;
+}
+
+/** Returns undefined if the member has been timing out since etcdoc started. */
+function measureTimeoutSeconds({ moment }: CauseContext, { id }: PolledTarget): number | undefined {
+  const seconds = measureMemberStreak(moment, id, ({ statusError }) => statusError?.kind === 'timeout');
+  return seconds !== undefined && seconds < moment.historySeconds() ? seconds : undefined;
+}
+
+const measureWaitSeconds = (context: CauseContext, target: PolledTarget): number | undefined =>
+  target.member?.readings.uptimeSeconds.value ?? measureTimeoutSeconds(context, target);
+
+const hasJustStarted = (context: CauseContext, target: PolledTarget): boolean =>
+  (measureWaitSeconds(context, target) ?? Number.POSITIVE_INFINITY) < timings.startSeconds;
+
+function describeWait(context: CauseContext, target: PolledTarget): string | undefined {
+  const seconds = measureWaitSeconds(context, target);
+  return seconds ? `${target.name} has been waiting for at least ${formatDuration(seconds)}` : undefined;
+}
+
+const describeLiveness = ({ name, peerPort }: PolledTarget): string =>
+  peerPort && isPeerPortWaiting(peerPort)
+    ? `not frozen: ${name} responds on its peer port ${parseUrlPort(peerPort.url, 2380)} but does not serve clients yet`
+    : `not frozen: ${name} serves metrics and has seen no leader since it started`;
+
+function describeKnownPeers({ member, peerPort, name }: PolledTarget): string | undefined {
+  const peers = member ? undefined : peerPort?.members;
+  const listed = peers?.map((peer) => `${peer.name} at ${peer.peerUrls.map(stripUrlScheme).join(' or ')}`.trimStart());
+  return listed && `member list of ${name}: ${listed.join(', ')}`;
+}
+
+function describeCert({ member, peerPort, name }: PolledTarget): string | undefined {
+  const names = member ? undefined : peerPort?.certificate?.names;
+  return (
+    names &&
+    `the peer certificate of ${name} is valid for ${joinNames(names) || 'no address'}; peers reject it if its peer URL has a different host`
+  );
+}
+
+const adviseStart = ({ commands }: CauseContext, down: readonly PolledTarget[]): Step[] => [
+  `Start etcd on ${down.length > 2 ? 'the other members' : formatTargetNames(down)} with ${plural(down, 'its existing data directory', 'their existing data directories')}`,
+  ...down.slice(0, 1).flatMap((target) => [commands.state(target), commands.logs(target)]),
+];
+
+/** Advice for when the other members are running, or their state is unknown. */
+function advisePeerChecks({ commands }: CauseContext, target: PolledTarget, targets: readonly PolledTarget[]) {
+  const ownUrl = getTargetPeerUrl(target);
+  const urls = [
+    ...targets.map(getTargetPeerUrl),
+    ...(target.peerPort?.members ?? []).map(({ peerUrls }) => peerUrls[0]),
+  ];
+  const peerUrl = urls.find((url) => url !== undefined && url !== ownUrl);
+  const isOpen = target.peerPort?.state === 'answers';
+  const suspects = [!isOpen && 'firewall rules', !ownUrl?.startsWith('http:') && 'peer certificates', 'peer URLs'];
+  const inboundRemark = isOpen
+    ? 'the port is open from here; a timeout there means that the path is blocked'
+    : 'tests the connection from its peers';
+  return [
+    targets.length === 1 &&
+      'Check whether the other members are running (pass all of them with --endpoints), and start those that are not',
+    peerUrl !== undefined && onHost(target, formatNetcat(peerUrl), 'tests the connection to its peers'),
+    ownUrl !== undefined && onHost('from the other members', formatNetcat(ownUrl), inboundRemark),
+    commands.logs(target),
+    `Check ${joinNames(suspects.filter(isPresent))}. The member starts serving once it reaches a quorum`,
+  ];
+}
+
+const formatNetcat = (url: string): string =>
+  `nc -vz ${quoteShellArg(parseUrlHost(url) ?? 'HOST')} ${parseUrlPort(url, 2380)}`;

@@ -1,0 +1,87 @@
+import { formatDuration } from '../../../util/format.ts';
+import { formatClock } from '../../../util/time.ts';
+import { findCordonConflict, findRebootBlocker } from '../../checks/host/nodes.ts';
+import type { Step } from '../../core/step.ts';
+import { findActiveNodeSteps, findPlannedReboot, formatRebootProgress } from '../../view/reboots.ts';
+import type { MemberView } from '../../view/view.ts';
+import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
+import { getFindings } from '../evidence.ts';
+
+/** A member went down while its node was cordoned, and is not overdue yet. */
+export const plannedReboot: CauseDefinition = {
+  id: 'planned-reboot',
+  title: 'planned reboot',
+  states: ['no-tolerance'],
+  reads: 'Status of each member and its node',
+  namedBy: ['planned-reboot'],
+  find: (context) =>
+    context.view.members.flatMap((member): PossibleCause | [] => {
+      const [finding] = getFindings(context, ['planned-reboot'], member.id);
+      if (finding === undefined) return [];
+      return {
+        about: member,
+        confidence: 'high',
+        headline: `${member.label} ${finding.text}.`,
+        dont: 'cordon or reboot the node of another voter',
+        support: [finding],
+        consequences: context.findings.filter(
+          (other) =>
+            other.inhibitedBy === 'planned-reboot' ||
+            (other.check === 'peer-disconnected' && other.severity === 'info'),
+        ),
+        evidence: [describeCordon(context, member), `an alert fires after ${formatDuration(finding.threshold ?? 0)}`],
+        steps: ['Wait until it is back', adviseUncordon(context, member)],
+      };
+    }),
+};
+
+/** More nodes are in maintenance than etcd can spare. */
+export const nodesCordoned: CauseDefinition = {
+  id: 'nodes-cordoned',
+  title: 'second node cordoned',
+  states: ['no-tolerance', 'cordons'],
+  reads: 'the nodes of the voters',
+  namedBy: ['nodes-cordoned'],
+  find: (context) => {
+    const support = getFindings(context, ['nodes-cordoned']);
+    const conflict = support.length > 0 ? findCordonConflict(context.view) : undefined;
+    if (conflict === undefined) return [];
+    const { voters, needed } = context.view.quorum;
+    return {
+      confidence: 'high',
+      headline: `${conflict.text}.`,
+      dont: 'reboot any node now',
+      support,
+      evidence: [
+        `a cordon usually precedes a reboot, and etcd needs ${needed} of its ${voters} voters`,
+        ...conflict.toUncordon.map((member) => describeCordon(context, member)),
+      ],
+      steps: [
+        ...conflict.toUncordon.map((member) => adviseUncordon(context, member)),
+        'If nobody cordoned it by hand, stop the tool that upgrades or reboots the nodes',
+      ],
+    };
+  },
+};
+
+/** If the member went down for a reboot, rewrites its cause as a reboot that is not going as planned. */
+export function withFailedReboot(context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause {
+  const steps = findPlannedReboot(context.view, member);
+  if (steps === undefined) return cause;
+  const reason = findRebootBlocker(context.view, member) ?? 'it has not come back';
+  return {
+    ...cause,
+    confidence: 'high',
+    severity: undefined,
+    headline: `${member.label} has been down ${formatRebootProgress(context.view, steps)}.`,
+    evidence: [`its node is cordoned for a reboot, but ${reason}`, ...cause.evidence],
+  };
+}
+
+function describeCordon({ view }: CauseContext, member: MemberView): string {
+  const at = findActiveNodeSteps(view, member)?.cordonedAt;
+  return `the node of ${member.label} ${at === undefined ? 'is cordoned' : `was cordoned at ${formatClock(at)}`}`;
+}
+
+const adviseUncordon = ({ commands, view }: CauseContext, member: MemberView): Step =>
+  commands.uncordon(findActiveNodeSteps(view, member)?.node ?? member.label);

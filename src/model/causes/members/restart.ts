@@ -1,0 +1,145 @@
+import { formatDuration, formatTimes, joinLabels, joinNames } from '../../../util/format.ts';
+import { listRestartRisks } from '../../checks/config/restart-risks.ts';
+import { onHost, type Step } from '../../core/step.ts';
+import { findFrequentDisconnects, findRecentExits, type MemberExit } from '../../history/member-exits.ts';
+import { listRestarts, type MemberRestart, measureUptimeBefore } from '../../history/member-history.ts';
+import { findLabelById } from '../../sample/access.ts';
+import { isUnavailable } from '../../view/member-state.ts';
+import type { MemberView } from '../../view/view.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  downtimeChecks,
+  type PossibleCause,
+} from '../cause-definition.ts';
+import { describeReading, getFindings, getSoleMember } from '../evidence.ts';
+import { findExhaustion, suggestOomCheck } from '../host/exhaustion.ts';
+import { listRejoinSteps } from './join-steps.ts';
+
+export const restart: CauseDefinition = {
+  id: 'restart',
+  title: 'restart',
+  diagnostic: 'logs',
+  states: ['no-tolerance'],
+  reads: 'process_start_time_seconds and counters of each member',
+  find: (context) =>
+    context.view.members.flatMap((member) => {
+      const support = getFindings(context, ['member-restarted'], member.id);
+      const [finding] = support;
+      const restarts = listRestarts(context.moment, member.id);
+      if (!finding || isUnavailable(member) || member.state.kind === 'crash-looping') return [];
+      const exhaustion = findExhaustion(context, member);
+      return {
+        about: member,
+        confidence: 'medium',
+        severity: 'info',
+        headline: `${member.label} restarted${restarts.length > 1 ? ` ${restarts.length} times` : ''} and is back.`,
+        support,
+        evidence: [
+          exhaustion?.isCurrent === false && `it exited with ${exhaustion.summary}`,
+          finding.text,
+          describeRunTimes(context, member, restarts.slice(-1)),
+        ],
+        steps: [context.commands.logs(member, 'if unplanned, look for an OOM kill, a panic or a failed probe')],
+      };
+    }),
+};
+
+/** The result is the same whether or not the process happened to be running at the last sample. */
+export function explainCrashLoop(context: CauseContext, member: MemberView): PossibleCause {
+  const { label, id, access } = member;
+  const exhaustion = findExhaustion(context, member);
+  const { seen } = findRecentExits(context.moment, id);
+  const restarts = listRestarts(context.moment, id).filter(({ mono }) => mono >= (seen[0]?.mono ?? 0));
+  const missing = getFindings(context, ['member-down'], id);
+  return {
+    about: member,
+    confidence: 'high',
+    severity: missing.length > 0 ? undefined : 'warning',
+    headline: `${label} keeps restarting${exhaustion === undefined ? '' : `${exhaustion.isCurrent ? ':' : ', with'} ${exhaustion.summary}`}.`,
+    brief: `${label} keeps restarting`,
+    dont: 'take another voter down',
+    support: [...missing, ...getFindings(context, ['member-restarted'], id)],
+    consequences: downtimeChecks,
+    ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'linearizable-read', 'follower-lag'],
+    evidence: [
+      exhaustion?.evidence,
+      seen.length > 0 && describeMemberExits(context, seen),
+      describeDisconnects(context, member),
+      seen.length === 0 && describeReading(member, 'uptimeSeconds'),
+      restarts.length > 0 && detail(describeRunTimes(context, member, restarts.slice(-maxListedRuns))),
+      access === 'down' && detail(member.sample.statusError?.text),
+    ],
+    steps: exhaustion ? [...exhaustion.steps, context.commands.logs(member)] : listCrashSteps(context, member),
+  };
+}
+
+/** Advice for a crashing process, based on the last lines of its server log. */
+export function listCrashSteps({ commands, view, moment }: CauseContext, member: MemberView): readonly Step[] {
+  // A member that has lost its WAL exits at the first heartbeat.
+  const hasData =
+    (member.seenSeconds ?? 0) > 0 ||
+    findRecentExits(moment, member.id).repeated.some(({ by, ranSeconds }) => by === 'answers' && ranSeconds > 0);
+  return [
+    commands.logs(member),
+    onHost(member, 'df -h', 'on "no space left", free disk space'),
+    suggestOomCheck(member, 'no error in the log suggests an OOM kill or a failed probe'),
+    ...(hasData ? [] : [dataLossHint, ...listRejoinSteps(view, commands, member)]),
+  ];
+}
+
+const dataLossHint = 'If its log shows "tocommit" or "bootstrapped", it has lost its data';
+
+export function describeMemberExits({ moment }: CauseContext, exits: readonly MemberExit[]): string {
+  const [first = moment] = exits;
+  const seconds = moment.secondsSince(first) + moment.sample.intervalSeconds;
+  const frequency = `${formatTimes(exits.length)} in the last ${formatDuration(seconds)}`;
+  return exits.some(({ by }) => by === 'address')
+    ? `its port opened and closed again ${frequency}`
+    : `its process exited ${frequency}`;
+}
+
+/** Uses the peers' counters, which also cover the time before etcdoc started. */
+export function describeDisconnects({ moment, view }: CauseContext, { id }: MemberView): string | undefined {
+  const lost = findFrequentDisconnects(moment, id);
+  return (
+    lost &&
+    `${findLabelById(view.members, lost.peer.id)} has lost the connection to it ${formatTimes(lost.times)} since starting`
+  );
+}
+
+const maxListedRuns = 5;
+
+const describeRunTimes = ({ moment }: CauseContext, { id }: MemberView, restarts: readonly MemberRestart[]): string =>
+  `before that it ran for ${joinNames(restarts.map((restart) => formatDuration(measureUptimeBefore(moment, id, restart))))}`;
+
+/** Members that share a risk are reported together. */
+export const restartRisk: CauseDefinition = {
+  id: 'restart-risk',
+  title: 'restart risk',
+  reads: "the open data files, mounts and CA files of each member's process",
+  namedBy: ['restart-risk'],
+  find: (context) => {
+    const { view, commands } = context;
+    const affected = getFindings(context, ['restart-risk']).flatMap((finding) => {
+      const member = view.members.find(({ id }) => id === finding.subject);
+      const risk = member && listRestartRisks(member, view).find(({ check }) => check === 'restart-risk');
+      return member && risk ? { finding, member, risk } : [];
+    });
+    return [...Map.groupBy(affected, ({ risk }) => risk.id).values()].flatMap((group) => {
+      if (group[0] === undefined) return [];
+      const { member, risk } = group[0];
+      const members = group.map((entry) => entry.member);
+      return {
+        about: getSoleMember(members),
+        confidence: 'high',
+        headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${risk.text}.`,
+        effect: risk.effect,
+        support: group.map(({ finding }) => finding),
+        evidence: [...new Set(group.map((entry) => entry.risk.why))],
+        steps: [risk.losesData && commands.snapshot(member), risk.remedy],
+      };
+    });
+  },
+};

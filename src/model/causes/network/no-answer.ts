@@ -1,0 +1,163 @@
+import { formatDuration } from '../../../util/format.ts';
+import { capitalize } from '../../../util/strings.ts';
+import { type FailedTarget, isFailedTarget, listPolledTargets, localHostLabel } from '../../commands/polled-targets.ts';
+import type { Optional, Step } from '../../core/step.ts';
+import type { ErrorKind } from '../../sample/sample.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type CauseContext, type CauseDefinition, downtimeChecks, type PossibleCause } from '../cause-definition.ts';
+import { getFindings } from '../evidence.ts';
+import { describeExhaustions } from '../host/exhaustion.ts';
+import { explainExit, withExitReason, withUnfinishedStart } from '../members/server-log-evidence.ts';
+
+/** No member responds: either all are down or this host is cut off. Quorum is therefore unknown, not lost. */
+export const noAnswer: CauseDefinition = {
+  id: 'no-answer',
+  title: 'cluster unreachable',
+  diagnostic: 'health',
+  states: ['unreachable'],
+  isAbsence: true,
+  reads: 'Status and /metrics of each member, and endpoint errors',
+  namedBy: ['endpoint-down', 'member-down', 'stale'],
+  find: (context) => {
+    const { members } = context.view;
+    const started = members.filter(({ role }) => role !== 'unstarted');
+    if (started.some(({ access }) => access !== 'down')) return [];
+    const failed = listPolledTargets(context.view).filter(isFailedTarget);
+    const support = [
+      ...getFindings(context, ['endpoint-down']),
+      ...started.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
+    ];
+    // A member that rejects our certificate, password or scheme has responded. Other causes report that.
+    if (support.length === 0 || !failed.some(({ error }) => countedErrors.has(error.kind))) return [];
+    const failure = classifyFailure(failed);
+    const exhausted = describeExhaustions(context, started);
+    return withLocalExit(context, failed, {
+      confidence: failure === 'refused' ? 'medium' : 'low',
+      severity: 'critical',
+      headline: `${capitalize(describeUnreachable(context, failed))}.`,
+      effect: 'The state of etcd is unknown.',
+      dont: 'restore a snapshot or delete data before you have tried to start the members',
+      support,
+      consequences: [...downtimeChecks, 'stale', 'quorum-lost', 'metrics-unavailable', 'linearizable-read'],
+      evidence: [...exhausted.reasons, explainFailure(failed, failure), summarizeErrors(failed), describeAge(started)],
+      // Starting etcd is the fix only if known members refuse connections.
+      steps:
+        failure === 'refused' && context.view.clusterId !== undefined
+          ? [...exhausted.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
+          : [...exhausted.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
+    });
+  },
+};
+
+/** The local log explains one member. Any others still need the general advice. */
+function withLocalExit(context: CauseContext, failed: readonly FailedTarget[], cause: PossibleCause): PossibleCause {
+  const { members, clusterId, quorum } = context.view;
+  const report = explainExit(context, members);
+  const explained = withExitReason(report, cause);
+  if (report?.failure === undefined) return withUnfinishedStart(context, members, explained);
+  const isOnlyMember = clusterId !== undefined && quorum.voters === 1;
+  const others =
+    failed.length > 1
+      ? 'Run etcdoc on the hosts of the other members to see why they are unreachable'
+      : 'If the cluster has other members, pass one with --endpoints to check quorum';
+  return {
+    ...explained,
+    effect: isOnlyMember ? 'Reads and writes fail.' : cause.headline,
+    dont: 'delete or restore anything before you have a copy of the data directory',
+    evidence: [report.evidence, summarizeErrors(failed)],
+    steps: [...explained.steps, !isOnlyMember && others],
+  };
+}
+
+const countedErrors = new Set<ErrorKind>(['refused', 'timeout', 'dns', 'other']);
+
+type FailureKind = 'refused' | 'silent' | 'unresolved' | 'mixed';
+
+const failureKinds: Readonly<Partial<Record<ErrorKind, FailureKind>>> = {
+  refused: 'refused',
+  timeout: 'silent',
+  dns: 'unresolved',
+};
+
+const meanings: Readonly<Record<FailureKind, string>> = {
+  refused: 'connections are refused, so etcd is not running or the addresses are wrong',
+  silent: 'connections time out, so this host is cut off, or the hosts or processes are frozen',
+  unresolved: 'the names do not resolve on this host, which says nothing about etcd',
+  mixed: 'etcd is down or unreachable from this host',
+};
+
+/** A member could be waiting for its peers unless its peer port times out too. */
+function explainFailure(failed: readonly FailedTarget[], failure: FailureKind): string {
+  const couldBeWaiting = failed.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
+  if (!couldBeWaiting) return meanings[failure];
+  return failure === 'silent'
+    ? 'connections time out, so this host is cut off, or etcd is frozen or waiting for its peers'
+    : `${meanings[failure]}; a member that times out can be frozen or waiting for its peers`;
+}
+
+function classifyFailure(failed: readonly FailedTarget[]): FailureKind {
+  const kinds = new Set(failed.map(({ error }) => failureKinds[error.kind] ?? 'mixed'));
+  return (kinds.size === 1 && [...kinds][0]) || 'mixed';
+}
+
+function describeUnreachable({ view }: CauseContext, failed: readonly FailedTarget[]): string {
+  if (view.members.length > 0 && (view.clusterId !== undefined || view.endpoints.length === 0))
+    return failed.length === 1 ? 'the only member is unreachable' : `all ${failed.length} members are unreachable`;
+  return failed.length === 1
+    ? 'the endpoint is unreachable, and other members are unknown'
+    : `all ${failed.length} endpoints are unreachable`;
+}
+
+/** For example, "2 refused: connection refused (...); 1 timed out: ...". */
+function summarizeErrors(failed: readonly FailedTarget[]): string {
+  const [only] = failed;
+  if (only !== undefined && failed.length === 1) return only.error.text;
+  const kinds = Map.groupBy(failed, ({ error }) => error.kind);
+  return [...kinds]
+    .map(([kind, group]) => `${group.length} ${errorLabels[kind] ?? kind}: ${group[0]?.error.text ?? ''}`)
+    .join('; ');
+}
+
+const errorLabels: Readonly<Partial<Record<ErrorKind, string>>> = {
+  refused: 'refused',
+  timeout: 'timed out',
+  dns: 'unresolved',
+  tls: 'with a TLS error',
+};
+
+function describeAge(members: readonly MemberView[]): string | undefined {
+  const ages = members.flatMap(({ ageSeconds }) => ageSeconds ?? []);
+  if (members.length === 0) return undefined;
+  return ages.length === 0
+    ? 'down since before etcdoc started'
+    : `last response ${formatDuration(Math.min(...ages))} ago`;
+}
+
+/** If connections are refused, check the process first. Otherwise, first check whether only this host is cut off. */
+function listSteps(context: CauseContext, failed: readonly FailedTarget[], failure: FailureKind): Optional<Step>[] {
+  const [first] = failed;
+  if (first === undefined) return [];
+  const { label, host, port } = first;
+  const processSteps = [context.commands.state(first), context.commands.logs(first)];
+  const isLocal = label === localHostLabel;
+  const networkStep = {
+    where: 'from here and from another host',
+    command: `nc -vz ${host} ${port}`,
+    remark: 'if only the other host connects, this host is cut off',
+  };
+  if (failure === 'refused') return [...processSteps, !isLocal && networkStep];
+  if (failure === 'unresolved')
+    return [
+      { where: 'from here', command: `getent hosts ${host}`, remark: 'fix DNS, or pass IP addresses with --endpoints' },
+    ];
+  return [!isLocal && networkStep, ...processSteps];
+}
+
+function adviseRecovery({ view }: CauseContext): string {
+  const { needed, voters } = view.quorum;
+  if (view.clusterId === undefined)
+    return 'Try other members with --endpoints: one reachable member is enough to find the rest';
+  return voters === 1
+    ? 'Start etcd with its existing data directory'
+    : `Start etcd with its existing data directory on at least ${needed} of the ${voters} voters`;
+}

@@ -1,0 +1,266 @@
+import { isLoopback } from '../../../util/address.ts';
+import { joinLabels, joinNames } from '../../../util/format.ts';
+import { findBrokenLinks } from '../../checks/network/peer-disconnected.ts';
+import { buildMtuPingStep, getClientPort, getPeerHost, parseUrlHost, parseUrlPort } from '../../commands/endpoint.ts';
+import { stripUrlScheme } from '../../commands/polled-targets.ts';
+import { addRemark, type CommandStep, onHost } from '../../core/step.ts';
+import { timings } from '../../core/timings.ts';
+import { getSecondsSinceRestart, measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';
+import { formatObservedDuration } from '../../history/streak.ts';
+import { seesLeader } from '../../sample/access.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import { getCurrentState } from '../../view/member-state.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type CauseContext, type CauseDefinition, downtimeChecks, type PossibleCause } from '../cause-definition.ts';
+import { countActiveLinks, getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
+import { measureShortage } from '../host/shortage.ts';
+
+/** After this long without a leader, or without a peer, only a partition explains it. */
+const certainSeconds = 8;
+
+/** A member is reachable from some hosts but not from others. A crashed member is reachable from none. */
+export const partition: CauseDefinition = {
+  id: 'partition',
+  title: 'partition',
+  diagnostic: 'network',
+  states: ['no-quorum', 'no-leader', 'too-few-voters', 'no-tolerance'],
+  reads:
+    'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
+  chart: 'round-trip',
+  find: (context) => {
+    if (context.view.quorum.state === 'lost') return explainFailedElection(context);
+    const isolated = context.view.members.flatMap((member) => {
+      if (member.role === 'learner' || ['starting', 'stopping'].includes(getCurrentState(member).kind)) return [];
+      return (
+        explainBlockedPeerUrl(context, member) ??
+        explainIsolatedMember(context, member) ??
+        explainBlockedClientPort(context, member) ??
+        []
+      );
+    });
+    return isolated.length > 0 ? isolated : explainSplitFollowers(context);
+  },
+};
+
+/** The member responds to etcdoc, but it sees no leader while others do, or its peers have lost it. */
+function explainIsolatedMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
+  if (member.access === 'down' || context.view.leader.id === undefined) return undefined;
+  // A starved member loses its leader and peers even on a perfect network.
+  if (measureShortage(context, member) !== undefined) return undefined;
+  const leaderlessSeconds = measureLeaderless(context.moment, member.id);
+  const { disconnectedPeers, connectedPeers } = getPeerConnections(context, member.id);
+  const restarted = getFindings(context, ['member-restarted'], member.id)[0]?.value;
+  if (restarted !== undefined && restarted < timings.startSeconds) return undefined;
+  const lost = disconnectedPeers.length > 0 && connectedPeers.length === 0;
+  const support = getFindings(context, ['no-leader', 'peer-disconnected'], member.id);
+  if (leaderlessSeconds === undefined && (!lost || support.length === 0)) return undefined;
+  return {
+    about: member,
+    confidence: leaderlessSeconds !== undefined && (leaderlessSeconds >= certainSeconds || lost) ? 'high' : 'medium',
+    severity: member.role === 'leader' || leaderlessSeconds !== undefined ? 'critical' : 'warning',
+    headline: `${member.label} is cut off from the other members.`,
+    dont: 'take another voter down',
+    support,
+    ownConsequences: ['follower-lag', 'revision-lag', 'apply-backlog', 'linearizable-read', 'grpc-failed'],
+    consequences: [...downtimeChecks, 'split-view', 'proposals-failed'],
+    evidence: [
+      leaderlessSeconds !== undefined &&
+        `it has seen no leader for ${formatObservedDuration(context.moment, leaderlessSeconds)}`,
+      disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: no active connection to it`,
+      `it responds to etcdoc in ${Math.max(1, Math.round((member.sample.status?.rttSeconds ?? 0) * 1000))} ms`,
+    ],
+    against: 'not a crash: its process responds and has not restarted',
+    steps: [
+      `Restore the network between ${member.label} and its peers: check firewall rules, routes and the peer certificate`,
+      suggestPeerProbe(member, 'test both directions'),
+      context.commands.logs(member),
+      'Do not restart it: it rejoins on its own once the network is back',
+    ],
+  };
+}
+
+/** Followers that see the leader but not each other work for now, but cannot vote for each other in an election. */
+function explainSplitFollowers(context: CauseContext): PossibleCause[] {
+  const pairs = new Map<string, readonly [MemberView, MemberView]>();
+  for (const [from, to] of findLostLinks(context)) pairs.set([from.id, to.id].sort().join(' '), [from, to]);
+  return [...pairs.values()].map(([first, second]) => ({
+    confidence: 'medium',
+    headline: `${first.label} and ${second.label} cannot reach each other.`,
+    effect: 'Reads and writes work while the leader is up. An election could fail.',
+    dont: 'stop the leader until they can reach each other',
+    support: [
+      ...getFindings(context, ['peer-disconnected'], first.id),
+      ...getFindings(context, ['peer-disconnected'], second.id),
+    ],
+    evidence: getFindings(context, ['peer-disconnected']).map(({ subjectName, text }) => `${subjectName}: ${text}`),
+    against: 'not a crash: both respond and see the leader',
+    steps: [
+      `Restore the network between ${first.label} and ${second.label}: check firewall rules, routes and peer certificates`,
+      onHost(first, `nc -vz ${formatPeerAddress(second)}`),
+      onHost(second, `nc -vz ${formatPeerAddress(first)}`),
+    ],
+  }));
+}
+
+/** Pairs of followers whose connection stays closed or whose heartbeats do not arrive. */
+function findLostLinks(context: CauseContext): (readonly [MemberView, MemberView])[] {
+  const { view, moment } = context;
+  // A member that has just started is not connected to all peers yet.
+  const isSettled = ({ id }: MemberView) => getSecondsSinceRestart(moment, id) >= timings.startSeconds;
+  const followers = view.members.filter(
+    (member) => member.role === 'follower' && seesLeader(member.sample) === true && isSettled(member),
+  );
+  const closed = followers.flatMap((to) =>
+    followers.flatMap((from) => {
+      const isClosed = (sample: MemberSample) => countActiveLinks(sample, from.id) === 0;
+      return (measureMemberStreak(context.moment, to.id, isClosed) ?? 0) >= certainSeconds ? [[from, to] as const] : [];
+    }),
+  );
+  const silent = findBrokenLinks(moment, view).filter(({ from, to }) => isSettled(from) && isSettled(to));
+  return [...closed, ...silent.map(({ from, to }) => [from, to] as const)];
+}
+
+function explainBlockedClientPort(context: CauseContext, member: MemberView): PossibleCause | undefined {
+  if (!isReachableByPeersOnly(context, member)) return undefined;
+  const { connectedPeers } = getPeerConnections(context, member.id);
+  return {
+    about: member,
+    confidence: 'medium',
+    severity: 'warning',
+    headline: `${member.label} is unreachable from here, but its peers are connected to it.`,
+    brief: `${member.label} is unreachable from here`,
+    support: getFindings(context, ['member-down'], member.id),
+    consequences: ['quorum-margin'],
+    evidence: [
+      `${joinNames(connectedPeers)}: connected to it`,
+      `from here: ${member.sample.statusError?.text ?? 'no response'}`,
+    ],
+    against: 'not a crash: its peers are still connected to it',
+    steps: [
+      { where: 'from here', command: `nc -vz ${getPeerHost(member)} ${getClientPort(member)}` },
+      onHost(member, `ss -ltn | grep ${getClientPort(member)}`, 'also check --listen-client-urls and firewall rules'),
+    ],
+  };
+}
+
+/** Peers must have stayed connected for longer than they need to notice a crash. */
+export function isReachableByPeersOnly(context: CauseContext, { state, ageSeconds, id, sample }: MemberView): boolean {
+  const kind = sample.statusError?.kind;
+  if (state.kind !== 'down' || (kind !== 'refused' && kind !== 'dns' && kind !== 'reset')) return false;
+  const { connectedPeers, disconnectedPeers } = getPeerConnections(context, id);
+  return (
+    connectedPeers.length > 0 &&
+    disconnectedPeers.length === 0 &&
+    (ageSeconds ?? Number.POSITIVE_INFINITY) >= timings.failoverSeconds
+  );
+}
+
+/** All voters respond to etcdoc, but they elect no leader. */
+function explainFailedElection(context: CauseContext): PossibleCause | [] {
+  const { members } = context.view;
+  const voters = members.filter(({ role }) => role !== 'learner');
+  if (voters.some(({ access }) => access === 'down') || voters.length < 2) return [];
+  return {
+    confidence: 'medium',
+    severity: 'critical',
+    headline: 'The members cannot reach each other to elect a leader.',
+    dont: 'restart members or delete data: the problem is the network',
+    support: getFindings(context, ['quorum-lost']),
+    consequences: [...downtimeChecks, 'linearizable-read'],
+    evidence: voters.map((member) => {
+      const { disconnectedPeers } = getPeerConnections(context, member.id);
+      return `${member.label} responds${disconnectedPeers.length > 0 ? `, but ${joinNames(disconnectedPeers)} lost the connection to it` : ''}`;
+    }),
+    against: 'not a crash: every process responds',
+    steps: [
+      'Restore the network between the members: check firewall rules, routes and peer certificates',
+      ...voters.slice(0, 2).map((member) => suggestPeerProbe(member)),
+      ...voters.slice(0, 1).map((member) => buildMtuPingStep('from the other members', member)),
+    ],
+  };
+}
+
+/** The host and port of the peer URL, as arguments for nc. */
+const formatPeerAddress = (member: MemberView): string =>
+  `${getPeerHost(member)} ${parseUrlPort(member.sample.peerUrls[0], 2380)}`;
+
+const suggestPeerProbe = (member: MemberView, remark?: string): CommandStep =>
+  onHost('from the other members', `nc -vz ${formatPeerAddress(member)}`, remark);
+
+/**
+ * The member reaches its peers, but none reaches it. Either it does not listen on its peer URL, or a firewall drops one
+ * direction. etcdoc's probe of the peer port distinguishes the two.
+ */
+function explainBlockedPeerUrl(context: CauseContext, member: MemberView): PossibleCause | undefined {
+  const { commands, view } = context;
+  const { id, label, sample } = member;
+  const others = view.members.filter((other) => other.id !== id && other.sample.metrics !== undefined);
+  const { peerPort } = sample;
+  const refuses = peerPort?.state === 'refuses' && others.every((other) => !countActiveLinks(other.sample, id));
+  if (others.length === 0 || seesLeader(sample) !== true) return undefined;
+  if (!refuses && !hasStayedUnreachable(context, member, others)) return undefined;
+  const voter = pickLeaderOrVoter(view);
+  const actualUrl = peerPort?.foundAt;
+  const showPorts = onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below');
+  const update = voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${guessPeerUrl(sample, refuses)}`);
+  const isMoved = refuses || actualUrl !== undefined;
+  return {
+    about: member,
+    confidence: 'high',
+    severity: 'warning',
+    headline: refuses
+      ? `${label} is running but not listening on its peer URL.`
+      : `Peers cannot reach ${label} at its peer URL.`,
+    effect: `Reads and writes work, but ${label} could not receive a snapshot.`,
+    support: others.flatMap((other) => getFindings(context, ['peer-disconnected'], other.id)),
+    evidence: [
+      refuses && `${stripUrlScheme(peerPort.url)} refuses connections, although the client port responds`,
+      actualUrl && `etcd serves peers at ${actualUrl}`,
+      `${joinLabels(others)}: no active connection to it at ${sample.peerUrls.join(', ')}`,
+      refuses ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',
+    ],
+    against: refuses ? undefined : 'not down: it responds to etcdoc',
+    steps: [
+      !refuses &&
+        suggestPeerProbe(member, 'refused means it listens elsewhere; a timeout means a firewall drops this direction'),
+      !actualUrl &&
+        (refuses
+          ? showPorts
+          : onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls')),
+      update &&
+        addRemark(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
+      isMoved && `Otherwise restore --listen-peer-urls of ${label}. If that is unchanged, check the firewall`,
+    ],
+  };
+}
+
+/** Whether the one-way connection has lasted longer than a normal start. */
+function hasStayedUnreachable(
+  { moment }: CauseContext,
+  { id, readings, sample }: MemberView,
+  others: readonly MemberView[],
+): boolean {
+  const hasLost = (peer: MemberSample) => countActiveLinks(peer, id) === 0;
+  return (
+    (readings.uptimeSeconds.value ?? 0) >= timings.startSeconds &&
+    others.every(
+      (other) =>
+        (countActiveLinks(sample, other.id) ?? 0) > 0 &&
+        (measureMemberStreak(moment, other.id, hasLost) ?? 0) >= timings.electionSeconds,
+    )
+  );
+}
+
+/** Uses placeholders for unknown parts. If the API responds on the listed host, only the port can have changed. */
+function guessPeerUrl(
+  { peerPort, peerUrls: [listed = ''], clientUrls, endpoint }: MemberSample,
+  refuses: boolean,
+): string {
+  if (peerPort?.foundAt !== undefined) return peerPort.foundAt;
+  if (!refuses) return 'PEER_URL';
+  const stripPort = (url: string) => stripUrlScheme(url).replace(/:\d+\/?$/, '');
+  const hosts = [...clientUrls, endpoint].map(stripPort);
+  const remoteHost = hosts.find((host) => !isLoopback(parseUrlHost(`http://${host}`) ?? ''));
+  const host = hosts.includes(stripPort(listed)) ? stripPort(listed) : (remoteHost ?? stripPort(listed));
+  return `${listed.split(':')[0]}://${host}:PORT`;
+}

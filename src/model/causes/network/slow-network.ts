@@ -1,0 +1,82 @@
+import { formatSeconds } from '../../../util/format.ts';
+import { getPeerHost } from '../../commands/endpoint.ts';
+import type { Reading } from '../../core/reading.ts';
+import { isBreached } from '../../core/severity.ts';
+import { onHost } from '../../core/step.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type CauseContext, type CauseDefinition, slowLeaderChecks } from '../cause-definition.ts';
+import { findMaxIfHealthy, getFindings } from '../evidence.ts';
+
+type Link = { readonly from: MemberView; readonly to: MemberView; readonly rtt: Reading };
+
+/** High peer RTT, as the members measure it. Fsync latency rules out the disks, and the pairs locate the member. */
+export const slowNetwork: CauseDefinition = {
+  id: 'slow-network',
+  title: 'slow network',
+  diagnostic: 'network',
+  reads: 'peer RTT of every pair of members, walFsyncP99',
+  chart: 'round-trip',
+  find: (context) => {
+    const links = listLinks(context);
+    const slow = links.filter(({ rtt }) => isBreached(rtt.level));
+    if (slow.length === 0 || getFindings(context, ['peer-rtt-p99']).length === 0) return [];
+    const { headline, ...subject } = locateSlowLinks(context, slow, links);
+    const affected = new Set(slow.flatMap(({ from, to }) => [from.id, to.id]));
+    const observations = Math.max(...slow.map(({ rtt }) => rtt.observations ?? 0));
+    const disk = findMaxIfHealthy(
+      context.view.members.filter(({ id }) => affected.has(id)),
+      'walFsyncP99',
+    );
+    const diskSlow = getFindings(context, ['wal-fsync-p99']).some(({ subject }) => affected.has(subject));
+    return {
+      ...subject,
+      confidence: observations < 2 ? 'low' : observations < 4 || diskSlow ? 'medium' : 'high',
+      headline,
+      canBeCpu: 'slow peer round trips',
+      effect: 'Reads and writes work, but every write needs a round trip.',
+      support: getFindings(context, ['peer-rtt-p99']),
+      severity: slow.some(({ rtt }) => rtt.level === 'critical') ? 'critical' : 'warning',
+      consequences: [...slowLeaderChecks, 'peer-disconnected', 'follower-lag', 'revision-lag'],
+      evidence: slow.slice(0, 4).map(describeRtt),
+      against: disk ? `not the disks (fsync p99 at most ${formatSeconds(disk.value)})` : undefined,
+      steps: [
+        ...slow
+          .slice(0, 2)
+          .map(({ from, to }) => onHost(from, `ping -c 20 ${getPeerHost(to)}; mtr -rwc 20 ${getPeerHost(to)}`)),
+        onHost(
+          'on both ends',
+          'ss -ti',
+          'retransmits point to a saturated uplink, a lossy port, a tunnel or a migrated VM',
+        ),
+        'Raise --heartbeat-interval and --election-timeout only if the latency is permanent',
+      ],
+    };
+  },
+};
+
+/** Both ends must be up, because a member keeps reporting the RTT of a peer that is down. */
+function listLinks({ view }: CauseContext): Link[] {
+  const present = view.members.filter(({ access }) => access !== 'down');
+  return present.flatMap((from) =>
+    present.flatMap((to) => {
+      const rtt = view.rtt[from.id]?.[to.id];
+      return rtt?.value === undefined ? [] : [{ from, to, rtt }];
+    }),
+  );
+}
+
+/** Names the slow link, or the member that all slow links share. */
+function locateSlowLinks({ view }: CauseContext, slow: readonly Link[], links: readonly Link[]) {
+  const pairs = new Set(slow.map(({ from, to }) => [from.id, to.id].sort().join(' ')));
+  const common = view.members.filter(({ id }) => slow.every(({ from, to }) => from.id === id || to.id === id));
+  const [first] = slow;
+  if (pairs.size === 1 && first && view.members.length > 2)
+    return { headline: `The network between ${first.from.label} and ${first.to.label} is slow.` };
+  const [member] = common;
+  if (common.length === 1 && member && links.length > slow.length)
+    return { about: member, headline: `The network to and from ${member.label} is slow.` };
+  return { headline: 'The network between the members is slow.' };
+}
+
+const describeRtt = ({ from, to, rtt }: Link): string =>
+  `peer RTT ${from.label} to ${to.label} ${formatSeconds(rtt.value ?? 0)}${rtt.observations === undefined ? '' : ` (${rtt.observations} observations)`}`;

@@ -1,2 +1,0 @@
-// Merged into src/model/causes/partition.ts
-export * from './partition.ts';

@@ -1,0 +1,152 @@
+import { formatBytes, joinLabels } from '../../../util/format.ts';
+import { buildMtuPingStep } from '../../commands/endpoint.ts';
+import { type Optional, onHost, type Step } from '../../core/step.ts';
+import { formatObservedDuration } from '../../history/streak.ts';
+import { createMetricContext, evaluateCounter } from '../../metrics/evaluation.ts';
+import { listOtherVoters } from '../../view/quorum.ts';
+import type { MemberView } from '../../view/view.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  type PossibleCause,
+  slowRequestChecks,
+} from '../cause-definition.ts';
+import { getFindings } from '../evidence.ts';
+
+const memberConsequences = [
+  ...slowRequestChecks,
+  ...(['linearizable-read', 'follower-lag', 'revision-lag', 'peer-disconnected'] as const),
+];
+
+/** A voter responds and follows the leader but stores no entries: its disk hangs, or large packets are dropped. */
+export const entriesNotStored: CauseDefinition = {
+  id: 'entries-not-stored',
+  title: 'replication stalled',
+  diagnostic: 'disk',
+  states: ['no-commits', 'no-tolerance'],
+  reads: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
+  chart: 'behind',
+  namedBy: ['no-new-entry', 'nothing-committed'],
+  find: (context) => {
+    const stuck = getFindings(context, ['nothing-committed']);
+    if (stuck.length > 0) return explainStalledCluster(context);
+    return getFindings(context, ['no-new-entry']).flatMap((finding) => {
+      const member = context.view.members.find(({ id }) => id === finding.subject);
+      return member === undefined ? [] : explainStalledMember(context, member);
+    });
+  },
+};
+
+function explainStalledMember(context: CauseContext, member: MemberView): PossibleCause {
+  const { quorum, members } = context.view;
+  const stallSeconds = member.readings.standstillSeconds.value ?? 0;
+  const reason = diagnoseStall(context, member, stallSeconds);
+  const seconds = formatObservedDuration(context.moment, stallSeconds);
+  const others = listOtherVoters(members, member);
+  return {
+    about: member,
+    confidence: reason.kind === undefined ? 'medium' : 'high',
+    headline: `${member.label} has stored no new entry for ${seconds}${headlines[reason.kind ?? 'unknown']}.`,
+    brief: `${member.label} has stored no new entry for ${seconds}`,
+    effect: `Reads and writes work, but not through ${member.label}.${quorum.canLose === 0 ? ' If one more voter fails, writes stop.' : ''}`,
+    dont: others.length === 0 ? undefined : `take down ${joinLabels(others, 'or')}`,
+    // Its clients also block if its database is on the same disk.
+    support: getFindings(context, ['no-new-entry', 'member-down'], member.id),
+    ownConsequences: memberConsequences,
+    consequences: ['quorum-margin'],
+    evidence: [reason.text, ...reason.evidence, detail(getFindings(context, ['no-new-entry'], member.id)[0]?.text)],
+    steps: reason.steps,
+  };
+}
+
+const headlines = {
+  lost: ': large packets are dropped (MTU)',
+  disk: ': fdatasync hangs on its disk',
+  unknown: ' while the others advance',
+} as const;
+
+/** No follower stores the leader's entries, so nothing is committed. */
+function explainStalledCluster(context: CauseContext): PossibleCause {
+  const { members, leader, at, commitsStalledSince = at } = context.view;
+  const stallSeconds = (at - commitsStalledSince) / 1000;
+  const followers = members.filter(({ id, role }) => id !== leader.id && role === 'follower');
+  const reasons = followers.map((member) => ({ member, ...diagnoseStall(context, member, stallSeconds) }));
+  const conclusive = reasons.filter(({ kind }) => kind !== undefined);
+  const [first = reasons[0]] = conclusive;
+  const soleVoter = context.view.quorum.voters === 1 ? members.find(({ id }) => id === leader.id) : undefined;
+  return {
+    confidence: conclusive.length > 0 ? 'high' : 'medium',
+    severity: 'critical',
+    // No member lags when nothing is committed.
+    chart: 'load',
+    headline: soleVoter
+      ? `No writes are committed: the disk of ${soleVoter.label} is probably stalled.`
+      : `No writes are committed: too few members replicate from ${leader.name ?? 'the leader'}.`,
+    brief: 'No writes are committed',
+    dont: 'restart a member until you know the cause',
+    support: getFindings(context, ['nothing-committed']),
+    consequences: [...memberConsequences, 'no-new-entry', ...(soleVoter ? (['member-down'] as const) : [])],
+    evidence: [
+      soleVoter && 'a single voter waits only for its own fsync',
+      ...conclusive.flatMap(({ member, text, evidence }) => [`${member.label}: ${text}`, ...evidence]),
+      detail(getFindings(context, ['nothing-committed'])[0]?.text),
+    ],
+    steps: soleVoter ? listDiskSteps(soleVoter) : (first?.steps ?? []),
+  };
+}
+
+type StallReason = {
+  /** `lost`: entries do not arrive. `disk`: they arrive, but no fsync completes. Undefined if inconclusive. */
+  readonly kind: 'lost' | 'disk' | undefined;
+  readonly text?: string;
+  readonly evidence: readonly string[];
+  readonly steps: readonly Optional<Step>[];
+};
+
+const [minWindowSeconds, maxWindowSeconds] = [4, 15];
+/** Heartbeats are far smaller than entries. The margin allows for the two scrapes not being simultaneous. */
+const minArrivedShare = 0.5;
+
+/** Compares the bytes sent by the leader with the bytes received since replication stalled. */
+function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: number): StallReason {
+  const seconds = Math.min(maxWindowSeconds, Math.max(minWindowSeconds, Math.floor(stallSeconds)));
+  const leader = context.view.members.find(({ id }) => id === context.view.leader.id);
+  const readRate = (source: MemberView | undefined, family: string, where?: Readonly<Record<string, string>>) => {
+    if (source === undefined) return undefined;
+    const metrics = createMetricContext(context.moment, source.sample, seconds);
+    return evaluateCounter({ kind: 'rate', family, where, window: { exactly: seconds } }, metrics).value;
+  };
+  const sent = readRate(leader, 'etcd_network_peer_sent_bytes_total', { To: member.id });
+  const arrived = leader && readRate(member, 'etcd_network_peer_received_bytes_total', { From: leader.id });
+  const fsyncs = readRate(member, 'etcd_disk_wal_fsync_duration_seconds_count');
+  const steps = { lost: listMtuSteps(leader, member), disk: listDiskSteps(member) };
+  if (leader === undefined || !sent || arrived === undefined)
+    return { kind: undefined, evidence: [], steps: [...steps.disk, ...steps.lost] };
+  const bytes = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, but only ${formatBytes(arrived)}/s arrive`;
+  if (arrived < sent * minArrivedShare)
+    return {
+      kind: 'lost',
+      text: 'small packets arrive, large ones do not (MTU)',
+      evidence: [bytes],
+      steps: steps.lost,
+    };
+  if (fsyncs === 0)
+    return {
+      kind: 'disk',
+      text: 'fdatasync hangs on its disk',
+      evidence: [`${bytes}; no fsync has completed`],
+      steps: steps.disk,
+    };
+  return { kind: undefined, evidence: [bytes], steps: [...steps.disk, ...steps.lost] };
+}
+
+export const listMtuSteps = (leader: MemberView | undefined, member: MemberView): readonly Optional<Step>[] => [
+  leader && buildMtuPingStep(leader, member),
+  'If that fails, lower the MTU of the tunnel or network interface between them',
+];
+
+const listDiskSteps = (member: MemberView): readonly Step[] => [
+  onHost(member, 'dmesg | tail', 'look for disk errors or detached storage'),
+  onHost(member, 'iostat -x 1', 'look for stuck requests'),
+];

@@ -1,0 +1,161 @@
+import { formatBytes, formatTimes } from '../../../util/format.ts';
+import { listChecksTagged } from '../../checks/checks.ts';
+import { isHeardByPeers } from '../../checks/members/membership.ts';
+import { isSendingSnapshot } from '../../checks/storage/in-flight.ts';
+import { maxSeverity } from '../../core/severity.ts';
+import { onHost } from '../../core/step.ts';
+import { getPageSpan } from '../../history/page-span.ts';
+import { sumIncrease } from '../../history/streak.ts';
+import { snapshotFailures } from '../../metrics/failure-counters.ts';
+import { isLearner } from '../../sample/access.ts';
+import { getFreeDiskBytes } from '../../sample/host-sample.ts';
+import { sumSeries } from '../../sample/series-index.ts';
+import { isStarting } from '../../view/member-state.ts';
+import { listUnavailableVoters } from '../../view/quorum.ts';
+import type { MemberView } from '../../view/view.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  downtimeChecks,
+  type PossibleCause,
+  slowRequestChecks,
+} from '../cause-definition.ts';
+import { getFindings } from '../evidence.ts';
+import { addLoggedWarning } from '../general-evidence.ts';
+import { listMtuSteps } from './entries-not-stored.ts';
+
+/** A member serves clients only after applying the raft log, so without entries it looks frozen or unstarted. */
+export const notCatchingUp: CauseDefinition = {
+  id: 'not-catching-up',
+  title: 'not catching up',
+  chart: 'behind',
+  diagnostic: 'logs',
+  states: ['no-tolerance'],
+  reads: 'the peer port of a member that serves no clients, and the bytes that its peers receive from it',
+  namedBy: ['member-down', 'member-unstarted'],
+  find: (context) => {
+    const { view, moment } = context;
+    const leader = view.members.find(({ role }) => role === 'leader');
+    return view.members.flatMap((member) => {
+      const isRunning =
+        member.role === 'unstarted' ? isHeardByPeers(moment, member.id) : isStarting(member, 'catching-up');
+      if (leader === undefined || !isRunning || member.state.kind === 'crash-looping') return [];
+      const support = getFindings(context, ['member-down', 'member-unstarted'], member.id);
+      if (support.every(({ severity }) => severity === 'info')) return [];
+      const asVoter = !isLearner(member.sample) && { dont: 'take another voter down', consequences: downtimeChecks };
+      return addLoggedWarning(context, {
+        about: member,
+        support,
+        ...asVoter,
+        ...explainDelay(context, member, leader),
+      });
+    });
+  },
+};
+
+function explainDelay(
+  { commands }: CauseContext,
+  member: MemberView,
+  leader: MemberView,
+): Omit<PossibleCause, 'support'> {
+  const logs = commands.logs(member);
+  if (isSendingSnapshot(leader, member))
+    return {
+      confidence: 'high',
+      headline: `${member.label} is still copying the database.`,
+      evidence: [`${leader.label} is sending it a snapshot`],
+      steps: ['Wait until it has caught up', logs],
+    };
+  const brief = `${isLearner(member.sample) ? 'Learner ' : ''}${member.label} is not catching up`;
+  return {
+    confidence: 'medium',
+    headline: `${brief}: large packets are possibly dropped (MTU).`,
+    brief,
+    evidence: [
+      'it is connected to its peers, but has not applied the raft log',
+      'no snapshot is being sent; a slow disk or a long WAL would look the same',
+    ],
+    against: 'not frozen: it responds to its peers',
+    steps: [
+      ...listMtuSteps(leader, member),
+      `If it is still behind after that fix, restart etcd on ${member.label} to reset its connections`,
+      logs,
+    ],
+  };
+}
+
+/** A member needs a snapshot to catch up, and the leader keeps failing to send it. */
+export const snapshotFailing: CauseDefinition = {
+  id: 'snapshot-failing',
+  title: 'snapshot transfer fails',
+  chart: 'behind',
+  diagnostic: 'logs',
+  states: ['no-tolerance'],
+  reads: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
+  find: (context) => {
+    const { members } = context.view;
+    const leader = members.find(({ role }) => role === 'leader');
+    const set = leader?.sample.metrics?.set;
+    if (!leader || !set || !sumSeries(set, snapshotFailures)) return [];
+    return members.flatMap((member) => {
+      const failures = sumSeries(set, snapshotFailures, { To: member.id }) ?? 0;
+      const isBehind = member.sample.status === undefined || (member.readings.raftIndexLag.value ?? 0) > 0;
+      // A member that has exited fails its transfers too, and that is the better explanation.
+      const hasExited = member.state.kind === 'down' || member.state.kind === 'crash-looping';
+      if (failures < minFailures || !isBehind || hasExited) return [];
+      const isRising =
+        sumIncrease(getPageSpan(context.moment, leader.id, recentSeconds), snapshotFailures, { To: member.id }) > 0;
+      const isRetrying = context.moment.historySeconds() < recentSeconds && isSendingSnapshot(leader, member);
+      return isRising || isRetrying ? explainFailures(context, { leader, member, failures, isRising }) : [];
+    });
+  },
+};
+
+const minFailures = 2;
+const recentSeconds = 120;
+
+type Transfer = {
+  readonly leader: MemberView;
+  readonly member: MemberView;
+  readonly failures: number;
+  readonly isRising: boolean;
+};
+
+function explainFailures(context: CauseContext, { leader, member, failures, isRising }: Transfer): PossibleCause {
+  const size = leader.readings.dbSizeBytes.value;
+  const free = getFreeDiskBytes(member.sample.host);
+  const hasSpace = free === undefined || size === undefined ? undefined : free > size;
+  const isPortClosed = member.sample.peerPort?.state === 'refuses';
+  const support = getFindings(
+    context,
+    ['member-down', 'member-unstarted', 'learner', 'learner-stuck', ...listChecksTagged('lag')],
+    member.id,
+  );
+  const isOnlyVoterDown = listUnavailableVoters(context.view).every((voter) => voter === member);
+  const guess = `something possibly cuts long transfers${hasSpace ? '' : `, or the disk of ${member.label} is full`}`;
+  return {
+    about: member,
+    confidence: isRising ? 'high' : 'medium',
+    severity: support.map(({ severity }) => severity).reduce(maxSeverity, 'warning'),
+    headline: `${member.label} needs a snapshot${size === undefined ? '' : ` of ${formatBytes(size)}`}, but sending it keeps failing.`,
+    brief: `Snapshots to ${member.label} keep failing`,
+    dont: 'replace the member: a new one needs the same snapshot',
+    support,
+    ownConsequences: [...slowRequestChecks, 'linearizable-read', 'no-leader'],
+    consequences: ['snapshot-in-flight', 'failures-rising', ...(isOnlyVoterDown ? downtimeChecks : [])],
+    evidence: [
+      `${leader.label} has failed to send it ${formatTimes(failures)} since its start`,
+      hasSpace === false && `only ${formatBytes(free ?? 0)} is free on the disk of ${member.label}`,
+      isPortClosed ? `its peer URL ${member.sample.peerPort?.url} refuses connections` : hasSpace !== false && guess,
+    ],
+    steps: [
+      isPortClosed && `Make ${member.label} listen on its peer URL, or correct the URL with etcdctl member update`,
+      hasSpace === false && `Free disk space on ${member.label}. Do not delete anything under member/`,
+      hasSpace !== false &&
+        !isPortClosed &&
+        `Remove size and time limits from any proxy or tunnel in front of ${member.sample.peerUrls.join(', ')}`,
+      hasSpace === undefined && onHost(member, 'df -h', 'the snapshot must fit beside the database'),
+      context.commands.logs(leader),
+    ],
+  };
+}

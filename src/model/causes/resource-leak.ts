@@ -1,2 +1,0 @@
-// Merged into src/model/causes/lease-leak.ts
-export * from './lease-leak.ts';

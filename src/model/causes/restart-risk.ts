@@ -1,2 +1,0 @@
-// Merged into src/model/causes/restart.ts
-export * from './restart.ts';

@@ -1,0 +1,272 @@
+import { formatDuration, joinNames } from '../../../util/format.ts';
+import { capitalize } from '../../../util/strings.ts';
+import type { Commands } from '../../commands/commands.ts';
+import { stripUrlScheme } from '../../commands/polled-targets.ts';
+import type { Step } from '../../core/step.ts';
+import { groupTlsErrors } from '../../sample/connection-errors.ts';
+import type { TlsErrorCode } from '../../sample/peer-port-sample.ts';
+import type { EndpointSample, ErrorCode } from '../../sample/sample.ts';
+import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
+import { getFindings, getSoleMember } from '../evidence.ts';
+import { findExpiredPeerFiles, showCertificate } from './peer-certificate.ts';
+
+const daySeconds = 86_400;
+const soonSeconds = 30 * daySeconds;
+const urgentSeconds = 7 * daySeconds;
+
+export const certificate: CauseDefinition = {
+  id: 'certificate',
+  title: 'certificate',
+  states: ['unreachable', 'no-quorum', 'too-few-voters', 'no-tolerance'],
+  reads: 'serving certificates, certificate files, TLS errors of members and endpoints',
+  namedBy: ['cert-expiry'],
+  find: (context) => explainTlsErrors(context) ?? explainExpiry(context) ?? [],
+};
+
+type Failure = EndpointSample & { readonly name: string };
+
+function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
+  const { view, commands } = context;
+  const refused = view.members.filter(({ sample }) => sample.statusError?.kind === 'tls');
+  const endpoints = view.endpoints.filter(({ error }) => error.kind === 'tls');
+  // Without a member list, the members are metrics pages that repeat the error of an endpoint.
+  const named = view.clusterId === undefined && endpoints.length > 0 ? [] : refused;
+  const failures: readonly Failure[] = [
+    ...named.flatMap(({ label, sample: { endpoint, statusError } }) =>
+      statusError ? { name: label, endpoint, error: statusError } : [],
+    ),
+    ...endpoints
+      .filter(({ endpoint }) => !named.some(({ sample }) => sample.endpoint === endpoint))
+      .map((failure) => ({ ...failure, name: stripUrlScheme(failure.endpoint) })),
+  ];
+  const [code, main = []] = pickMainError(failures) ?? [];
+  const [first] = main;
+  if (first === undefined) return undefined;
+  const isAll =
+    main.length > 1 &&
+    refused.length === view.members.length &&
+    main.length >= Math.max(failures.length, view.endpoints.length);
+  const names = main.map(({ name }) => name);
+  const { headline, why, steps, dont, isGuess } = adviseOnTlsError(code, {
+    subject: isAll ? 'the members' : joinNames(names),
+    verb: (singular, plural) => (main.length === 1 ? singular : plural),
+    commands,
+    showServed: (fields) => showCertificate(first.endpoint, fields),
+  });
+  // If a member rejects our certificate but serves metrics, its findings determine the severity.
+  const isHidden = view.members.length === 0 || refused.some(({ access }) => access === 'down');
+  return {
+    about: getSoleMember(refused),
+    confidence: isGuess ? 'medium' : 'high',
+    severity: isHidden ? 'critical' : undefined,
+    headline: capitalize(headline, [...names, 'etcdoc', "etcdoc's"]),
+    dont,
+    support: [
+      ...getFindings(context, ['cert-expiry']).filter(({ value = 0 }) => value <= 0),
+      ...refused.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
+      ...(endpoints.length > 0 ? getFindings(context, ['endpoint-down']) : []),
+    ],
+    consequences: [
+      ...(['quorum-margin', 'metrics-unavailable', 'quorum-lost'] as const),
+      ...(refused.length === view.members.length ? (['endpoint-down', 'stale'] as const) : []),
+    ],
+    evidence: [
+      why,
+      ...groupTlsErrors(failures).map((group) => `${group.map(({ name }) => name).join(', ')}: ${group[0].error.text}`),
+    ],
+    against: 'not a crash: the port responds to the handshake',
+    steps,
+  };
+}
+
+/** The most frequent error. Only the local CA file is readable, and it confirms the guess about other members. */
+function pickMainError(failures: readonly Failure[]) {
+  const isConfirmed = failures.some(({ error }) => error.code === 'ca-not-reloaded');
+  const groups = Map.groupBy(failures, ({ error: { code } }) =>
+    isConfirmed && code === 'shared-ca-unknown' ? 'ca-not-reloaded' : code,
+  );
+  return [...groups].toSorted(([, a], [, b]) => b.length - a.length)[0];
+}
+
+function explainExpiry(context: CauseContext): PossibleCause | undefined {
+  const { view, commands } = context;
+  const peerFiles = findExpiredPeerFiles(context);
+  const support = getFindings(context, ['cert-expiry']).filter((finding) => !peerFiles.includes(finding));
+  const expiring = view.members.flatMap((member) => {
+    const left = ((member.sample.servingCertNotAfter ?? Number.POSITIVE_INFINITY) - view.at) / 1000;
+    return left < soonSeconds ? [{ member, left }] : [];
+  });
+  if (support.length === 0 && expiring.length === 0) return undefined;
+  const left = Math.min(...expiring.map((entry) => entry.left), ...support.flatMap(({ value }) => value ?? []));
+  const ownSeverity = left < urgentSeconds ? 'critical' : 'warning';
+  const isExpired = left <= 0;
+  return {
+    about: getSoleMember(expiring.map(({ member }) => member)),
+    confidence: 'high',
+    severity: support.length > 0 ? undefined : ownSeverity,
+    headline: `A certificate in use ${isExpired ? 'has expired' : describeExpiry(left)}.`,
+    effect: isExpired
+      ? 'New connections are rejected. Open connections keep working.'
+      : 'After that, members and clients reject each other.',
+    dont: isExpired ? 'restart a member with an expired certificate: it cannot rejoin' : undefined,
+    support,
+    evidence:
+      support.length > 0
+        ? support.map(({ subjectName, text }) => `${subjectName}: ${text}`)
+        : expiring.map((entry) => `${entry.member.label}: serving certificate ${describeExpiry(entry.left)}`),
+    steps: [`Renew the certificate before ${isExpired ? 'any restart' : 'it expires'}`, commands.certificates],
+  };
+}
+
+function describeExpiry(secondsLeft: number): string {
+  if (secondsLeft <= 0) return `expired ${formatDuration(-secondsLeft)} ago`;
+  return Number.isFinite(secondsLeft) ? `expires in ${formatDuration(secondsLeft)}` : 'expires soon';
+}
+
+type TlsAdvice = Pick<PossibleCause, 'headline' | 'steps' | 'dont'> & {
+  readonly why?: string;
+  readonly isGuess?: true;
+};
+
+type TlsContext = {
+  /** The members or endpoints that have the error. */
+  readonly subject: string;
+  /** Picks the verb form that agrees with `subject`. */
+  readonly verb: (singular: string, plural: string) => string;
+  readonly commands: Commands;
+  /** Prints these fields of the first subject's serving certificate. */
+  readonly showServed: (fields: string) => Step;
+};
+
+function adviseOnTlsError(code: ErrorCode | undefined, context: TlsContext): TlsAdvice {
+  const advisers: Partial<Record<ErrorCode, (context: TlsContext) => TlsAdvice>> = adviceByCode;
+  return ((code && advisers[code]) ?? adviseOnUnknownError)(context);
+}
+
+const discover: Step = {
+  where: 'on a node of the cluster',
+  command: 'etcdoc discover',
+  remark: 'shows the CA and the client certificate to use',
+};
+const readLog: Step = {
+  where: 'on a node of the cluster',
+  command: 'etcdoc diagnose logs',
+  remark: "shows etcd's reason",
+};
+const noRestart = 'etcd loads it without a restart';
+const restartForCa = 'one at a time. etcd reads --trusted-ca-file only at startup';
+const peerCaCaution = 'If the peer CA was replaced too, a restarted member stays out until a majority has restarted';
+
+const adviseOnUnknownError = ({ subject, commands }: TlsContext): TlsAdvice => ({
+  headline: `The TLS handshake with ${subject} fails.`,
+  steps: [readLog, ...commands.showClientCertificates],
+});
+
+const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAdvice>> = {
+  'server-cert-expired': ({ subject, commands }) => ({
+    headline: `The serving certificate of ${subject} has expired.`,
+    steps: [
+      `Renew the --cert-file. ${noRestart}`,
+      commands.certificates,
+      'Check the peer certificates, which often expire at the same time',
+    ],
+    dont: 'restart a member without renewing: it cannot rejoin with an expired peer certificate',
+  }),
+  'server-ca-expired': ({ subject, commands }) => ({
+    headline: `The CA certificate for ${subject} has expired.`,
+    steps: [
+      'If the CA was already renewed, pass the new file with --cacert',
+      'Otherwise renew the CA on all members and clients, then restart the members',
+      ...commands.showClientCertificates,
+    ],
+    dont: 'restart a member before its CA file is renewed',
+  }),
+  'server-cert-not-yet-valid': ({ subject, showServed }) => ({
+    headline: `The serving certificate of ${subject} is not valid yet.`,
+    steps: [
+      'Check the clock of this host. If it is correct, fix the clock of the issuing host and reissue the certificate',
+      showServed('-dates'),
+    ],
+  }),
+  'server-ca-unknown': ({ subject, showServed }) => ({
+    headline: `etcdoc does not trust the CA of ${subject}.`,
+    steps: ['Pass the CA that signed the serving certificate with --cacert', discover, showServed('-issuer')],
+  }),
+  'server-name-mismatch': ({ subject, showServed }) => ({
+    headline: `The serving certificate of ${subject} does not match the address.`,
+    steps: [
+      'Pass a name from the certificate with --endpoints',
+      `Or reissue the --cert-file with this address in its SANs. ${noRestart}`,
+      showServed('-ext subjectAltName'),
+    ],
+  }),
+  'server-internal-error': ({ subject }) => ({
+    headline: `${subject} probably cannot load the serving certificate.`,
+    isGuess: true,
+    steps: [
+      'Check that --cert-file and --key-file exist, match and are readable by etcd. No restart is needed',
+      readLog,
+    ],
+  }),
+  'client-cert-missing': ({ subject, verb }) => ({
+    headline: `${subject} ${verb('requires', 'require')} a client certificate.`,
+    steps: ['Pass a client certificate with --cert and --key', discover],
+  }),
+  'client-cert-expired': ({ commands }) => ({
+    headline: "etcdoc's client certificate has expired.",
+    steps: [
+      'Renew the certificate, or pass a valid one with --cert and --key',
+      commands.findsMember ? commands.certificates : discover,
+    ],
+  }),
+  'client-cert-not-yet-valid': () => ({
+    headline: "etcdoc's client certificate is not valid yet.",
+    steps: [
+      'Check the clocks of the members. If they are correct, fix the clock of the issuing host and reissue the certificate',
+    ],
+  }),
+  'client-cert-usage': () => ({
+    headline: "etcdoc's client certificate lacks clientAuth.",
+    steps: ['Pass a certificate with the key usage clientAuth with --cert and --key', discover],
+  }),
+  'client-cert-rejected': ({ subject, verb }) => ({
+    headline: `${subject} ${verb('rejects', 'reject')} etcdoc's client certificate.`,
+    steps: [
+      "Pass a --cert that etcd's --trusted-ca-file has signed, and that is not revoked or excluded by name",
+      discover,
+      readLog,
+    ],
+  }),
+  'client-ca-unknown': ({ subject, verb }) => ({
+    headline: `${subject} ${verb('does', 'do')} not trust the CA of etcdoc's client certificate.`,
+    steps: [
+      "Pass a --cert that etcd's --trusted-ca-file has signed",
+      discover,
+      'If the CA was added to that file after etcd started, restart the members one at a time',
+    ],
+  }),
+  // etcd can also have separate CAs for servers and clients on purpose.
+  'shared-ca-unknown': ({ subject, verb }) => ({
+    headline: `${subject} probably still ${verb('trusts', 'trust')} an old CA.`,
+    isGuess: true,
+    why: "the same CA signed the serving certificate and etcdoc's, and both are valid",
+    steps: [
+      `If the CA was replaced, restart the affected members ${restartForCa}`,
+      peerCaCaution,
+      'If clients have a separate CA, pass a --cert from that CA',
+    ],
+  }),
+  'ca-not-reloaded': ({ subject, verb }) => ({
+    headline: `${subject} still ${verb('trusts', 'trust')} the old CA.`,
+    why: 'the CA file on this host has a certificate that is newer than the etcd process',
+    steps: [`Restart the affected members ${restartForCa}`, peerCaCaution],
+  }),
+  'not-tls': ({ subject, verb }) => ({
+    headline: `${subject} ${verb('does', 'do')} not use TLS.`,
+    steps: ['Use http:// in --endpoints, or set https:// in --listen-client-urls'],
+  }),
+  'tls-version': ({ subject, verb }) => ({
+    headline: `${subject} ${verb('supports', 'support')} neither TLS 1.2 nor TLS 1.3.`,
+    steps: ['Check that the address belongs to etcd, and enable TLS 1.2 on any proxy in between'],
+  }),
+};

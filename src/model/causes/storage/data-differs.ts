@@ -1,0 +1,70 @@
+import { formatInteger, joinLabels } from '../../../util/format.ts';
+import { getDisarmCorruptArgs, isAlarmActive } from '../../view/alarms.ts';
+import { hasIssue } from '../../view/member-state.ts';
+import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
+import { getFindings, getSoleMember } from '../evidence.ts';
+import { listRejoinSteps } from '../members/join-steps.ts';
+
+/** Either etcd has raised the CORRUPT alarm and rejects writes, or only the revisions show the divergence. */
+export const dataDiffers: CauseDefinition = {
+  id: 'data-differs',
+  title: 'data inconsistency',
+  diagnostic: 'hashkv',
+  states: ['corrupt', 'too-few-voters', 'no-tolerance', 'unhealthy'],
+  reads: 'alarms in Status.errors; revision and applied index of each member',
+  namedBy: ['alarm-corrupt'],
+  find: (context) => {
+    const support = getFindings(context, ['alarm-corrupt']);
+    if (support.length === 0) return explainDivergence(context);
+    const { commands, view } = context;
+    const alarmed = view.members.filter((member) => isAlarmActive(member, 'CORRUPT'));
+    return {
+      about: getSoleMember(alarmed),
+      confidence: 'high',
+      headline: 'The members hold different data: etcd rejects all writes.',
+      brief: 'The members hold different data',
+      dont: 'disarm the alarm first: clients would continue with inconsistent data',
+      support,
+      consequences: ['grpc-failed', 'proposals-failed', 'revision-lag'],
+      evidence: ['etcd compared its members and raised the CORRUPT alarm'],
+      steps: [
+        commands.etcdoc('diagnose hashkv', 'shows which member differs'),
+        'Take a snapshot of that member and replace it, but only if all other members agree',
+        commands.etcdoc(getDisarmCorruptArgs(view), 'disarms the alarm, only if all members agree'),
+      ],
+    };
+  },
+};
+
+function explainDivergence(context: CauseContext): PossibleCause[] {
+  const { commands, view } = context;
+  const diverged = view.members.filter((member) => hasIssue(member, 'diverged'));
+  if (diverged.length === 0) return [];
+  const only = getSoleMember(diverged);
+  const positions = view.members.flatMap(({ label, sample: { status } }) =>
+    status
+      ? `${label} has revision ${formatInteger(status.revision)} at index ${formatInteger(status.appliedIndex)}`
+      : [],
+  );
+  return [
+    {
+      about: only,
+      confidence: 'high',
+      severity: 'critical',
+      headline: only
+        ? `${only.label} holds different data than the other members.`
+        : `${joinLabels(diverged)} hold different data.`,
+      effect: 'Clients get different results depending on the member.',
+      dont: only ? 'take another voter down, or make it the leader' : 'take a voter down',
+      support: diverged.flatMap(({ id }) => getFindings(context, ['revision-lag'], id)),
+      consequences: ['revision-lag', 'quorum-margin'],
+      evidence: [positions.join(', ')],
+      steps: [
+        commands.etcdoc('diagnose hashkv', 'confirms which member differs'),
+        ...(only
+          ? listRejoinSteps(view, commands, only)
+          : ['Take a snapshot of each member before you replace any of them']),
+      ],
+    },
+  ];
+}

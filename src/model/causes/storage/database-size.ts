@@ -1,0 +1,297 @@
+import {
+  formatBytes,
+  formatDuration,
+  formatInteger,
+  formatRatio,
+  formatValue,
+  joinLabels,
+  plural,
+} from '../../../util/format.ts';
+import { capitalize, quoteShellArg } from '../../../util/strings.ts';
+import { listChecksTagged } from '../../checks/checks.ts';
+import { fragmentationThresholds } from '../../checks/storage/database-size.ts';
+import type { CheckId } from '../../core/check-id.ts';
+import { hasNoQuota } from '../../core/reading.ts';
+import type { Step } from '../../core/step.ts';
+import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/alarms.ts';
+import type { Finding } from '../../view/finding.ts';
+import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
+import { findQuotaMismatch, isBeyondRescue } from '../../view/quota.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
+import {
+  describeReading,
+  findMaxReading,
+  getFindings,
+  getSoleMember,
+  listAffectedMembers,
+  listReadingTexts,
+} from '../evidence.ts';
+import { adviseObjectQuota, describeSpaceUse, hasKubernetesData } from '../load/writer-advice.ts';
+
+const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
+
+const onlyLiveData = 'there are too few old revisions for a compaction to free enough';
+const deleteOrRaise = 'Delete unneeded keys, or raise --quota-backend-bytes on all members';
+const stopAndDelete = 'Find what fills the database, stop the writer and delete unneeded keys';
+
+/** The database was full and etcd refuses writes. Once there is free space, only the alarm has to be disarmed. */
+export const quotaExhausted: CauseDefinition = {
+  id: 'quota-exhausted',
+  title: 'quota exhausted',
+  diagnostic: 'keyspace',
+  states: ['nospace'],
+  isInStatusLine: true,
+  reads: 'alarms in Status.errors, dbSizeBytes, quotaBytes, dbInUseBytes',
+  chart: 'database',
+  namedBy: ['alarm-nospace'],
+  find: (context) => {
+    const support = getFindings(context, ['alarm-nospace']);
+    const fullest = findMaxReading(context.view.members, 'quotaUsedRatio');
+    const member = fullest?.member ?? context.view.members.find(({ access }) => access !== 'down');
+    if (support.length === 0 || !member) return [];
+    const hasSpace = fullest === undefined ? hasNoQuota(member.readings.quotaBytes) : fullest.value < 0.75;
+    const smallQuota = hasSpace || adviseOtherAlarm(context) ? undefined : explainSmallQuota(context, support);
+    if (smallQuota) return smallQuota;
+    const overrideSteps = adviseOtherAlarm(context) ?? adviseWithVotersDown(context, true);
+    const advice = hasSpace ? adviseDisarm(context, overrideSteps) : adviseRescue(context, member, overrideSteps);
+    const details = [support[0]?.text, ...context.view.members.flatMap(describeSize)].map(detail);
+    return {
+      ...advice,
+      confidence: 'high',
+      support,
+      consequences: [...spaceChecks, 'grpc-failed', 'proposals-failed', 'compaction-stalled', 'write-load'],
+      evidence: [...advice.evidence, ...details],
+    };
+  },
+};
+
+const adviseDisarm = ({ commands }: CauseContext, overrideSteps: readonly Step[] | undefined) => ({
+  headline: 'The database has space again, but etcd still rejects writes.',
+  brief: 'etcd still rejects writes',
+  evidence: ['the NOSPACE alarm stays active until it is disarmed'],
+  steps: [...(overrideSteps ?? [commands.disarm('restores writes')]), detail('Keep watching the database size')],
+});
+
+function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: readonly Step[] | undefined) {
+  const { commands, view } = context;
+  const isAllLive = overrideSteps === undefined && isBeyondRescue(member, view);
+  const reason = isAllLive ? onlyLiveData : 'only defragmentation frees unused space';
+  const remark = `${isAllLive ? 'only after that; ' : ''}frees space member by member, then disarms the alarm`;
+  return {
+    headline: 'The database is full: etcd rejects all writes.',
+    brief: 'The database is full',
+    dont: 'disarm before you defragment: the alarm comes back immediately',
+    evidence: [describeQuotaUse(member), describeSpaceUse(context), reason],
+    steps: [
+      ...(isAllLive ? [deleteOrRaise, commands.keyspace()] : []),
+      ...(overrideSteps ?? [commands.rescue(remark)]),
+      // Defragmentation does not free live data, so the next writes would fill the database again.
+      ...(isMostlyFree(member) || isAllLive ? [] : [stopAndDelete, commands.keyspace()]),
+    ],
+  };
+}
+
+const isMostlyFree = ({ readings: { dbInUseRatio } }: MemberView): boolean =>
+  dbInUseRatio.value !== undefined && dbInUseRatio.value < fragmentationThresholds.inUseRatio;
+
+export const quotaSoon: CauseDefinition = {
+  id: 'quota-soon',
+  title: 'quota almost exhausted',
+  diagnostic: 'keyspace',
+  reads: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
+  chart: 'database',
+  find: (context) => {
+    const support = getFindings(context, ['quota-used', 'growth-forecast']);
+    const fullest = findMaxReading(context.view.members, 'quotaUsedRatio');
+    if (support.length === 0 || !fullest || isAlarmActive(context.view, 'NOSPACE')) return [];
+    const { member, value } = fullest;
+    const isUrgent = support.some(({ check }) => check === 'quota-used');
+    const smallQuota = isUrgent && explainSmallQuota(context, support);
+    if (smallQuota) return smallQuota;
+    const left = member.readings.secondsToQuota.value;
+    const mostlyFree = isMostlyFree(member);
+    const usedUp = value >= 1;
+    const fullIn = !usedUp && left !== undefined && left > 0 ? `full in about ${formatDuration(left)}` : undefined;
+    const { commands } = context;
+    const overrideSteps = adviseWithVotersDown(context, isUrgent);
+    return {
+      about: getSoleMember(support.length === 1 ? [member] : context.view.members),
+      confidence: 'high',
+      headline: usedUp
+        ? 'The database has reached its quota.'
+        : fullIn
+          ? `The database will be ${fullIn}.`
+          : `The database is almost full: ${formatRatio(value)} of its quota is used.`,
+      effect: usedUp
+        ? 'Reads work. etcd rejects writes now, or from the next write on.'
+        : 'Reads and writes work. At the quota, etcd rejects all writes.',
+      dont: mostlyFree ? 'raise the quota: most of the file is unused' : undefined,
+      support,
+      consequences: spaceChecks,
+      evidence: [
+        describeQuotaUse(member),
+        fullIn && `${fullIn} at the current growth rate`,
+        describeSpaceUse(context),
+        ...context.view.members.flatMap(describeSize).map(detail),
+      ],
+      against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
+      steps: [
+        ...(mostlyFree
+          ? []
+          : [
+              'Find what is growing, limit that client and delete unneeded keys',
+              commands.keyspace(),
+              ...adviseObjectQuota(context),
+            ]),
+        // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
+        ...(overrideSteps ?? [
+          usedUp
+            ? commands.rescue('frees space and disarms the alarm')
+            : commands.defrag('one member at a time, the leader last'),
+        ]),
+        !mostlyFree &&
+          detail('Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)'),
+      ],
+    };
+  },
+};
+
+export const noCompaction: CauseDefinition = {
+  id: 'no-compaction',
+  title: 'no compaction',
+  diagnostic: 'logs',
+  reads: 'secondsSinceCompaction, compacted revision, revision',
+  chart: 'database',
+  namedBy: ['compaction-stalled'],
+  find: (context) => {
+    const support = getFindings(context, ['compaction-stalled']);
+    const { revision, compactRevision, members } = context.view;
+    if (support.length === 0) return [];
+    const retained = revision === undefined ? undefined : Number(revision) - (compactRevision ?? 0);
+    const growth = findMaxReading(members, 'dbGrowthBytesPerSecond');
+    return {
+      confidence: 'high',
+      headline: 'Compaction is not running: the database grows with every write.',
+      brief: 'Compaction is not running',
+      effect: `Reads and writes work until ${members.some(({ readings }) => hasNoQuota(readings.quotaBytes)) ? 'a disk is full' : 'the quota is reached'}.`,
+      support,
+      consequences: ['growth-forecast', 'db-size'],
+      evidence: [
+        support[0]?.text,
+        retained !== undefined && `${formatInteger(retained)} revisions retained`,
+        growth && describeReading(growth.member, 'dbGrowthBytesPerSecond'),
+      ],
+      steps: [
+        hasKubernetesData(context)
+          ? 'Make sure that a kube-apiserver reaches etcd and that its --etcd-compaction-interval is not 0'
+          : 'Start etcd with --auto-compaction-mode=periodic --auto-compaction-retention=1h. On Kubernetes, check --etcd-compaction-interval of kube-apiserver instead',
+        ...(adviseWithVotersDown(context, false) ?? [context.commands.compact('compacts once')]),
+      ],
+    };
+  },
+};
+
+/** Much of the database file is unused, and only defragmentation frees that space. */
+export const fragmentation: CauseDefinition = {
+  id: 'fragmentation',
+  title: 'fragmentation',
+  diagnostic: 'defrag-plan',
+  reads: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
+  chart: 'database',
+  namedBy: ['fragmentation'],
+  find: (context) => {
+    const support = getFindings(context, ['fragmentation']);
+    const members = listAffectedMembers(context, support);
+    if (members.length === 0) return [];
+    return {
+      about: getSoleMember(members),
+      confidence: 'high',
+      headline: `Most of the database file of ${joinLabels(members)} is unused.`,
+      support,
+      evidence: members.flatMap(describeSize),
+      against: 'not live data: the size in use is far below the file size',
+      steps: adviseWithVotersDown(context, false) ?? [
+        context.commands.defrag('one member at a time; its clients wait meanwhile'),
+      ],
+    };
+  },
+};
+
+function describeQuotaUse({ label, readings }: MemberView): string | undefined {
+  const { dbSizeBytes, quotaBytes, dbInUseRatio } = readings;
+  if (dbSizeBytes.value === undefined) return undefined;
+  const quota = quotaBytes.value === undefined ? '' : ` of its ${formatBytes(quotaBytes.value)} quota`;
+  const data = dbInUseRatio.value === undefined ? '' : `; ${formatRatio(dbInUseRatio.value)} of that is in use`;
+  return `${label} uses ${formatBytes(dbSizeBytes.value)}${quota}${data}`;
+}
+
+function describeSize(member: MemberView): string[] {
+  const { dbSizeBytes, dbInUseBytes, quotaBytes } = member.readings;
+  if (dbSizeBytes.value === undefined) return [];
+  const used = dbInUseBytes.value === undefined ? '' : `, ${formatBytes(dbInUseBytes.value)} in use`;
+  const quota = quotaBytes.value === undefined ? '' : `, quota ${formatBytes(quotaBytes.value)}`;
+  return [`${member.label}: ${formatValue(dbSizeBytes.value, 'bytes')}${used}${quota}`];
+}
+
+/** Any other active alarm must be resolved first. */
+function adviseOtherAlarm({ view }: CauseContext): readonly Step[] | undefined {
+  const [other] = listAlarmsExceptNospace(view);
+  return other && [`Resolve ${formatAlarm(other)} first (see its finding)`];
+}
+
+/** Steps to free space while voters are down and a normal defragmentation is unsafe. Undefined if all are up. */
+function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolean): readonly Step[] | undefined {
+  const down = listUnavailableVoters(view);
+  if (down.length === 0) return undefined;
+  const names = joinLabels(down);
+  if (countToleratedFailures(view) < 0) return [`Bring ${names} back first: compaction needs quorum`];
+  if (!isUrgent) return [`Bring ${names} back first, then compact and defragment`];
+  const without = down.map(({ label }) => quoteShellArg(label)).join();
+  const remark = `frees space on the other members and disarms the alarm; safer with ${names} back`;
+  return [commands.etcdoc(`rescue nospace --without ${without}`, remark)];
+}
+
+export const quotaDiffers: CauseDefinition = {
+  id: 'quota-differs',
+  title: 'quotas differ',
+  chart: 'database',
+  reads: 'quotaBytes and dbSizeBytes of all members',
+  namedBy: ['member-differs'],
+  find: (context) => {
+    const support = getFindings(context, ['member-differs']).filter(({ severity }) => severity !== 'info');
+    return (support.length > 0 && explainSmallQuota(context, support)) || [];
+  },
+};
+
+/** Blames a member's smaller quota, if raising it to match the other members would be enough. */
+function explainSmallQuota({ view, commands }: CauseContext, support: readonly Finding[]): PossibleCause | undefined {
+  const mismatch = findQuotaMismatch(view);
+  if (!mismatch?.fitsLargestQuota) return undefined;
+  const { members, text, remedy } = mismatch;
+  const hasAlarm = isAlarmActive(view, 'NOSPACE');
+  const down = listUnavailableVoters(view);
+  return {
+    about: getSoleMember(members),
+    confidence: 'high',
+    headline: `${text}${hasAlarm ? ` and ${plural(members, 'is', 'are')} full` : ''}.`,
+    brief: `The quota of ${joinLabels(members)} is ${hasAlarm ? 'too small' : 'smaller'}`,
+    effect: 'Reads and writes work. At the smallest quota, all members reject writes.',
+    dont: hasAlarm ? 'delete keys or history: the data fits in the larger quota' : undefined,
+    support,
+    consequences: [
+      'member-differs',
+      'quota-used',
+      'growth-forecast',
+      ...(hasAlarm ? listChecksTagged('server-error') : []),
+    ],
+    evidence: members.map(
+      (member) => `${member.label}: ${listReadingTexts(member, ['dbSizeBytes', 'quotaBytes']).join(', ')}`,
+    ),
+    steps: [
+      down.length > 0 && `Bring ${joinLabels(down)} back first`,
+      capitalize(remedy),
+      hasAlarm && commands.disarm('restores writes'),
+    ],
+  };
+}

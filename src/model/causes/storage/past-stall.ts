@@ -1,0 +1,94 @@
+import { formatDuration, formatSeconds, formatTimes, plural } from '../../../util/format.ts';
+import { formatClock } from '../../../util/time.ts';
+import {
+  countStalls,
+  describeStalls,
+  describeUptime,
+  listEarlierFailures,
+  minStallSeconds,
+  type Stalls,
+} from '../../checks/members/past-trouble.ts';
+import { onHost } from '../../core/step.ts';
+import type { Moment } from '../../history/moment.ts';
+import { sumSeries } from '../../sample/series-index.ts';
+import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
+import { getFindings } from '../evidence.ts';
+/** A disk that stalled recently. People often start etcdoc only after their clients have failed. */
+export const recentStall: CauseDefinition = {
+  id: 'recent-stall',
+  title: 'recent disk stall',
+  chart: 'fsync',
+  diagnostic: 'disk',
+  states: ['notice'],
+  reads: 'fsyncs above 2 s in the last 15 minutes, dated by the samples, the local log or the uptime',
+  namedBy: ['past-trouble'],
+  find: (context) => explainStalls(context, (ageSeconds) => ageSeconds <= recentSeconds),
+};
+
+/** Older or undated stalls get a note at first. After that, only their finding remains. */
+export const earlierStall: CauseDefinition = {
+  id: 'earlier-stall',
+  title: 'earlier disk stall',
+  chart: 'fsync',
+  isNote: true,
+  reads: 'older or undated fsyncs above 2 s, during the first two minutes of monitoring',
+  namedBy: ['past-trouble'],
+  find: (context) =>
+    context.moment.historySeconds() < 120 ? explainStalls(context, (ageSeconds) => ageSeconds > recentSeconds) : [],
+};
+
+const recentSeconds = 900;
+
+function explainStalls(context: CauseContext, hasAge: (maxSeconds: number) => boolean): readonly PossibleCause[] {
+  const { moment, view } = context;
+  return view.members.flatMap((member) => {
+    const support = getFindings(context, ['past-trouble'], member.id);
+    const stalls = support.length > 0 ? countStalls(member.sample) : undefined;
+    const set = member.sample.metrics?.set;
+    if (stalls === undefined || set === undefined) return [];
+    const logged = moment.sample.diagnostics?.diskStalls?.findLast(
+      ({ memberId, seconds, at }) =>
+        memberId === member.id && seconds > minStallSeconds && at > (member.startedAt ?? 0),
+    );
+    const lastAt = findLastStall(moment, member.id, stalls) ?? logged?.at;
+    if (!hasAge((view.at - (lastAt ?? member.startedAt ?? 0)) / 1000)) return [];
+    const when =
+      lastAt === undefined
+        ? ` ${describeUptime(member)}`
+        : `, ${plural(stalls.count, '', 'most recently ')}${formatDuration(Math.round(Math.max(0, view.at - lastAt) / 1000))} ago`;
+    const expired = sumSeries(set, 'etcd_debugging_server_lease_expired_total') ?? 0;
+    const failures = [
+      ...listEarlierFailures(moment, member),
+      ...(expired > 0 ? [plural(expired, '# expired lease')] : []),
+    ];
+    return {
+      about: member,
+      confidence: 'high',
+      severity: 'info',
+      headline: `The disk of ${member.label} stalled ${formatTimes(stalls.count)}${when}.`,
+      brief: `The disk of ${member.label} stalled earlier`,
+      effect: 'Reads and writes work now. During a stall, requests time out and leases can expire.',
+      since: lastAt,
+      support,
+      evidence: [
+        describeStalls(stalls, 'fsync'),
+        logged && `its log shows an fdatasync of ${formatSeconds(logged.seconds)} at ${formatClock(logged.at)}`,
+        failures.length > 0 && `also since its start: ${failures.join(', ')}`,
+      ],
+      steps: [
+        `Move other I/O, such as backups and VM snapshots, off the disk of ${member.label}, or give etcd its own disk`,
+        onHost(member, 'etcdoc diagnose disk', 'shows other writers'),
+        context.commands.logs(member),
+      ],
+    };
+  });
+}
+
+/** The time of the last sample before the count reached its current value, if that was recent. */
+function findLastStall(moment: Moment, id: string, { count }: Stalls): number | undefined {
+  const hasFewer = (past: Moment) =>
+    past.member(id)?.metrics !== undefined && (countStalls(past.member(id))?.count ?? 0) < count;
+  // Without a new stall, one look-up is enough.
+  if (countStalls(moment.since(recentSeconds).member(id))?.count === count) return undefined;
+  return moment.last(hasFewer, recentSeconds)?.at;
+}

@@ -1,0 +1,214 @@
+import { formatSeconds, joinLabels } from '../../../util/format.ts';
+import type { CheckId } from '../../core/check-id.ts';
+import { type Optional, onHost } from '../../core/step.ts';
+import { pickHealthySuccessor } from '../../maintenance/successor.ts';
+import { metricRegistry } from '../../metrics/registry.ts';
+import type { Confidence } from '../../view/cause.ts';
+import type { Finding } from '../../view/finding.ts';
+import { findOutlierBaseline } from '../../view/member-differences.ts';
+import { listOtherVoters } from '../../view/quorum.ts';
+import type { MemberView } from '../../view/view.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  type PossibleCause,
+  slowLeaderChecks,
+  slowRequestChecks,
+} from '../cause-definition.ts';
+import { findMaxIfHealthy, findMaxReading, getFindings, isOverThreshold, listReadingTexts } from '../evidence.ts';
+
+export const diskChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99'];
+
+export const slowMemberChecks = [
+  ...slowRequestChecks,
+  ...(['apply-backlog', 'follower-lag', 'revision-lag', 'heartbeat-failures', 'linearizable-read'] as const),
+];
+
+/** Normal RTTs rule out the network, and fast disks on the other members rule out the load. */
+export const slowDisk: CauseDefinition = {
+  id: 'slow-disk',
+  title: 'slow disk',
+  diagnostic: 'disk',
+  reads: 'walFsyncP99, backendCommitP99, peerRttP99 of all members',
+  chart: 'fsync',
+  find: (context) => {
+    const slow = context.view.members.filter(({ id }) => getFindings(context, diskChecks, id).length > 0);
+    const measured = context.view.members.filter(({ readings }) => readings.walFsyncP99.value !== undefined);
+    if (slow.length > 1 && slow.length === measured.length && !hasOutlier(slow))
+      return [explainAllDisks(context, slow)];
+    return [
+      ...slow.toSorted((a, b) => getFsync(b) - getFsync(a)).map((member) => explainSlowDisk(context, member, measured)),
+      ...explainLagWithoutMetrics(context),
+    ];
+  },
+};
+
+/** A commit also needs CPU time, so a slow commit alone does not prove a slow disk. */
+const hasFastFsync = ({ readings }: MemberView): boolean => readings.walFsyncP99.level === 'ok';
+
+const getFsync = ({ readings }: MemberView): number => readings.walFsyncP99.value ?? 0;
+
+const hasOutlier = (slow: readonly MemberView[]): boolean =>
+  slow.some((member) => findOutlierBaseline(member, slow, 'walFsyncP99') !== undefined);
+
+function explainSlowDisk(context: CauseContext, member: MemberView, measured: readonly MemberView[]): PossibleCause {
+  const support = getFindings(context, diskChecks, member.id);
+  const others = findMaxIfHealthy(
+    measured.filter(({ id }) => id !== member.id && getFindings(context, diskChecks, id).length === 0),
+    'walFsyncP99',
+  );
+  const [slowFsync, slowCommit] = [isOverThreshold(member, 'walFsyncP99'), isOverThreshold(member, 'backendCommitP99')];
+  const rtt = member.readings.peerRttP99;
+  const ruledOut = [
+    rtt.level === 'ok' && rtt.value !== undefined ? `the network (RTT ${formatSeconds(rtt.value)})` : undefined,
+    others && 'the load (the other members keep up)',
+  ].filter((text) => text !== undefined);
+  const isLeader = member.role === 'leader';
+  const successor = isLeader ? pickHealthySuccessor(context.view) : undefined;
+  return {
+    about: member,
+    confidence: rateConfidence(member, slowFsync, slowCommit),
+    severity: hasFewWrites(member) ? 'info' : undefined,
+    canBeCpu: hasFastFsync(member) && 'slow commits',
+    ...(isWithinDefaults(support)
+      ? describeCustomBreach(`The disk of ${member.label} is`)
+      : {
+          headline: hasFastFsync(member)
+            ? `${member.label} commits slowly, although its fsync is fast.`
+            : `${member.label} ${rateConfidence(member, slowFsync, slowCommit) === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
+          effect: describeEffect(context, member),
+          dont: warnAgainstDrain(context, member),
+        }),
+    support,
+    ownConsequences: slowMemberChecks,
+    consequences: isLeader || wasRecentLeader(context, member) ? slowLeaderChecks : [],
+    evidence: [
+      describeLatency(member, others?.value),
+      ...listReadingTexts(member, ['walFsyncP99', 'backendCommitP99']).map(detail),
+      detail(describeFsyncCount(member)),
+    ],
+    against: ruledOut.length === 0 ? undefined : `not ${ruledOut.join(', not ')}`,
+    steps: [
+      successor && context.commands.moveLeader(successor, 'takes this disk out of the write path'),
+      {
+        ...onHost(member, 'etcdoc diagnose disk', 'shows disk utilization and other writers'),
+        byHand: [
+          onHost(member, 'iostat -x 1', "await and %util of etcd's disk"),
+          onHost(member, 'pidstat -d 1', 'shows other writers'),
+        ],
+      },
+      detail(`Move other I/O off the disk of ${member.label}, or give etcd a faster disk`),
+    ],
+  };
+}
+
+/** Whether the disks meet the default thresholds and exceed only custom ones. */
+const isWithinDefaults = (support: readonly Finding[]): boolean =>
+  support.every(({ check, value = 0, isCustomThreshold }) => {
+    const threshold =
+      metricRegistry[check === 'wal-fsync-p99' ? 'walFsyncP99' : 'backendCommitP99'].levels?.warning ?? 0;
+    return isCustomThreshold === true && value <= threshold;
+  });
+
+const describeCustomBreach = (prefix: string) => ({
+  headline: `${prefix} slower than your threshold.`,
+  effect: 'Reads and writes work.',
+});
+
+/** With fewer than five writes the p99 is just the slowest of them. */
+function hasFewWrites({ readings }: MemberView): boolean {
+  const { observations } = readings.walFsyncP99;
+  return observations !== undefined && observations < 5;
+}
+
+function rateConfidence(member: MemberView, slowFsync: boolean, slowCommit: boolean): Confidence {
+  const observations = member.readings.walFsyncP99.observations ?? 0;
+  if (!slowFsync || hasFewWrites(member)) return 'low';
+  return slowCommit && observations >= 20 && member.readings.peerRttP99.level !== 'warning' ? 'high' : 'medium';
+}
+
+function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): PossibleCause {
+  const worst = findMaxReading(slow, 'walFsyncP99');
+  const support = getFindings(context, diskChecks);
+  const prefix = slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`;
+  return {
+    confidence: 'medium',
+    ...(isWithinDefaults(support)
+      ? describeCustomBreach(prefix)
+      : {
+          headline: slow.every(hasFastFsync) ? 'The members commit slowly, although fsync is fast.' : `${prefix} slow.`,
+          canBeCpu: slow.every(hasFastFsync) && 'slow commits',
+          effect: 'Reads and writes work, but every write is slow.',
+          dont: 'take a voter down until the disks recover',
+        }),
+    support,
+    consequences: [...slowMemberChecks, ...slowLeaderChecks],
+    evidence: [
+      ...slow.map(
+        (member) => `${member.label}: ${listReadingTexts(member, ['walFsyncP99', 'backendCommitP99']).join(', ')}`,
+      ),
+      detail('likely causes: shared storage, a shared host, or too many writes'),
+    ],
+    steps: [
+      onHost(`on each host, ${worst?.member.label ?? 'the slowest'} first`, 'iostat -x 1'),
+      'Check what the volumes share: a datastore, a backup window or a snapshot job',
+    ],
+  };
+}
+
+/** Without metrics, a slow disk is only a guess, so the advice says how to confirm it. */
+function explainLagWithoutMetrics(context: CauseContext): PossibleCause[] {
+  return context.view.members.flatMap((member) => {
+    const support = getFindings(context, ['apply-backlog', 'follower-lag'], member.id);
+    if (member.access !== 'api-only' || support.length === 0) return [];
+    return {
+      about: member,
+      confidence: 'low',
+      headline: `${member.label} is lagging.`,
+      support,
+      evidence: [
+        ...listReadingTexts(member, ['raftIndexLag', 'applyBacklog']),
+        'it exposes no metrics, so the cause (disk, CPU or network) is unknown',
+      ],
+      steps: [
+        onHost(member, 'iostat -x 1 3; top'),
+        'Expose its metrics (--metrics-urls, or etcdoc serve on that host), then check again',
+      ],
+    };
+  });
+}
+
+function describeLatency({ readings }: MemberView, others: number | undefined): Optional<string> {
+  const { walFsyncP99, backendCommitP99 } = readings;
+  if (walFsyncP99.value === undefined || walFsyncP99.level === 'ok')
+    return backendCommitP99.value !== undefined && `commit p99 is ${formatSeconds(backendCommitP99.value)}`;
+  const compared = others === undefined ? '' : ` (other members: ${formatSeconds(others)} at most)`;
+  return `fsync p99 is ${formatSeconds(walFsyncP99.value)}${compared}`;
+}
+
+function describeEffect({ view: { quorum, members } }: CauseContext, member: MemberView): string {
+  if (member.role === 'leader') return 'It is the leader, so every write waits for this disk.';
+  if (member.role === 'learner') return 'Reads and writes work, because a learner does not vote.';
+  const fast = listOtherVoters(members, member).filter((voter) => !isOverThreshold(voter, 'walFsyncP99')).length;
+  if (fast < quorum.needed) return 'Reads work. Every write waits for a slow disk.';
+  return fast - 1 < quorum.needed
+    ? 'Reads and writes work. If another member fails, every write waits for this disk.'
+    : 'Reads and writes work without this disk.';
+}
+
+function warnAgainstDrain({ view: { members } }: CauseContext, member: MemberView): string | undefined {
+  const others = listOtherVoters(members, member);
+  const names = others.length > 3 ? 'another voter' : joinLabels(others, 'or');
+  return others.length === 0 ? undefined : `drain or restart ${names} until ${member.label} recovers`;
+}
+
+function wasRecentLeader({ view }: CauseContext, { id }: MemberView): boolean {
+  return view.leader.spans.some((span) => span.id === id && span.toAt > view.at - 900_000);
+}
+
+function describeFsyncCount({ readings }: MemberView): string | undefined {
+  const { observations, windowSeconds } = readings.walFsyncP99;
+  if (observations === undefined) return undefined;
+  return `${observations} fsyncs in ${windowSeconds === undefined ? 'the window' : `${Math.round(windowSeconds)} s`}`;
+}

@@ -1,2 +1,0 @@
-// Merged into src/model/causes/certificate.ts
-export * from './certificate.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/causes/logged-exit.ts
-export * from './logged-exit.ts';

@@ -1,0 +1,98 @@
+import { formatBytes, joinLabels } from '../../../util/format.ts';
+import { capitalize, joinFirstFew } from '../../../util/strings.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import { findDifferences } from '../../view/member-differences.ts';
+import { findQuotaMismatch } from '../../view/quota.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, listMissingMetrics, listUnmeasured } from '../check.ts';
+import { reportRestartRisks } from './restart-risks.ts';
+
+const flagCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable' | 'unknown'> = {
+  unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.flags ? undefined : noFlagsReason)),
+  notApplicable: (members) => (members.some(({ sample }) => sample.flags) ? undefined : noFlagsReason),
+  unknown: (_, member) => member?.access === 'down',
+};
+
+const noFlagsReason = 'the command line is unknown';
+
+const etcdDefaults = { heartbeatMs: 100, electionMs: 1000 };
+/** With fewer heartbeats per election timeout, a single late heartbeat triggers an election. */
+const minHeartbeats = 2;
+
+const getHeartbeatMs = ({ sample }: MemberView): number => sample.flags?.heartbeatMs ?? etcdDefaults.heartbeatMs;
+const getElectionMs = ({ sample }: MemberView): number => sample.flags?.electionMs ?? etcdDefaults.electionMs;
+
+/** Finds the voters that, as leader, would send heartbeats too rarely for this member. */
+function findSlowHeartbeatPeers(member: MemberView, { members }: Facts): readonly MemberView[] {
+  if (member.sample.flags === undefined) return [];
+  return members.filter(
+    (other) =>
+      other !== member &&
+      other.role !== 'learner' &&
+      other.sample.flags?.heartbeatMs !== undefined &&
+      getHeartbeatMs(other) * minHeartbeats > getElectionMs(member),
+  );
+}
+
+export const electionTimeoutCheck: Check = {
+  id: 'election-timeout',
+  title: 'election timeout too short',
+  reads: '--heartbeat-interval and --election-timeout of each member, from /debug/vars',
+  ...flagCheckDefaults,
+  evaluateMember: (member, _, facts) => {
+    const slow = findSlowHeartbeatPeers(member, facts);
+    if (slow.length === 0) return undefined;
+    const timeout = `${getElectionMs(member)} ms${member.sample.flags?.electionMs === undefined ? ' (default)' : ''}`;
+    const interval = `${Math.max(...slow.map(getHeartbeatMs))} ms`;
+    return {
+      severity: 'warning',
+      text: `has an election timeout of ${timeout}, but the heartbeat interval of ${joinLabels(slow)} is ${interval}`,
+      remedy:
+        'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time.',
+      source: 'etcd tuning guide: use the same values on all members',
+    };
+  },
+};
+
+export const forceNewClusterCheck: Check = {
+  id: 'force-new-cluster',
+  title: 'started with --force-new-cluster',
+  reads: 'the command line of each member, from /debug/vars',
+  ...flagCheckDefaults,
+  evaluateMember: (member, _, facts) =>
+    member.sample.flags?.forcesNewCluster
+      ? reportRestartRisks(
+          'force-new-cluster',
+          member,
+          facts,
+          'etcd configuration: an unsafe flag, meant for a single start',
+        )
+      : undefined,
+};
+
+/** Reports settings and sizes in which a member differs from the others. Only a smaller quota is known to do harm. */
+export const memberDiffersCheck: Check = {
+  id: 'member-differs',
+  title: 'member differs',
+  reads: 'the quota, the tuning flags and all sizes and counts of each member',
+  // A rolling change of the configuration passes through this state.
+  forSeconds: 900,
+  clearSeconds: 60,
+  evaluateMember: (member, _, facts) => {
+    const source = 'comparison with the other members';
+    const quota = findQuotaMismatch(facts);
+    if (quota?.members.includes(member)) {
+      const { value = 0 } = member.readings.quotaBytes;
+      const text = `its quota of ${formatBytes(value)} is smaller than that of another member`;
+      return { severity: 'warning', value, unit: 'bytes', text, remedy: `${capitalize(quota.remedy)}.`, source };
+    }
+    const differences = findDifferences(member, facts.members, false).filter(({ kind }) => kind !== 'version');
+    if (differences.length === 0) return undefined;
+    const texts = differences.map(({ text }) => text);
+    const text = joinFirstFew(texts, 3, '; ');
+    return { severity: 'info', text, remedy: 'Check whether the difference is intended.', source };
+  },
+  unmeasured: listMissingMetrics,
+  notApplicable: (members) => (members.length === 1 ? 'the cluster has one member' : undefined),
+  unknown: ({ members }) => members.some(({ access }) => access === 'down'),
+};

@@ -1,0 +1,253 @@
+import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
+import { formatDuration, joinLabels, joinNames, plural } from '../../../util/format.ts';
+import type { CheckId } from '../../core/check-id.ts';
+import { timings } from '../../core/timings.ts';
+import { seesLeader } from '../../sample/access.ts';
+import type { CaFile, VolatileData } from '../../sample/host-sample.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import { isVoter } from '../../view/quorum.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, type CheckFinding, listUnmeasured } from '../check.ts';
+import {
+  type CertificateFault,
+  findLatentCertificateFaults,
+  findPeerCertificate,
+  formatDay,
+  rejectsIssuer,
+} from '../security/certificate-faults.ts';
+
+/** A problem that is harmless while a member runs, but takes effect at its next restart. */
+export type RestartRisk = {
+  readonly id: string;
+  /** The check that warns about it. Without one, only the drain gate mentions it. */
+  readonly check?: CheckId | undefined;
+  /** Whether the member would rejoin after a restart. This becomes the drain gate's verdict. */
+  readonly canRejoin: 'yes' | 'no' | 'unknown';
+  readonly losesData?: boolean | undefined;
+  /** A clause about the member: "its data is on ...". */
+  readonly text: string;
+  readonly effect?: string | undefined;
+  readonly why?: string | undefined;
+  readonly remedy: string;
+};
+
+/** The checks and the drain gate share this list. It is derived from facts, so alert settings cannot change it. */
+export const listRestartRisks = (member: MemberView, facts: Facts): readonly RestartRisk[] =>
+  rules.flatMap((rule) => rule(member, facts) ?? []);
+
+export const describeCertificateFaults = (faults: readonly CertificateFault[]) => ({
+  text: `its peer certificate ${joinNames(faults.map(({ summary }) => summary))}`,
+  remedy: `Issue a new certificate ${joinNames(faults.map(({ requirement }) => requirement))}. etcd loads the new files without a restart`,
+});
+
+/** The checks and the drain gate evaluate every pair of members, so the results for recent views are cached. */
+const faultCache = memoizeRecent<readonly MemberView[], Map<string, readonly CertificateFault[]>>(() => new Map());
+
+export function listLatentFaults(
+  { sample }: MemberView,
+  { members, at }: Facts,
+  aheadSeconds = 0,
+): readonly CertificateFault[] {
+  if (sample.peerTls === undefined) return [];
+  const time = at + aheadSeconds * 1000;
+  return getOrCreate(faultCache(members), `${sample.id} ${time}`, () => {
+    const samples = members.map((member) => member.sample);
+    return findLatentCertificateFaults(sample, samples, time);
+  });
+}
+
+type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | undefined;
+
+/** Worst first. */
+const rules: readonly RiskRule[] = [
+  checkStorage,
+  checkForceNewCluster,
+  checkOwnCertificate,
+  checkPeersCertificates,
+  checkCaFiles,
+];
+
+const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id' | 'remedy'>>> = {
+  deleted: {
+    check: 'restart-risk',
+    canRejoin: 'no',
+    losesData: true,
+    text: 'its data files were deleted',
+    effect: 'etcd still has them open, and loses the data when it exits.',
+  },
+  overlay: {
+    check: 'restart-risk',
+    canRejoin: 'no',
+    losesData: true,
+    text: 'its data is on an overlay file system, not on a volume',
+    effect: 'The data is lost when the container is removed.',
+  },
+  'empty-dir': {
+    check: 'restart-risk',
+    canRejoin: 'no',
+    losesData: true,
+    text: 'its data is in an emptyDir volume',
+    effect: 'The data is lost when the pod is evicted or deleted.',
+  },
+  // Test clusters use these two on purpose.
+  memory: { canRejoin: 'yes', text: 'its data is on tmpfs and does not survive a reboot' },
+  'root-overlay': {
+    canRejoin: 'yes',
+    text: 'its data is on an overlay that is possibly not persistent',
+  },
+};
+
+function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk | undefined {
+  const data = sample.host?.startFiles?.volatileData;
+  if (data === undefined) return undefined;
+  const { storage, path } = data;
+  const rebuild =
+    members.length > 1
+      ? 'replace the member with one on a persistent volume, while all others are healthy'
+      : 'restore that new snapshot to a persistent volume; later writes are lost';
+  const fix =
+    storage === 'deleted' || storage === 'empty-dir'
+      ? rebuild
+      : `stop etcd, copy its data directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
+  const remedy = `Save a snapshot on persistent storage. Then ${fix}`;
+  return { id: storage, why: `etcd has its files open in ${path}`, remedy, ...storageRisks[storage] };
+}
+
+/** Only the running command line is known. If the flag has been removed since, a restart is safe. */
+function checkForceNewCluster({ sample }: MemberView): RestartRisk | undefined {
+  if (!sample.flags?.forcesNewCluster) return undefined;
+  return {
+    id: 'force-new-cluster',
+    check: 'force-new-cluster',
+    canRejoin: 'unknown',
+    text: 'it was started with --force-new-cluster, which drops all other members at every start',
+    remedy:
+      'Remove the flag from its unit or manifest, then restart etcd. The change is visible only after that restart',
+  };
+}
+
+/** The CA names of K3s, RKE2 and kOps, which reissue expired certificates when they start. */
+const renewingIssuers = /^CN=etcd-peer(-ca@\d+|s-ca-\w+)$/;
+
+/** A member that is already partitioned loses nothing by a restart, which can even fix it. */
+const allowIfPartitioned = ({ sample }: MemberView, verdict: RestartRisk['canRejoin']) =>
+  seesLeader(sample) === false ? 'yes' : verdict;
+
+/** A drain approval is valid for as long as the lock lasts, so the certificates must outlast the lock. */
+function listFaultsDuringDrain(member: MemberView, facts: Facts): readonly CertificateFault[] {
+  const current = listLatentFaults(member, facts);
+  if (current.length > 0) return current;
+  const { drainLockSeconds } = timings;
+  return listLatentFaults(member, facts, drainLockSeconds).map((fault) => ({
+    ...fault,
+    summary: `expires within ${formatDuration(drainLockSeconds)}`,
+    requirement: 'that is valid for longer',
+  }));
+}
+
+function checkOwnCertificate(member: MemberView, facts: Facts): RestartRisk | undefined {
+  const faults = listFaultsDuringDrain(member, facts);
+  if (faults.length === 0) return undefined;
+  const issuer = findPeerCertificate(member.sample)?.issuer ?? '';
+  const isRenewedAtStart = faults.every(({ isExpired }) => isExpired) && renewingIssuers.test(issuer);
+  const canRejoin = isRenewedAtStart ? 'yes' : allowIfPartitioned(member, 'no');
+  return { id: 'peer-certificate', check: 'peer-certificate', canRejoin, ...describeCertificateFaults(faults) };
+}
+
+/** Both ends verify a new connection, and any voter can be the leader by the time the member is back. */
+function checkPeersCertificates(member: MemberView, facts: Facts): RestartRisk | undefined {
+  const peers = facts.members.filter(
+    (peer) => peer.sample.peerTls && peer.id !== member.id && isVoter(peer) && seesLeader(peer.sample),
+  );
+  const invalid = peers.filter((peer) => listFaultsDuringDrain(peer, facts).some(({ kind }) => kind !== 'trust'));
+  if (invalid.length > 0)
+    return {
+      id: 'certificates-of-peers',
+      canRejoin: allowIfPartitioned(member, 'no'),
+      text: `it would reject the peer ${plural(invalid, 'certificate')} of ${joinLabels(invalid)}`,
+      remedy: `Renew the peer ${plural(invalid, 'certificate')} of ${joinLabels(invalid)} (see etcdoc check)`,
+    };
+  const untrusted = peers.filter((peer) => rejectsIssuer(member.sample, peer.sample));
+  // With a new CA file, the restart fixes the problem.
+  if (untrusted.length === 0 || listCaFiles(member).some((file) => isPeerCa(file) && file.change)) return undefined;
+  return {
+    id: 'untrusted-peers',
+    canRejoin: allowIfPartitioned(member, 'unknown'),
+    text: `it does not trust the peer CA of ${joinLabels(untrusted)}`,
+    remedy: 'Make sure that its --peer-trusted-ca-file contains the CAs of all members, then restart etcd',
+  };
+}
+
+const listCaFiles = ({ sample }: MemberView) => sample.host?.startFiles?.caFiles ?? [];
+const isPeerCa = ({ flag }: CaFile) => flag === 'peer-trusted-ca-file';
+
+function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | undefined {
+  const files = listCaFiles(member);
+  const hasTlsPeers = quorum.voters > 1 && member.sample.peerUrls[0]?.startsWith('https:');
+  const peerCa = hasTlsPeers ? files.find(isPeerCa) : undefined;
+  const changed = [peerCa, files.find((file) => !isPeerCa(file))].find((file) => file?.change);
+  const why = changed && `--${changed.flag} ${changed.path} has a certificate that is newer than the process`;
+  const effect = 'etcd reads its CA files only at startup, so it still trusts the old CA.';
+  const check = 'restart-risk';
+  if (peerCa !== undefined && peerCa.notAfter < at)
+    return {
+      id: 'peer-ca-expired',
+      check,
+      canRejoin: allowIfPartitioned(member, 'no'),
+      text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
+      effect: 'Open peer connections keep working, but new ones fail.',
+      why: `every certificate in ${peerCa.path} has expired`,
+      remedy: 'Renew the CA on all members, then restart them all. Expect a short loss of quorum',
+    };
+  // A CA that was renewed with the same key is harmless, but the old key is not known.
+  if (peerCa?.change === 'replaced')
+    return {
+      id: 'peer-ca-replaced',
+      check,
+      canRejoin: allowIfPartitioned(member, 'unknown'),
+      text: 'its peer CA was replaced after etcd started',
+      effect,
+      why,
+      remedy:
+        'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
+    };
+  if (changed === undefined) return undefined;
+  const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
+  return {
+    id: 'ca-changed',
+    check,
+    canRejoin: 'yes',
+    text: 'its CA file changed after etcd started',
+    effect,
+    why,
+    remedy,
+  };
+}
+
+const needsHost = "needs etcdoc on the member's host, with access to the etcd process";
+
+export const restartRiskCheck: Check = {
+  id: 'restart-risk',
+  title: 'restart risk',
+  reads: "the open data files, mounts and CA files of each member's process",
+  evaluateMember: (member, _, facts) =>
+    member.sample.host?.startFiles &&
+    reportRestartRisks('restart-risk', member, facts, 'the files of the etcd process'),
+  unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.host?.startFiles ? undefined : needsHost)),
+  notApplicable: (members) => (members.some(({ sample }) => sample.host?.startFiles) ? undefined : needsHost),
+  unknown: (_, member) => member?.access !== 'full',
+};
+
+/** One warning for all the restart risks of a member that belong to this check. */
+export function reportRestartRisks(
+  check: CheckId,
+  member: MemberView,
+  facts: Facts,
+  source: string,
+): CheckFinding | undefined {
+  const risks = listRestartRisks(member, facts).filter((risk) => risk.check === check);
+  const [worst] = risks;
+  return (
+    worst && { severity: 'warning', text: risks.map(({ text }) => text).join('; '), remedy: `${worst.remedy}.`, source }
+  );
+}

@@ -1,0 +1,98 @@
+import { compareVersions, countMinorsApart, toMinorVersion } from '../../sample/versions.ts';
+import { findDowngradeTarget, inferVersionDirection, type VersionDirection } from '../../view/version-direction.ts';
+import { type Check, listUnmeasured } from '../check.ts';
+import { findAdvisories, findUpgradeAdvisory, isNewerThanAdvisories, lastAdvisoryReview } from './advisories.ts';
+import { evaluateConditions } from './conditions.ts';
+
+/** `finish` is the remedy for a skew of one minor release, and `apart` for a larger one. */
+const skewMessages: Readonly<
+  Record<VersionDirection | 'unknown', Readonly<Record<'name' | 'finish' | 'apart', string>>>
+> = {
+  upgrade: {
+    name: 'an upgrade is in progress',
+    finish: 'Finish the upgrade. The cluster operates at the lowest version until then.',
+    apart: 'Upgrade one minor release at a time, starting with the oldest members.',
+  },
+  downgrade: {
+    name: 'a downgrade is in progress',
+    finish: 'Finish the downgrade, one member at a time. The cluster operates at the lowest version.',
+    apart: 'Downgrade one minor release at a time, starting with the newest members.',
+  },
+  unknown: {
+    name: 'an upgrade or downgrade is in progress',
+    finish: 'Bring all members to one version. The cluster operates at the lowest version until then.',
+    apart: 'Change one minor release at a time: upgrade the oldest members first, or downgrade the newest.',
+  },
+};
+
+export const versionSkewCheck: Check = {
+  id: 'version-skew',
+  title: 'version skew',
+  reads: 'Status of the members',
+  evaluate: (facts, { moment }) => {
+    const { versions } = facts;
+    const [lowest, highest] = [versions[0], versions.at(-1)];
+    if (lowest === undefined || highest === undefined || lowest === highest) return [];
+    const apart = countMinorsApart(lowest, highest);
+    const isSupported = apart !== undefined && apart <= 1;
+    const direction = inferVersionDirection(moment, facts) ?? 'unknown';
+    const messages = skewMessages[direction];
+    const advisory = direction === 'downgrade' ? undefined : findUpgradeAdvisory(versions);
+    return {
+      severity: isSupported ? 'info' : 'warning',
+      text: `members run ${versions.join(', ')}: ${isSupported ? messages.name : 'more than one minor release apart'}`,
+      remedy: advisory?.remedy ?? (isSupported ? messages.finish : messages.apart),
+      source: 'etcd upgrade guides: one minor release at a time',
+    };
+  },
+};
+
+export const downgradeEnabledCheck: Check = {
+  id: 'downgrade-enabled',
+  title: 'downgrade enabled',
+  reads: 'downgradeInfo in the Status of each member (3.6)',
+  // An administrator who has just enabled it needs time to replace the first member.
+  forSeconds: 900,
+  evaluate: (facts) => {
+    const target = findDowngradeTarget(facts);
+    // Once a member runs that version, version-skew reports the downgrade.
+    if (target === undefined || facts.versions.some((version) => countMinorsApart(version, target) === 0)) return [];
+    return {
+      severity: 'warning',
+      text: `a downgrade to ${toMinorVersion(target)} is enabled, but no member runs ${toMinorVersion(target)}`,
+      remedy: `Cancel it (etcdctl downgrade cancel), or install ${toMinorVersion(target)} on one member at a time.`,
+      source: 'etcd downgrade guides; downgradeInfo in Status',
+    };
+  },
+  notApplicable: (members) =>
+    members.every(({ version }) => version !== undefined && compareVersions(version, '3.6.0') < 0)
+      ? 'needs etcd 3.6 or later'
+      : undefined,
+};
+
+export const versionAdvisoryCheck: Check = {
+  id: 'version-advisory',
+  title: 'version advisory',
+  reads: 'version of each member and a dated table of advisories',
+  evaluateMember: ({ version }, { moment }, facts) => {
+    // Advisories on an upgrade between two versions do not apply to a downgrade.
+    const peerVersions = inferVersionDirection(moment, facts) === 'downgrade' ? [] : facts.versions;
+    const [worst, ...rest] =
+      version === undefined ? [] : findAdvisories(version, peerVersions, () => evaluateConditions(facts));
+    if (!worst) return undefined;
+    return {
+      severity: worst.severity,
+      text: `runs ${version}: ${[worst, ...rest].map(({ text }) => text).join('; ')}`,
+      remedy: worst.remedy,
+      source: `${worst.source} (${worst.date})`,
+    };
+  },
+  unmeasured: (facts) =>
+    listUnmeasured(facts, ({ version }) => {
+      if (version === undefined) return 'it does not report its version';
+      return isNewerThanAdvisories(version)
+        ? `its release is newer than etcdoc's advisories (${lastAdvisoryReview.date})`
+        : undefined;
+    }),
+  unknown: (_, member) => member !== undefined && member.version === undefined,
+};

@@ -1,2 +1,0 @@
-// Merged into src/model/checks/disk-space.ts
-export * from './disk-space.ts';

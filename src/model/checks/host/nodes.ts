@@ -1,0 +1,170 @@
+import { joinLabels, joinNames, plural } from '../../../util/format.ts';
+import { median } from '../../../util/math.ts';
+import { isMisconfigured } from '../../history/node-maintenance.ts';
+import { isLearner } from '../../sample/access.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import { hasIssue, isUnavailable } from '../../view/member-state.ts';
+import { listUnavailableVoters } from '../../view/quorum.ts';
+import {
+  findActiveNodeSteps,
+  findPlannedReboot,
+  formatRebootProgress,
+  listCordonedVoters,
+  listPastReboots,
+  measureRebootSeconds,
+} from '../../view/reboots.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, markUnmeasured } from '../check.ts';
+
+const nodeCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable'> = {
+  unmeasured: ({ members }) =>
+    members.flatMap(({ id, label, sample: { nodeProblem: text } }) =>
+      text === undefined ? [] : [{ subject: id, subjectName: label, text }],
+    ),
+  notApplicable: (members) => (members.some(({ sample }) => sample.node) ? undefined : 'no Kubernetes node was found'),
+};
+
+/** This finding inhibits `member-down`. If it ends before the member is back, `member-down` fires. */
+export const plannedRebootCheck: Check = {
+  id: 'planned-reboot',
+  title: 'planned reboot',
+  states: ['no-tolerance'],
+  reads: 'Status of each member and its node',
+  thresholdUnit: 'seconds of downtime, learned unless set',
+  levels: {},
+  quiet: true,
+  silent: true,
+  ...nodeCheckDefaults,
+  evaluateMember: (member, { bounds }, facts) => {
+    const reboot = findPlannedReboot(facts, member);
+    if (reboot === undefined || isMisconfigured(member.sample) || hasIssue(member, 'cut-off')) return undefined;
+    const value = measureRebootSeconds(facts, reboot);
+    const threshold = bounds.critical ?? bounds.warning ?? estimateMaxDowntime(facts);
+    if (value > threshold || findRebootBlocker(facts, member) !== undefined) return undefined;
+    return {
+      severity: 'warning',
+      value,
+      threshold,
+      unit: 'seconds',
+      text: `is rebooting as planned, down ${formatRebootProgress(facts, reboot)}`,
+      remedy: 'Wait until it is back, then uncordon its node. Do not take another voter down.',
+      source: 'its node was cordoned before it went down',
+    };
+  },
+};
+
+/** A server that tests its memory at boot needs several minutes. */
+const downtimeSeconds = { default: 600, min: 180, max: 1800 };
+const overdueFactor = 3;
+
+function estimateMaxDowntime(facts: Facts): number {
+  const durations = listPastReboots(facts).map(({ seconds }) => seconds);
+  if (durations.length === 0) return downtimeSeconds.default;
+  return Math.min(downtimeSeconds.max, Math.max(downtimeSeconds.min, overdueFactor * median(durations)));
+}
+
+/** Returns the reason why the cluster cannot spare a rebooting member, or undefined if it can. */
+export function findRebootBlocker(facts: Facts, { id }: MemberView): string | undefined {
+  const others = facts.members.filter((other) => other.id !== id && !isLearner(other.sample));
+  if (facts.quorum.state === 'lost' || others.length < facts.quorum.needed) return 'there is no quorum without it';
+  const cordoned = listCordonedVoters(facts);
+  for (const other of others) {
+    if (isUnavailable(other) || hasIssue(other, 'stalled')) return `${other.label} is also down`;
+    if (cordoned.includes(other)) return `${other.label} is also cordoned`;
+    if (other.sample.node?.ready === false) return `the node of ${other.label} is not ready`;
+  }
+  return undefined;
+}
+
+/** The earliest warning of a quorum loss, because it fires before any member is down. */
+export const nodesCordonedCheck: Check = {
+  id: 'nodes-cordoned',
+  title: 'second node cordoned',
+  states: ['no-tolerance', 'cordons'],
+  reads: 'the nodes of the voters',
+  ...nodeCheckDefaults,
+  evaluate: (facts) => {
+    const conflict = findCordonConflict(facts);
+    if (conflict === undefined) return [];
+    return {
+      severity: conflict.stopsWrites ? 'critical' : 'warning',
+      text: conflict.text,
+      remedy: conflict.remedy,
+      source: 'etcd fault tolerance: (n-1)/2 failures',
+    };
+  },
+  cleared: () => 'at most one node is cordoned now',
+};
+
+type CordonConflict = {
+  readonly text: string;
+  readonly remedy: string;
+  readonly toUncordon: readonly MemberView[];
+  /** Whether quorum is lost if all cordoned voters that still have to reboot go down. */
+  readonly stopsWrites: boolean;
+};
+
+/** Detects two cordoned voters, or one cordoned while another is down if quorum cannot survive losing both. */
+export function findCordonConflict(facts: Facts): CordonConflict | undefined {
+  const [cordoned, down] = [listCordonedVoters(facts), listUnavailableVoters(facts)];
+  const up = cordoned.filter((member) => !down.includes(member));
+  const pending = up.filter((member) => findActiveNodeSteps(facts, member)?.backAt === undefined);
+  const lossCount = pending.length + down.length;
+  const stopsWrites = pending.length > 0 && lossCount > 1 && facts.quorum.voters - lossCount < facts.quorum.needed;
+  if (up.length === 0 || (cordoned.length < 2 && !stopsWrites)) return undefined;
+  const toUncordon = down.length > 0 ? up : up.filter((member) => member !== pending[0]);
+  const reason = stopsWrites
+    ? `writes stop if ${lossCount === 2 ? 'both' : 'all of them'} go down`
+    : 'maintain one node at a time';
+  const text = `${formatSubject(up)} cordoned ${down.length > 0 ? `while ${formatSubject(down)} down` : 'at the same time'}`;
+  return { text, remedy: `Uncordon ${joinLabels(toUncordon)}: ${reason}.`, toUncordon, stopsWrites };
+}
+
+const formatSubject = (members: readonly MemberView[]): string =>
+  `${joinLabels(members)} ${plural(members, 'is', 'are')}`;
+
+const hasNoNodes = (members: readonly MemberView[]): boolean =>
+  members.every(({ sample }) => sample.node === undefined);
+
+/** Expects one member on each node with the role. Only info, because some clusters differ by design. */
+export const nodeRolesCheck: Check = {
+  id: 'node-roles',
+  title: 'members and control-plane nodes',
+  reads: 'member list; nodes with the etcd role, or else the control-plane role',
+  evaluate: ({ controlPlane, members }) => {
+    if (
+      controlPlane?.roleNodes === undefined ||
+      members.some(({ sample }) => sample.nodePending || sample.isNodeEncrypted)
+    )
+      return [];
+    const { role, names } = controlPlane.roleNodes;
+    if (names.length === 0) return [];
+    const used = members.flatMap(({ sample }) => sample.node?.name ?? []);
+    const unused = names.filter((name) => !used.includes(name));
+    const mismatches = [
+      ...(unused.length === 0 ? [] : [`no member was found on ${formatNodes(unused)} with the ${role} role`]),
+      ...members.flatMap(({ label, role: memberRole, sample: { node } }) => {
+        if (node === undefined) return memberRole === 'unstarted' ? [] : [`no node was found for member ${label}`];
+        return names.includes(node.name) ? [] : [`the node of member ${label} does not have the ${role} role`];
+      }),
+    ];
+    if (mismatches.length === 0) return [];
+    return {
+      severity: 'info',
+      text: mismatches.join('; '),
+      remedy:
+        'No action is needed while a node joins or leaves, or if this is by design. Otherwise remove a permanently lost node from both Kubernetes and etcd.',
+      source: 'the node-role.kubernetes.io labels of the nodes in etcd',
+    };
+  },
+  unmeasured: ({ controlPlane, members }) =>
+    controlPlane?.roleNodes !== undefined || hasNoNodes(members) ? [] : markUnmeasured('node roles were not read'),
+  notApplicable: (members) => (hasNoNodes(members) ? 'no member is known to run on a Kubernetes node' : undefined),
+};
+
+const maxNodeNames = 5;
+
+function formatNodes(names: readonly string[]): string {
+  if (names.length === 1) return `node ${names[0]}`;
+  return names.length > maxNodeNames ? `${names.length} nodes` : `nodes ${joinNames(names)}`;
+}

@@ -1,2 +1,0 @@
-// Merged into src/model/checks/known-faults/data.ts
-export * from './data.ts';

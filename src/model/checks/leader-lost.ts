@@ -1,2 +1,0 @@
-// Merged into src/model/checks/quorum.ts
-export * from './quorum.ts';

@@ -1,0 +1,125 @@
+import { formatDuration } from '../../../util/format.ts';
+import { unknownReasons } from '../../core/reading.ts';
+import { timings } from '../../core/timings.ts';
+import { findLastRestart, getSecondsSinceRestart, isJoining } from '../../history/member-history.ts';
+import { hasLocalError, isLearner, isScrapeSkipped } from '../../sample/access.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import type { Finding } from '../../view/finding.ts';
+import { explainHang } from '../../view/health.ts';
+import { getCurrentState, hasIssue, isStarting, isUnavailable } from '../../view/member-state.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, listMissingReadings, listUnmeasured, sharedRemedies } from '../check.ts';
+
+export const memberDownCheck: Check = {
+  id: 'member-down',
+  title: 'member down',
+  isAbsence: true,
+  diagnostic: 'health',
+  states: ['no-leader', 'no-tolerance'],
+  reads: 'Status and /metrics of each member',
+  evaluateMember: (member, { moment }, facts) => {
+    const { sample } = member;
+    const state = getCurrentState(member);
+    const error = sample.statusError?.text;
+    if (hasLocalError(sample))
+      return {
+        severity: 'warning',
+        text: `not queried: ${error ?? 'local error'}`,
+        remedy:
+          "Raise etcdoc's open file limit, or find what exhausts file descriptors on this host. This is not an etcd problem.",
+        source: 'an error on the host that runs etcdoc',
+      };
+    // access-denied, address-unknown and member-unstarted report these.
+    if (state.kind === 'unknown' || state.kind === 'never-started') return undefined;
+    if (isUnavailable(member)) {
+      const learnerSeverity = isJoining(moment, member.id) ? 'info' : 'warning';
+      return { severity: isLearner(sample) ? learnerSeverity : 'critical', ...describeUnavailable(member, facts) };
+    }
+    // Without a member list, no API is reachable. endpoint-down reports that once for the cluster.
+    if (facts.clusterId === undefined || !hasIssue(member, 'api-unreachable')) return undefined;
+    return {
+      severity: 'warning',
+      text: `metrics are reachable, but the API is not: ${error ?? 'no response'}`,
+      remedy: 'Check its client port, certificate and --listen-client-urls. Its clients fail the same way.',
+      source: 'Status of the member',
+    };
+  },
+  cleared: (_, after) => `reachable again ${after}`,
+};
+
+function describeUnavailable(
+  member: MemberView,
+  { clusterId }: Facts,
+): Pick<Finding, 'text' | 'shorter' | 'remedy' | 'source'> {
+  const { sample, problem = 'no response' } = member;
+  const { kind } = getCurrentState(member);
+  const source = 'etcd mixin etcdMembersDown';
+  if (isStarting(member, 'waiting-for-peers'))
+    return {
+      text: problem,
+      remedy: 'Check its peer network and the peer certificates. Do not stop another voter.',
+      source: 'etcd serves no clients until it has joined its cluster',
+    };
+  if (kind === 'starting' || kind === 'stopping')
+    return {
+      text: problem,
+      remedy: 'Wait until it serves clients again. Do not stop another voter until then.',
+      source,
+    };
+  if (kind === 'hung')
+    return {
+      text: `hung: ${explainHang(sample)}`,
+      remedy: 'Check the process state, its disk and the network. Do not stop another voter.',
+      source,
+    };
+  // Without a member list, only the metrics page was requested.
+  const error = (clusterId === undefined && sample.metricsError) || sample.statusError;
+  const reason = error?.text ?? 'no response';
+  return { text: `unreachable: ${reason}`, shorter: [reason], remedy: sharedRemedies['member-down'], source };
+}
+
+export const memberRestartedCheck: Check = {
+  id: 'member-restarted',
+  title: 'member restarted',
+  diagnostic: 'logs',
+  reads: 'process_start_time_seconds and counters; version',
+  silent: true,
+  evaluateMember: (member, { moment }) => {
+    const restart = findLastRestart(moment, member.id);
+    const seconds = getSecondsSinceRestart(moment, member.id);
+    if (!restart || seconds > timings.recentRestartSeconds) return undefined;
+    const upgrade = restart.versions ? ` (${restart.versions.join(' -> ')})` : '';
+    return {
+      severity: 'info',
+      value: seconds,
+      unit: 'seconds',
+      text: `restarted ${formatDuration(seconds)} ago${upgrade}`,
+      remedy: 'If the restart was unplanned, check its log for an OOM kill, a panic or a failed probe.',
+      source: 'process_start_time_seconds',
+    };
+  },
+  unmeasured: (facts) => listMissingReadings(facts, 'uptimeSeconds'),
+};
+
+export const metricsUnavailableCheck: Check = {
+  id: 'metrics-unavailable',
+  title: 'metrics unavailable',
+  reads: '/metrics of each member',
+  forSeconds: 10,
+  evaluateMember: (member, { moment, localId }) => {
+    if (member.access !== 'api-only' || isScrapeSkipped(member.sample)) return undefined;
+    // Losing the metrics is a problem, unless the member restarted without them, which is a config change.
+    const hadMetrics = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
+    return {
+      severity: hadMetrics || member.id === localId ? 'warning' : 'info',
+      text: `${hadMetrics ? 'metrics became unreachable' : 'no metrics'}: ${member.sample.metricsError?.text ?? 'not queried yet'}`,
+      remedy:
+        'Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass --metrics-urls, or run etcdoc serve on its host.',
+      source: 'disk latency, RTT and rates are only available as metrics',
+    };
+  },
+  unmeasured: (facts) =>
+    listUnmeasured(facts, ({ sample }) => (isScrapeSkipped(sample) ? unknownReasons['not-asked'].text : undefined)),
+  unknown: (_, member) => member?.access === 'down',
+  cleared: (_, after) => `metrics are reachable again ${after}`,
+};

@@ -1,0 +1,217 @@
+import { formatCount, formatDuration } from '../../../util/format.ts';
+import { prefixStep, type Step } from '../../core/step.ts';
+import { timings } from '../../core/timings.ts';
+import { caughtUpEntries, measureLearnerWait } from '../../history/member-history.ts';
+import type { Moment } from '../../history/moment.ts';
+import { getPageSpan } from '../../history/page-span.ts';
+import { sumIncrease } from '../../history/streak.ts';
+import { findBreachedLevel } from '../../metrics/thresholds.ts';
+import { isLearner } from '../../sample/access.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, type CheckContext, listUnmeasured, sharedRemedies } from '../check.ts';
+import { isInForeignCluster } from './foreign-clusters.ts';
+
+/** etcd FAQ: more voters only make writes slower. */
+const maxVoters = 7;
+
+export const evenMembersCheck: Check = {
+  id: 'even-members',
+  title: 'even number of voters',
+  reads: 'member list',
+  evaluate: ({ quorum: { voters }, clusterId }) => {
+    if (clusterId === undefined || voters === 0 || voters % 2 === 1) return [];
+    const hasTwo = voters === 2;
+    return {
+      // An even number is briefly normal while a member is replaced, so it is only info.
+      severity: hasTwo ? 'warning' : 'info',
+      value: voters,
+      unit: 'count',
+      text: hasTwo
+        ? '2 voters are less reliable than 1: losing either stops all writes'
+        : `${voters} voters tolerate no more failures than ${voters - 1}`,
+      remedy: sharedRemedies[voters > maxVoters ? 'too-many-members' : 'even-members'],
+      source: 'etcd FAQ: why an odd number of members',
+    };
+  },
+  unknown: hasNoMembers,
+};
+
+export const tooManyMembersCheck: Check = {
+  id: 'too-many-members',
+  title: 'too many voters',
+  reads: 'member list',
+  levels: { warning: maxVoters },
+  evaluate: ({ quorum: { voters }, clusterId }, { bounds }) => {
+    if (clusterId === undefined) return [];
+    const breach = findBreachedLevel(voters, bounds);
+    if (!breach) return [];
+    return {
+      ...breach,
+      value: voters,
+      unit: 'count',
+      text: `${voters} voters > ${breach.threshold}, which slows down every write`,
+      remedy: sharedRemedies['too-many-members'],
+      source: 'etcd FAQ: at most seven members',
+    };
+  },
+  unknown: hasNoMembers,
+};
+
+function hasNoMembers({ members }: Facts): boolean {
+  return members.length === 0;
+}
+
+/** K3s and RKE2 remove a learner that makes no progress for this long. */
+const stuckSeconds = 300;
+/** K3s and RKE2 promote a learner within seconds. After this long, the operator probably assumes that it votes. */
+export const forgottenLearnerSeconds = 300;
+
+export const learnerCheck: Check = {
+  id: 'learner',
+  title: 'learner',
+  reads: 'Status of the member, raftIndexLag, its start time',
+  evaluateMember: (member, context, { members }) => {
+    if (!isRespondingLearner(member)) return undefined;
+    const lag = member.readings.raftIndexLag.value ?? 0;
+    const leader = members.find(({ role }) => role === 'leader');
+    const isForgotten =
+      measureLearnerWait(context.moment, member.id, forgottenLearnerSeconds).seconds >= forgottenLearnerSeconds;
+    return {
+      severity: isForgotten ? 'warning' : 'info',
+      value: lag,
+      unit: 'entries',
+      text:
+        lag > caughtUpEntries
+          ? `learner, lagging by ${formatCount(lag)} entries`
+          : 'learner has caught up and cannot vote until it is promoted',
+      remedy:
+        lag > caughtUpEntries || leader === undefined
+          ? sharedRemedies.learner
+          : prefixStep(
+              'Promote it (K3s and RKE2 do that automatically)',
+              context.etcdctl(leader, 'member promote', member.id),
+            ),
+      source: 'etcd learner design',
+    };
+  },
+  unknown: (_, member) => member?.access === 'down',
+};
+
+export const learnerStuckCheck: Check = {
+  id: 'learner-stuck',
+  title: 'learner stuck',
+  diagnostic: 'health',
+  chart: 'behind',
+  reads: 'raft index in the Status of the learner, over five minutes',
+  thresholdUnit: 'seconds',
+  levels: { warning: stuckSeconds },
+  evaluateMember: (member, context) => {
+    if (!isRespondingLearner(member)) return undefined;
+    const lag = member.readings.raftIndexLag.value ?? 0;
+    const { warning = stuckSeconds, critical = warning } = context.bounds;
+    const maxSeconds = Math.max(warning, critical);
+    const stuck = lag > caughtUpEntries ? measureStallSeconds(context.moment, member.id, maxSeconds) : 0;
+    const breach = findBreachedLevel(stuck, context.bounds);
+    if (!breach) return undefined;
+    return {
+      ...breach,
+      value: stuck,
+      unit: 'seconds',
+      text: `learner has made no progress for ${formatDuration(stuck)} and lags by ${formatCount(lag)} entries`,
+      remedy: `Check its log and its connection to the leader. ${sharedRemedies['learner-stuck']}`,
+      source: 'K3s and RKE2 evict a learner after five minutes without progress',
+    };
+  },
+  unmeasured: (facts, context) => {
+    const secondsLeft = (context.bounds.warning ?? stuckSeconds) - context.moment.historySeconds();
+    return listUnmeasured(facts, ({ role, readings }) =>
+      secondsLeft > 0 && role === 'learner' && (readings.raftIndexLag.value ?? 0) > caughtUpEntries
+        ? secondsLeft
+        : undefined,
+    ).filter(({ subject }) => facts.members.some(({ id, sample }) => id === subject && isLearner(sample)));
+  },
+  unknown: (_, member) => member?.access === 'down',
+};
+
+/** How long a member's raft index has been unchanged, capped at about twice the threshold. */
+function measureStallSeconds(moment: Moment, id: string, threshold: number): number {
+  const index = moment.member(id)?.status?.raftIndex;
+  return moment.secondsWhile((past) => {
+    const status = past.member(id)?.status;
+    return status && status.raftIndex === index;
+  }, 2 * threshold);
+}
+
+const isRespondingLearner = ({ role, sample }: MemberView): boolean =>
+  role === 'learner' && sample.status !== undefined;
+
+export const memberUnstartedCheck: Check = {
+  id: 'member-unstarted',
+  title: 'member never started',
+  reads: 'member list',
+  forSeconds: 60,
+  evaluateMember: (member, { etcdctl, moment }, facts) => {
+    // cluster-mismatch reports a member that started as a separate cluster.
+    if (member.role !== 'unstarted' || isInForeignCluster(facts, member)) return undefined;
+    const isRunning = isHeardByPeers(moment, member.id);
+    const isHarmless = isLearner(member.sample) || facts.quorum.canLose > 0;
+    return {
+      severity: isHarmless && isJustAdded(moment, member.id) ? 'info' : 'warning',
+      text: `was added with peer URL ${member.sample.peerUrls.join(', ')} ${isRunning ? 'and is running, but has not joined' : 'but never started'}; ${isLearner(member.sample) ? 'it blocks other learners' : 'it already counts as a voter'}`,
+      remedy: isRunning
+        ? 'Check its log, and whether large packets from the leader reach it.'
+        : buildUnstartedRemedy(facts, member, etcdctl),
+      source: 'etcd runtime reconfiguration guide',
+    };
+  },
+  unknown: (facts, member) => member !== undefined && isInForeignCluster(facts, member),
+  cleared: () => 'has started or was removed',
+};
+
+/** The normal time from `member add` until etcd runs on the new host. */
+const joinSeconds = 30;
+
+/** Returns false for a member that was already in the first sample, because its age is unknown. */
+export const isJustAdded = (moment: Moment, id: string): boolean =>
+  moment.last((past) => past.sample.clusterId !== undefined && past.member(id) === undefined, joinSeconds) !==
+  undefined;
+
+/** Removal comes second, because a member that is receiving its first snapshot also looks unstarted. */
+function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {
+  const start = 'Start etcd on that host with --initial-cluster-state existing.';
+  const leader = members.find(({ role }) => role === 'leader');
+  return leader === undefined
+    ? start
+    : prefixStep(`${start} Only if the member is not needed, remove it`, etcdctl(leader, 'member remove', id));
+}
+
+/** Whether raft messages from the member have arrived recently, which proves that its etcd is running. */
+export const isHeardByPeers = (moment: Moment, id: string): boolean =>
+  moment.sample.members.some(
+    (peer) =>
+      sumIncrease(getPageSpan(moment, peer.id, timings.startSeconds), 'etcd_network_peer_received_bytes_total', {
+        From: id,
+      }) > 0,
+  );
+
+/** etcd identifies members by id, so duplicate names only confuse people and scripts. */
+export const sameNameCheck: Check = {
+  id: 'same-name',
+  title: 'duplicate member name',
+  reads: 'member list',
+  evaluate: (facts) => {
+    const groups = findDuplicateNames(facts).map(([name, members]) => `${members.length} members are named ${name}`);
+    if (groups.length === 0) return [];
+    return {
+      severity: 'info',
+      text: groups.join(', '),
+      remedy: 'Give each member a unique --name, and restart them one at a time. Keep each --data-dir unchanged.',
+      source: 'etcd configuration: the name must be unique',
+    };
+  },
+  unknown: hasNoMembers,
+};
+
+export const findDuplicateNames = ({ members }: Facts): readonly (readonly [string, readonly MemberView[]])[] =>
+  [...Map.groupBy(members, ({ sample }) => sample.name)].filter(([name, group]) => name !== '' && group.length > 1);

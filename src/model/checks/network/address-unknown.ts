@@ -1,0 +1,66 @@
+import { joinLabels, joinNames, plural } from '../../../util/format.ts';
+import { lacksAddress } from '../../sample/access.ts';
+import type { MemberView } from '../../view/view.ts';
+import type { Check } from '../check.ts';
+import { findMisadvertisedMembers, findSharedAddress, type SharedAddress } from './advertised-urls.ts';
+
+export const addressUnknownCheck: Check = {
+  id: 'address-unknown',
+  title: 'no reachable address',
+  diagnostic: 'health',
+  reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
+  evaluate: ({ members }) => {
+    const problem = findAddressProblem(members);
+    if (problem === undefined) return [];
+    const { kind, text, unknown } = problem;
+    const impact = kind === 'unreachable' ? 'health unknown' : `${joinLabels(unknown)} cannot be queried from here`;
+    return {
+      severity: unknown.length > 0 ? 'warning' : 'info',
+      value: unknown.length,
+      unit: 'count',
+      text: unknown.length > 0 ? `${text}; ${impact}` : text,
+      remedy:
+        kind === 'advertised'
+          ? 'Set --advertise-client-urls of each member to an address of its own host, and restart them one at a time.'
+          : 'Pass one address per member with --endpoints, or run etcdoc on the host of a member.',
+      source: 'the member list, and the member id behind each address',
+    };
+  },
+};
+
+/** `unknown` lists the members that cannot be queried because of the problem. */
+export type AddressProblem = { readonly text: string; readonly unknown: readonly MemberView[] } & (
+  | { readonly kind: 'advertised'; readonly members: readonly MemberView[] }
+  | ({ readonly kind: 'shared' } & SharedAddress)
+  | { readonly kind: 'unreachable' }
+);
+
+export function findAddressProblem(members: readonly MemberView[]): AddressProblem | undefined {
+  const unknown = members.filter(({ sample }) => lacksAddress(sample));
+  const faulty = findMisadvertisedMembers(members);
+  if (faulty.length > 0 && unknown.every((member) => faulty.includes(member)))
+    return { kind: 'advertised', text: describeUrls(faulty, members.length), members: faulty, unknown };
+  const shared = findSharedAddress(members);
+  if (shared !== undefined)
+    return {
+      kind: 'shared',
+      text: `${shared.address} alternates between ${joinLabels(shared.members)}`,
+      ...shared,
+      unknown,
+    };
+  if (unknown.length === 0) return undefined;
+  const addresses = plural(unknown, 'its address', 'their addresses');
+  return {
+    kind: 'unreachable',
+    text: `${joinLabels(unknown)} ${plural(unknown, 'is', 'are')} unreachable from here at ${addresses}`,
+    unknown,
+  };
+}
+
+/** "m1, m2 and m3 all advertise http://localhost:2379". */
+function describeUrls(faulty: readonly MemberView[], memberCount: number): string {
+  const urls = [...new Set(faulty.flatMap(({ sample }) => sample.clientUrls))];
+  const isAll = faulty.length === memberCount && memberCount > 2;
+  const verb = isAll ? 'all advertise' : plural(faulty, 'advertises', 'advertise');
+  return `${joinLabels(faulty)} ${verb} ${urls.length > 2 ? 'only loopback addresses' : joinNames(urls)}`;
+}

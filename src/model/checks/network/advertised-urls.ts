@@ -1,0 +1,34 @@
+import { isLoopback } from '../../../util/address.ts';
+import { parseUrlHost } from '../../commands/endpoint.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import type { MemberView } from '../../view/view.ts';
+
+type MemberUrls = Pick<MemberSample, 'clientUrls' | 'peerUrls'>;
+
+const isLoopbackUrl = (url: string): boolean => isLoopback(parseUrlHost(url) ?? '');
+
+/** Whether all client URLs are like localhost or 0.0.0.0, although a peer URL has a routable address. */
+export const advertisesLoopback = ({ clientUrls, peerUrls }: MemberUrls): boolean =>
+  clientUrls.length > 0 && clientUrls.every(isLoopbackUrl) && !peerUrls.every(isLoopbackUrl);
+
+/** Finds members whose client URLs are all loopback, and so lead clients to the wrong host or member. */
+export function findMisadvertisedMembers(members: readonly MemberView[]): readonly MemberView[] {
+  if (members.length < 2) return [];
+  return members.filter(({ id, sample }) => {
+    const isUsedByOther = (url: string) =>
+      members.some((other) => other.id !== id && other.sample.clientUrls.includes(url));
+    const { clientUrls } = sample;
+    const isShared = clientUrls.length > 0 && clientUrls.every((url) => isLoopbackUrl(url) && isUsedByOther(url));
+    return isShared || advertisesLoopback(sample);
+  });
+}
+
+/** An address at which several members respond, such as a load balancer. */
+export type SharedAddress = { readonly address: string; readonly members: readonly MemberView[] };
+
+export function findSharedAddress(members: readonly MemberView[]): SharedAddress | undefined {
+  const responding = members.filter(({ sample }) => sample.status !== undefined);
+  const [address, backends] =
+    [...Map.groupBy(responding, ({ sample }) => sample.endpoint)].find(([, group]) => group.length > 1) ?? [];
+  return address === undefined || backends === undefined ? undefined : { address, members: backends };
+}

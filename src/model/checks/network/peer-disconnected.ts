@@ -1,0 +1,216 @@
+import { getOrCreate } from '../../../util/collections.ts';
+import { formatPerSecond } from '../../../util/format.ts';
+import { timings } from '../../core/timings.ts';
+import { getSecondsSinceRestart, measureMemberStreak } from '../../history/member-history.ts';
+import type { Moment } from '../../history/moment.ts';
+import { evaluateQuery } from '../../metrics/evaluate-query.ts';
+import { createMetricContext } from '../../metrics/evaluation.ts';
+import { type MetricQuery, rate, shortWindow } from '../../metrics/query.ts';
+import { findSilentLinks } from '../../metrics/silent-links.ts';
+import { findBreachedLevel } from '../../metrics/thresholds.ts';
+import { findLabelById } from '../../sample/access.ts';
+import { listSeries } from '../../sample/metric-set.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import { sumSeries } from '../../sample/series-index.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, type CheckContext, type CheckFinding, listMissingMetrics, markUnmeasured } from '../check.ts';
+
+const windowSeconds = 60;
+/** A single lost message does not mean that the connection is broken. */
+const minFailures = 3;
+/** Sends that failed while a member was down stay in the rate window for this long. */
+const downtimeGraceSeconds = 90;
+
+export const peerDisconnectedCheck: Check = {
+  id: 'peer-disconnected',
+  title: 'peer disconnected',
+  tags: ['link', 'absence'],
+  diagnostic: 'network',
+  chart: 'round-trip',
+  reads:
+    'etcd_network_active_peers, etcd_network_peer_sent_failures_total and the link heartbeats in etcd_network_peer_received_bytes_total, for listed members',
+  // Failed sends per second (etcd mixin etcdMembersDown).
+  levels: { warning: 0.01 },
+  forSeconds: 5,
+  clearSeconds: 10,
+  evaluateMember: (member, context, facts) =>
+    checkConnections(context.moment, member, facts) ??
+    checkHeartbeats(context.moment, member, facts) ??
+    checkSends(member, facts, context),
+  unmeasured: (facts) => (facts.members.length < 2 ? [] : listMissingMetrics(facts)),
+  unknown: (_, member) => member !== undefined && !member.sample.metrics,
+};
+
+const peerRemedy =
+  'Check the peer port between the two members in both directions, then their peer certificates and logs.';
+
+/** Considers only listed peers, because a removed peer keeps its series until the member restarts. */
+function checkConnections(moment: Moment, member: MemberView, { members }: Facts): CheckFinding | undefined {
+  if (!member.sample.metrics || wasDown(moment, member.id, timings.reconnectSeconds)) return undefined;
+  const disconnected = listSeries(member.sample.metrics.set, 'etcd_network_active_peers').flatMap(
+    ({ labels, value }) => {
+      const peer = members.find(({ id, role }) => id === labels.Remote && role !== 'unstarted');
+      const isReconnecting = peer && peer.access !== 'down' && wasDown(moment, peer.id, timings.reconnectSeconds);
+      return value === 0 && peer && !isReconnecting ? [peer] : [];
+    },
+  );
+  if (disconnected.length === 0) return undefined;
+  const alive = disconnected.filter(({ access }) => access !== 'down');
+  return {
+    severity: alive.length > 0 ? 'warning' : 'info',
+    value: disconnected.length,
+    unit: 'count',
+    text: `no connection to ${joinLabels(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
+    remedy: peerRemedy,
+    source: 'etcd_network_active_peers',
+  };
+}
+
+/** Reports peers that respond and see a leader, but whose heartbeats do not reach this member. */
+function checkHeartbeats(moment: Moment, member: MemberView, facts: Facts): CheckFinding | undefined {
+  const peers = findBrokenLinks(moment, facts).flatMap(({ from, to }) => (to.id === member.id ? [from] : []));
+  if (peers.length === 0) return undefined;
+  return {
+    severity: 'warning',
+    value: peers.length,
+    unit: 'count',
+    text: `receives nothing from ${joinLabels(peers)}, although both follow the leader`,
+    remedy: peerRemedy,
+    source: 'etcd_network_peer_received_bytes_total: link heartbeats',
+  };
+}
+
+/** A process with enough CPU time responds to Status much faster, even over a long distance. */
+const slowResponseSeconds = 0.5;
+/** Run queue wait per time slice, as the kernel measures it. */
+const maxCpuWaitSeconds = 0.015;
+/** Must be longer than the window in which heartbeats are counted. */
+const slowWindowSeconds = 30;
+
+/** The silent links, except those of CPU-starved members, which send and count heartbeats late. */
+export function findBrokenLinks(moment: Moment, facts: Facts) {
+  const isStarved = ({ id, readings }: MemberView) =>
+    (readings.cpuWaitSeconds.value ?? 0) > maxCpuWaitSeconds ||
+    moment.past(slowWindowSeconds).filter((past) => isSlow(past.member(id))).length > 1;
+  return findSilentLinks(moment, facts).filter(({ from, to }) => !isStarved(from) && !isStarved(to));
+}
+
+const isSlow = (member: MemberSample | undefined): boolean =>
+  member?.statusError?.kind === 'timeout' || (member?.status?.rttSeconds ?? 0) > slowResponseSeconds;
+
+/** Reports peers that are up, but to which sends fail. */
+function checkSends(member: MemberView, facts: Facts, { moment, bounds }: CheckContext): CheckFinding | undefined {
+  if (!member.sample.metrics) return undefined;
+  const scope = createMetricContext(moment, member.sample, windowSeconds);
+  let worst = 0;
+  const peers = facts.members.filter((peer) => {
+    if (peer.id === member.id || peer.access === 'down' || wasDown(moment, peer.id, downtimeGraceSeconds)) return false;
+    const { value = 0, events = 0 } = evaluateQuery(getFailureQuery(peer.id), scope);
+    if (!findBreachedLevel(value, bounds) || events < minFailures) return false;
+    // Without recent failures, the rate is left over from before the peer's restart.
+    if (evaluateQuery(getFailureQuery(peer.id), { ...scope, pageSpan: () => scope.pageSpan(shortWindow) }).value === 0)
+      return false;
+    worst = Math.max(worst, value);
+    return true;
+  });
+  const breach = findBreachedLevel(worst, bounds);
+  if (!breach || wasDown(moment, member.id, downtimeGraceSeconds)) return undefined;
+  return {
+    ...breach,
+    value: worst,
+    unit: 'perSecond',
+    text: `sends to ${joinLabels(peers)} fail at ${formatPerSecond(worst)}`,
+    remedy: peerRemedy,
+    source: 'etcd mixin etcdMembersDown (0.01/s)',
+  };
+}
+
+/** Whether the member was down or restarted in the last `seconds`. */
+function wasDown(moment: Moment, id: string, seconds: number): boolean {
+  const from = moment.mono - seconds * 1000;
+  return (
+    getSecondsSinceRestart(moment, id) <= seconds ||
+    moment.memberChanges(id, 'access').findLast(({ value, mono }) => value === 'down' || mono <= from)?.value === 'down'
+  );
+}
+
+const queryCache = new Map<string, MetricQuery>();
+
+function getFailureQuery(id: string): MetricQuery {
+  if (queryCache.size > 256) queryCache.clear();
+  const create = () => rate('etcd_network_peer_sent_failures_total', { To: id }, { exactly: windowSeconds });
+  return getOrCreate(queryCache, id, create);
+}
+
+const joinLabels = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
+
+/** Members are polled at slightly different times, so a claim is compared only once it is stable for this long. */
+const steadySeconds = 3;
+
+/** Reports members that disagree on the leader or on the number of members. */
+export const splitViewCheck: Check = {
+  id: 'split-view',
+  title: 'members disagree',
+  tags: ['election'],
+  diagnostic: 'health',
+  reads: 'leader and term in the Status of each member; etcd_network_known_peers (3.6)',
+  forSeconds: 5,
+  clearSeconds: 10,
+  evaluate: (facts, { moment }) =>
+    reportDisagreement(moment, facts.members, (member) => readLeaderClaim(member, facts.members), hasLeaderId) ??
+    reportDisagreement(moment, facts.members, readSizeClaim) ??
+    [],
+  unmeasured: ({ members }, { moment }) => {
+    if (members.length < 2) return [];
+    if (members.filter(({ access }) => access !== 'down').length < 2)
+      return markUnmeasured('needs responses from two members');
+    const historySeconds = moment.historySeconds();
+    if (historySeconds === 0) return markUnmeasured('needs a second sample');
+    return historySeconds >= steadySeconds ? [] : markUnmeasured(steadySeconds - historySeconds);
+  },
+};
+
+/** Describes a member's view of the cluster, such as "know 3 members". Members agree if their texts are equal. */
+type ClaimReader = (member: MemberSample) => string | undefined;
+
+function reportDisagreement(
+  moment: Moment,
+  members: readonly MemberView[],
+  readClaim: ClaimReader,
+  claimsLeader: (member: MemberSample) => boolean = () => false,
+): CheckFinding | undefined {
+  const claims = members.flatMap(({ id, label, sample }) => {
+    const claim = readClaim(sample);
+    const isSame = (member: MemberSample) => readClaim(member) === claim;
+    const isSteady =
+      claim !== undefined && (measureMemberStreak(moment, id, isSame, steadySeconds) ?? 0) >= steadySeconds;
+    return isSteady ? [{ label, claim, sample }] : [];
+  });
+  const groups = Map.groupBy(claims, ({ claim }) => claim);
+  if (groups.size < 2) return undefined;
+  const parts = [...groups].sort(([, a], [, b]) => b.length - a.length);
+  const leaders = parts.filter(([, group]) => group.some(({ sample }) => claimsLeader(sample))).length;
+  return {
+    severity: leaders > 1 ? 'critical' : 'warning',
+    value: groups.size,
+    unit: 'count',
+    text: parts.map(([claim, group]) => `${group.map(({ label }) => label).join(', ')} ${claim}`).join('; '),
+    remedy: 'Check the peer network between these members in both directions, and their peer URLs and certificates.',
+    source: 'Status of each member, read in one poll',
+  };
+}
+
+const hasLeaderId = ({ status }: MemberSample): boolean => status?.leaderId !== undefined;
+
+function readLeaderClaim({ status }: MemberSample, members: readonly MemberView[]): string | undefined {
+  if (!status) return undefined;
+  const { leaderId, term } = status;
+  return leaderId === undefined ? 'see no leader' : `see leader ${findLabelById(members, leaderId)} at term ${term}`;
+}
+
+/** The number of members that a member knows, including itself; only 3.6 and later report it. */
+function readSizeClaim({ metrics }: MemberSample): string | undefined {
+  const count = metrics && sumSeries(metrics.set, 'etcd_network_known_peers');
+  return count === undefined ? undefined : `know ${count} members`;
+}

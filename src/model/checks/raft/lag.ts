@@ -1,0 +1,131 @@
+import { formatCount } from '../../../util/format.ts';
+import { formatObservedDuration } from '../../history/streak.ts';
+import { isLearner, seesLeader } from '../../sample/access.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import { hasIssue } from '../../view/member-state.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, listMissingReadings, sharedRemedies, toBreach } from '../check.ts';
+import { describeIncomingSnapshot } from '../storage/in-flight.ts';
+
+export const followerLagCheck: Check = {
+  id: 'follower-lag',
+  title: 'follower lag',
+  tags: ['lag'],
+  diagnostic: 'network',
+  chart: 'behind',
+  reads: 'raftIndexLag',
+  metric: 'raftIndexLag',
+  forSeconds: 5,
+  clearSeconds: 10,
+  evaluateMember: (member, { getLevels }) => {
+    const breach = toBreach(member.readings.raftIndexLag, getLevels('raftIndexLag'));
+    if (member.role === 'learner' || breach === undefined) return undefined;
+    return {
+      ...breach,
+      unit: 'entries',
+      text: `raft lag ${formatCount(breach.value)} entries > ${formatCount(breach.threshold ?? 0)}`,
+      remedy: "Check this member's disk, CPU and connection to the leader.",
+      source: 'etcd sends a snapshot to a follower that lags by more than the retained entries (5000 by default)',
+    };
+  },
+  unknown: (_, member) => member !== undefined && member.readings.raftIndexLag.value === undefined,
+  cleared: ({ max }, after) => `caught up ${after}${max === undefined ? '' : ` (max lag ${formatCount(max)} entries)`}`,
+};
+
+export const revisionLagCheck: Check = {
+  id: 'revision-lag',
+  title: 'revision lag',
+  tags: ['lag'],
+  diagnostic: 'health',
+  chart: 'behind',
+  reads: 'revisionLag, appliedIndex in the Status of each member',
+  forSeconds: 5,
+  clearSeconds: 10,
+  evaluateMember: (member, { getLevels }, facts) => {
+    const source = 'header revision in the Status of each member, read in one poll';
+    const breach = toBreach(member.readings.revisionLag, getLevels('revisionLag'));
+    const gap = measureRevisionGap(member, facts);
+    if (hasIssue(member, 'diverged'))
+      return {
+        severity: 'critical',
+        value: Math.abs(gap),
+        threshold: 0,
+        unit: 'entries',
+        text: `${formatCount(Math.abs(gap))} revisions ${gap > 0 ? 'ahead' : 'behind'} at the same applied index, so its data differs`,
+        remedy: sharedRemedies['alarm-corrupt'],
+        source,
+      };
+    // A member that is too far ahead would make all others seem to lag.
+    if (member.role === 'learner' || breach === undefined || gap >= 0) return undefined;
+    return {
+      ...breach,
+      unit: 'entries',
+      text: `revision lag ${formatCount(breach.value)} > ${formatCount(breach.threshold ?? 0)}`,
+      remedy: "Check this member's disk and CPU: it applies entries more slowly than the others.",
+      source,
+    };
+  },
+  unmeasured: (facts) => listMissingReadings(facts, 'revisionLag'),
+  unknown: (_, member) => member !== undefined && member.readings.revisionLag.value === undefined,
+};
+
+/** How many revisions a member is ahead of the others (negative if behind). Prefers peers that have not diverged. */
+function measureRevisionGap({ id, sample: { status } }: MemberView, { members }: Pick<Facts, 'members'>): number {
+  const others = members.filter((other) => other.id !== id && other.sample.status !== undefined);
+  const intact = others.filter((other) => !hasIssue(other, 'diverged'));
+  const revisions = (intact.length > 0 ? intact : others).map(({ sample }) => Number(sample.status?.revision));
+  return status === undefined || revisions.length === 0 ? 0 : Number(status.revision) - Math.max(...revisions);
+}
+
+export const noNewEntryCheck: Check = {
+  id: 'no-new-entry',
+  title: 'replication stalled',
+  tags: ['lag'],
+  diagnostic: 'health',
+  chart: 'behind',
+  reads: 'standstillSeconds',
+  metric: 'standstillSeconds',
+  forSeconds: 5,
+  clearSeconds: 10,
+  evaluateMember: (member, { getLevels, moment }) => {
+    const breach = toBreach(member.readings.standstillSeconds, getLevels('standstillSeconds'));
+    // A member without a leader also gets no entries, but no-leader reports that.
+    if (isLearner(member.sample) || seesLeader(member.sample) === false || breach === undefined) return undefined;
+    const lag = member.readings.raftIndexLag.value;
+    return {
+      ...breach,
+      severity: describeIncomingSnapshot(member) ? 'warning' : breach.severity,
+      unit: 'seconds',
+      text: `has stored no new entry for ${formatObservedDuration(moment, breach.value)}${lag ? ` (lag ${formatCount(lag)})` : ''} while the others advance`,
+      remedy:
+        'Check its disk, and whether large packets from the leader reach it. Do not take another voter down: this one does not count toward quorum.',
+      source: "a healthy voter's raft log advances with the leader's",
+    };
+  },
+  unknown: (_, member) => member !== undefined && member.readings.standstillSeconds.value === undefined,
+  cleared: (_, after) => `is storing entries again ${after}`,
+};
+
+export const nothingCommittedCheck: Check = {
+  id: 'nothing-committed',
+  title: 'commits stalled',
+  diagnostic: 'health',
+  states: ['no-commits'],
+  reads: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
+  evaluate: ({ commitsStalledSince, at, leader }, { moment }) => {
+    if (commitsStalledSince === undefined) return [];
+    const seconds = Math.max(0, at - commitsStalledSince) / 1000;
+    return {
+      severity: 'critical',
+      value: seconds,
+      unit: 'seconds',
+      text: `${leader.name ?? 'the leader'} has pending writes, but nothing has been committed for ${formatObservedDuration(moment, seconds)}`,
+      remedy: "Check the followers' disks, and whether large packets from the leader reach them.",
+      source: 'a write is committed when a quorum has stored it',
+    };
+  },
+  unmeasured: (facts) =>
+    listMissingReadings(facts, 'proposalsPending').filter(({ subject }) => subject === facts.leader.id),
+  unknown: ({ leader }) => leader.id === undefined,
+  cleared: (_, after) => `writes are committed again ${after}`,
+};

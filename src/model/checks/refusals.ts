@@ -1,2 +1,0 @@
-// Merged into src/model/checks/requests-refused.ts
-export * from './requests-refused.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/checks/restart-risks.ts
-export * from './restart-risks.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/checks/voters.ts
-export * from './voters.ts';

@@ -1,0 +1,39 @@
+import { joinLabels } from '../../../util/format.ts';
+import { areAlarmsHidden, isFullyDenied, isStatusDenied } from '../../sample/access.ts';
+import { explainDenial, formatDenial, listAuthErrors } from '../../sample/connection-errors.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import type { Check, CheckFinding } from '../check.ts';
+
+export const accessDeniedCheck: Check = {
+  id: 'access-denied',
+  title: 'access denied',
+  states: ['denied'],
+  reads: 'authentication errors from etcd',
+  // Any change to users or roles invalidates our token until we authenticate again.
+  forSeconds: 10,
+  evaluate: (facts) => {
+    const [error] = listAuthErrors(facts);
+    if (error === undefined) return [];
+    const { reason, remedy } = explainDenial(error);
+    const { severity, text } = describeUnmeasured(facts);
+    return {
+      severity,
+      text: `${formatDenial(reason)}: ${text}`,
+      shorter: [formatDenial(reason)],
+      remedy,
+      source: error.text,
+    };
+  },
+  unmeasured: () => [],
+  cleared: () => 'etcd allows Status again',
+};
+
+function describeUnmeasured({ members }: Facts): Pick<CheckFinding, 'severity' | 'text'> {
+  const refusing = members.filter(({ sample }) => isStatusDenied(sample));
+  const hidden = members.filter(({ sample }) => isFullyDenied(sample));
+  if (hidden.length === members.length) return { severity: 'warning', text: 'not measured' };
+  if (hidden.length > 0) return { severity: 'warning', text: `${joinLabels(hidden)} not measured` };
+  if (areAlarmsHidden(members.map(({ sample }) => sample)))
+    return { severity: 'warning', text: 'alarms, term and revision not measured' };
+  return { severity: 'info', text: `Status of ${joinLabels(refusing)} not measured` };
+}

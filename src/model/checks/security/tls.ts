@@ -1,0 +1,109 @@
+import { isLoopback } from '../../../util/address.ts';
+import { formatDuration } from '../../../util/format.ts';
+import { parseUrlHost } from '../../commands/endpoint.ts';
+import type { Levels } from '../../metrics/registry.ts';
+import { findBreachedLevel } from '../../metrics/thresholds.ts';
+import type { Facts } from '../../view/derive-view.ts';
+import { type Check, type CheckFinding, listUnmeasured, sharedRemedies } from '../check.ts';
+import { findPeerCertificate, formatDay } from './certificate-faults.ts';
+
+const daySeconds = 86_400;
+
+export const certExpiryCheck: Check = {
+  id: 'cert-expiry',
+  title: 'certificate expiry',
+  reads: "each member's serving and peer certificates, the client's, and files that discovery found",
+  thresholdUnit: 'seconds left',
+  formatPassed: ({ sample: { servingCertNotAfter } }, at) =>
+    servingCertNotAfter === undefined ? undefined : `${formatDuration((servingCertNotAfter - at) / 1000)} left`,
+  levels: { warning: 30 * daySeconds, critical: 7 * daySeconds, below: true },
+  evaluateMember: ({ sample }, { bounds }, facts) => {
+    const serving = reportExpiry('serving certificate', sample.servingCertNotAfter, facts, bounds);
+    const notAfter = findPeerCertificate(sample)?.notAfter;
+    // Once it has expired, peer-certificate reports it. Both only warn, because open peer connections outlive it.
+    const peer =
+      notAfter !== undefined && notAfter >= facts.at
+        ? reportExpiry('peer certificate', notAfter, facts, bounds)
+        : undefined;
+    if (peer === undefined) return serving;
+    return serving
+      ? { ...serving, text: `${serving.text}; ${peer.text}` }
+      : { ...peer, severity: 'warning', threshold: bounds.warning };
+  },
+  evaluate: (facts, { moment, bounds }) =>
+    (moment.sample.certificates ?? []).flatMap(({ what, notAfter }) => {
+      const details = reportExpiry('certificate', notAfter, facts, bounds);
+      if (!details) return [];
+      const remedy = `${details.remedy} ${mountRemedy}`;
+      return { subjectType: 'file', subject: what, subjectName: what, ...details, remedy };
+    }),
+  unmeasured: (facts) =>
+    listUnmeasured(facts, ({ sample }) =>
+      sample.endpoint.startsWith('https:') && sample.servingCertNotAfter === undefined
+        ? 'its certificate was not seen'
+        : undefined,
+    ),
+  notApplicable: (members) =>
+    members.length > 0 && members.every(({ sample }) => sample.endpoint.startsWith('http:') && !sample.peerTls)
+      ? 'no member is queried over TLS'
+      : undefined,
+  unknown: (_, member) =>
+    member !== undefined && member.sample.servingCertNotAfter === undefined && !member.sample.peerTls?.certificate,
+  cleared: () => 'certificate was renewed',
+};
+
+/** A container that mounts a single file keeps the version of that file from its start. */
+const mountRemedy =
+  'If it is already renewed, restart the pod: a container that mounts the single file still sees the old one.';
+
+function reportExpiry(
+  label: string,
+  notAfter: number | undefined,
+  { at }: Facts,
+  bounds: Levels,
+): CheckFinding | undefined {
+  if (notAfter === undefined) return undefined;
+  const secondsLeft = (notAfter - at) / 1000;
+  const breach = findBreachedLevel(secondsLeft, bounds);
+  if (breach === undefined) return undefined;
+  const date = formatDay(notAfter);
+  return {
+    ...breach,
+    value: secondsLeft,
+    unit: 'seconds',
+    text:
+      secondsLeft <= 0
+        ? `${label} expired ${formatDuration(-secondsLeft)} ago (${date})`
+        : `${label} expires in ${formatDuration(secondsLeft)} (${date})`,
+    remedy:
+      'Renew it before it expires (kubeadm certs renew, a restart of RKE2 or K3s, or your own CA). etcd loads the new file without a restart.',
+    source: 'the certificate itself',
+  };
+}
+
+export const clientUrlCheck: Check = {
+  id: 'client-url-without-tls',
+  title: 'client URL without TLS',
+  reads: 'the client URLs in the member list, and the endpoints in use',
+  evaluateMember: (member, _, { members }) => {
+    const urls = findPlaintextUrls(member.sample.clientUrls);
+    const usesTls = members.some(({ sample }) => [sample.endpoint, ...sample.clientUrls].some(isSecure));
+    if (urls.length === 0 || !usesTls) return undefined;
+    return {
+      severity: 'warning',
+      text: `advertises ${urls.join(', ')} although the cluster uses TLS, so clients would send passwords and data unencrypted`,
+      remedy: sharedRemedies['client-url-without-tls'],
+      source: 'member list',
+    };
+  },
+  unknown: ({ members }) => members.length === 0,
+  cleared: () => 'advertises https',
+};
+
+const isSecure = (url: string) => url.startsWith('https:');
+
+/** A plaintext loopback URL is acceptable if the member also has a TLS URL. */
+function findPlaintextUrls(urls: readonly string[]): readonly string[] {
+  const plain = urls.filter((url) => url.startsWith('http:'));
+  return urls.some(isSecure) ? plain.filter((url) => !isLoopback(parseUrlHost(url) ?? '')) : plain;
+}

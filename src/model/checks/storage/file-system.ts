@@ -1,0 +1,70 @@
+import { formatBytes, formatDuration } from '../../../util/format.ts';
+import { unknownReasons } from '../../core/reading.ts';
+import { findBreachedLevel } from '../../metrics/thresholds.ts';
+import { getFreeDiskBytes } from '../../sample/host-sample.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, sharedRemedies } from '../check.ts';
+
+const mebibyte = 1024 * 1024;
+/** In bytes rather than percent, because a large disk that is 91% full can last for years. */
+export const freeSpaceThresholds = { warning: 512 * mebibyte, critical: 128 * mebibyte, below: true } as const;
+
+export const diskSpaceCheck: Check = {
+  id: 'disk-space',
+  title: 'low disk space',
+  diagnostic: 'disk',
+  reads: "free space under the data directory and the WAL, read on each member's host",
+  levels: freeSpaceThresholds,
+  clearSeconds: 10,
+  formatPassed: (member) =>
+    isFreeSpaceKnown(member) ? `${formatBytes(getFreeDiskBytes(member.sample.host) ?? 0)} free` : undefined,
+  evaluateMember: ({ sample }, { bounds }) => {
+    const free = getFreeDiskBytes(sample.host);
+    const breach = free === undefined ? undefined : findBreachedLevel(free, bounds);
+    if (free === undefined || breach === undefined) return undefined;
+    return {
+      ...breach,
+      value: free,
+      unit: 'bytes',
+      text: `disk is ${free < mebibyte ? 'full' : 'almost full'}: ${formatBytes(free)} free`,
+      remedy: 'Free space on the disk of its data directory. Do not delete anything under member/.',
+      source: 'etcd needs 64 MB for each new WAL file, and exits without it',
+    };
+  },
+  notApplicable: (members) => (members.some(isFreeSpaceKnown) ? undefined : "needs etcdoc on a member's host"),
+  unmeasured: ({ members }) =>
+    members
+      .filter((member) => members.some(isFreeSpaceKnown) && !isFreeSpaceKnown(member) && member.role !== 'unstarted')
+      .map(({ id, label }) => ({ subject: id, subjectName: label, text: unknownReasons['no-host'].text })),
+  unknown: (_, member) => member !== undefined && !isFreeSpaceKnown(member),
+  cleared: () => 'disk has free space again',
+};
+
+const isFreeSpaceKnown = ({ sample }: MemberView): boolean => getFreeDiskBytes(sample.host) !== undefined;
+
+export const fileSystemHungCheck: Check = {
+  id: 'file-system-hung',
+  title: 'hung file system',
+  reads:
+    "the duration of etcdoc's own reads of the data directory, the WAL and the server log on this host (limit: 2 s)",
+  clearSeconds: 10,
+  evaluate: (_, { moment }) =>
+    (moment.sample.hungFileSystems ?? []).map(({ mountPoint, type, path, seconds }) => ({
+      // Each daemon reports the files of its own host.
+      subjectType: 'file',
+      subject: mountPoint,
+      subjectName: mountPoint,
+      severity: 'warning',
+      value: seconds,
+      unit: 'seconds',
+      text: `file system (${type}) is not responding: a read of ${path} has been blocked for ${formatDuration(seconds)}`,
+      remedy: sharedRemedies['file-system-hung'],
+      source: 'etcd stops at its next write to a hung file system',
+    })),
+  unmeasured: () => [],
+  notApplicable: (members) =>
+    members.some(({ sample: { host } }) => host?.diskBytes !== undefined && host.from === undefined)
+      ? undefined
+      : 'no member runs on this host, or its files cannot be read',
+  cleared: (_, after) => `file system is responding again ${after}`,
+};

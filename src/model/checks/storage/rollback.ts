@@ -1,0 +1,65 @@
+import { formatInteger } from '../../../util/format.ts';
+import type { Severity } from '../../core/severity.ts';
+import type { Moment } from '../../history/moment.ts';
+import type { ClusterContents, Rollback } from '../../history/rollback.ts';
+import { type Check, markUnmeasuredIfNoApi } from '../check.ts';
+
+/** Compares the revision, key count and voters with earlier samples. */
+export const rollbackCheck: Check = {
+  id: 'went-back',
+  title: 'data rolled back',
+  states: ['no-tolerance', 'unhealthy'],
+  reads: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
+  evaluate: (_, { moment }) => {
+    const rollback = findCurrentRollback(moment);
+    if (rollback === undefined) return [];
+    const { severity, remedy } = kinds[rollback.kind];
+    return { severity, text: describeRollback(rollback), remedy, source: "the leader's earlier responses" };
+  },
+  unmeasured: markUnmeasuredIfNoApi,
+  cleared: () => 'the rollback is no longer reported; whether clients were restarted is unknown',
+};
+
+export const findCurrentRollback = (moment: Moment): Rollback | undefined => moment.changes('wentBack').at(-1)?.value;
+
+/** "the revision dropped from 171 to 21" */
+export function describeRollback({ kind, before, after }: Rollback): string {
+  const { prefix, count } = kinds[kind];
+  return `${prefix} ${formatInteger(count(before))} to ${formatInteger(count(after))}`;
+}
+
+type RollbackKind = {
+  readonly severity: Severity;
+  readonly prefix: string;
+  readonly count: (state: ClusterContents) => number | bigint;
+  readonly remedy: string;
+};
+
+const countKeys = ({ keys = 0 }: ClusterContents): number => keys;
+
+const kinds: Readonly<Record<Rollback['kind'], RollbackKind>> = {
+  revision: {
+    severity: 'critical',
+    prefix: 'the revision dropped from',
+    count: ({ revision }) => revision,
+    remedy: 'Restart every etcd client: their caches hold lost data and miss changes.',
+  },
+  keys: {
+    severity: 'warning',
+    prefix: 'the key count dropped from',
+    count: countKeys,
+    remedy: 'Restart every etcd client: their caches can hold lost data.',
+  },
+  voters: {
+    severity: 'warning',
+    prefix: 'the number of voters dropped from',
+    count: ({ voters }) => voters.length,
+    remedy: 'Make sure that --force-new-cluster is no longer set, then add the other members again.',
+  },
+  deleted: {
+    severity: 'info',
+    prefix: 'the key count dropped from',
+    count: countKeys,
+    remedy: 'If this was not intended, save a snapshot now: it contains the keys until the next compaction.',
+  },
+};

@@ -1,2 +1,0 @@
-// Merged into src/model/checks/endpoints.ts
-export * from './endpoints.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/commands/etcdctl.ts
-export * from './etcdctl.ts';

@@ -1,0 +1,70 @@
+import type { Level } from './severity.ts';
+import type { CommandStep } from './step.ts';
+
+/** In display order. The ids are separate from the implementations so that --help does not load those. */
+export const diagnosticIds = [
+  'health',
+  'writers',
+  'keyspace',
+  'object',
+  'logs',
+  'clients',
+  'disk',
+  'backup',
+  'fsync',
+  'perf',
+  'network',
+  'hashkv',
+  'defrag-plan',
+] as const;
+
+export type DiagnosticId = (typeof diagnosticIds)[number];
+
+/** The positional argument that follows a diagnostic's id, as shown in help. */
+export const diagnosticArguments: Readonly<Partial<Record<DiagnosticId, string>>> = { object: 'KEY' };
+
+/** The load sizes of `perf`, named as in `etcdctl check perf`. */
+export const loadSizes = ['s', 'm', 'l', 'xl'] as const;
+export type LoadSize = (typeof loadSizes)[number];
+
+/** The storage encodings of the Kubernetes API server. */
+export const objectEncodings = ['protobuf', 'json', 'cbor'] as const;
+export type ObjectEncoding = (typeof objectEncodings)[number];
+
+/** The metadata of a diagnostic. The implementation is in src/diagnostics. */
+export type DiagnosticEntry = {
+  readonly id: string;
+  readonly title: string;
+  readonly effect: 'read' | 'write';
+  /** `members` must be reachable. `host` reads local files, even while etcd is down. `nothing` uses only its input. */
+  readonly needs: 'members' | 'host' | 'nothing';
+  /** See `diagnosticArguments`. */
+  readonly argument?: string | undefined;
+  /** One sentence on the requests that the diagnostic sends, and their cost. */
+  readonly help: string;
+};
+
+/** For example, `object KEY`. */
+export const formatDiagnosticUsage = ({ id, argument }: Pick<DiagnosticEntry, 'id' | 'argument'>): string =>
+  argument === undefined ? id : `${id} ${argument}`;
+
+/** A running diagnostic yields any number of progress events, then one result. */
+export type DiagnosticEvent =
+  | { readonly kind: 'progress'; readonly done: number; readonly total: number; readonly text: string }
+  | { readonly kind: 'result'; readonly result: DiagnosticResult };
+
+/** A verdict, a sentence that explains it, and the evidence as a table. */
+export type DiagnosticResult = {
+  readonly id: string;
+  readonly verdict: Level;
+  readonly summary: string;
+  readonly table?: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] } | undefined;
+  /** Further lines of evidence or advice. */
+  readonly notes: readonly string[];
+  /** The notes that contain a command, in structured form, so that reports can wrap them and keep them pasteable. */
+  readonly commands?: readonly CommandStep[] | undefined;
+  /** YAML that is printed verbatim. The rest of the result then becomes comments around it. */
+  readonly document?: string | undefined;
+  /** The machine-readable result, for -o json. */
+  readonly data: unknown;
+};

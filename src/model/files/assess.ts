@@ -1,0 +1,223 @@
+import { formatInteger, plural } from '../../util/format.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { sortBySeverity } from '../core/severity.ts';
+import type { Step } from '../core/step.ts';
+import { compareVersions } from '../sample/versions.ts';
+import { listArchiveNotes } from './archive.ts';
+import { assessDatabase, assessOutline } from './assess-database.ts';
+import { assessWal, findFatalRecord, wouldLoseWrites } from './assess-wal.ts';
+import {
+  applyFileRules,
+  type FileAssessment,
+  type FileNote,
+  type FileRule,
+  getNotesLevel,
+  withRecoverySteps,
+} from './assessment.ts';
+import { type DatabaseSummary, describeFileLock, type FileLock } from './database.ts';
+import { type DataDirSummary, getIfReadable, type Inspection, isUnreadableFile } from './inspection.ts';
+import { adviseMemberRecovery, isOnlyVoter } from './remedies.ts';
+import type { WalSummary } from './wal.ts';
+
+export function assessInspection(inspected: Inspection): FileAssessment {
+  const { packed } = inspected;
+  if (inspected.kind === 'database')
+    return assessDatabase(inspected.database, listArchiveNotes(packed, inspected.database));
+  if (inspected.kind === 'outline')
+    return assessOutline(inspected.outline, listArchiveNotes(packed, inspected.outline), packed?.unpack);
+  if (inspected.kind === 'log') return assessWal(inspected.log);
+  if (inspected.kind === 'member') return assessDataDir(inspected.member);
+  const { broken, text, steps } = inspected.why;
+  return { level: broken ? 'critical' : 'unknown', headline: text, notes: listArchiveNotes(packed), steps };
+}
+
+/** Assesses whether a member can start from its data directory, with the checks that etcd runs at startup. */
+function assessDataDir(member: DataDirSummary): FileAssessment {
+  const { database, log } = member;
+  const unread = [database, log].filter(isUnreadableFile);
+  const [db, wal] = [getIfReadable(database), getIfReadable(log)];
+  const files = db && wal && { database: db, log: wal, member };
+  const problems = sortBySeverity([
+    ...unread.map(({ text, broken }): FileNote => ({ severity: broken ? 'critical' : 'warning', text })),
+    ...(db ? assessDatabase(db).notes : []),
+    ...(wal ? assessWal(wal).notes : []),
+    ...applyFileRules(missingFileRules, member),
+    ...(files ? applyFileRules(consistencyRules, files) : []),
+  ]);
+  const notes = problems.map(
+    withRecoverySteps((files && planRepair(files, problems)) ?? adviseMemberRecovery(wal, db)),
+  );
+  const level = getNotesLevel(notes);
+  if (files && (isAheadOfWal(files) || wouldLoseWrites(files.log)))
+    return { level: 'critical', headline: 'Do not start this member from these files: it would lose writes.', notes };
+  if (level === 'critical') return { level, headline: 'This member cannot start from these files.', notes };
+  if (files === undefined)
+    return { level: 'unknown', headline: 'It is unknown whether this member can start from these files.', notes };
+  if (isEmpty(files)) return { level, headline: 'These files contain no entries and no members.', notes };
+  const lock = files.database.lock ?? files.log.lock;
+  if (lock !== undefined || files.database.changed) return assessRunning(files, lock, notes);
+  return { level, headline: `This member can start: ${describeStart(files)}.`, notes };
+}
+
+/** The files of a running member can change while they are read, and then look inconsistent. */
+function assessRunning(
+  { database }: MemberFiles,
+  lock: FileLock | undefined,
+  notes: readonly FileNote[],
+): FileAssessment {
+  const prefix = `This member is running${lock?.process === undefined ? '' : `, as process ${lock.process}`}`;
+  if (database.changed) return { level: 'unknown', headline: `${prefix}.`, notes };
+  // The headline already says that the files are in use.
+  const others = notes.filter(
+    ({ text }) => lock === undefined || ![describeFileLock(lock), describeFileLock({})].includes(text),
+  );
+  return { level: getNotesLevel(notes), headline: `${prefix}, and its files are intact.`, notes: others };
+}
+
+function describeStart({ database, log }: MemberFiles): string {
+  const unapplied = log.committed - (database.index ?? 0);
+  const revision = `revision ${formatInteger(database.revision)}`;
+  if (unapplied <= 0) return `its database has every committed WAL entry, up to ${revision}`;
+  return `its database is at ${revision}, and it will apply ${plural(unapplied, '# more entry', '# more entries')} from its WAL`;
+}
+
+const missingFileRules: readonly FileRule<DataDirSummary>[] = [
+  ({ database }) => database === undefined && { severity: 'critical', text: 'The database is missing: snap/db.' },
+  ({ log }) =>
+    log === undefined && {
+      severity: 'warning',
+      text: 'The WAL is missing. Either etcd runs with --wal-dir, or this member has lost it.',
+      steps: [{ where: 'if it is elsewhere', command: 'etcdoc inspect DATA-DIR --wal-dir WAL-DIR' }],
+    },
+];
+
+type MemberFiles = { readonly database: DatabaseSummary; readonly log: WalSummary; readonly member: DataDirSummary };
+
+/** Whether the files were last written by an etcd older than `release`. */
+const isBefore = (release: string, { storageVersion, clusterVersion }: DatabaseSummary): boolean =>
+  compareVersions(storageVersion ?? clusterVersion ?? '', release) < 0;
+
+/** Since 3.7, etcd relies on the snapshot record in the WAL and does not read the snapshot file. */
+const needsSnapFiles = (database: DatabaseSummary): boolean => isBefore('3.7', database);
+
+/** Returns the index after which etcd replays the WAL: that of the newest usable, committed snapshot, or 0. */
+function findReplayStart({ database, log, member }: MemberFiles): number {
+  const intact = member.snapshots.flatMap(({ whole, index }) => (whole ? index : []));
+  const usable = log.snapshots.filter((index) => !needsSnapFiles(database) || intact.includes(index));
+  return Math.max(0, ...usable.filter((index) => index <= log.committed));
+}
+
+/** Returns the entry at which the WAL resumes, if a replay from `start` hits a gap that needs a later snapshot. */
+function findEntryAfterGap(start: number, { first, gaps, snapshots }: WalSummary): number | undefined {
+  if (first !== undefined && first > start + 1) return first;
+  const gap = gaps.findLast(({ to }) => to > start && to <= Math.max(0, ...snapshots));
+  return gap && gap.to + 1;
+}
+
+/** Entries reach the WAL or a received snapshot before the database, so a database that is ahead proves a loss. */
+const isAheadOfWal = (files: MemberFiles): boolean =>
+  findFatalRecord(files.log.broken) === undefined &&
+  (files.database.index ?? 0) > Math.max(files.log.last ?? 0, findReplayStart(files));
+
+function isTooOld(files: MemberFiles): boolean {
+  const { index = 0 } = files.database;
+  const start = findReplayStart(files);
+  return index > 0 && index < start && !files.member.received.includes(start);
+}
+
+/** A member with peers is replaced instead, which needs no change to etcd's files. */
+function planRepair(files: MemberFiles, notes: readonly FileNote[]) {
+  const { member, database, log } = files;
+  const isOnlyProblem = isTooOld(files) && notes.filter(({ severity }) => severity === 'critical').length === 1;
+  if (!isOnlyProblem || !needsSnapFiles(database) || !isOnlyVoter(log, database)) return undefined;
+  return planWalReplay(member, database, log);
+}
+
+/** The first entries of every cluster add its members. Empty files come from a start that received none of them. */
+const isEmpty = ({ database, log }: MemberFiles): boolean =>
+  log.entries === 0 && !log.snapshots.some((index) => index > 0) && database.members.length === 0;
+
+const consistencyRules: readonly FileRule<MemberFiles>[] = [
+  (files) =>
+    isEmpty(files) && {
+      severity: 'warning',
+      text: 'That is normal only for a member that was just added. A member that ran before has lost its data, and exits at each start with "tocommit ... is out of range". Look for its original directory or an unmounted volume. Use the steps below only if the data is permanently lost.',
+      steps: adviseMemberRecovery(files.log),
+    },
+  (files) => {
+    const next = findEntryAfterGap(findReplayStart(files), files.log);
+    return (
+      next !== undefined && {
+        severity: 'critical',
+        text: `The WAL continues at entry ${formatInteger(next)}, and there is no usable raft snapshot for the earlier entries.${needsSnapFiles(files.database) ? ' etcd 3.6 and earlier need its file in snap/.' : ''}`,
+      }
+    );
+  },
+  (files) => {
+    const { index = 0 } = files.database;
+    const start = findReplayStart(files);
+    return (
+      isTooOld(files) && {
+        severity: 'critical',
+        text: `The database is too old: it ends at entry ${formatInteger(index)}, and the WAL continues from ${formatInteger(start)}. A power failure or a partial restore can cause this.`,
+      }
+    );
+  },
+  (files) =>
+    isAheadOfWal(files) && {
+      severity: 'critical',
+      text: `The database is ahead of the WAL: it has entries up to ${formatInteger(files.database.index ?? 0)}, and the WAL ends at ${formatInteger(files.log.last ?? 0)}. etcd would start, and ${isBefore('3.6', files.database) ? '' : 'serve no clients and '}skip new writes until it is past that entry.`,
+    },
+  ({ database, member: { snapshots } }) => {
+    const first = snapshots.find(({ whole }) => !whole);
+    return (
+      first &&
+      needsSnapFiles(database) && {
+        severity: 'warning',
+        text: `A raft snapshot is corrupt: ${first.name}. etcd uses an older one instead.`,
+      }
+    );
+  },
+];
+
+/**
+ * Repairs a database that is older than the newest raft snapshot. Without the newer snapshot files, etcd up to 3.6
+ * starts from an older one and applies the WAL again. Undefined unless the files prove that no write is lost.
+ */
+function planWalReplay(
+  member: DataDirSummary,
+  database: DatabaseSummary,
+  wal: WalSummary,
+): readonly Step[] | undefined {
+  const { paths, snapshots } = member;
+  const { index: applied = 0 } = database;
+  if (paths === undefined || database.lock || wal.lock || database.changed) return undefined;
+
+  const usable = snapshots.filter(({ whole, index }) => whole && wal.snapshots.includes(index));
+  const start = Math.max(0, ...usable.map(({ index }) => index).filter((index) => index <= applied));
+  if (!hasAllEntriesAfter(wal, start)) return undefined;
+
+  // Entries that a leader's snapshot superseded stay in the WAL. Equal terms rule that out (raft's log matching).
+  const findTerm = (index: number) => wal.elections.findLast((first) => first.index <= index)?.term;
+  const matchesWal = (index: number) => usable.some((file) => file.index === index && file.term === findTerm(index));
+  if (!wal.snapshots.every((index) => index <= applied || matchesWal(index))) return undefined;
+  if (database.term && database.term !== findTerm(applied)) return undefined;
+
+  // The newest file moves last, so that a crash-looping etcd cannot start halfway through.
+  const newer = snapshots.filter(({ index }) => index > applied).toSorted((a, b) => a.index - b.index);
+  const files = newer.map(({ name }) => quoteShellArg(`${paths.snap}/${name}`));
+  const backup = quoteShellArg(`${paths.data}.bak`);
+  const originals = [paths.snap, paths.wal].map(quoteShellArg).join(' ');
+  return [
+    {
+      where: 'copy the files, then move the newer raft snapshots aside',
+      command: `mkdir -m 700 ${backup} && cp -aL ${originals} ${backup} && mv ${files.join(' ')} ${backup}`,
+    },
+    `start etcd: it applies entries ${formatInteger(applied + 1)} to ${formatInteger(wal.committed)} from its WAL again, so you need no restore`,
+  ];
+}
+
+function hasAllEntriesAfter({ first, last, gaps, broken, committed }: WalSummary, start: number): boolean {
+  if (first === undefined || last === undefined || findFatalRecord(broken) !== undefined) return false;
+  return first <= start + 1 && last >= committed && gaps.every(({ to }) => to <= start);
+}

@@ -1,2 +1,0 @@
-// Merged into src/model/files/log.ts
-export * from './log.ts';

@@ -1,0 +1,56 @@
+import type { Step } from '../core/step.ts';
+import type { ArchiveInfo } from './archive.ts';
+import type { DatabaseOutline, DatabaseSummary } from './database.ts';
+import type { WalSummary } from './wal.ts';
+
+/** The contents of one path. The field names are part of `inspect -o json`, where `log` means the WAL. */
+export type Inspection = { readonly path: string; readonly packed?: ArchiveInfo | undefined } & (
+  | { readonly kind: 'database'; readonly database: DatabaseSummary }
+  | { readonly kind: 'outline'; readonly outline: DatabaseOutline }
+  | { readonly kind: 'log'; readonly log: WalSummary }
+  | { readonly kind: 'member'; readonly member: DataDirSummary }
+  | { readonly kind: 'unread'; readonly why: UnreadableFile }
+);
+
+export function getReadableParts(inspected: Inspection): {
+  readonly database?: DatabaseSummary | undefined;
+  readonly log?: WalSummary | undefined;
+} {
+  if (inspected.kind === 'database') return { database: inspected.database };
+  if (inspected.kind === 'log') return { log: inspected.log };
+  if (inspected.kind !== 'member') return {};
+  const { database, log } = inspected.member;
+  return { database: getIfReadable(database), log: getIfReadable(log) };
+}
+
+/** Why a file gave no data. `broken` distinguishes a corrupt file from an inaccessible one. */
+export type UnreadableFile = {
+  readonly broken: boolean;
+  readonly text: string;
+  readonly steps?: readonly Step[] | undefined;
+};
+
+/** A .snap file. etcd up to 3.6 starts from the newest intact (`whole`) one. Later releases ignore these files. */
+export type RaftSnapshot = {
+  readonly name: string;
+  readonly term: number;
+  readonly index: number;
+  readonly whole: boolean;
+};
+
+/** A member's data directory. Missing parts are undefined. */
+export type DataDirSummary = {
+  /** Absolute paths of the data directory and its parts. */
+  readonly paths?: { readonly data: string; readonly snap: string; readonly wal: string } | undefined;
+  readonly database: DatabaseSummary | UnreadableFile | undefined;
+  readonly log: WalSummary | UnreadableFile | undefined;
+  readonly snapshots: readonly RaftSnapshot[];
+  /** The indexes of databases that were received from a leader but not applied yet. */
+  readonly received: readonly number[];
+};
+
+export const isUnreadableFile = (result: object | undefined): result is UnreadableFile =>
+  result !== undefined && 'broken' in result && 'text' in result;
+
+export const getIfReadable = <T extends object>(result: T | UnreadableFile | undefined): T | undefined =>
+  result === undefined || isUnreadableFile(result) ? undefined : result;

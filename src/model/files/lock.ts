@@ -1,2 +1,0 @@
-// Merged into src/model/files/database.ts
-export * from './database.ts';

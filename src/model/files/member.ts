@@ -1,2 +1,0 @@
-// Merged into src/model/files/inspected.ts
-export * from './inspected.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/files/judge.ts
-export * from './judge.ts';

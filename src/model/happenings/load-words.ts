@@ -1,2 +1,0 @@
-// Merged into src/model/happenings/loads.ts
-export * from './loads.ts';

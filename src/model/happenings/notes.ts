@@ -1,2 +1,0 @@
-// Merged into src/model/happenings/happenings.ts
-export * from './happenings.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/happenings/words.ts
-export * from './words.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/history/restart-detector.ts
-export * from './restart-detector.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/history/spell.ts
-export * from './spell.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/history/member-history.ts
-export * from './member-history.ts';

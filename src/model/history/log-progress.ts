@@ -1,2 +1,0 @@
-// Merged into src/model/history/writes-pause.ts
-export * from './writes-pause.ts';

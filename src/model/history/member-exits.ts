@@ -1,0 +1,237 @@
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { timings } from '../core/timings.ts';
+import { hasConnectedPeer, hasResponded, isHostUnreachable } from '../sample/access.ts';
+import type { MemberSample, SampleError } from '../sample/sample.ts';
+import { sumSeries } from '../sample/series-index.ts';
+import { listRestarts } from './member-history.ts';
+import type { ColumnDefinition, Moment } from './moment.ts';
+import { getLocalStartTime, getStartTime } from './process-start.ts';
+
+/** A series of closely spaced exits of a member's process. */
+export type ExitSeries = {
+  /** The observed exits. Empty for a healthy member. */
+  readonly seen: readonly MemberExit[];
+  /** The exits that followed a restart. */
+  readonly repeated: readonly MemberExit[];
+  /** Whether there are so many exits that the member is unlikely to recover by itself. */
+  readonly isLoop: boolean;
+  /** Whether another exit is expected: the member has been neither up nor down for much longer than before. */
+  readonly isOngoing: boolean;
+};
+
+export type MemberExit = {
+  /** Monotonic ms. */
+  readonly mono: number;
+  /** The evidence that the process ran: its responses, its peers' connections, or a port that was briefly open. */
+  readonly by: 'answers' | 'peers' | 'address';
+  readonly ranSeconds: number;
+};
+
+/** The kubelet's restart backoff is capped at five minutes. */
+const maxBackoffSeconds = 330;
+const minWaitSeconds = 30;
+/** The kubelet doubles its backoff each time. This adds a margin. */
+const backoffFactor = 2.5;
+/** A process that has run this long has recovered, so its exit starts a new series. */
+const recoverySeconds = 100;
+/** An exit after a longer run may be intentional, and counts half. */
+const shortRunSeconds = 20;
+/** Two restarts in a row are part of many upgrades. */
+const crashLoopExits = 3;
+
+const noExits: ExitSeries = { seen: [], repeated: [], isLoop: false, isOngoing: false };
+const getCache = memoizeRecent<Moment, Map<string, ExitSeries>>(() => new Map());
+
+/** Returns a member's recent exits, including those of runs that fell between two samples. */
+export function findRecentExits(moment: Moment, id: string): ExitSeries {
+  // This fills the column while the sample is unpacked.
+  moment.column(startColumn, id);
+  const access = moment.memberChanges(id, 'access').at(-1);
+  const changes = [access, moment.memberChanges(id, 'run').at(-1)];
+  const isSettled = changes.every((change) => !change?.sampleNumber || moment.secondsSince(change) > recoverySeconds);
+  if (access?.value !== 'down' && isSettled && !hasStartedWithin(moment, id, recoverySeconds)) return noExits;
+  return getOrCreate(getCache(moment), id, () => assessExits(moment, id));
+}
+
+export function isInCrashLoop(moment: Moment, id: string): boolean {
+  const { isLoop, isOngoing } = findRecentExits(moment, id);
+  return isLoop && isOngoing;
+}
+
+/** Returns the peer with the most disconnects from this member, if it has far fewer from every other member. */
+export function findFrequentDisconnects({ at, sample: { members } }: Moment, id: string) {
+  const counts = members.flatMap((peer) => {
+    const others = members.flatMap((other) => (other.id === id ? [] : (countDisconnects(peer, other.id) ?? 0)));
+    const times = peer.id === id ? 0 : (countDisconnects(peer, id) ?? 0);
+    return times - Math.max(...others) >= crashLoopExits
+      ? [{ peer, times, everySeconds: (getUptime(at, peer) ?? Number.POSITIVE_INFINITY) / times }]
+      : [];
+  });
+  return counts.toSorted((a, b) => b.times - a.times)[0];
+}
+
+function assessExits(moment: Moment, id: string): ExitSeries {
+  const { seen, run, initial } = scanHistory(moment, id);
+  const last = seen.at(-1);
+  const wasInitiallyDown = initial?.isGone === true;
+  const repeated = wasInitiallyDown ? seen : seen.slice(1);
+  const weights = repeated.map(({ by, ranSeconds }) => (by === 'address' || ranSeconds >= shortRunSeconds ? 0.5 : 1));
+  // The peers' counters also cover the time before the first sample.
+  const disconnects = initial && findFrequentDisconnects(moment, id);
+  const hasEarlierExits = wasInitiallyDown && last?.by === 'peers' && disconnects !== undefined;
+  const wasInitiallyLooping =
+    initial !== undefined &&
+    (findFrequentDisconnects(initial.at, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
+    (wasInitiallyDown
+      ? last !== undefined || run?.by === 'answers'
+      : hasStartedWithin(initial.at, id, timings.startSeconds));
+  const isLoop =
+    wasInitiallyLooping || weights.reduce((sum, weight) => sum + weight, hasEarlierExits ? 2 : 1) >= crashLoopExits;
+  if (run !== undefined) {
+    const expectedSeconds = Math.max(timings.startSeconds, ...repeated.map(({ ranSeconds }) => 2 * ranSeconds));
+    return {
+      seen,
+      repeated,
+      isLoop,
+      isOngoing: moment.secondsSince(run.from) < Math.min(expectedSeconds, recoverySeconds),
+    };
+  }
+  if (last === undefined) return noExits;
+  const before = seen.findLast(({ mono }) => mono < last.mono);
+  const backoff = before === undefined ? maxBackoffSeconds : (last.mono - before.mono) / 1000;
+  const waitSeconds = Math.min(Math.max(minWaitSeconds, backoff * backoffFactor), maxBackoffSeconds);
+  return {
+    seen,
+    repeated,
+    isLoop,
+    isOngoing: moment.secondsSince(last) < waitSeconds + moment.sample.intervalSeconds,
+  };
+}
+
+type Run = { readonly by: MemberExit['by']; readonly from: Moment; to: Moment };
+
+type Scan = {
+  seen: MemberExit[];
+  /** The run that is still in progress. */
+  run?: Run | undefined;
+  /** The state at the start of the scan. A long run clears it. */
+  initial?: { readonly at: Moment; readonly isGone: boolean } | undefined;
+  previous?: Observation | undefined;
+  lastStart?: number | undefined;
+};
+
+/** Finds the exits since the member's last long run. */
+function scanHistory(moment: Moment, id: string): Scan {
+  const restarts = new Set(listRestarts(moment, id).map(({ sampleNumber }) => sampleNumber));
+  const starts = moment.column(startColumn, id);
+  const scan: Scan = { seen: [] };
+  for (const past of moment.past(crashLoopExits * maxBackoffSeconds)) {
+    const { sampleNumber } = past;
+    const hasRestarted = restarts.has(sampleNumber);
+    // Most samples only extend the current run, and need not be unpacked.
+    if (scan.run?.by === 'answers' && scan.previous?.by === 'answers' && !hasRestarted) {
+      const start = starts.at(sampleNumber);
+      if (start !== undefined && start === starts.at(sampleNumber - 1)) {
+        scan.run.to = past;
+        continue;
+      }
+    }
+    advanceScan(scan, past, observeProcess(past, id), hasRestarted);
+  }
+  return scan;
+}
+
+function advanceScan(scan: Scan, moment: Moment, now: Observation, hasRestarted: boolean): void {
+  const { previous, run } = scan;
+  // The same process is back, so only the network path to it had failed.
+  if (run === undefined && now.startedAt !== undefined && now.startedAt === scan.lastStart) scan.seen = [];
+  scan.lastStart = now.startedAt ?? scan.lastStart;
+  // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
+  if (now.by === 'answers') scan.seen = scan.seen.filter(({ by }) => by !== 'address');
+  const isGone = now.by === undefined && (now.port === 'refuses' || now.port === 'resets');
+  const unseen = isGone && previous?.by === undefined ? countUnseenExits(previous, now) : 0;
+  const hasExited = isGone && (run?.by !== 'address' || now.port === 'refuses');
+  if (run?.by === 'address' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
+  else if (run && (hasExited || (hasRestarted && run.by === 'answers'))) recordExit(scan, run, moment, isGone);
+  for (let count = 0; count < unseen; count++) scan.seen.push({ mono: moment.mono, by: 'peers', ranSeconds: 0 });
+  if (previous === undefined) scan.initial = { at: moment, isGone };
+  scan.run = startOrExtendRun(scan, moment, now);
+  scan.previous = now;
+}
+
+/** A port that stays silent for longer than a start takes belongs to a host that is off. */
+const wasHostOff = (run: Run, now: Observation): boolean =>
+  now.port === 'unreachable' || run.to.secondsSince(run.from) > timings.startSeconds;
+
+function recordExit(scan: Scan, run: Run, { mono }: Moment, isGone: boolean): void {
+  const ranSeconds = run.to.secondsSince(run.from);
+  if (ranSeconds >= recoverySeconds) [scan.seen, scan.initial] = [[], undefined];
+  // The last page of an exiting process can look like the first page of a new one.
+  const isSameExit = isGone && ranSeconds === 0 && scan.seen.at(-1)?.mono === run.from.mono;
+  if (!isSameExit) scan.seen.push({ mono, by: run.by, ranSeconds });
+  scan.run = undefined;
+}
+
+function startOrExtendRun({ run, previous }: Scan, moment: Moment, now: Observation): Run | undefined {
+  if (run !== undefined) return { by: run.by === 'answers' ? run.by : (now.by ?? run.by), from: run.from, to: moment };
+  const hasPortOpened = previous?.port === 'refuses' && (now.port === 'silent' || now.port === 'resets');
+  const by = now.by ?? (hasPortOpened ? 'address' : undefined);
+  return by && { by, from: moment, to: moment };
+}
+
+/** When a member's process started: 0 if unknown, and undefined if the member did not respond. */
+const startColumn: ColumnDefinition = (moment, id) => {
+  const member = moment.member(id);
+  return member && hasResponded(member) ? ((member.metrics && getStartTime(member.metrics.set)) ?? 0) : undefined;
+};
+
+/** The evidence about a process in one sample. */
+type Observation = {
+  readonly by: 'answers' | 'peers' | undefined;
+  readonly port: 'refuses' | 'resets' | 'silent' | 'unreachable';
+  readonly startedAt?: number | undefined;
+  /** The disconnect count of each peer, by peer id. */
+  readonly disconnects: ReadonlyMap<string, number>;
+};
+
+const responding: Observation = { by: 'answers', port: 'silent', disconnects: new Map() };
+
+function observeProcess({ sample: { members } }: Moment, id: string): Observation {
+  const member = members.find((candidate) => candidate.id === id);
+  if (member !== undefined && hasResponded(member))
+    return { ...responding, startedAt: member.metrics && getStartTime(member.metrics.set) };
+  const peers = members.filter((peer) => peer.id !== id && peer.metrics !== undefined);
+  return {
+    by: hasConnectedPeer(members, id) ? 'peers' : undefined,
+    port: classifyPort(member?.statusError),
+    disconnects: new Map(peers.map((peer) => [peer.id, countDisconnects(peer, id) ?? 0])),
+  };
+}
+
+function classifyPort(error: SampleError | undefined): Observation['port'] {
+  if (error?.kind === 'reset') return 'resets';
+  if (error?.code === 'port-closed') return 'refuses';
+  return isHostUnreachable(error) ? 'unreachable' : 'silent';
+}
+
+/** Bounds the work, because the counter is external input. */
+const maxUnseenExits = 100;
+
+/** No peer was connected in either sample, so each disconnect is one short run. Not every peer sees each run. */
+function countUnseenExits(before: Observation | undefined, now: Observation): number {
+  const increases = [...now.disconnects].map(([peer, count]) => count - (before?.disconnects.get(peer) ?? count));
+  return Math.min(maxUnseenExits, Math.max(0, ...increases));
+}
+
+function hasStartedWithin(moment: Moment, id: string, seconds: number): boolean {
+  const uptime = getUptime(moment.at, moment.member(id));
+  return uptime !== undefined && uptime < seconds;
+}
+
+function getUptime(at: number, member: MemberSample | undefined): number | undefined {
+  const start = getLocalStartTime(member?.metrics);
+  return start === undefined || start > at ? undefined : (at - start) / 1000;
+}
+
+const countDisconnects = ({ metrics }: MemberSample, id: string): number | undefined =>
+  metrics && sumSeries(metrics.set, 'etcd_network_disconnected_peers_total', { Remote: id });

@@ -1,0 +1,66 @@
+import { formatDuration } from '../../util/format.ts';
+import { hasLabels, type LabelFilter } from '../sample/metric-set.ts';
+import { computeIncrease } from './increase.ts';
+import type { Moment } from './moment.ts';
+import type { PageSpan } from './page-span.ts';
+
+/** A period in which an event kept recurring. */
+export type EventStreak = {
+  /** The sample before the first occurrence. `to` is the sample that shows the last one. */
+  readonly from: Moment;
+  readonly to: Moment;
+  /** The number of poll intervals with an occurrence. */
+  readonly intervals: number;
+  readonly longestPauseSeconds: number;
+  /** The streak reaches back to the start of the searched range, so it may have begun earlier. */
+  readonly isOpen: boolean;
+};
+
+type StreakLimits = { readonly seconds: number; readonly pauseSeconds: number };
+
+/** Returns the latest streak within `seconds` that has no pause longer than `pauseSeconds` in it or after it. */
+export function findLastStreak(
+  moment: Moment,
+  { seconds, pauseSeconds }: StreakLimits,
+  hasOccurred: (from: Moment, to: Moment) => boolean,
+): EventStreak | undefined {
+  let streak: EventStreak | undefined;
+  for (let to = moment, from = to.before; from !== undefined; to = from, from = to.before) {
+    const pause = (streak?.from ?? moment).secondsSince(to);
+    if (pause > pauseSeconds) return streak && { ...streak, isOpen: false };
+    if (moment.secondsSince(to) > seconds) break;
+    if (!hasOccurred(from, to)) continue;
+    const longestPauseSeconds = streak === undefined ? 0 : Math.max(streak.longestPauseSeconds, pause);
+    streak = { from, to: streak?.to ?? to, intervals: (streak?.intervals ?? 0) + 1, longestPauseSeconds, isOpen: true };
+  }
+  return (
+    streak && { ...streak, isOpen: streak.from.before === undefined || moment.secondsSince(streak.from) > seconds }
+  );
+}
+
+/** Sums the increase of a counter family over a span. An unknown increase counts as 0. */
+export const sumIncrease = (span: PageSpan | undefined, family: string, where?: LabelFilter): number =>
+  span?.pairs.reduce((sum, pair) => sum + (computeIncrease(pair, family, where) ?? 0), 0) ?? 0;
+
+/** How much a counter grew for each value of a label, largest first. Values that did not grow are left out. */
+export function rankIncreases(
+  span: PageSpan | undefined,
+  family: string,
+  label: string,
+  where?: LabelFilter,
+): readonly { readonly name: string; readonly count: number }[] {
+  const series = span?.pairs.at(-1)?.to.shape.families.get(family) ?? [];
+  const names = new Set(series.flatMap(({ labels }) => (hasLabels(labels, where) ? (labels[label] ?? []) : [])));
+  return [...names]
+    .map((name) => ({ name, count: sumIncrease(span, family, { ...where, [label]: name }) }))
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count);
+}
+
+/** The duration of a preexisting condition is only a lower bound. */
+export const qualifyDuration = (duration: string, preexisting: boolean | undefined): string =>
+  preexisting ? `at least ${duration}` : duration;
+
+/** Formats how long a condition has lasted, as "at least 5s" if that covers the whole history. */
+export const formatObservedDuration = (moment: Moment, seconds: number): string =>
+  qualifyDuration(formatDuration(seconds), seconds > moment.historySeconds() - moment.sample.intervalSeconds / 2);

@@ -1,0 +1,82 @@
+import { canAcceptWrites, hasNoData } from '../sample/access.ts';
+import { findLeaderSample } from '../sample/raft-status.ts';
+import type { ClusterSample, MemberSample } from '../sample/sample.ts';
+import { sumSeries } from '../sample/series-index.ts';
+import type { ValueChange } from './value-changes.ts';
+
+/** Whether etcd accepts writes. An election that fits between two samples goes unnoticed. */
+export type WritesState = 'work' | 'fail' | 'unknown';
+
+export type WriteOutage = { readonly failedSeconds: number; readonly unknownSeconds: number };
+
+type WithChanges = { changes(key: 'writes'): readonly ValueChange<WritesState>[] };
+
+export function deriveWritesState(sample: ClusterSample, isStalled: boolean): WritesState {
+  if (sample.members.every(hasNoData)) return 'unknown';
+  if (!canAcceptWrites(sample) || isStalled) return 'fail';
+  // Followers keep reporting a dead leader until their election timeout.
+  const leader = findLeaderSample(sample);
+  return leader && hasNoData(leader) ? 'unknown' : 'work';
+}
+
+export const getWritesState = (moment: WithChanges): WritesState => moment.changes('writes').at(-1)?.value ?? 'unknown';
+
+/** Sums the time between two wall times in which writes failed or their state was unknown. */
+export const measureWriteOutage = (moment: WithChanges, fromAt: number, toAt: number): WriteOutage =>
+  sumWriteOutage(moment.changes('writes'), fromAt, toAt);
+
+export function sumWriteOutage(
+  changes: readonly ValueChange<WritesState>[],
+  fromAt: number,
+  toAt: number,
+): WriteOutage {
+  const ms = { work: 0, fail: 0, unknown: Math.max(0, Math.min(toAt, changes[0]?.at ?? toAt) - fromAt) };
+  for (const [index, { at, value }] of changes.entries())
+    ms[value] += Math.max(0, Math.min(toAt, changes[index + 1]?.at ?? toAt) - Math.max(fromAt, at));
+  return { failedSeconds: ms.fail / 1000, unknownSeconds: ms.unknown / 1000 };
+}
+
+/** Reads the commit index from Status, or else from a metrics page. A relayed page is too old for this. */
+export function getCommitIndex({ status, metrics }: MemberSample): number | undefined {
+  if (status) return Number(status.raftIndex);
+  return metrics && !metrics.relay ? sumSeries(metrics.set, 'etcd_server_proposals_committed_total') : undefined;
+}
+
+export const isDefragmenting = ({ metrics }: Pick<MemberSample, 'metrics'>): boolean =>
+  metrics !== undefined && (sumSeries(metrics.set, 'etcd_disk_defrag_inflight') ?? 0) > 0;
+
+/** A proposal stays pending this long only if the raft log is stalled. */
+const minStallMs = 3000;
+
+/**
+ * Returns a function that takes samples in order and reports since when (wall ms) the leader has had pending proposals
+ * without a commit. Only a commit ends a stall, because writes still fail after the clients give up.
+ */
+export function createCommitStallDetector(): (sample: ClusterSample) => number | undefined {
+  let lastCommit: { readonly leader: string; readonly index: number } | undefined;
+  let firstPending: ClusterSample | undefined;
+  let isStuck = false;
+  return (sample) => {
+    const member = findLeaderSample(sample);
+    const index = member && getCommitIndex(member);
+    // While the leader does not respond, the state of its raft log is unknown.
+    if (member === undefined || index === undefined) return isStuck ? firstPending?.at : undefined;
+    if (
+      lastCommit === undefined ||
+      lastCommit.index !== index ||
+      lastCommit.leader !== member.id ||
+      (firstPending && sample.mono < firstPending.mono)
+    ) {
+      lastCommit = { leader: member.id, index };
+      firstPending = undefined;
+      isStuck = false;
+    }
+    const pending = member.metrics && sumSeries(member.metrics.set, 'etcd_server_proposals_pending');
+    // Proposals stay pending until they are applied, which a defragmentation blocks.
+    if (pending && !isDefragmenting(member)) {
+      firstPending ??= sample;
+      isStuck ||= sample.mono - firstPending.mono >= minStallMs;
+    } else if (pending === 0 && !isStuck) firstPending = undefined;
+    return isStuck ? firstPending?.at : undefined;
+  };
+}

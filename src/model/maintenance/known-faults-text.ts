@@ -1,2 +1,0 @@
-// Merged into src/model/maintenance/upgrade-advice.ts
-export * from './upgrade-advice.ts';

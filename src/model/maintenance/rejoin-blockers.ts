@@ -1,2 +1,0 @@
-// Merged into src/model/maintenance/drain-blockers.ts
-export * from './drain-blockers.ts';

@@ -1,0 +1,187 @@
+import { formatDuration, plural } from '../../util/format.ts';
+import { findCordonConflict } from '../checks/host/nodes.ts';
+import type { Message } from '../core/message.ts';
+import { getDowntimeSeconds, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
+import { isUnavailable } from '../view/member-state.ts';
+import { isVoter } from '../view/quorum.ts';
+import { findActiveNodeSteps, formatRebootDowntime, formatRebootProgress, isRebooting } from '../view/reboots.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import { assessDrain, type DrainAssessment } from './can-drain.ts';
+import { findActiveMaintenance, isOnlyLocalMember, isPossiblyDone, type RollingMaintenance } from './progress.ts';
+
+/** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
+export type MaintenanceSignal = { readonly word: 'GO' | 'WAIT' | 'STOP' } & Message;
+
+export type MaintenanceStage = {
+  readonly headline: string;
+  readonly brief?: string | undefined;
+  readonly detail?: string | undefined;
+  readonly goOn: MaintenanceSignal;
+};
+
+/** Returns undefined if no maintenance is in progress. The signal is `GO` only if the next step is safe now. */
+export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | undefined {
+  const stage = findStage(view);
+  if (stage === undefined || stage.goOn.word === 'STOP') return stage;
+  // Waiting does not help with encrypted nodes, because no later step can be seen.
+  if (view.members.some(({ sample }) => sample.isNodeEncrypted))
+    return { ...stage, goOn: { word: 'STOP', text: 'Nodes are encrypted in etcd, so cordons are not seen.' } };
+  const stopReason = stage.goOn.word === 'GO' ? findStopReason(view) : undefined;
+  return stopReason ? { ...stage, goOn: { word: 'STOP', text: stopReason } } : stage;
+}
+
+const fixFirst = 'Fix this first.';
+
+/** Returns a reason against any GO. This also covers the last uncordon, which bypasses the drain gate. */
+function findStopReason({ members, quorum, alarms, commitsStalledSince }: ClusterView): string | undefined {
+  if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsStalledSince !== undefined) return fixFirst;
+  const unseen = members.find((member) => isVoter(member) && member.sample.nodeProblem !== undefined);
+  return unseen && `The node of ${unseen.label} is unknown, so a cordon would not be seen.`;
+}
+
+function findStage(view: ClusterView): MaintenanceStage | undefined {
+  const maintenance = findActiveMaintenance(view);
+  if (maintenance === undefined) return undefined;
+  const conflict = view.quorum.state === 'ok' ? findCordonConflict(view) : undefined;
+  if (conflict) return { headline: `${conflict.text}.`, goOn: { word: 'STOP', text: conflict.remedy } };
+  const inProgress = view.members.flatMap((member) => {
+    const steps = findActiveNodeSteps(view, member);
+    return steps ? [{ member, steps }] : [];
+  });
+  const current = inProgress.find(({ steps }) => isStillDown(steps)) ?? inProgress[0];
+  if (current === undefined) return describeBetweenNodes(view, maintenance);
+  const context = { view, next: maintenance.next, ...current };
+  if (isStillDown(current.steps)) return describeWhileDown(context);
+  return current.steps.backAt === undefined ? describeBeforeReboot(context) : describeAfterReboot(context);
+}
+
+type NodeContext = {
+  readonly view: ClusterView;
+  readonly member: MemberView;
+  readonly steps: NodeMaintenance;
+  readonly next: MemberView | undefined;
+};
+
+const go = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'GO', text, shorter });
+const wait = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'WAIT', text, shorter });
+
+const waitForUncordon = (label: string): MaintenanceSignal =>
+  wait(`Keep the other nodes up until ${label} is uncordoned.`, 'Keep the other nodes up.');
+
+function describeBeforeReboot({ view, member, steps }: NodeContext): MaintenanceStage {
+  const { label } = member;
+  const { podsLeft = 0, hasAllPods, evictedAt } = member.sample.node ?? {};
+  const drain = assessDrain(view, member);
+  const detail = isOnlyLocalMember(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
+  if (steps.isUpgrade) return { headline: `${label} is being upgraded.`, goOn: waitForUncordon(label) };
+  if (steps.drainedAt !== undefined) {
+    const reboot = drain.leader
+      ? `Move the leader, then reboot ${label}: ${formatMoveLeader(view)}`
+      : `Reboot ${label} now.`;
+    return {
+      headline: `${label} is drained.`,
+      detail,
+      goOn:
+        toBlockedSignal(drain) ?? (drain.leader ? go(reboot, `Move the leader, then reboot ${label}.`) : go(reboot)),
+    };
+  }
+  const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
+  if (podsLeft === 0)
+    return {
+      headline: `${state}; pods left: unknown.`,
+      detail,
+      // A countdown would suggest that the node is safe to reboot when it ends.
+      goOn:
+        (drain.secondsLeft === undefined ? toBlockedSignal(drain) : undefined) ??
+        wait(`Reboot ${label} only after kubectl drain has finished.`),
+    };
+  const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
+  const eviction =
+    evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
+  return {
+    headline: `${state}: ${left}.`,
+    brief: state,
+    detail: detail ?? (eviction || undefined),
+    goOn: wait(evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`),
+  };
+}
+
+function describeWhileDown({ view, member, steps, next }: NodeContext): MaintenanceStage {
+  const { label } = member;
+  if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: stopUntilBack(member) };
+  // If the cluster tolerates another failure, the drain gate does not require the minute of uptime.
+  const until = view.quorum.voters - 1 > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
+  return {
+    headline: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${formatRebootProgress(view, steps)}.`,
+    brief: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${formatRebootDowntime(view, steps)}`,
+    goOn: wait(
+      `Keep ${next?.label ?? 'the others'} up until ${label} ${until}.`,
+      `Keep ${next?.label ?? 'the others'} up.`,
+    ),
+  };
+}
+
+function describeAfterReboot({ view, member, steps, next }: NodeContext): MaintenanceStage {
+  const { label, sample } = member;
+  const downSeconds = getDowntimeSeconds(steps);
+  const back = `${label} is back${downSeconds === undefined ? '' : ` after ${formatDuration(Math.round(downSeconds))}`}`;
+  if (sample.node?.ready === false)
+    return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
+  if (steps.isUpgrade) return { headline: `${back}.`, goOn: waitForUncordon(label) };
+  // The headline is not an instruction, because the line below it can say WAIT for the next node.
+  const headline = `${back} and can be uncordoned.`;
+  if (next !== undefined) return { headline, brief: `${label} can be uncordoned`, goOn: assessNextNode(view, next) };
+  const { healthy, needed, voters } = view.quorum;
+  if (healthy < voters && healthy <= needed) return { headline, goOn: { word: 'STOP', text: fixFirst } };
+  return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
+}
+
+function describeBetweenNodes(
+  view: ClusterView,
+  { done, next, since, steps }: RollingMaintenance,
+): MaintenanceStage | undefined {
+  if (next === undefined) return undefined;
+  // If etcdoc started mid-maintenance, it missed the earlier nodes.
+  const wasStartedLate = [...steps.values()].some(
+    ({ seenAt, backAt = seenAt, foundDown }) => foundDown || backAt < seenAt,
+  );
+  const isUnsure = wasStartedLate && isPossiblyDone(next, since);
+  const headline = `${isUnsure ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
+  const goOn = assessNextNode(view, next);
+  if (!isUnsure || goOn.word !== 'GO') return { headline, goOn };
+  return { headline, goOn: wait(`${next.label} restarted within the last hour and is possibly done.`) };
+}
+
+function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
+  if (isUnavailable(next)) return stopUntilBack(next);
+  const drain = assessDrain(view, next);
+  const text = `${next.label} is next.`;
+  if (isOnlyLocalMember(view, next))
+    return (
+      toBlockedSignal(drain) ??
+      go(`${text} This monitor runs on it, so watch from another node.`, `${text} This monitor runs on it.`)
+    );
+  const move = `${text} Move the leader first`;
+  return toBlockedSignal(drain) ?? (drain.leader ? go(`${move}: ${formatMoveLeader(view)}`, `${move}.`) : go(text));
+}
+
+const stopUntilBack = ({ label }: MemberView): MaintenanceSignal => ({
+  word: 'STOP',
+  text: `Bring ${label} back before you take another node down.`,
+});
+
+/** Returns undefined if the member is safe to stop. */
+function toBlockedSignal({
+  label,
+  answer,
+  isTransient,
+  brief,
+  secondsLeft,
+}: DrainAssessment): MaintenanceSignal | undefined {
+  if (answer === 'yes' || answer === 'after') return undefined;
+  if (secondsLeft !== undefined) return wait(`Keep ${label} up for another ${formatDuration(secondsLeft)}.`);
+  return { word: isTransient ? 'WAIT' : 'STOP', text: `Keep ${label} up: ${brief}.`, shorter: [`Keep ${label} up.`] };
+}
+
+/** Names no successor, because the best candidate changes from sample to sample. */
+const formatMoveLeader = ({ flags = '' }: ClusterView): string => `etcdoc move-leader ${flags}`.trimEnd();

@@ -1,2 +1,0 @@
-// Merged into src/model/metrics/evaluate-recipe.ts
-export * from './evaluate-recipe.ts';

@@ -1,0 +1,229 @@
+import { getOrCreate } from '../../util/collections.ts';
+import { measureStall } from '../history/member-history.ts';
+import type { Moment } from '../history/moment.ts';
+import { getClockOffsetMs } from '../history/process-start.ts';
+import { measureRevisionRate } from '../history/rate-over-time.ts';
+import type { HostCounter, HostGauge, HostSample } from '../sample/host-sample.ts';
+import { findHighestStatus } from '../sample/raft-status.ts';
+import type { MetricsSample, StatusSample } from '../sample/sample.ts';
+import { sumSeries } from '../sample/series-index.ts';
+import { evaluateRoundTrip } from './evaluate-round-trip.ts';
+import {
+  type Evaluation,
+  evaluateCounter,
+  evaluateQuantile,
+  explainNoPage,
+  explainNoStatus,
+  knownValue,
+  type MetricContext,
+  stillCollecting,
+  unknownValue,
+} from './evaluation.ts';
+import { forecastQuota, getDataGrowth } from './growth.ts';
+import type { MetricQuery, QueryOfKind, StatusField } from './query.ts';
+
+/** Returns the value of a query for one member, or the reason why it is unknown. */
+export function evaluateQuery(query: MetricQuery, context: MetricContext): Evaluation {
+  switch (query.kind) {
+    case 'gauge': {
+      const result = readPage(context, (page) => sumSeries(page.set, query.family, query.where));
+      return query.isLazy && result.unknown?.reason === 'not-exposed' ? unknownValue('no-observations') : result;
+    }
+    case 'since':
+      return evaluateSince(query.family, context);
+    case 'rate':
+    case 'increase':
+      return evaluateCounter(query, context);
+    case 'quantile':
+      return evaluateQuantile(query, context);
+    case 'roundTrip':
+      return evaluateRoundTrip(query.to, context);
+    case 'status':
+      return evaluateStatus(query.field, context);
+    case 'hostGauge':
+      return evaluateHostGauge(query.field, context);
+    case 'hostRate':
+      return evaluateHostRate(query.field, context);
+    case 'behind':
+      return evaluateLag(query.field, context);
+    case 'standstill':
+      return evaluateStall(context);
+    case 'revisionRate':
+      return evaluateRevisionRate(context);
+    case 'linearizable':
+      return evaluateLinearizable(context);
+    case 'growth':
+      return evaluateGrowth(query, context);
+    case 'untilFull':
+      return evaluateUntilFull(query, context);
+    case 'ratio':
+      return combine(query.over, query.under, context, (over, under) => (under > 0 ? over / under : undefined));
+    case 'difference':
+      return combine(query.left, query.right, context, (left, right) => Math.max(0, left - right));
+    case 'quota': {
+      const result = evaluateQuery(query.of, context);
+      return result.value !== undefined && result.value < 0 ? unknownValue('no-quota') : result;
+    }
+    case 'first':
+      return evaluateFirst(query.of, context);
+  }
+}
+
+function readPage(context: MetricContext, read: (page: MetricsSample) => number | undefined): Evaluation {
+  const page = context.member.metrics;
+  if (!page) return explainNoPage(context.member);
+  const value = read(page);
+  return value === undefined ? unknownValue('not-exposed') : knownValue(value);
+}
+
+function evaluateSince(family: string, context: MetricContext): Evaluation {
+  const time = readPage(context, (page) => sumSeries(page.set, family));
+  if (time.value === undefined) return time;
+  const { metrics } = context.member;
+  if (time.value <= 0 || metrics === undefined) return unknownValue('no-observations');
+  // The timestamp comes from the member's clock.
+  return knownValue(Math.max(0, (context.moment.at + getClockOffsetMs(metrics)) / 1000 - time.value));
+}
+
+/** A 0 in these fields means that this etcd version does not report them. */
+const neverZero: readonly StatusField[] = ['dbSizeBytes', 'dbInUseBytes', 'quotaBytes'];
+
+function evaluateStatus(field: StatusField, { member }: MetricContext): Evaluation {
+  if (!member.status) return explainNoStatus(member);
+  // The metric also reports -1 in this case.
+  if (field === 'quotaBytes' && member.status.hasNoQuota) return knownValue(-1);
+  const value = member.status[field];
+  if (value === undefined || (Number(value) === 0 && neverZero.includes(field))) return unknownValue('not-exposed');
+  return knownValue(Number(value));
+}
+
+/** Half of the default warning threshold. The collector repeats a slower read. */
+export const slowReadSeconds = 0.25;
+
+/** One slow read can be a handshake or chance, so its level counts only if the previous read was as slow. */
+function evaluateLinearizable({ member, moment }: MetricContext): Evaluation {
+  const read = member.linearizable;
+  if (!read) return unknownValue('not-asked');
+  if (read.seconds === undefined) return unknownValue('down');
+  if (read.seconds <= slowReadSeconds) return knownValue(read.seconds);
+  const earlier = moment.last((past) => past.member(member.id)?.linearizable?.at !== read.at);
+  const previous = earlier?.member(member.id)?.linearizable;
+  const confirmedValue = previous ? Math.min(read.seconds, previous.seconds ?? read.seconds) : 0;
+  return { ...stillCollecting(moment.sample.intervalSeconds), value: read.seconds, confirmedValue };
+}
+
+function evaluateStall({ moment, member }: MetricContext): Evaluation {
+  const seconds = measureStall(moment, member.id);
+  return seconds === undefined ? explainNoStatus(member) : knownValue(seconds);
+}
+
+function evaluateRevisionRate({ moment, member }: MetricContext): Evaluation {
+  if (!member.status) return explainNoStatus(member);
+  const growth = measureRevisionRate(moment, (past) => past.member(member.id)?.status?.revision);
+  if (growth === undefined) return stillCollecting(moment.sample.intervalSeconds);
+  const { perSecond, seconds } = growth;
+  return perSecond < 0 ? unknownValue('no-observations') : { ...knownValue(perSecond), windowSeconds: seconds };
+}
+
+function evaluateGrowth({ of }: QueryOfKind<'growth'>, context: MetricContext): Evaluation {
+  const now = evaluateQuery(of, context);
+  if (now.value === undefined) return now;
+  const { perSecond, secondsLeft, historySeconds } = getDataGrowth(context.moment, context.member.id);
+  return perSecond === undefined
+    ? stillCollecting(secondsLeft)
+    : { ...knownValue(perSecond), windowSeconds: historySeconds };
+}
+
+function evaluateUntilFull(query: QueryOfKind<'untilFull'>, context: MetricContext): Evaluation {
+  const [inUse, quota] = [evaluateQuery(query.inUse, context), evaluateQuery(query.quota, context)];
+  if (inUse.value === undefined) return inUse;
+  if (quota.value === undefined) return quota;
+  const growth = getDataGrowth(context.moment, context.member.id);
+  if (growth.secondsLeft > 0) return stillCollecting(growth.secondsLeft);
+  const forecast = forecastQuota(growth, inUse.value, quota.value);
+  if (forecast === undefined) return unknownValue('no-observations');
+  return { ...knownValue(forecast.seconds), windowSeconds: growth.historySeconds };
+}
+
+function combine(
+  a: MetricQuery,
+  b: MetricQuery,
+  context: MetricContext,
+  compute: (left: number, right: number) => number | undefined,
+): Evaluation {
+  const left = evaluateQuery(a, context);
+  if (left.value === undefined) return left;
+  const right = evaluateQuery(b, context);
+  if (right.value === undefined) return right;
+  const value = compute(left.value, right.value);
+  if (value === undefined) return unknownValue('no-observations');
+  return { ...knownValue(value), events: left.events, windowSeconds: left.windowSeconds ?? right.windowSeconds };
+}
+
+function evaluateFirst(queries: readonly MetricQuery[], context: MetricContext): Evaluation {
+  let reason: Evaluation | undefined;
+  for (const query of queries) {
+    const result = evaluateQuery(query, context);
+    if (result.value !== undefined) return result;
+    // Any other reason is more informative than "not exposed".
+    if (reason === undefined || reason.unknown?.reason === 'not-exposed') reason = result;
+  }
+  return reason ?? unknownValue('not-exposed');
+}
+
+type LagField = QueryOfKind<'behind'>['field'];
+
+/** Returns the lag behind the most advanced member, or 0 if writes between the two responses can explain it. */
+function evaluateLag(field: LagField, context: MetricContext): Evaluation {
+  const { status } = context.member;
+  if (!status) return explainNoStatus(context.member);
+  const furthest = findHighestStatus(context.moment.sample, field) ?? status;
+  const lag = Number(furthest[field] - status[field]);
+  const secondsBetween = status.rttSeconds + furthest.rttSeconds;
+  return knownValue(lag <= Math.ceil(measureRate(field, furthest, context.moment) * secondsBetween) ? 0 : lag);
+}
+
+/** Returns the growth of the field per second since the previous sample. */
+function measureRate(field: LagField, furthest: StatusSample, moment: Moment): number {
+  const { before } = moment;
+  const old = before && findHighestStatus(before.sample, field);
+  return before && old ? Math.max(0, Number(furthest[field] - old[field])) / moment.secondsSince(before) : 0;
+}
+
+/** Host metrics are unavailable for most members, which is not an error. */
+const noHost = unknownValue('no-host');
+
+function evaluateHostGauge(field: HostGauge, { member }: MetricContext): Evaluation {
+  const value = member.host?.[field];
+  return value === undefined ? noHost : knownValue(value);
+}
+
+export function evaluateHostRate(field: HostCounter, context: MetricContext): Evaluation {
+  const now = context.member.host;
+  const to = now?.[field];
+  if (now === undefined || to === undefined) return noHost;
+  const first = getOrCreate(firstHostSamples, context, () => findFirstHostSample(now, context));
+  const from = first?.[field];
+  if (first === undefined || from === undefined) return stillCollecting(context.moment.sample.intervalSeconds);
+  const windowSeconds = now.upSeconds - first.upSeconds;
+  // A summed counter falls when a thread exits or an interface disappears.
+  return { ...knownValue(Math.max(0, to - from) / windowSeconds), windowSeconds };
+}
+
+const firstHostSamples = new WeakMap<MetricContext, HostSample | undefined>();
+
+/** How far to search for an earlier sample if a daemon with a long interval has only one in the window. */
+const maxHostLookbackSeconds = 300;
+
+/** Returns the earliest host sample in the window since which neither the host nor etcd has restarted. */
+function findFirstHostSample(
+  now: HostSample,
+  { moment, member, windowSeconds = 0 }: MetricContext,
+): HostSample | undefined {
+  const isEarlier = (past: Moment): boolean => {
+    const host = past.member(member.id)?.host;
+    return host !== undefined && host.upSeconds < now.upSeconds && host.etcdStartSeconds === now.etcdStartSeconds;
+  };
+  const inWindow = moment.first(isEarlier, windowSeconds + moment.sample.intervalSeconds / 2);
+  return (inWindow ?? moment.last(isEarlier, maxHostLookbackSeconds))?.member(member.id)?.host;
+}

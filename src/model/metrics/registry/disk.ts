@@ -1,2 +1,0 @@
-// Merged into src/model/metrics/registry/database.ts
-export * from './database.ts';

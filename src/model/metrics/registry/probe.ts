@@ -1,2 +1,0 @@
-// Merged into src/model/metrics/registry/requests.ts
-export * from './requests.ts';

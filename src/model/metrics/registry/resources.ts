@@ -1,2 +1,0 @@
-// Merged into src/model/metrics/registry/process.ts
-export * from './process.ts';

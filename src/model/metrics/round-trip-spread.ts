@@ -1,2 +1,0 @@
-// Merged into src/model/metrics/histogram-window.ts
-export * from './histogram-window.ts';

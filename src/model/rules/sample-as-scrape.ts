@@ -1,2 +1,0 @@
-// Merged into src/model/rules/series-store.ts
-export * from './series-store.ts';

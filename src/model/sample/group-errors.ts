@@ -1,2 +1,0 @@
-// Merged into src/model/sample/refusal.ts
-export * from './refusal.ts';

@@ -1,0 +1,55 @@
+/** The Kubernetes control plane components whose leases are read. */
+export const componentKinds = ['apiserver', 'scheduler', 'controller-manager'] as const;
+
+export type ComponentKind = (typeof componentKinds)[number];
+
+/** The lease of one API server, or the leader lease of the schedulers or controller managers. Times are wall ms. */
+export type ComponentLease = {
+  readonly kind: ComponentKind;
+  /** The holder's host name or address. Undefined if the leader has released the lease. */
+  readonly host?: string | undefined;
+  /** When the leader acquired the lease, on its own clock. */
+  readonly since?: number | undefined;
+  /** A renewal between two reads is clamped to that interval, regardless of the holder's clock. */
+  readonly renewedAt: number;
+  /** The lease duration. */
+  readonly seconds: number;
+};
+
+/** The nodes whose role implies an etcd member. There are none if etcd is external to the control plane. */
+export type RoleNodes = { readonly role: string; readonly names: readonly string[] };
+
+/** The control plane state stored in etcd. It is not read on every poll, so samples repeat it until the next read. */
+export type ControlPlaneSample = {
+  readonly readAt: number;
+  readonly leases: readonly ComponentLease[];
+  /** Why the list of leases may be incomplete. */
+  readonly problem?: string | undefined;
+  /** Undefined unless all nodes have been read. */
+  readonly roleNodes?: RoleNodes | undefined;
+};
+
+/** A member's Kubernetes node, as stored in etcd. Times are wall ms. */
+export type MemberNode = {
+  readonly name: string;
+  readonly cordoned: boolean;
+  /** An upper bound, taken from the node's managed fields. */
+  readonly cordonedAt?: number | undefined;
+  /** Whether the Ready condition is true and no taint contradicts it. Undefined if the node has neither. */
+  readonly ready?: boolean | undefined;
+  /** When the kubelet last renewed its lease, on the node's clock. */
+  readonly kubeletAt?: number | undefined;
+  /** The remaining fields are set only while the node is cordoned. */
+  readonly kubeletVersion?: string | undefined;
+  /** The pods that a drain still has to evict. A lower bound without `hasAllPods`, as in recordings up to 0.8. */
+  readonly podsLeft?: number | undefined;
+  readonly hasAllPods?: boolean | undefined;
+  /** When a pod was last seen to start terminating or to be gone. */
+  readonly evictedAt?: number | undefined;
+  /** An upgrade job runs on the node, and will uncordon it. */
+  readonly isUpgrading?: boolean | undefined;
+};
+
+/** Returns the likelier name first. RKE2 and K3s name a member after its node, plus eight hex digits. */
+export const guessNodeNames = (member: string): readonly string[] =>
+  [...new Set([member, member.replace(/-[0-9a-f]{8}$/, '')])].filter((name) => name !== '');

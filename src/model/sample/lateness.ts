@@ -1,2 +1,0 @@
-// Merged into src/model/sample/access.ts
-export * from './access.ts';

@@ -1,0 +1,55 @@
+import { getUniqueLabel, seesLeader } from './access.ts';
+import type { ClusterSample, MemberSample, StatusSample } from './sample.ts';
+import { sumSeries } from './series-index.ts';
+
+/** The leader according to one sample. The state is `unknown` if no response identifies or rules out a leader. */
+export type ReportedLeader =
+  | { readonly state: 'leader'; readonly id: string; readonly name: string; readonly term?: bigint | undefined }
+  | { readonly state: 'none' }
+  | { readonly state: 'unknown' };
+
+/** Picks the leader with the highest term, because a partitioned old leader still reports itself. */
+export function findReportedLeader(sample: ClusterSample): ReportedLeader {
+  let best: { id: string; term: bigint } | undefined;
+  let hasResponse = false;
+  for (const member of sample.members) {
+    const seen = seesLeader(member);
+    if (seen !== undefined) hasResponse = true;
+    const { status } = member;
+    if (!seen || !status?.leaderId) continue;
+    if (!best || status.term > best.term || (status.term === best.term && status.leaderId === member.id)) {
+      best = { id: status.leaderId, term: status.term };
+    }
+  }
+  if (best) return { state: 'leader', id: best.id, name: findLabel(sample, best.id), term: best.term };
+  const byMetrics = sample.members.find(
+    ({ status, metrics }) => !status && metrics && (sumSeries(metrics.set, 'etcd_server_is_leader') ?? 0) > 0,
+  );
+  if (byMetrics) return { state: 'leader', id: byMetrics.id, name: getUniqueLabel(sample.members, byMetrics) };
+  const seen = sample.members.some((member) => seesLeader(member));
+  return hasResponse && !seen ? { state: 'none' } : { state: 'unknown' };
+}
+
+export function findLeaderSample(sample: ClusterSample): MemberSample | undefined {
+  const leader = findReportedLeader(sample);
+  return leader.state === 'leader' ? sample.members.find(({ id }) => id === leader.id) : undefined;
+}
+
+export function isSameLeader(a: ReportedLeader, b: ReportedLeader): boolean {
+  if (a.state !== 'leader' || b.state !== 'leader') return a.state === b.state;
+  return a.id === b.id && a.name === b.name && (a.term === b.term || a.term === undefined || b.term === undefined);
+}
+
+function findLabel(sample: ClusterSample, id: string): string {
+  return getUniqueLabel(sample.members, sample.members.find((member) => member.id === id) ?? { id, name: '' });
+}
+
+/** Returns the Status with the highest value of `field`. */
+export function findHighestStatus(
+  { members }: Pick<ClusterSample, 'members'>,
+  field: 'raftIndex' | 'revision' | 'term',
+): StatusSample | undefined {
+  let highest: StatusSample | undefined;
+  for (const { status } of members) if (status && (!highest || status[field] > highest[field])) highest = status;
+  return highest;
+}

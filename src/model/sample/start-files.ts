@@ -1,2 +1,0 @@
-// Merged into src/model/sample/host-sample.ts
-export * from './host-sample.ts';

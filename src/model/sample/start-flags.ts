@@ -1,2 +1,0 @@
-// Merged into src/model/sample/sample.ts
-export * from './sample.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/summary/states.ts
-export * from './states.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/summary/problems.ts
-export * from './problems.ts';

@@ -1,2 +1,0 @@
-// Merged into src/model/summary/period/period.ts
-export * from './period.ts';

@@ -1,0 +1,134 @@
+import { getOrCreate } from '../../util/collections.ts';
+import { formatClock } from '../../util/time.ts';
+import { listForms } from '../core/message.ts';
+import {
+  getDowntimeSeconds,
+  isMaintenanceOpen,
+  isStillDown,
+  type NodeMaintenance,
+} from '../history/node-maintenance.ts';
+import type { EventEntry } from '../view/finding.ts';
+import { isRebooting } from '../view/reboots.ts';
+import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
+import { type EntryLabel, type EntryStore, type OpenEntry, raiseSeverity, type TimelineTick } from './open-entry.ts';
+
+/** Keeps one timeline entry for each maintenance of a member's node. */
+export type MaintenanceEntries = {
+  update(tick: TimelineTick): void;
+  /** The maintenance for which this member (by default, any member) is down or has just come back. */
+  findReboot(tick: TimelineTick, memberId?: string): OpenEntry | undefined;
+  findEntry(event: EventEntry, tick: TimelineTick): OpenEntry | undefined;
+};
+
+type Maintenance = {
+  readonly entry: OpenEntry;
+  readonly name: string;
+  steps: NodeMaintenance;
+  /** Quorum was lost in some sample, even if the remaining members still reported a leader. */
+  lostQuorum?: boolean | undefined;
+  /** The write pause and the leader, as of the member's return. */
+  pauseSeconds?: number | undefined;
+  leader?: string | undefined;
+};
+
+export function createMaintenanceEntries(entries: EntryStore): MaintenanceEntries {
+  /** Includes maintenances that ended with the last sample. */
+  const open = new Map<string, Maintenance>();
+  const find = (matches: (maintenance: Maintenance) => boolean) => [...open.values()].findLast(matches)?.entry;
+  const findReboot: MaintenanceEntries['findReboot'] = ({ view }, id) =>
+    find(
+      ({ steps }) =>
+        (id === undefined || id === steps.memberId) &&
+        !steps.unplanned &&
+        (isStillDown(steps) || steps.backAt === view.at),
+    );
+  return {
+    update(tick) {
+      const { at, nodeSteps = [], members } = tick.view;
+      for (const [key, maintenance] of open) {
+        if (maintenance.entry.endedAt !== undefined) open.delete(key);
+        else if (!nodeSteps.some((steps) => toKey(steps) === key)) abandon(maintenance, tick);
+      }
+      for (const steps of nodeSteps.filter((node) => isMaintenanceOpen(node) || open.has(toKey(node)))) {
+        const maintenance = getOrCreate(open, toKey(steps), () => ({
+          entry: entries.open('maintenance', 'maintenance', Math.min(at, steps.cordonedAt ?? steps.seenAt)),
+          name: members.find(({ id }) => id === steps.memberId)?.label ?? steps.node,
+          steps,
+        }));
+        advance(maintenance, steps, tick);
+      }
+    },
+    findReboot,
+    findEntry({ step, about, subject }, tick) {
+      if (step !== undefined) return find(({ steps }) => steps.memberId === subject);
+      if (about === 'leader')
+        return find(({ name, steps }) => name === tick.view.leader.last?.from && !steps.unplanned);
+      if (about !== 'restart') return undefined;
+      // The metrics page that shows a restart can arrive several samples after the first response.
+      const isJustBack = ({ steps }: Maintenance) =>
+        steps.memberId === subject && !steps.unplanned && tick.view.at - (steps.backAt ?? 0) < 30_000;
+      return findReboot(tick, subject) ?? find(isJustBack);
+    },
+  };
+}
+
+const toKey = ({ memberId, seenAt }: NodeMaintenance): string => `${memberId} ${seenAt}`;
+
+/** Closes a maintenance whose member was removed, or whose node stays cordoned indefinitely. */
+function abandon({ entry, name, steps }: Maintenance, { view, moment }: TimelineTick): void {
+  entry.endedAt = view.at;
+  if (!moment.member(steps.memberId)) entry.label = buildLabel(`${name} cordoned and removed`, []);
+  else if (isStillDown(steps)) entry.label = buildLabel(`${name} did not come back`, []);
+}
+
+function advance(state: Maintenance, steps: NodeMaintenance, { view, moment }: TimelineTick): void {
+  const { entry } = state;
+  state.steps = steps;
+  state.lostQuorum ||= isStillDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;
+  if (steps.backAt === view.at && steps.downAt !== undefined) {
+    state.pauseSeconds = steps.foundDown ? undefined : measurePauseSince(steps.downAt, moment);
+    state.leader = view.leader.name;
+  }
+  const hasAlert = view.findings.some(({ subject, severity }) => subject === steps.memberId && severity === 'critical');
+  if (hasAlert && isStillDown(steps) && !steps.unplanned) raiseSeverity(entry, 'critical');
+  // Like the headline, the entry returns to info once the reboot is back on track.
+  else if (
+    !state.lostQuorum &&
+    view.members.some((member) => member.id === steps.memberId && isRebooting(view, member))
+  )
+    entry.severity = 'info';
+  entry.endedAt = isMaintenanceOpen(steps) ? undefined : view.at;
+  entry.label = describeMaintenance(state);
+}
+
+function describeMaintenance(maintenance: Maintenance): EntryLabel {
+  const { name, steps, entry } = maintenance;
+  const uncordoned = steps.uncordonedAt !== undefined && 'uncordoned';
+  const drained = steps.drainedAt !== undefined && 'drained';
+  if (steps.unplanned) return buildLabel(`${name} cordoned`, ['it had already failed', uncordoned]);
+  if (steps.backAt !== undefined) return describeReboot(maintenance);
+  if (steps.isUpgrade && !isStillDown(steps))
+    return buildLabel(`${name} ${uncordoned ? 'upgraded' : 'is being upgraded'}`, []);
+  if (!isStillDown(steps))
+    return buildLabel(`${name} cordoned${drained ? ', drained' : ''}`, [uncordoned && 'uncordoned without a reboot']);
+  if (entry.severity !== 'info') return buildLabel(`${name} down`, ['the reboot is not going as planned']);
+  const formatStep = (step: string, at: number | undefined) => at !== undefined && `${step} ${formatClock(at)}`;
+  return buildLabel(`${name} rebooting as planned`, [
+    formatStep('cordoned', steps.cordonedAt) || 'cordoned',
+    formatStep('drained', steps.drainedAt),
+    steps.foundDown ? 'down before etcdoc started' : formatStep('down', steps.downAt),
+    uncordoned,
+  ]);
+}
+
+function describeReboot({ name, steps, entry, pauseSeconds, leader, lostQuorum }: Maintenance): EntryLabel {
+  const seconds = getDowntimeSeconds(steps);
+  const hasHandedOver = steps.led && leader !== undefined && leader !== name;
+  const label = buildLabel(`${name} rebooted${entry.severity === 'info' ? ' as planned' : ' with an alert'}`, [
+    seconds !== undefined && `down ${formatWholeSeconds(seconds)}`,
+    // An election between two samples pauses writes unnoticed.
+    !((steps.led || lostQuorum) && pauseSeconds === 0) && describeWritePause(pauseSeconds),
+  ]);
+  const details = [hasHandedOver && `leader moved to ${leader}`, isMaintenanceOpen(steps) && 'still cordoned'];
+  return { short: label.short, text: [label.text, ...details].filter(Boolean).join('; '), shorter: listForms(label) };
+}

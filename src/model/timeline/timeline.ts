@@ -1,0 +1,115 @@
+import { formatResolvedNotice } from '../alerts/event-log.ts';
+import type { CheckId } from '../core/check-id.ts';
+import type { EventEntry } from '../view/finding.ts';
+import type { TimelineEntry } from '../view/timeline-entry.ts';
+import { createIncidentTracker } from './incidents.ts';
+import { buildLabel, getCheckTitle, listOrCount } from './labels.ts';
+import { createLoadTracker } from './load.ts';
+import { createMaintenanceEntries } from './maintenance.ts';
+import {
+  addEvents,
+  createEntryStore,
+  type EntryLabel,
+  type EntryStore,
+  type OpenEntry,
+  type TimelineTick,
+} from './open-entry.ts';
+
+/** Returns a function that takes each sample and returns the timeline, newest first. An unchanged list is reused. */
+export function createTimelineBuilder(): (tick: TimelineTick) => readonly TimelineEntry[] {
+  const entries = createEntryStore();
+  const maintenances = createMaintenanceEntries(entries);
+  const loads = createLoadTracker(entries);
+  const incidents = createIncidentTracker(entries, maintenances);
+  const snapshots = new WeakMap<OpenEntry, TimelineEntry>();
+  let list: readonly TimelineEntry[] = [];
+
+  function buildList(): readonly TimelineEntry[] {
+    let hasChanged = list.length !== entries.all.size;
+    const current = Array.from(entries.all, (entry): TimelineEntry => {
+      const alertKeys = incidents.getActiveAlerts(entry).map(({ key }) => key);
+      const before = snapshots.get(entry);
+      if (before && isSame(before, entry, alertKeys)) return before;
+      const { topic: _, label, ...rest } = entry;
+      const snapshot = { ...rest, ...label, alertKeys };
+      snapshots.set(entry, snapshot);
+      hasChanged = true;
+      return snapshot;
+    });
+    return hasChanged ? current.reverse().sort((a, b) => b.at - a.at) : list;
+  }
+
+  return (tick) => {
+    maintenances.update(tick);
+    incidents.assignAlerts(tick, loads.update(tick));
+    for (const event of tick.events) {
+      const entry =
+        maintenances.findEntry(event, tick) ??
+        incidents.findEntry(event, tick) ??
+        loads.findEntry(event, tick) ??
+        upsertNote(event, entries, tick);
+      addEvents(entry, [event]);
+    }
+    incidents.updateLabels(tick);
+    const hasIncident = [...entries.all].some(({ kind, endedAt }) => kind === 'trouble' && endedAt === undefined);
+    loads.updateLabels(tick, hasIncident);
+    list = buildList();
+    return list;
+  };
+}
+
+const comparedFields = ['kind', 'at', 'preexisting', 'endedAt', 'severity', 'events'] as const;
+
+const isSame = (snapshot: TimelineEntry, entry: OpenEntry, alertKeys: readonly string[]): boolean =>
+  comparedFields.every((field) => snapshot[field] === entry[field]) &&
+  snapshot.text === entry.label.text &&
+  snapshot.alertKeys?.join() === alertKeys.join();
+
+/** Findings that normally accompany a membership change. */
+const membershipChecks: ReadonlySet<CheckId> = new Set(['learner', 'even-members', 'member-unstarted'] as const);
+
+/** Returns the entry for an event that belongs to no other. Similar events in quick succession share an entry. */
+function upsertNote(event: EventEntry, entries: EntryStore, { view }: TimelineTick): OpenEntry {
+  const { at, about, kind, text, shorter = [], subjectName } = event;
+  if (about === 'notice') return upsertNotice(event, entries);
+  const check = view.alerts.find(({ key }) => key === event.alertKey)?.check;
+  const membership = check && membershipChecks.has(check) ? entries.findRecent('membership', at) : undefined;
+  if (membership) return membership;
+  // If the leader changes become an incident, it continues this entry.
+  const topic = about === 'leader' ? 'leader-flapping' : check && `note ${check}`;
+  const entry =
+    (topic && entries.findRecent(topic, at)) ||
+    entries.open(topic ?? about ?? 'note', kind === 'MARK' ? 'mark' : 'note', at);
+  if (entry.kind === 'trouble') return entry;
+  const events = [...entry.events, event];
+  const names = events.flatMap((other) => other.subjectName ?? []);
+  const prefix = subjectName === undefined ? '' : `${listOrCount(names, 'members')}${check ? ':' : ''} `;
+  if (about === 'leader') {
+    entry.endedAt = at;
+    entry.label = describeLeaderChanges(events.length, event, view.leader.name);
+  } else {
+    const short = check ? getCheckTitle(check) : (shorter.at(-1) ?? text);
+    entry.label = { text: prefix + text, shorter: shorter.map((form) => prefix + form), short: prefix + short };
+  }
+  return entry;
+}
+
+function describeLeaderChanges(
+  changes: number,
+  { text, shorter = [] }: EventEntry,
+  leader = 'another member',
+): EntryLabel {
+  if (changes > 1) return buildLabel(`leader changed ${changes} times`, [`last to ${leader}`]);
+  return { short: `${leader} became leader`, text: shorter[0] ?? text };
+}
+
+/** A problem in etcdoc itself stays open until its "resolved" event. */
+function upsertNotice({ at, kind, text }: EventEntry, entries: EntryStore): OpenEntry {
+  const isResolved = kind === 'OK';
+  const topic = isResolved ? text : formatResolvedNotice(text);
+  const entry = entries.findRecent(topic, at) ?? entries.open(topic, 'note', at);
+  entry.severity = 'warning';
+  entry.endedAt = isResolved ? at : undefined;
+  if (!isResolved) entry.label = { text, short: text };
+  return entry;
+}

@@ -1,2 +1,0 @@
-// Merged into src/model/view/view.ts
-export * from './view.ts';

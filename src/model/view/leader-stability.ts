@@ -1,2 +1,0 @@
-// Merged into src/model/view/leadership.ts
-export * from './leadership.ts';

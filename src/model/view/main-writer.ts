@@ -1,2 +1,0 @@
-// Merged into src/model/view/writes.ts
-export * from './writes.ts';

@@ -1,0 +1,47 @@
+import { guessNodeNames } from '../sample/kubernetes-sample.ts';
+import type { ClusterView, MemberView } from './view.ts';
+
+const collator = new Intl.Collator('en', { numeric: true });
+
+/** Natural order: cp-2 comes before cp-10. */
+export const compareNames = (left: string, right: string): number => collator.compare(left, right);
+
+/** The order of all tables and charts: by name, then by id, with unnamed members last. */
+export function sortMembers(members: readonly MemberView[]): MemberView[] {
+  return members.toSorted(
+    (left, right) =>
+      Number(left.sample.name === '') - Number(right.sample.name === '') ||
+      compareNames(left.label, right.label) ||
+      (left.id < right.id ? -1 : 1),
+  );
+}
+
+/** The reachable voters with the leader last, which is the order for defragmentation. Learners reject that call. */
+export function listVotersLeaderLast(members: readonly MemberView[]): MemberView[] {
+  const voters = members.filter(({ access, role }) => access !== 'down' && role !== 'learner' && role !== 'unstarted');
+  return voters.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
+}
+
+/** Matches by name or id, then by node name, then by an id prefix of at least four digits. */
+export function selectMembersByName<Member>(
+  members: readonly Member[],
+  name: string,
+  identify: (member: Member) => { readonly label: string; readonly id: string; readonly node?: string | undefined },
+): Member[] {
+  const id = name.toLowerCase();
+  const exact = members.filter((member) => identify(member).label === name || identify(member).id === id);
+  if (exact.length > 0) return exact;
+  const onNode = members.filter(
+    (member) => (identify(member).node ?? guessNodeNames(identify(member).label).at(-1)) === name,
+  );
+  if (onNode.length > 0 || name.length < 4) return onNode;
+  return members.filter((member) => identify(member).id.startsWith(id));
+}
+
+/** Explains why no member can be queried. `view` is undefined if no sample arrived in time. */
+export function explainNoMember(view: ClusterView | undefined, endpoints: readonly string[]): string {
+  const errors = view?.endpoints ?? [];
+  const details = errors.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
+  const isRefused = errors.some(({ error }) => error.kind === 'auth');
+  return `${isRefused ? 'all members reject this user' : 'all members are unreachable'}: ${details || endpoints.join(', ')}`;
+}

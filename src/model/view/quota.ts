@@ -1,0 +1,52 @@
+import { formatBytes, joinLabels, plural } from '../../util/format.ts';
+import { hasNoQuota } from '../core/reading.ts';
+import type { ClusterView, MemberView } from './view.ts';
+/** The members whose quota is below the largest one. The smallest quota stops writes on all members. */
+export type QuotaMismatch = {
+  readonly members: readonly MemberView[];
+  /** "cp-2 has a smaller quota (2.0G) than cp-1 and cp-3 (8.0G)" */
+  readonly text: string;
+  readonly remedy: string;
+  /** The database of every member fits in the largest quota. */
+  readonly fitsLargestQuota: boolean;
+};
+
+export function findQuotaMismatch({ members: allMembers }: Pick<ClusterView, 'members'>): QuotaMismatch | undefined {
+  const largest = Math.max(...allMembers.map((member) => readQuota(member) ?? 0));
+  const members = allMembers.filter((member) => (readQuota(member) ?? largest) < sameQuotaRatio * largest);
+  if (members.length === 0) return undefined;
+  const smallest = Math.min(...members.map((member) => readQuota(member) ?? largest));
+  const reference = joinLabels(allMembers.filter((member) => readQuota(member) === largest));
+  const [size, flag] = Number.isFinite(largest) ? [formatBytes(largest), largest] : ['no quota', -1];
+  return {
+    members,
+    text: `${joinLabels(members)} ${plural(members, 'has', 'have')} a smaller quota (${formatBytes(smallest)}) than ${reference} (${size})`,
+    remedy: `restart ${joinLabels(members)} with --quota-backend-bytes=${flag}${plural(members, '', ', one at a time')}`,
+    fitsLargestQuota: allMembers.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < 0.8 * largest),
+  };
+}
+
+/** 8 GB and 8 GiB count as the same quota. */
+const sameQuotaRatio = 0.9;
+
+const readQuota = ({ readings: { quotaBytes } }: MemberView): number | undefined =>
+  hasNoQuota(quotaBytes) ? Number.POSITIVE_INFINITY : quotaBytes.value || undefined;
+
+/** The default of --max-request-bytes. */
+const maxRevisionBytes = 1.5 * 2 ** 20;
+
+/** Estimates whether a member would still exceed its quota after a compaction and a defragmentation. */
+export function isBeyondRescue(
+  { readings }: MemberView,
+  { revision, compactRevision }: Pick<ClusterView, 'revision' | 'compactRevision'>,
+): boolean {
+  const [inUse, quota, keys] = [readings.dbInUseBytes.value, readings.quotaBytes.value, readings.keys.value];
+  if (inUse === undefined || quota === undefined || keys === undefined || revision === undefined) return false;
+  if (compactRevision) return compactRevision >= revision && inUse > quotaFullRatio * quota;
+  // Each revision that left no key behind can be freed. The estimate fails if revisions create several keys.
+  const oldRevisions = Number(revision) - 1 - keys;
+  return oldRevisions >= 0 && inUse - oldRevisions * maxRevisionBytes > quotaFullRatio * quota;
+}
+
+/** Above this fraction of its quota, a database counts as full. */
+export const quotaFullRatio = 0.98;

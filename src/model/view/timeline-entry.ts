@@ -1,0 +1,30 @@
+import type { Severity } from '../core/severity.ts';
+import type { CauseId } from './cause.ts';
+import type { EventEntry } from './finding.ts';
+
+/** A group of related events, such as one reboot, shown as one line. */
+export type TimelineEntry = {
+  /** Stable across views. The entry disappears from later views if it turns out to be part of another. */
+  readonly id: string;
+  /** `load` is a drain, rollout or burst. `trouble` is a cause or an alert. `note` is anything else. */
+  readonly kind: 'maintenance' | 'load' | 'trouble' | 'mark' | 'note';
+  /** Epoch ms. `endedAt` equals this for an instantaneous entry, and is undefined for an ongoing one. */
+  readonly at: number;
+  /** Whether the entry could have begun before monitoring did. */
+  readonly preexisting?: boolean | undefined;
+  readonly endedAt?: number | undefined;
+  /** The worst severity so far. */
+  readonly severity: Severity;
+  /** Describes the event and its impact. */
+  readonly text: string;
+  /** Forms between `text` and `short`, longest first. */
+  readonly shorter?: readonly string[] | undefined;
+  /** The cause that the entry is named after. */
+  readonly cause?: CauseId | undefined;
+  /** For narrow screens: "cp-2 rebooted as planned". */
+  readonly short: string;
+  /** The keys of the active alerts that this entry represents. */
+  readonly alertKeys?: readonly string[] | undefined;
+  /** Oldest first. Beyond 100 events, only the first and last 50 are retained. */
+  readonly events: readonly EventEntry[];
+};

@@ -1,2 +1,0 @@
-// Merged into src/report/paragraph.ts
-export * from './paragraph.ts';

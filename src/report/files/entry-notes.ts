@@ -1,2 +1,0 @@
-// Merged into src/report/files/entry-line.ts
-export * from './entry-line.ts';

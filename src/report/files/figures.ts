@@ -1,2 +1,0 @@
-// Merged into src/report/files/inspect-report.ts
-export * from './inspect-report.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/files/database-text.ts
-export * from './database-text.ts';

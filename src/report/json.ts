@@ -1,2 +1,0 @@
-// Merged into src/report/check-report.ts
-export * from './check-report.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/formats.ts
-export * from './formats.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/action-report.ts
-export * from './action-report.ts';

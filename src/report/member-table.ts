@@ -1,2 +1,0 @@
-// Merged into src/report/table.ts
-export * from './table.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/metrics/exposition-members.ts
-export * from './exposition-members.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/check-results.ts
-export * from './check-results.ts';

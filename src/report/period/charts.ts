@@ -1,2 +1,0 @@
-// Merged into src/report/period/timeline.ts
-export * from './timeline.ts';

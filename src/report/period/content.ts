@@ -1,2 +1,0 @@
-// Merged into src/report/period/sections.ts
-export * from './sections.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/period/figure.ts
-export * from './figure.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/period/period-report.ts
-export * from './period-report.ts';

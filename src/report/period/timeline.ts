@@ -1,2 +1,0 @@
-// Merged into src/report/period/html.ts
-export * from './html.ts';

@@ -1,2 +1,0 @@
-// Merged into src/report/format.ts
-export * from './format.ts';

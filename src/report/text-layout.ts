@@ -1,0 +1,54 @@
+import { tokenizeStep } from '../model/commands/command-line.ts';
+import { mapStep, type Step } from '../model/core/step.ts';
+import { clean } from '../text/clean.ts';
+import { getReportWidth } from '../text/report-width.ts';
+import { fillLines, fitText, measureWidth, type TextPiece, toWordPieces } from '../text/width.ts';
+
+/** Sanitizes and wraps text to the report width, with a hanging indent as wide as `prefix`. */
+export const wrapParagraph = (text: string, prefix = ''): string =>
+  wrapPieces(toWordPieces(clean(text)), clean(prefix));
+
+/** Wraps a step so that its command can still be pasted. */
+export const wrapStep = (step: Step, prefix = ''): string =>
+  wrapPieces(tokenizeStep(mapStep(step, clean, clean)), clean(prefix));
+
+/** Joins facts with commas, and breaks lines only between facts. */
+export const wrapFacts = (facts: readonly string[], prefix = ''): string =>
+  wrapPieces(
+    facts.map((fact, i) => ({ text: clean(fact) + (i < facts.length - 1 ? ',' : ''), ending: '' })),
+    clean(prefix),
+  );
+
+function wrapPieces(pieces: readonly TextPiece[], prefix: string): string {
+  const indent = ' '.repeat(measureWidth(prefix));
+  const lines = fillLines(pieces, Math.max(10, getReportWidth() - indent.length));
+  const text = lines.map((line, i) => line.text + (i < lines.length - 1 ? line.ending : '')).join(`\n${indent}`);
+  return `${(prefix + text).trimEnd()}\n`;
+}
+
+type TextTable = {
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  /** The column to truncate if the table is wider than the report. */
+  readonly cut?: number | undefined;
+};
+
+/** Sizes each column to its widest cell, and right-aligns numeric columns. */
+export function formatAlignedTable({ columns, cut, ...table }: TextTable): string {
+  const rows = table.rows.map((row) => row.map(clean));
+  const allRows = [columns, ...rows];
+  const widths = columns.map((_, column) => Math.max(...allRows.map((row) => measureWidth(row[column] ?? ''))));
+  const overflow = widths.reduce((sum, columnWidth) => sum + columnWidth + 2, -2) - getReportWidth();
+  const numeric = columns.map(
+    (_, column) =>
+      rows.some((row) => numericPattern.test(row[column] ?? '')) &&
+      rows.every((row) => numericPattern.test(row[column] ?? '') || /^-?$/.test(row[column] ?? '')),
+  );
+  const getWidth = (column: number) => (widths[column] ?? 0) - (column === cut ? Math.max(0, overflow) : 0);
+  const formatRow = (row: readonly string[]) =>
+    row.map((text, column) => fitText(text, getWidth(column), numeric[column] ? 'right' : 'left')).join('  ');
+  return allRows.map((row) => `${formatRow(row).trimEnd()}\n`).join('');
+}
+
+/** Excludes addresses and dates, which continue with a dot, colon or dash. */
+const numericPattern = /^[-+<>]?\d+(?:\.\d+)?(?![\d.:-])/;

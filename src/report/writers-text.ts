@@ -1,2 +1,0 @@
-// Merged into src/report/check-text.ts
-export * from './check-text.ts';

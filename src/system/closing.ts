@@ -1,3 +1,0 @@
-/** Adapts an object with a `close` method for `using` declarations. */
-export const closing = <T extends { readonly close: () => void }>(resource: T): T & Disposable =>
-  Object.assign(resource, { [Symbol.dispose]: resource.close });

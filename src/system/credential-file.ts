@@ -1,0 +1,99 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, parse, resolve } from 'node:path';
+import { quoteShellArg } from '../util/strings.ts';
+import { createFileKindError, detectFileKind } from './input/file-kinds.ts';
+import { describeFileError } from './input/input-error.ts';
+import { decodeText, isText } from './input/text.ts';
+import { isWritable, readRegularFile } from './regular-file.ts';
+
+/** A certificate, key or token file. `from` is the flag, variable or config line that specified it. */
+export type CredentialFile = { readonly path: string; readonly from?: string | undefined };
+
+export const toCredentialFile = (path: string | undefined, from?: string): CredentialFile | undefined =>
+  path === undefined ? undefined : { path, from };
+
+/** `problem` is phrased to follow the path, as in `is empty`. */
+export const createFileError = ({ path, from }: CredentialFile, problem: string, remedy?: string): Error =>
+  joinError(from, `${path} ${problem}`, remedy);
+
+const joinError = (...parts: readonly (string | undefined)[]): Error =>
+  new Error(parts.filter((part) => part !== undefined).join(': '));
+
+/** Throws an error with a remedy if the file is unreadable, compressed or a document. */
+export function readCredentialFile(file: CredentialFile): Buffer {
+  const bytes = readBytes(file);
+  const kind = detectFileKind(bytes);
+  if (kind === undefined) return bytes;
+  const { remedy } = kind;
+  // A command with a remark needs more than a path, so it is shown as a template.
+  if (typeof remedy !== 'object' || remedy.remark !== undefined)
+    throw joinError(file.from, file.path, createFileKindError(kind, file.path).message);
+  const { where: instruction, command } = remedy;
+  // The output can be a secret. Archives set their own file modes, so extract them into a private directory.
+  const outputPath = findUnusedPath(file, 'plain', '');
+  const fixCommand = command.includes('PLAIN')
+    ? addPrivateUmask(
+        command.replace(/FILE|PLAIN/g, (placeholder) =>
+          placeholder === 'FILE' ? quotePathArgument(file.path) : outputPath,
+        ),
+      )
+    : `mkdir -m 700 ${outputPath} && (cd ${outputPath} && ${command.replace('FILE', () => quoteShellArg(resolve(file.path)))})`;
+  throw createFileError(file, `is ${kind.name}`, `${instruction}: ${fixCommand}`);
+}
+
+function readBytes({ path, from }: CredentialFile): Buffer {
+  try {
+    return readRegularFile(path);
+  } catch (error) {
+    throw joinError(from, `cannot read ${path}`, describeFileError(error));
+  }
+}
+
+/** Quotes a path for the shell, and keeps it from being parsed as a flag. */
+export const quotePathArgument = (path: string): string => quoteShellArg(path.startsWith('-') ? `./${path}` : path);
+
+/** Wraps a command so that only the user can read the files that it creates. */
+export const addPrivateUmask = (command: string): string => `(umask 077; ${command})`;
+
+/** Returns an unused, shell-quoted path next to the file, or in the working directory if that is not writable. */
+export function findUnusedPath({ path }: CredentialFile, suffix: string, extension: string): string {
+  const { name } = parse(path);
+  const stem = join(
+    isWritable(dirname(path)) ? dirname(path) : '.',
+    name.endsWith(suffix) ? name : `${name}-${suffix}`,
+  );
+  let candidate = stem + extension;
+  for (let count = 2; existsSync(candidate); count += 1) candidate = `${stem}-${count}${extension}`;
+  return quotePathArgument(candidate);
+}
+
+/** Reads and trims a one-line password or token. Errors never include the content. */
+export function readSecret(file: CredentialFile, secretType: 'password' | 'token'): string {
+  const bytes = readCredentialFile(file);
+  const text = decodeText(bytes).trim();
+  const createError = (reason: string, remedy: string) =>
+    createFileError(file, `contains no ${secretType}`, `${reason}: ${remedy}`);
+  if (!isText(bytes) || /[^\P{Cc}\t\n]/u.test(text))
+    throw createError('it is not text', `pass a file with the ${secretType} on one line`);
+  if (text === '') throw createError('it is empty', `write the ${secretType} into it`);
+  if (text.startsWith('-----BEGIN '))
+    throw createError('it is a certificate or a key', `pass the file with the ${secretType}`);
+  const lines = text.split('\n').filter((line) => line.trim() !== '').length;
+  if (lines > 1) throw createError(`it has ${lines} lines`, `keep only the ${secretType}, on one line`);
+  if (text.length > maxSecretLength)
+    throw createError(`it has ${text.length} characters`, `pass the file with the ${secretType}`);
+  const invalidIndex = secretType === 'token' ? text.search(/[^ -~]/) : -1;
+  if (invalidIndex >= 0)
+    throw createError(`character ${invalidIndex + 1} is not printable ASCII`, 'remove it, or copy the token again');
+  return text;
+}
+
+const maxSecretLength = 1 << 20;
+
+/** A daemon token must not contain spaces. */
+export function readDaemonToken(file: CredentialFile): string {
+  const token = readSecret(file, 'token');
+  if (!token.includes(' ')) return token;
+  const reason = /^Bearer /i.test(token) ? 'it starts with the word Bearer' : 'it has several words';
+  throw createFileError(file, 'contains no token', `${reason}: keep only the token`);
+}

@@ -1,2 +1,0 @@
-// Merged into src/system/input/open-file.ts
-export * from './open-file.ts';

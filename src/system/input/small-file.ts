@@ -1,2 +1,0 @@
-// Merged into src/system/input/text.ts
-export * from './text.ts';

@@ -1,2 +1,0 @@
-// Merged into src/system/input/contents.ts
-export * from './contents.ts';

@@ -1,2 +1,0 @@
-// Merged into src/system/named-file.ts
-export * from './named-file.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/charts/line-chart.tsx
-export * from './line-chart.tsx';

@@ -1,2 +1,0 @@
-// Merged into src/ui/charts/strip-chart.tsx
-export * from './strip-chart.tsx';

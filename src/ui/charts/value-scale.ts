@@ -1,2 +1,0 @@
-// Merged into src/ui/charts/time-scale.ts
-export * from './time-scale.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/header/verdict-line.ts
-export * from './verdict-line.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/header/header.tsx
-export * from './header.tsx';

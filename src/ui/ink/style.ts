@@ -1,2 +1,0 @@
-// Merged into src/ui/ink/cells.ts
-export * from './cells.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/ink/frame-update.ts
-export * from './frame-update.ts';

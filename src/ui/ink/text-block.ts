@@ -1,2 +1,0 @@
-// Merged into src/ui/ink/output.ts
-export * from './output.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/keys/key-row.ts
-export * from './key-row.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/keys/keymap.ts
-export * from './keymap.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/keys/terminal-input.ts
-export * from './terminal-input.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/layout/layout.ts
-export * from './layout.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/members/members.tsx
-export * from './members.tsx';

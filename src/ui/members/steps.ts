@@ -1,2 +1,0 @@
-// Merged into src/ui/members/cells.ts
-export * from './cells.ts';

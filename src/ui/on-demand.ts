@@ -1,2 +1,0 @@
-// Merged into src/ui/effects.ts
-export * from './effects.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/overlays/view.ts
-export * from './view.ts';

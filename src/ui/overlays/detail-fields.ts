@@ -1,2 +1,0 @@
-// Merged into src/ui/overlays/detail.ts
-export * from './detail.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/overlays/overlay.ts
-export * from './overlay.ts';

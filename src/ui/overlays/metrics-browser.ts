@@ -1,0 +1,108 @@
+import { familyWindowSeconds, getFamilyQuery, type MetricPages } from '../../model/metrics/families.ts';
+import type { MemberView } from '../../model/view/view.ts';
+import { fitText, measureWidth } from '../../text/width.ts';
+import { formatValue, joinLabels } from '../../util/format.ts';
+import type { Line, Span } from '../pane.ts';
+import {
+  type FamilyRow,
+  formatFamilyConfig,
+  formatSeriesLabels,
+  getFamilyFilter,
+  listFamilyRows,
+} from '../widgets/family-list.ts';
+import { block, cell, drawText, row, sanitize, span } from '../widgets/row.ts';
+import type { OverlayProps } from './page.ts';
+
+/** Lists every metric family with its value per member, above the selected family's help and config snippet. */
+export function drawMetricsBrowser(props: OverlayProps): Line[] {
+  const { host, state, view, columns, look } = props;
+  const pages = host.metricPages(state.paused);
+  const { rows, cursor } = listFamilyRows(pages, state);
+  const members = view.members.filter(({ sample }) => sample.metrics !== undefined);
+  const shown = members.slice(0, Math.max(1, Math.floor((columns - minNameWidth - kindWidth) / valueWidth)));
+  const maxNameWidth = Math.max(minNameWidth, ...rows.map((item) => measureWidth(formatName(item)) + 1));
+  const nameWidth = Math.min(maxNameWidth, columns - kindWidth - shown.length * valueWidth);
+  const names = shown.map(({ label }) => cell(` ${sanitize(label, look)}`, valueWidth, 'dim', 'right'));
+  const head = [
+    drawHeading(pages, rows, props),
+    ...listNotes(pages, members.slice(shown.length), props).flatMap((note) => drawText(note, columns, 'dim')),
+    row(columns, [cell('', nameWidth + kindWidth), ...names]),
+  ];
+  const below = props.rows < minRowsForHelp ? [] : block(drawFamilyHelp(rows[cursor], props), helpRows, columns);
+  const listRows = Math.max(1, props.rows - head.length - below.length);
+  const first = Math.max(0, Math.min(cursor - Math.floor(listRows / 2), rows.length - listRows));
+  const lines = rows.slice(first, first + listRows).map((item, index) => {
+    const spans = [drawName(item, nameWidth, props), ...drawValues(item, pages, shown)];
+    return row(columns, first + index === cursor ? spans.map(({ text }) => span(text, 'selected')) : spans);
+  });
+  const empty = members.length === 0 ? 'no member exposes metrics' : 'nothing matches the filter';
+  const list = block(lines.length > 0 ? lines : [row(columns, [span(empty, 'dim')])], listRows, columns);
+  return block([...head, ...list, ...below], props.rows, columns);
+}
+
+const minNameWidth = 34;
+const kindWidth = 5;
+const valueWidth = 10;
+const helpRows = 6;
+const minRowsForHelp = 16;
+
+function drawHeading(
+  { families }: MetricPages,
+  rows: readonly FamilyRow[],
+  { state, look, columns }: OverlayProps,
+): Line {
+  const filter = state.overlay.kind === 'metrics' ? getFamilyFilter(state.overlay) : '';
+  const found = rows.filter(({ labels }) => labels === undefined).length;
+  const count = filter === '' ? `${found} families` : `${found} of ${families.length} with ${sanitize(filter, look)}`;
+  return row(columns, [
+    span(`etcd metrics   ${count}`, 'bold'),
+    span(`   rate and p99 over ${familyWindowSeconds} s`, 'dim'),
+  ]);
+}
+
+function listNotes(
+  { partialMemberIds }: MetricPages,
+  hidden: readonly MemberView[],
+  { view, look }: OverlayProps,
+): string[] {
+  const partial = view.members.filter(({ id }) => partialMemberIds.includes(id));
+  const scraped = view.members.filter(({ sample }) => sample.metrics !== undefined);
+  const prefix = partial.length === scraped.length ? 'Only' : `For ${joinLabels(partial)}, only`;
+  return [
+    ...(partial.length === 0 ? [] : [`${prefix} the families in the samples are shown.`]),
+    ...(hidden.length === 0 ? [] : [`No room for ${joinLabels(hidden)}.`]),
+  ].map((note) => sanitize(note, look));
+}
+
+const formatName = ({ family, labels }: FamilyRow): string =>
+  labels ? `    ${formatSeriesLabels(labels)}` : `${family.series.length > 0 ? '+' : ' '} ${family.name}`;
+
+/** Many names share a prefix, so a long name is truncated at the start. */
+function drawName(item: FamilyRow, cells: number, { look }: OverlayProps): Span {
+  const name = sanitize(formatName(item), look);
+  if (item.labels) return span(`${fitText(name, cells - 1)} `, 'dim');
+  return cell(name.length < cells ? name : `${name.slice(0, 2)}~${name.slice(4 - cells)}`, cells);
+}
+
+function drawValues({ family, labels }: FamilyRow, pages: MetricPages, members: readonly MemberView[]): Span[] {
+  const { label, query, unit } = getFamilyQuery(family, labels);
+  const values = members.map(({ id }) => {
+    const { value, unknown } = pages.read(query, id);
+    const text = value === undefined ? (unknown?.reason === 'collecting' ? '...' : '-') : formatValue(value, unit);
+    return cell(text, valueWidth, value ? 'plain' : 'dim', 'right');
+  });
+  return [cell(label, kindWidth, 'dim'), ...values];
+}
+
+function drawFamilyHelp(selected: FamilyRow | undefined, { columns, look }: OverlayProps): Line[] {
+  if (selected === undefined) return [];
+  const { name, help } = selected.family;
+  const about = drawText(sanitize(`${name}${help ? `: ${help}` : ''}`, look), columns).slice(0, 2);
+  const lines = formatFamilyConfig(selected).map((line) => sanitize(line, look));
+  return [
+    row(columns, []),
+    ...block(about, 2, columns),
+    row(columns, [span('To use it as a column, chart or threshold, add this to the config file:', 'dim')]),
+    ...lines.map((line) => row(columns, [span(line, 'accent')])),
+  ];
+}

@@ -1,2 +1,0 @@
-// Merged into src/ui/overlays/advice.ts
-export * from './advice.ts';

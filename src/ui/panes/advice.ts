@@ -1,2 +1,0 @@
-// Merged into src/ui/panes/alerts.tsx
-export * from './alerts.tsx';

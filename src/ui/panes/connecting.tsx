@@ -1,2 +1,0 @@
-// Merged into src/ui/header/status.tsx
-export * from '../header/status.tsx';

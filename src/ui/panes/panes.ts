@@ -1,2 +1,0 @@
-// Merged into src/ui/pane.ts
-export * from '../pane.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/reduce/overlay.ts
-export * from './overlay.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/reduce/log.ts
-export * from './log.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/reduce/navigation.ts
-export * from './navigation.ts';

@@ -1,2 +1,0 @@
-// Merged into src/ui/pane-boundary.tsx
-export * from './pane-boundary.tsx';

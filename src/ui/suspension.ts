@@ -1,2 +1,0 @@
-// Merged into src/ui/run.tsx
-export * from './run.tsx';

@@ -1,2 +1,0 @@
-// Merged into src/ui/widgets/event-entries.ts
-export * from './event-entries.ts';

@@ -1,0 +1,70 @@
+import { hasNoQuota, type Reading, type UnknownValue, unknownReasons } from '../../model/core/reading.ts';
+import { formatBytes, formatCount, formatDuration, formatValue, type Unit } from '../../util/format.ts';
+import type { PaneContext } from '../pane.ts';
+
+/** Formats a value for a narrow cell, without its unit. Seconds become ms, and ratios become percentages. */
+export function formatBare(value: number | undefined, unit: Unit): string {
+  if (value === undefined || Number.isNaN(value)) return '-';
+  if (!Number.isFinite(value)) return value > 0 ? 'inf' : '-inf';
+  switch (unit) {
+    case 'seconds':
+      return Math.abs(value) >= 99.95 ? formatDuration(value) : formatTenths(value * 1000);
+    case 'ratio':
+    case 'cores':
+      return formatTenths(value * 100);
+    case 'bytes':
+    case 'bytesPerSecond':
+      return formatBytes(value);
+    default:
+      return formatCount(value);
+  }
+}
+
+/** Like `formatBare`, but with the unit: "4.1 ms", "26%", "2.1G", "120/s". */
+export function formatWithUnit(value: number | undefined, unit: Unit): string {
+  const text = formatBare(value, unit);
+  if (unit === 'perSecond' || unit === 'bytesPerSecond') return /\d/.test(text) ? `${text}/s` : text;
+  if (!/^-?[\d.]+$/.test(text)) return text;
+  return unit === 'seconds' ? `${text} ms` : unit === 'ratio' || unit === 'cores' ? `${text}%` : text;
+}
+
+/** Returns `...` while more history is needed, `none` without a quota, and `-` for any other missing value. */
+export function formatBareReading(reading: Reading | undefined, unit: Unit): string {
+  if (reading?.value === undefined && reading?.unknown?.reason === 'collecting') return '...';
+  if (reading !== undefined && hasNoQuota(reading)) return 'none';
+  return formatBare(reading?.value, unit);
+}
+
+/** Returns a short reason why a value is missing. */
+export function formatMissing(unknown: UnknownValue | undefined): string | undefined {
+  if (unknown?.reason === 'collecting') return unknownReasons.collecting.short(formatElapsed(unknown.secondsLeft));
+  return unknown && unknownReasons[unknown.reason].short;
+}
+
+/** Omits a trailing zero unit (`5m`, not `5m00s`). Returns `-` if the duration is unknown. */
+export function formatElapsed(seconds: number | undefined): string {
+  if (seconds === undefined || !Number.isFinite(seconds)) return '-';
+  return formatDuration(Math.max(0, seconds)).replace(/(?<=[mhd])00[smh]$/, '');
+}
+
+/** Formats a value as alerts do, but CPU as a percentage like the table. */
+export const formatRounded = (value: number, unit: Unit): string =>
+  formatValue(value, unit === 'cores' ? 'ratio' : unit);
+
+/** A cluster that has a problem is never called idle, because the problem may be why nothing is written. */
+export const isIdle = ({ view, diagnosis }: Pick<PaneContext, 'view' | 'diagnosis'>): boolean =>
+  view.totals.writesPerSecond === 0 && diagnosis.badge.level === 'ok';
+
+/** Says why a chart or sparkline is empty. */
+export function describeGap(
+  context: Pick<PaneContext, 'view' | 'diagnosis'>,
+  { unknown }: Reading,
+): string | undefined {
+  if (unknown?.reason === 'collecting') return 'collecting';
+  return unknown?.reason === 'no-observations' && isIdle(context) ? 'idle' : formatMissing(unknown);
+}
+
+function formatTenths(value: number): string {
+  if (Math.abs(value) >= 100_000) return formatCount(value);
+  return Math.abs(value) < 99.95 ? value.toFixed(1) : value.toFixed(0);
+}

@@ -1,2 +1,0 @@
-// Merged into src/ui/widgets/row.ts
-export * from './row.ts';

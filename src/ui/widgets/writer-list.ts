@@ -1,0 +1,87 @@
+import { weighWrites } from '../../model/sample/writes-sample.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import type { WriteRates, WriterView } from '../../model/view/writes-view.ts';
+import type { UiState, WriterSort } from '../state.ts';
+
+/** A lower rate would be shown as 0/s. */
+const minRate = 0.05;
+
+/** `isMerged` means that the rates include more resources than the one that is named. */
+export type ListedWriter = WriterView & { readonly isMerged?: boolean };
+
+export function orderWriters({ writes }: ClusterView, state: UiState): readonly ListedWriter[] {
+  const { filter, writers, focus, zoomed } = state;
+  const query = filter.toLowerCase();
+  const showsAll = filter !== '' || (zoomed && focus === 'writers');
+  const listed = writes?.writers ?? [];
+  const matching = showsAll
+    ? listed.filter((entry) => toSearchText(entry).includes(query))
+    : mergeByWriter(listed).filter((entry) => entry.writesPerSecond >= minRate);
+  const sortKey = !showsAll && writers.sort === 'weight' ? getStableWeight : sortKeys[writers.sort];
+  const direction = writers.inverted ? -1 : 1;
+  return matching
+    .map((writer) => ({ writer, value: sortKey(writer), name: `${writer.writer} ${writer.resource}` }))
+    .sort((a, b) => direction * compare(a.value, b.value) || a.name.localeCompare(b.name))
+    .map(({ writer }) => writer);
+}
+
+/** Adds up each named writer's rates under its heaviest resource. */
+function mergeByWriter(writers: readonly ListedWriter[]): readonly ListedWriter[] {
+  const groups = Map.groupBy(writers, (entry) => entry.writer ?? entry);
+  return [...groups.values()].flatMap(([heaviest, ...others]) => {
+    if (heaviest === undefined || others.length === 0) return heaviest ?? [];
+    const sum = (rate: keyof WriteRates | 'nowPerSecond' | 'share') =>
+      others.reduce((total, entry) => total + entry[rate], heaviest[rate]);
+    return {
+      ...heaviest,
+      writesPerSecond: sum('writesPerSecond'),
+      deletesPerSecond: sum('deletesPerSecond'),
+      bytesPerSecond: sum('bytesPerSecond'),
+      nowPerSecond: sum('nowPerSecond'),
+      share: sum('share'),
+      isMerged: true,
+    };
+  });
+}
+
+export const getWriterCursor = (writers: readonly WriterView[], { scroll }: UiState): number =>
+  Math.min(scroll.writers ?? 0, Math.max(0, writers.length - 1));
+
+const toSearchText = ({ resource, writer = '', namespaces }: WriterView) =>
+  `${resource} ${writer} ${namespaces.join(' ')}`.toLowerCase();
+
+/** Sorts numbers in descending order and names alphabetically. */
+const compare = (a: number | string, b: number | string): number =>
+  typeof a === 'string' ? a.localeCompare(String(b)) : Number(b) - a;
+
+/** Weights are rounded to powers of 1.5, so that similar writers do not keep swapping places. */
+const logStep = Math.log(1.5);
+const roundWeight = (weight: number) => Math.round(Math.log(Math.max(1e-6, weight)) / logStep);
+
+/** Whether the rates are well above what an idle Kubernetes writes. */
+export const isHeavy = ({ writesPerSecond, bytesPerSecond }: WriteRates): boolean =>
+  weighWrites(writesPerSecond, bytesPerSecond) >= 5;
+
+/** Light writers fall into three bands and are listed by name, because their rates constantly overtake each other. */
+function getStableWeight(writer: WriterView): number {
+  if (isHeavy(writer)) return roundWeight(weighWrites(writer.writesPerSecond, writer.bytesPerSecond));
+  return [0.2, 2].filter((rate) => writer.writesPerSecond >= rate).length;
+}
+
+const sortKeys: Readonly<Record<WriterSort, (entry: WriterView) => number | string>> = {
+  weight: ({ writesPerSecond, bytesPerSecond }) => roundWeight(weighWrites(writesPerSecond, bytesPerSecond)),
+  writes: ({ writesPerSecond }) => writesPerSecond,
+  bytes: ({ bytesPerSecond }) => bytesPerSecond,
+  deletes: ({ deletesPerSecond }) => deletesPerSecond,
+  writer: ({ writer }) => writer ?? '~',
+  resource: ({ resource }) => resource,
+};
+
+export const sortTitles: Readonly<Record<WriterSort, string>> = {
+  weight: 'load',
+  writes: 'writes',
+  bytes: 'bytes',
+  deletes: 'deletes',
+  writer: 'writer',
+  resource: 'resource',
+};

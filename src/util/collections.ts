@@ -1,0 +1,34 @@
+type Store<Key, Value> = {
+  has(key: Key): boolean;
+  get(key: Key): Value | undefined;
+  set(key: Key, value: Value): unknown;
+};
+
+/** Returns the value for a key in a Map or WeakMap, after creating and storing it if it is missing. */
+export function getOrCreate<Key, Value>(store: Store<Key, Value>, key: Key, create: () => Value): Value {
+  const found = store.get(key);
+  if (found !== undefined || store.has(key)) return found as Value;
+  const created = create();
+  store.set(key, created);
+  return created;
+}
+
+/**
+ * Memoizes a function for its last `maxSize` distinct arguments. Prefer it to a WeakMap if only recent keys are looked
+ * up again but old ones stay alive, as samples do in the history.
+ */
+export function memoizeRecent<Key, Value>(compute: (key: Key) => Value, maxSize = 2): (key: Key) => Value {
+  const cache = new Map<Key, Value>();
+  return (key) => {
+    const cached = cache.get(key);
+    if (cached !== undefined || cache.has(key)) return cached as Value;
+    const value = compute(key);
+    cache.set(key, value);
+    const [oldest] = cache.size > maxSize ? cache.keys() : [];
+    if (oldest !== undefined) cache.delete(oldest);
+    return value;
+  };
+}
+
+/** Unlike `[value].flat()`, this does not copy a list. */
+export const toList = <T>(value: T | readonly T[]): readonly T[] => (Array.isArray(value) ? value : [value as T]);

@@ -1,0 +1,11 @@
+/** Returns the lower median, or 0 for an empty list. */
+export const median = (values: readonly number[]): number =>
+  values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
+
+export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+export const sumBy = <T>(items: readonly T[], select: (item: T) => number): number =>
+  items.reduce((total, item) => total + select(item), 0);
+
+/** `min` wins if it exceeds `max`, as it does for the last index of an empty list. */
+export const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));

@@ -1,0 +1,80 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import { readCertificateExpiries, watchCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
+import { createAuthority, expired, expiresSoon, issueClientCert, writePem } from '../../lab/certificates.ts';
+
+const day = 86_400_000;
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-ends-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const file = (name: string, text: string) => {
+  const path = join(directory, name);
+  writeFileSync(path, text);
+  return path;
+};
+const daysFromNow = ({ notAfter }: { notAfter: number }) => Math.round((notAfter - Date.now()) / day);
+
+test('in a chain the first certificate counts, in a CA bundle the one that expires last', async () => {
+  const authority = await createAuthority();
+  const [soon, over] = [await issueClientCert(authority, expiresSoon(3)), await issueClientCert(authority, expired(5))];
+  const chain = file('chain.crt', soon.cert + authority.pem);
+  const bundle = file('bundle.crt', `# old\n${over.cert}# new\n${authority.pem}`);
+  const ends = readCertificateExpiries([
+    { what: 'client certificate', path: chain },
+    { what: 'peer CA', path: bundle },
+    { what: 'old', path: file('over.crt', over.cert) },
+  ]);
+  expect(ends.map(({ what }) => what)).toEqual([
+    `client certificate ${chain}`,
+    `peer CA ${bundle}`,
+    `old ${directory}/over.crt`,
+  ]);
+  expect(ends.map(daysFromNow)).toEqual([3, 3650, -5]);
+});
+
+test('files without a certificate, missing files and directories are left out', async () => {
+  const { key } = await issueClientCert(await createAuthority());
+  const damaged = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+  const paths = [file('key.pem', key), file('damaged.crt', damaged), join(directory, 'none'), directory];
+  expect(readCertificateExpiries(paths.map((path) => ({ what: 'x', path })))).toEqual([]);
+});
+
+test('the files are read again after an hour, and after a change', async () => {
+  const authority = await createAuthority();
+  const { cert: path } = writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 10 }));
+  const { ends, invalidate: lookAgain } = watchCertificates([{ what: 'client certificate', path }]);
+  expect(ends()?.map(daysFromNow)).toEqual([10]);
+  writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 20 }));
+  expect(ends()?.map(daysFromNow)).toEqual([10]);
+  const now = performance.now();
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(now + 3_600_001);
+  expect(ends()?.map(daysFromNow)).toEqual([20]);
+  clock.mockRestore();
+  writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 30 }));
+  expect(ends()?.map(daysFromNow)).toEqual([20]);
+  lookAgain();
+  expect(ends()?.map(daysFromNow)).toEqual([30]);
+  expect(watchCertificates([]).ends()).toBeUndefined();
+});
+
+test('there is one sentence for each file that could not be read the last time', () => {
+  const path = join(directory, 'later.crt');
+  const watch = watchCertificates([
+    { what: 'peer certificate', path },
+    { what: 'x', path: directory },
+  ]);
+  expect(watch.problems()).toEqual([]);
+  watch.ends();
+  expect(watch.problems()).toEqual([
+    `peer certificate ${path} is configured but does not exist; its expiry is not monitored`,
+    `x ${directory} is not a regular file; its expiry is not monitored`,
+  ]);
+  writeFileSync(path, '');
+  watch.invalidate();
+  watch.ends();
+  expect(watch.problems()).toEqual([
+    expect.stringContaining(`${path} contains no PEM certificate: it is empty`),
+    `x ${directory} is not a regular file; its expiry is not monitored`,
+  ]);
+});

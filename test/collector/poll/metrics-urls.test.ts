@@ -1,0 +1,93 @@
+import { createServer } from 'node:http';
+import { expect, onTestFinished, test } from 'vitest';
+import { createPoller } from '../../../src/collector/poll/poller.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
+import { listen } from '../../lab/listen.ts';
+import { findFreePort } from '../../lab/ports.ts';
+import { encodeMessage } from '../../lab/protobuf.ts';
+
+/** The URL of a page that names member `id` as its own. */
+async function startPage(id: string): Promise<string> {
+  const { port, close } = await listen(
+    createServer((_, response) => response.end(`etcd_server_id{server_id="${id}"} 1\n`)),
+  );
+  onTestFinished(() => close());
+  return `http://127.0.0.1:${port}/metrics`;
+}
+
+/** The endpoint of the only member, 1. */
+async function startMember({ answers = true } = {}): Promise<string> {
+  const header = encodeMessage([
+    [1, 9],
+    [2, 1],
+  ]);
+  const member = (url: string) =>
+    encodeMessage([
+      [1, 1],
+      [2, 'cp-1'],
+      [3, 'http://127.0.0.1:1'],
+      [4, url],
+    ]);
+  const status = encodeMessage([
+    [1, header],
+    [2, '3.5.30'],
+    [4, 1],
+  ]);
+  const server = await startFakeGrpc(answers ? { 'Maintenance/Status': { message: status } } : {});
+  const list = encodeMessage([
+    [1, header],
+    [2, member(server.url)],
+  ]);
+  Object.assign(server.responses, { 'Cluster/MemberList': { message: list } });
+  onTestFinished(() => server.close());
+  return server.url;
+}
+
+async function sampleOf(endpoint: string, metricsUrls: readonly string[], said = true): Promise<ClusterSample> {
+  const poller = createPoller(
+    {
+      endpoints: [endpoint],
+      tls: { insecureSkipVerify: false },
+      dialTimeoutMs: 10_000,
+      commandTimeoutMs: 5_000,
+      metricsUrls,
+      hasExplicitMetricsUrls: said,
+      expand: true,
+    },
+    { intervalSeconds: 5 },
+  );
+  onTestFinished(() => poller.close());
+  for await (const sample of poller) return sample;
+  throw new Error('no sample');
+}
+
+test('a notice says which given metrics URL is not used, and why', async () => {
+  const [endpoint, own, second, foreign] = [
+    await startMember(),
+    await startPage('1'),
+    await startPage('1'),
+    await startPage('f'),
+  ];
+  const nowhere = `http://127.0.0.1:${await findFreePort()}/metrics`;
+  const { members, endpoints, notices } = await sampleOf(endpoint, [own, nowhere, second, foreign]);
+  expect(members).toMatchObject([{ metrics: { from: own } }]);
+  expect(endpoints).toEqual([]);
+  expect(notices).toEqual([
+    expect.stringMatching(`^metrics URL ${nowhere} is not used: .*refused`),
+    `metrics URL ${second} is not used: the metrics of cp-1 are read from ${own}`,
+    `metrics URL ${foreign} is not used: it belongs to member f, which is not queried`,
+  ]);
+});
+
+test('there is no notice for an unconfigured URL, or if its member already shows the error', async () => {
+  const nowhere = `http://127.0.0.1:${await findFreePort()}/metrics`;
+  const own = await startPage('1');
+  expect((await sampleOf(await startMember(), [own, nowhere], false)).notices).toBeUndefined();
+  const blind = await sampleOf(await startMember(), [nowhere]);
+  expect(blind.members[0]?.metricsError?.text).toContain(nowhere);
+  expect(blind.notices).toBeUndefined();
+  const silent = await sampleOf(await startMember({ answers: false }), [nowhere]);
+  expect(silent.members[0]?.status).toBeUndefined();
+  expect(silent.notices).toBeUndefined();
+});

@@ -1,0 +1,197 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { type AddressInfo, connect, createServer as createTcpServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createServer } from 'node:tls';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { createPoller } from '../../../../src/collector/poll/poller.ts';
+import type { Connection } from '../../../../src/collector/transport/connection.ts';
+import { createPasswordRule } from '../../../../src/collector/transport/grpc/credentials.ts';
+import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
+import { createAuthority, issueServerCert, writeAuthority } from '../../../lab/certificates.ts';
+import { type FakeGrpc, type FakeGrpcResponses, startFakeGrpc } from '../../../lab/hostile-grpc.ts';
+import { listen } from '../../../lab/listen.ts';
+import { encodeMessage } from '../../../lab/protobuf.ts';
+import { onBun } from '../../../lab/runtime.ts';
+
+const [password, token] = ['the-password', 'the-token'];
+const refusal = { status: 3, text: 'etcdserver: user name is empty' } as const;
+
+/** A member of a cluster with authentication, by what it answers; `seen` holds every token it was sent. */
+async function startMember(id: number, list: () => Uint8Array) {
+  const seen: string[] = [];
+  const header = encodeMessage([
+    [1, 9],
+    [2, id],
+  ]);
+  const status = encodeMessage([
+    [1, header],
+    [2, '3.5.30'],
+    [4, 1],
+  ]);
+  const asUser = (message: () => Uint8Array): FakeGrpcResponses[string] => {
+    return (headers) => {
+      if (headers.token === undefined) return refusal;
+      seen.push(String(headers.token));
+      return { message: message() };
+    };
+  };
+  const server: FakeGrpc = await startFakeGrpc({
+    'Auth/Authenticate': { message: encodeMessage([[2, token]]) },
+    'Maintenance/Status': asUser(() => status),
+    'Cluster/MemberList': asUser(() => Buffer.concat([encodeMessage([[1, header]]), list()])),
+    'KV/Range': asUser(() => encodeMessage([[1, header]])),
+  });
+  onTestFinished(() => server.close());
+  return { server, seen };
+}
+
+/** Puts TLS in front of a server; gives its URL and the file of the CA. */
+async function behindTls(plainUrl: string) {
+  const authority = await createAuthority();
+  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-password-rule-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const ca = writeAuthority(directory, authority);
+  const front = createServer({ ...(await issueServerCert(authority)), ALPNProtocols: ['h2'] }, (socket) => {
+    const behind = connect(Number(new URL(plainUrl).port), '127.0.0.1');
+    socket.pipe(behind).pipe(socket);
+    for (const one of [socket, behind]) one.on('error', () => [socket, behind].map((end) => end.destroy()));
+  });
+  const { port, close } = await listen(front);
+  onTestFinished(() => close());
+  return { url: `https://127.0.0.1:${port}`, ca };
+}
+
+async function sampleOf(connection: Partial<Connection>): Promise<ClusterSample> {
+  const poller = createPoller(
+    {
+      endpoints: [],
+      tls: { insecureSkipVerify: false },
+      user: { name: 'root', password },
+      dialTimeoutMs: 10_000,
+      commandTimeoutMs: 20_000,
+      metricsUrls: [],
+      expand: true,
+      ...connection,
+    },
+    { intervalSeconds: 20 },
+  );
+  onTestFinished(() => poller.close());
+  for await (const sample of poller) return sample;
+  throw new Error('no sample');
+}
+
+const listed = (id: number, name: string, clientUrl: string) =>
+  encodeMessage([
+    [
+      2,
+      encodeMessage([
+        [1, id],
+        [2, name],
+        [3, 'https://127.0.0.1:1'],
+        [4, clientUrl],
+      ]),
+    ],
+  ]);
+
+/** Two members: the first is given, the second is known by what it advertises. */
+async function startTwo() {
+  let urls: readonly string[] = [];
+  const list = () => Buffer.concat(urls.map((url, index) => listed(index + 1, `m${index + 1}`, url)));
+  const [first, second] = [await startMember(1, list), await startMember(2, list)];
+  const advertise = (...all: readonly string[]) => {
+    urls = all;
+  };
+  return { first, second, advertise };
+}
+
+test('a member that advertises http gets neither password nor token where https was given', async () => {
+  const { first, second, advertise } = await startTwo();
+  const { url, ca } = await behindTls(first.server.url);
+  advertise(url, second.server.url);
+  const { members } = await sampleOf({ endpoints: [url], tls: { ca, insecureSkipVerify: false } });
+  expect(first.seen).toContain(token);
+  expect(second.server.calls).toContain('Maintenance/Status');
+  expect(second.server.calls).not.toContain('Auth/Authenticate');
+  expect(second.seen).toEqual([]);
+  expect(members.map(({ status }) => status?.version)).toEqual(['3.5.30', undefined]);
+  const why = `the password is not sent to ${second.server.url} without TLS: make the member advertise https, or pass that URL with --endpoints`;
+  expect(members[1]?.statusError).toEqual({ kind: 'auth', code: 'password-withheld', text: `${refusal.text}: ${why}` });
+});
+
+test('when no given endpoint uses TLS, the other members get the password too', async () => {
+  const { first, second, advertise } = await startTwo();
+  advertise(first.server.url, second.server.url);
+  const { members } = await sampleOf({ endpoints: [first.server.url] });
+  expect(members.map(({ status }) => status?.version)).toEqual(['3.5.30', '3.5.30']);
+  expect(second.seen).toContain(token);
+});
+
+test('an endpoint that a process of an untrusted user names gets nothing', async () => {
+  const { first, advertise } = await startTwo();
+  advertise(first.server.url);
+  const { endpoints } = await sampleOf({ endpoints: [first.server.url], untrustedUser: 'mallory (uid 1000)' });
+  expect(first.server.calls).not.toContain('Auth/Authenticate');
+  expect(first.seen).toEqual([]);
+  expect(endpoints[0]?.error.text).toContain(
+    'the password is not sent to an address taken from a process of mallory (uid 1000)',
+  );
+});
+
+test.each([
+  [['https://a:2379'], 'https://b:2379', true],
+  [['https://a:2379'], 'http://b:2379', false],
+  [['https://a:2379'], 'http://a:2379', false],
+  [['https://127.0.0.1:2379'], 'http://127.0.0.1:2379', false],
+  [['https://a:2379', 'http://b:2379'], 'http://b:2379', true],
+  [['https://a:2379', 'http://b:2379'], 'http://c:2379', false],
+  [['http://a:2379'], 'http://b:2379', true],
+  [['http://127.0.0.1:2379'], 'http://127.0.0.1:22379', true],
+  [['http://127.0.0.1:2379'], 'http://b:2379', false],
+  [['http://localhost:2379'], 'https://b:2379', true],
+  [['http://[::1]:2379', 'http://b:2379'], 'http://c:2379', true],
+])('given %j, a password for %s: %s', (endpoints, url, sent) => {
+  expect(createPasswordRule({ endpoints })(new URL(url)) === undefined).toBe(sent);
+});
+
+describe.skipIf(onBun)('an endpoint that discovery found', () => {
+  const found = { origin: 'the default' };
+  const self = process.geteuid?.() ?? 0;
+  const openPort = async (uid: number) => {
+    const server = createTcpServer();
+    // The kernel remembers who opened a socket.
+    process.seteuid?.(uid);
+    server.listen(0);
+    process.seteuid?.(self);
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    return (server.address() as AddressInfo).port;
+  };
+
+  test.runIf(self === 0)('no password is sent where a process of another user listens', async () => {
+    const port = await openPort(54_321);
+    const url = `http://localhost:${port}`;
+    for (const address of ['127.0.0.1', '::1']) {
+      expect(await createPasswordRule({ endpoints: [url], ...found })(new URL(url), { address, port })).toBe(
+        `the password is not sent to ${url}, where a process of uid 54321 is listening: if you trust it, pass it with --endpoints`,
+      );
+      expect(createPasswordRule({ endpoints: [url] })(new URL(url), { address, port })).toBeUndefined();
+    }
+    expect(createPasswordRule({ endpoints: [url], ...found })(new URL(url))).toBeUndefined();
+    const secure = `https://127.0.0.1:${port}`;
+    const evaluate = (insecureSkipVerify: boolean) =>
+      createPasswordRule({ endpoints: [secure], ...found, tls: { insecureSkipVerify } })(new URL(secure), {
+        address: '127.0.0.1',
+        port,
+      });
+    expect([await evaluate(false), await evaluate(true)]).toEqual([undefined, expect.stringContaining('uid 54321')]);
+  });
+
+  test('it is sent where a process of our own user listens', async () => {
+    const port = await openPort(self);
+    const url = `http://127.0.0.1:${port}`;
+    const end = { address: '127.0.0.1', port };
+    expect(await createPasswordRule({ endpoints: [url], ...found })(new URL(url), end)).toBeUndefined();
+  });
+});

@@ -1,0 +1,122 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
+import { createTokenCache } from '../../../../src/collector/transport/grpc/credentials.ts';
+import {
+  createEtcdClient,
+  type EtcdClient,
+  type SnapshotPart,
+} from '../../../../src/collector/transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../../../../src/collector/transport/tls-store.ts';
+import { type FakeGrpcResponse, startFakeGrpc } from '../../../lab/hostile-grpc.ts';
+import { encodeMessage } from '../../../lab/protobuf.ts';
+import { eventually, sleep } from '../../../lab/wait.ts';
+
+async function clientOf(answer: FakeGrpcResponse): Promise<EtcdClient> {
+  const server = await startFakeGrpc({ 'Maintenance/Snapshot': answer });
+  const tls = openTlsStore({ insecureSkipVerify: false });
+  const client = createEtcdClient(server.url, { dialTimeoutMs: 10_000, tls, tokens: createTokenCache(undefined) });
+  onTestFinished(async () => {
+    client.close();
+    await server.close();
+  });
+  return client;
+}
+
+const part = (remaining: number, blob: Uint8Array) =>
+  encodeMessage([
+    [2, remaining],
+    [3, blob],
+  ]);
+const piece = new Uint8Array(32 * 1024).fill(7);
+const patient = { silenceMs: 20_000 };
+
+test('delivers chunks in order and then ends', async () => {
+  const client = await clientOf({
+    messages: (async function* () {
+      for (let left = 200; left >= 0; left -= 1) yield part(left, Uint8Array.of(left));
+    })(),
+  });
+  const seen: string[] = [];
+  const onPart = async ({ bytes, remainingBytes }: SnapshotPart) => {
+    seen.push(`${remainingBytes} ${bytes.join()}`);
+    await sleep(0);
+    seen.push('taken');
+  };
+  await client.snapshot(onPart, patient);
+  expect(seen).toEqual(Array.from({ length: 201 }, (_, at) => [`${200 - at} ${200 - at}`, 'taken']).flat());
+});
+
+test('applies backpressure without counting it as idle time', async () => {
+  const all = 3000;
+  let sent = 0;
+  const client = await clientOf({
+    messages: (async function* () {
+      for (; sent < all; sent += 1) yield part(all - sent, piece);
+    })(),
+  });
+  let taken = 0;
+  const ahead: number[] = [];
+  const onPart = async () => {
+    taken += 1;
+    // A disk that stands still once, and one that is slow all the time.
+    if (taken === 10) await sleep(3500);
+    else if (taken < 400) await sleep(2);
+    if (taken < 400) ahead.push((sent - taken) * piece.length);
+  };
+  // Long enough for a busy machine, and shorter than the disk stands still.
+  await client.snapshot(onPart, { silenceMs: 3000 });
+  expect(taken).toBe(all);
+  // As much as lets a distant member send without a pause, and what the buffers of both sides hold.
+  const most = Math.max(...ahead);
+  expect(most).toBeGreaterThan(3 * 2 ** 20);
+  expect(most).toBeLessThan(12 * 2 ** 20);
+});
+
+test('times out on a member that sends nothing or only empty chunks', async () => {
+  const forever = new Promise(() => undefined);
+  const silent = await clientOf({
+    messages: (async function* () {
+      yield part(10, piece);
+      await forever;
+    })(),
+  });
+  const empty = await clientOf({
+    messages: (async function* () {
+      yield part(10, piece);
+      for (;;) {
+        await sleep(5);
+        yield part(10, new Uint8Array());
+      }
+    })(),
+  });
+  for (const client of [silent, empty])
+    await expect(client.snapshot(async () => undefined, { silenceMs: 300 })).rejects.toMatchObject({
+      kind: 'timeout',
+      message: expect.stringMatching(/did not respond within 300 ms$/),
+    });
+});
+
+test('a consumer error cancels the call and propagates', async () => {
+  let ended = false;
+  const client = await clientOf({
+    messages: (async function* () {
+      try {
+        for (;;) yield part(10, piece);
+      } finally {
+        ended = true;
+      }
+    })(),
+  });
+  const full = new EtcdError('local', 'the disk is full');
+  await expect(client.snapshot(() => Promise.reject(full), patient)).rejects.toBe(full);
+  await eventually(() => ended, { label: 'the server has learnt of it' });
+});
+
+test.each([true, false])('a member that refuses says why; trailers only: %s', async (trailersOnly) => {
+  const refusal = { status: 7, text: 'etcdserver: permission denied', trailersOnly };
+  const client = await clientOf(refusal);
+  await expect(client.snapshot(async () => undefined, patient)).rejects.toMatchObject({
+    kind: 'auth',
+    message: 'etcdserver: permission denied',
+  });
+});

@@ -1,0 +1,211 @@
+import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { createWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
+import type { WritesSample } from '../../../src/model/sample/writes-sample.ts';
+import { encodeProtobufObject } from '../../lab/kubernetes-object.ts';
+import { createWalWriter } from '../../lab/wal-writer.ts';
+
+let dataDir: string;
+let etcd: ReturnType<typeof createWalWriter>;
+let log: ReturnType<typeof createWalSampler>;
+beforeEach(() => {
+  dataDir = mkdtempSync(join(tmpdir(), 'etcdoc-write-log-'));
+  etcd = createWalWriter(dataDir);
+  log = createWalSampler({ dataDir });
+});
+afterEach(() => {
+  log.close();
+  etcd.close();
+  rmSync(dataDir, { recursive: true, force: true });
+});
+
+/** The time for reading is a share of the interval. With a long one, a busy machine leaves no entry unread. */
+const read = () => log.read(3600, 'c1');
+/** How many files of the data directory this process has open; it may run other tests beside this one. */
+const openFiles = () =>
+  readdirSync('/proc/self/fd').filter((file) => {
+    try {
+      return readlinkSync(`/proc/self/fd/${file}`).startsWith(dataDir);
+    } catch {
+      return false;
+    }
+  }).length;
+const puts = ({ writers }: WritesSample) =>
+  Object.fromEntries(writers.map(({ resource, puts: count }) => [resource, count]));
+
+test('starts at the tail and skips earlier writes', async () => {
+  etcd.put(1, '/old/a/1');
+  expect(await read()).toMatchObject({ seconds: 0, memberId: 'a1', index: 1, writers: [] });
+  etcd.put(2, '/new/a/1');
+  etcd.put(3, '/new/a/2');
+  const sample = await read();
+  expect(puts(sample)).toEqual({ '/new/a/': 2 });
+  expect(sample.seconds).toBeGreaterThan(0);
+  expect(puts(await read())).toEqual({});
+});
+
+test('counts a partially written record once, when complete', async () => {
+  await read();
+  const record = etcd.encodePut(1, '/half/a/1', 'x'.repeat(5000));
+  etcd.append(record.subarray(0, 3000));
+  expect(puts(await read())).toEqual({});
+  etcd.append(record.subarray(3000));
+  etcd.put(2, '/whole/a/1');
+  expect(puts(await read())).toEqual({ '/half/a/': 1, '/whole/a/': 1 });
+});
+
+test('goes on in the next file', async () => {
+  await read();
+  etcd.put(1, '/a/a/1');
+  etcd.rotate();
+  etcd.put(2, '/b/a/1');
+  etcd.rotate();
+  etcd.put(3, '/c/a/1');
+  expect(puts(await read())).toEqual({ '/a/a/': 1, '/b/a/': 1, '/c/a/': 1 });
+});
+
+test('entries that a new leader writes again are counted once', async () => {
+  await read();
+  etcd.put(5, '/a/a/1');
+  etcd.put(6, '/a/a/2');
+  expect(puts(await read())).toEqual({ '/a/a/': 2 });
+  etcd.put(6, '/a/a/3');
+  etcd.put(7, '/a/a/4');
+  expect(puts(await read())).toEqual({ '/a/a/': 1 });
+});
+
+test('reports a corrupt record with its position and reads the next file', async () => {
+  await read();
+  const record = etcd.encodePut(1, '/a/a/1');
+  record[record.length - 12] = 0xff;
+  etcd.append(record);
+  etcd.put(2, '/a/a/2');
+  let sample = await read();
+  for (let look = 0; look < 10 && sample.problem === undefined; look += 1) sample = await read();
+  expect(sample.problem).toMatch(
+    /^the WAL cannot be read: 0000000000000000-0000000000000000\.wal is damaged at byte \d+$/,
+  );
+  etcd.rotate();
+  await read();
+  etcd.put(3, '/b/a/1');
+  expect(puts(await read())).toEqual({ '/b/a/': 1 });
+});
+
+test('reports a vanished WAL and tails its replacement', async () => {
+  await read();
+  rmSync(join(dataDir, 'member'), { recursive: true });
+  expect((await read()).problem).toBe(`there is no WAL in ${join(dataDir, 'member', 'wal')}`);
+  etcd.close();
+  etcd = createWalWriter(dataDir);
+  etcd.put(900, '/old/a/1');
+  const first = await read();
+  expect(first).toMatchObject({ seconds: 0, index: 900, writers: [] });
+  expect(first.problem).toBeUndefined();
+  etcd.put(901, '/new/a/1');
+  expect(puts(await read())).toEqual({ '/new/a/': 1 });
+});
+
+test("does not read another cluster's WAL", async () => {
+  await read();
+  etcd.put(1, '/a/a/1');
+  expect(await log.read(2, 'd2')).toMatchObject({
+    writers: [],
+    problem: expect.stringMatching(/wal belongs to another cluster \(c1\)$/),
+  });
+});
+
+test('only counts entries once over its CPU budget', async () => {
+  await read();
+  for (let index = 1; index <= 800; index += 1) etcd.put(index, `/a/a/${index}`, 'x'.repeat(100));
+  const { unread, writers } = await log.read(1e-9, 'c1');
+  expect(unread?.entries ?? 0).toBeGreaterThan(700);
+  expect((unread?.entries ?? 0) + (writers[0]?.puts ?? 0)).toBe(800);
+});
+
+test('decodes a few entries even with no budget left', async () => {
+  await read();
+  for (let index = 1; index <= 40; index += 1) etcd.put(index, `/a/a/${index}`, 'x');
+  const { unread, writers } = await log.read(1e-9, 'c1');
+  expect([unread, writers[0]?.puts]).toEqual([undefined, 40]);
+});
+
+test('lists the top writers and aggregates the rest without loss', async () => {
+  await read();
+  const apps = [...Array(600).keys(), ...Array(8).fill(321)];
+  for (const [index, app] of apps.entries()) etcd.put(index + 1, `/app-${app}/a/1`, '');
+  const { writers, others } = await read();
+  expect(writers[0]).toMatchObject({ resource: '/app-321/a/', puts: 9 });
+  expect(writers.length).toBeLessThanOrEqual(100);
+  expect(writers.reduce((sum, one) => sum + one.puts, others.puts)).toBe(608);
+});
+
+test('never exposes the content of a Secret or any other object', async () => {
+  await read();
+  const planted = 'hunter2-planted';
+  const secret = { kind: 'Secret', name: 'db', namespace: 'default', data: { password: planted } };
+  const managers = [{ name: 'helm', seconds: 1 }];
+  etcd.put(1, '/registry/secrets/default/db', encodeProtobufObject({ ...secret, managers }));
+  etcd.put(2, '/registry/configmaps/default/db', encodeProtobufObject({ ...secret, kind: 'ConfigMap', managers }));
+  const sample = await read();
+  expect(sample.writers.map(({ resource, writer }) => [resource, writer])).toEqual([
+    ['configmaps', 'helm'],
+    ['secrets', undefined],
+  ]);
+  expect(JSON.stringify(sample)).not.toContain(planted);
+});
+
+test('nothing is written, and no file is left open', async () => {
+  await read();
+  etcd.rotate();
+  await read();
+  log.close();
+  const open = openFiles();
+  log = createWalSampler({ dataDir });
+  await read();
+  log.close();
+  expect(openFiles()).toBe(open);
+  expect(readdirSync(join(dataDir, 'member', 'wal'))).toHaveLength(2);
+});
+
+test('does not reopen a closed WAL', async () => {
+  await read();
+  log.close();
+  const open = openFiles();
+  etcd.put(1, '/a/a/1');
+  expect(await read()).toMatchObject({ seconds: 0, writers: [] });
+  expect(openFiles()).toBe(open);
+});
+
+test('truncates a request-sized key', async () => {
+  await read();
+  etcd.put(1, `/a/a/${'k'.repeat(1_000_000)}`);
+  const [writer] = (await read()).writers;
+  expect(writer?.keys[0]?.key).toMatch(/^\/a\/a\/k+\.\.\. \(1000005 bytes\)$/);
+  expect(writer?.keys[0]?.key.length).toBeLessThan(2000);
+});
+
+test.each([
+  ['the next entry', 3, false],
+  ['entries that a snapshot has replaced', 9, true],
+  ['an entry that is written again', 2, true],
+])('tells listeners whether writes were missed: %s', async (_, index, expected) => {
+  etcd.put(2, '/a/b/1');
+  await read();
+  etcd.put(index, '/a/b/2');
+  let missed = false;
+  await log.read(2, 'c1', {
+    onWrite: () => {},
+    onMissed: () => {
+      missed = true;
+    },
+  });
+  expect(missed).toBe(expected);
+});
+
+test('records that span several reads, or are larger than one, are all counted', async () => {
+  await read();
+  for (let index = 1; index <= 60; index += 1) etcd.put(index, '/a/a/1', 'x'.repeat(index === 30 ? 600_000 : 7001));
+  expect(puts(await read())).toEqual({ '/a/a/': 60 });
+});

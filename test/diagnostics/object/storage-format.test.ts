@@ -1,0 +1,231 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { load } from 'js-yaml';
+import { describe, expect, test } from 'vitest';
+import { concludeObjects, reportObject } from '../../../src/diagnostics/object/conclusion.ts';
+import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
+import definitions from '../../../src/diagnostics/object/protobuf/definitions.json' with { type: 'json' };
+import { getMessageFields, isMessageType } from '../../../src/diagnostics/object/protobuf/definitions.ts';
+import { encodeStoredObject } from '../../../src/diagnostics/object/storage-format.ts';
+import type { ObjectEncoding } from '../../../src/model/core/diagnostic.ts';
+import { formatDiagnosticJson, formatDiagnosticResult } from '../../../src/report/diagnostic-report.ts';
+import { encodeMessage } from '../../lab/protobuf.ts';
+
+const fixtures = new URL('../../fixtures/kubernetes/', import.meta.url);
+const fixture = (path: string) => readFileSync(new URL(path, fixtures));
+
+function resultOf(value: Uint8Array) {
+  const found = concludeObjects([reportObject({ key: '/registry/a/b', value, modRevision: 7n }, true)]);
+  return { id: 'object', ...found, notes: found.notes.filter((note) => typeof note === 'string') };
+}
+
+/** What `--show-value` prints. */
+const shown = (value: Uint8Array): string => formatDiagnosticResult(resultOf(value));
+const encoded = (text: string | Uint8Array, encoding?: ObjectEncoding) =>
+  Buffer.from(encodeDocument(Buffer.from(text), encoding));
+
+const stored = (apiVersion: string, kind: string, raw: Uint8Array) =>
+  Buffer.concat([
+    Buffer.from('k8s\0'),
+    encodeMessage([
+      [
+        1,
+        encodeMessage([
+          [1, apiVersion],
+          [2, kind],
+        ]),
+      ],
+      [2, raw],
+      [3, ''],
+      [4, ''],
+    ]),
+  ]);
+
+describe.each([
+  ['deployment.pb', undefined],
+  ['signing-request.pb', undefined],
+  ['lease.pb', undefined],
+  ['definition.pb', 'protobuf'],
+  ['widget.json', undefined],
+  ['widget.cbor', 'cbor'],
+] as const)('%s, as Kubernetes itself wrote it', (name, encoding) => {
+  const value = fixture(`from-go/${name}`);
+  const yaml = fixture(`from-go/${name.replace(/\w+$/, 'yaml')}`).toString();
+
+  test('reads as the YAML that it was made from', () => {
+    expect(shown(value).replace(/^(#.*|---)\n/gm, '')).toBe(yaml);
+    expect(resultOf(value).notes).toEqual([]);
+  });
+  test('is made from that YAML', () => expect(encoded(yaml, encoding)).toEqual(value));
+  test('is made again from all that is printed', () => expect(encoded(shown(value))).toEqual(value));
+  test('and from the object in the JSON', () => {
+    const report = formatDiagnosticJson([resultOf(value)], 0, 0);
+    const [, object = ''] = /^ {8}"object": (\{.*?^ {8}\})/ms.exec(report) ?? [];
+    expect(encoded(object, encoding)).toEqual(value);
+  });
+});
+
+test.each(readdirSync(new URL('objects', fixtures)).filter((name) => !/cordoned|lost/.test(name)))(
+  '%s from Kubernetes 1.20 round-trips byte for byte despite different empty fields',
+  (name) => {
+    const value = fixture(`objects/${name}`);
+    expect(resultOf(value).notes).toEqual([]);
+    expect(encoded(shown(value))).toEqual(value);
+  },
+);
+
+test('reports that bytes no API server wrote do not round-trip, but preserves their content', () => {
+  const text = shown(fixture('objects/node-cp-1-cordoned.pb'));
+  expect(text).toContain('does not reproduce the exact stored bytes');
+  expect(load(text)).toMatchObject({ spec: { unschedulable: true } });
+  expect(load(shown(encoded(text)))).toEqual(load(text));
+});
+
+test('a change is stored, also in a field that the release of the object did not have', () => {
+  const text = shown(fixture('objects/lease-cp-1.pb')).replace('leaseDurationSeconds: 40', 'strategy: Oldest');
+  const { spec } = Object(load(shown(encoded(text))));
+  expect(spec).toMatchObject({ strategy: 'Oldest' });
+  expect(spec).not.toHaveProperty('leaseDurationSeconds');
+});
+
+const pod = (spec: string, metadata = '{name: a}') =>
+  `apiVersion: v1\nkind: Pod\nmetadata: ${metadata}\nspec: ${spec}\n`;
+
+test('the resourceVersion that kubectl shows is not stored', () =>
+  expect(encoded(pod('{}', '{name: a, resourceVersion: "7"}'))).toEqual(encoded(pod('{}'))));
+
+test('a mode with a 0 in front is octal, and a quantity that is left out is 0, as for Kubernetes', () => {
+  const text = pod(
+    '{volumes: [{secret: {defaultMode: 0644}}], containers: [{env: [{valueFrom: {resourceFieldRef: {}}}]}]}',
+  );
+  expect(shown(encoded(text))).toMatch(/divisor: "0".*defaultMode: 420/s);
+});
+
+test('preserves newer Kubernetes fields by number, even in an inlined struct or a time', () => {
+  const spec = {
+    'field 900': { 'field 1': 'text', 'field 2': [1, -2], 'field 3': { base64: '/wA=' } },
+    'field 901': { fixed32: 'AAAAAQ==' },
+    volumes: [
+      { name: 'a', emptyDir: {}, 'field 2': { 'field 99': 'new kind' } },
+      { name: 'b', 'field 2': { 'field 99': 1 } },
+    ],
+  };
+  const metadata = { deletionTimestamp: { 'field 1': 5, 'field 3': 1 } };
+  const value = encoded(pod(JSON.stringify(spec), JSON.stringify(metadata)));
+  expect(load(shown(value))).toMatchObject({ metadata, spec });
+  expect(resultOf(value).notes).toEqual([expect.stringContaining('are shown by number.')]);
+  expect(encoded(shown(value))).toEqual(value);
+  expect(() => encoded(shown(value), 'json')).toThrow('only protobuf can store');
+});
+
+test('of a kind without a definition the metadata have names', () => {
+  const value = encoded('{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: a}, field 2: {field 1: b}}');
+  expect(value.subarray(0, 4).toString()).toBe('k8s\0');
+  expect(load(shown(value))).toMatchObject({ metadata: { name: 'a' }, 'field 2': { 'field 1': 'b' } });
+});
+
+test.each([
+  [pod('{nodeNam: a}'), /^spec\.nodeNam: Kubernetes up to 1\.\d+ has no such field: did you mean nodeName\?$/],
+  [
+    pod('{containers: [{env: [{value: 80}]}]}'),
+    /^spec\.containers\[0\]\.env\[0\]\.value: expected a string \(quoted if/,
+  ],
+  [pod('{priority: 2147483648}'), /^spec\.priority: expected a 32-bit integer$/],
+  [pod('{overhead: {cpu: much}}'), /^spec\.overhead\.cpu: expected a quantity/],
+  [pod('{containers: {}}'), /^spec\.containers: expected a list$/],
+  [pod('{hostPID: "true"}'), /^spec\.hostPID: expected true or false$/],
+  [pod('{nodeName: a, field 10: b}'), /^spec\.nodeName: expected either its name or field 10, not both$/],
+  [pod('{}', '{creationTimestamp: 2026-02-30T00:00:00Z}'), /^metadata\.creationTimestamp: expected a time/],
+  ['{apiVersion: v1, kind: Secret, data: {password: hunter2!}}', /^data\.password: expected base64$/],
+  [pod('{nodeName: "(12 characters, not shown)"}'), /^spec\.nodeName: this value was hidden/],
+  [pod('{a: &a [1], b: *a}'), /^invalid YAML on line 4/],
+  ['{apiVersion: v1, kind: List, items: []}', /^it is a list/],
+  [`${pod('{}')}---\n${pod('{}')}`, /^it has 2 documents/],
+  ['name: a', /^it is not a Kubernetes/],
+  [fixture('from-go/deployment.pb'), /remove --encode to read/],
+])('rejects unencodable input with its location: %#', (text, error) => expect(() => encoded(text)).toThrow(error));
+
+test('every field of the definitions has a type that is known', () => {
+  const plain = ['string', 'bytes', 'bool', 'int32', 'int64', 'double'];
+  const isKnown = (type: string) =>
+    isMessageType(type) ? type in definitions.messages || getMessageFields(type).length > 0 : plain.includes(type);
+  const fields = Object.keys(definitions.messages).flatMap(getMessageFields);
+  expect(fields.length).toBeGreaterThan(4000);
+  expect(fields.filter(({ number, type }) => !(number > 0 && isKnown(type)))).toEqual([]);
+});
+
+describe('round trips', () => {
+  const runs = { numRuns: 300 };
+  const text = fc.oneof(
+    fc.string({ unit: 'binary' }),
+    fc.string({ unit: fc.constantFrom(...'\n\t\r #:-"\'\\0é\u0301\u00a0\u001b\u202e\ufeff🇩') }),
+    fc.constantFrom(
+      'yes',
+      '0644',
+      '08',
+      '1e3',
+      '~',
+      '2026-01-31',
+      '__proto__',
+      '<<',
+      '---',
+      '12',
+      '99999999999999999999',
+    ),
+  );
+
+  test('strings round-trip and cannot inject terminal escapes', () =>
+    fc.assert(
+      fc.property(fc.dictionary(text, text), fc.constantFrom('protobuf', 'json', 'cbor'), (data, encoding) => {
+        const value = Buffer.from(encodeStoredObject({ apiVersion: 'v1', data, kind: 'ConfigMap' }, { encoding }));
+        expect(shown(value).replaceAll('\n', '')).not.toMatch(/\p{C}/u);
+        expect(Object.entries(Object(load(shown(value))).data ?? {}).sort()).toEqual(Object.entries(data).sort());
+        expect(encoded(shown(value))).toEqual(value);
+      }),
+      runs,
+    ));
+
+  test('any JSON round-trips', () =>
+    fc.assert(
+      fc.property(fc.jsonValue(), (spec) => {
+        const value = Buffer.from(encodeStoredObject({ apiVersion: 'a/v1', kind: 'A', spec }, { encoding: 'json' }));
+        expect(encoded(shown(value))).toEqual(value);
+      }),
+      runs,
+    ));
+
+  test('any protobuf fields round-trip', () => {
+    const { message } = fc.letrec<{ message: Uint8Array }>((tie) => ({
+      message: fc
+        .array(
+          fc.tuple(
+            fc.integer({ min: 2, max: 9 }),
+            fc.oneof({ maxDepth: 3 }, fc.nat(), text, fc.uint8Array(), tie('message')),
+          ),
+          { maxLength: 4 },
+        )
+        .map((fields) => encodeMessage(fields.sort(([a], [b]) => a - b))),
+    }));
+    const empty = Buffer.from(encodeStoredObject({ apiVersion: 'a/v1', kind: 'A' }, { encoding: 'protobuf' }));
+    const metadata = empty.subarray(empty.indexOf('A') + 3, -4);
+    fc.assert(
+      fc.property(message, (fields) => {
+        const value = stored('a/v1', 'A', Buffer.concat([metadata, fields]));
+        expect(encoded(shown(value))).toEqual(value);
+      }),
+      runs,
+    );
+  });
+
+  test('a corrupt object round-trips or is reported as lossy', () => {
+    const whole = fixture('from-go/deployment.pb');
+    fc.assert(
+      fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
+        const value = Buffer.from(whole).fill(byte, at, at + 1);
+        const text = shown(value);
+        if (!/not shown|does not reproduce/.test(resultOf(value).notes.join())) expect(encoded(text)).toEqual(value);
+      }),
+      runs,
+    );
+  });
+});

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { createWriteHistogram } from '../../../src/inspect/wal/read-wal.ts';
+
+const minute = 60;
+const start = 1_766_000_040;
+
+/** An entry that puts one object; without a time it is one of another program. */
+const entry = (index: number, changedAt?: number, resource = 'pods', bytes = 100) => ({
+  ...{ index, term: 1, kind: 'put', bytes },
+  writes: [{ kind: 'put' as const, key: 'k', resource, bytes, writer: 'kubelet', changedAt }],
+});
+
+test('entries belong to the time of the objects in them, those without one to the time before', () => {
+  const timeline = createWriteHistogram();
+  timeline.add(entry(1));
+  timeline.add(entry(2, start));
+  timeline.add(entry(3, undefined, 'pods'));
+  timeline.add(entry(4, start + minute, 'configmaps', 900));
+  // An object that was changed earlier, and written now.
+  timeline.add(entry(5, start - 9 * minute));
+  const spans = timeline.spans();
+  expect(spans.map(({ entries, bytes, mostly }) => [entries, bytes, mostly?.resource])).toEqual([
+    [2, 200, 'pods'],
+    [2, 1000, 'configmaps'],
+  ]);
+  expect(spans[0]?.from).toBeLessThanOrEqual(start * 1000);
+  expect(spans[0]?.to).toBe(spans[1]?.from);
+});
+
+test('summarizes a long period in at most 12 spans without loss', () => {
+  const timeline = createWriteHistogram();
+  for (let at = 0; at < 5000; at += 1) timeline.add(entry(at, start + at * 5 * minute));
+  const spans = timeline.spans();
+  expect(spans.length).toBeGreaterThan(5);
+  expect(spans.length).toBeLessThanOrEqual(12);
+  expect(spans.reduce((sum, { entries }) => sum + entries, 0)).toBe(5000);
+});
+
+test('reports no times without Kubernetes objects', () => {
+  const timeline = createWriteHistogram();
+  timeline.add(entry(1));
+  expect(timeline.spans()).toEqual([]);
+});

@@ -1,0 +1,248 @@
+import { describe, expect, test } from 'vitest';
+import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
+import { createHeartbeatClock, createNotifier } from '../../../src/model/alerts/notifier.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { Alert } from '../../../src/model/view/finding.ts';
+import { type MemberPlan, pageAfter, type SamplePlan, threeAt } from '../samples.ts';
+
+type Scene = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
+const everything = () => true;
+
+/** A cluster as a daemon sees it, a sample every 15 seconds unless told otherwise. */
+function watching(repeatSeconds = 300, interval = 15) {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const notices = createNotifier(repeatSeconds);
+  let seconds = -interval;
+  const step = (scene: Scene = {}, says: (alert: Alert) => boolean = everything, plan: Partial<SamplePlan> = {}) => {
+    seconds += interval;
+    const sample = threeAt(seconds, scene, { interval, ...plan });
+    return notices.update(monitor.push(sample), sample.mono, says);
+  };
+  return { notices, step, reported: (...of: Parameters<typeof step>) => step(...of).reported.map(words) };
+}
+
+const words = ({ occasion, state, severity, alert }: AlertNotification) =>
+  `${occasion} ${state} ${severity} ${alert.check} ${alert.subjectName}`;
+
+describe('alert notifications', () => {
+  test('are sent on each change and after each repeat interval', () => {
+    const { reported, notices } = watching();
+    expect(reported()).toEqual([]);
+    const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
+    const first = reported(full);
+    expect(first).toContain('raised firing critical alarm-nospace cluster');
+    for (let sample = 1; sample < 20; sample += 1) expect(reported(full)).toEqual([]);
+    expect(reported(full)).toContain('repeated firing critical alarm-nospace cluster');
+    expect(notices.firing.map(({ alert }) => alert.check)).toContain('alarm-nospace');
+    expect(reported()).toContain('cleared resolved critical alarm-nospace cluster');
+    expect(reported()).toEqual([]);
+    expect(notices.firing).toEqual([]);
+  });
+
+  test('include the cause, endpoint and start time', () => {
+    const { step } = watching(300, 5);
+    step();
+    const told = [step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' })];
+    const down = told.flatMap(({ reported }) => reported).find(({ alert }) => alert.check === 'member-down');
+    expect(down).toMatchObject({
+      occasion: 'raised',
+      memberId: down?.alert.subject,
+      endpoint: 'https://c:2379',
+      cause: { cause: 'member-down', severity: 'critical' },
+    });
+    expect(down?.alert.raisedAt).toBeLessThan(down?.at ?? 0);
+    const margin = told.flatMap(({ reported }) => reported).find(({ alert }) => alert.check === 'quorum-margin');
+    expect(margin).toMatchObject({ alert: { subject: 'cluster' }, memberId: undefined });
+  });
+
+  test('are not sent for a short restart', () => {
+    const { reported, notices } = watching(300, 2);
+    reported();
+    for (let sample = 0; sample < 5; sample += 1) {
+      expect(reported({ c: 'down' })).toEqual([]);
+      expect(notices.firing).toEqual([]);
+    }
+    for (let sample = 0; sample < 5; sample += 1) expect(reported()).toEqual([]);
+  });
+
+  test('are sent on the second missed sample at the default interval, not the first', () => {
+    const { reported } = watching();
+    reported();
+    expect(reported({ c: 'down' })).toEqual([]);
+    expect(reported({ c: 'down' })).toEqual([
+      'raised firing critical member-down c',
+      'raised firing warning quorum-margin cluster',
+    ]);
+  });
+
+  test('are sent immediately on quorum loss', () => {
+    const { reported } = watching(300, 1);
+    reported();
+    const alone = { a: { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } } };
+    const lines = reported({ ...alone, b: 'down', c: 'down' });
+    expect(lines).toContain('raised firing critical quorum-lost cluster');
+    expect(lines).toContain('raised firing critical member-down b');
+  });
+
+  test('are not sent for severity info', () => {
+    const { step, notices } = watching();
+    step();
+    const restarted = {
+      c: { page: pageAfter(15, { process_start_time_seconds: Date.UTC(2026, 10, 21, 14, 0, 5) / 1000 }) },
+    };
+    expect(step(restarted)).toEqual({ changes: [], reported: [] });
+    expect(notices.firing).toEqual([]);
+  });
+
+  test('tell whether the finding can be measured now', () => {
+    const { step, notices } = watching();
+    const margin = () => notices.firing.find(({ alert }) => alert.check === 'quorum-margin');
+    step();
+    step({ c: 'down' });
+    step({ c: 'down' });
+    expect(margin()).toMatchObject({ findingGone: false });
+    step({ a: 'down', b: 'down', c: 'down' });
+    expect(margin()).toMatchObject({ findingGone: true });
+    step({ c: 'down' });
+    expect(margin()).toMatchObject({ findingGone: false });
+  });
+
+  test('do not depend on a wall clock that jumps', () => {
+    const { reported } = watching();
+    const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
+    reported(full);
+    for (const wallOff of [0, 7200, 7200, -7200, -7200, 0])
+      expect(reported(full, everything, { wallOff }).filter((line) => line.includes('alarm-nospace'))).toEqual([]);
+  });
+
+  test('fire and resolve by elapsed time, regardless of the wall clock', () => {
+    const { reported } = watching(300, 2);
+    const lagging = { c: { status: { raftIndex: -1000n } } };
+    const lag = (scene: Scene, wallOff: number) =>
+      reported(scene, everything, { wallOff }).filter((line) => line.includes('follower-lag'));
+    lag({}, 0);
+    // It has to hold for five seconds: an hour that the clock skips is none of them, and one it goes back takes none away.
+    const raised = [0, 3600, 3600, -3600, -3600].map((wallOff) => lag(lagging, wallOff).length);
+    expect(raised.slice(0, 3)).toEqual([0, 0, 0]);
+    expect(raised.reduce((sum, lines) => sum + lines)).toBe(1);
+    const cleared = [3600, 3600, -3600, -3600, -3600, -3600, -3600].flatMap((wallOff) => lag({}, wallOff));
+    expect(cleared).toEqual(['cleared resolved warning follower-lag c']);
+  });
+
+  test('are sent when the alert worsens, but not when it improves', () => {
+    const { reported } = watching(300, 15);
+    const used = (ratio: number): Scene =>
+      Object.fromEntries(
+        ['a', 'b', 'c'].map((name) => [
+          name,
+          { status: { dbSizeBytes: ratio * 2147483648, dbInUseBytes: ratio * 2147483648 } },
+        ]),
+      );
+    const of = (ratio: number) => reported(used(ratio)).filter((line) => /quota-used a/.test(line));
+    for (let sample = 0; sample < 3; sample += 1) of(0.1);
+    const lines = [...of(0.82), ...of(0.82), ...of(0.97), ...of(0.97), ...of(0.82), ...of(0.97)];
+    expect(lines).toEqual(['raised firing warning quota-used a', 'worse firing critical quota-used a']);
+  });
+
+  test('treat a recurrence over 30 seconds after resolution as a new alert', () => {
+    const { step } = watching(300, 15);
+    const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
+    const occasions = (scene: Scene) =>
+      step(scene).changes.flatMap(({ occasion, alert }) => (alert.check === 'alarm-nospace' ? [occasion] : []));
+    expect([...occasions({}), ...occasions(full), ...occasions({}), ...occasions(full), ...occasions({})]).toEqual([
+      'raised',
+      'cleared',
+      'returned',
+      'cleared',
+    ]);
+    for (let sample = 0; sample < 3; sample += 1) expect(occasions({})).toEqual([]);
+    expect(occasions(full)).toEqual(['raised']);
+  });
+
+  test('are limited to repeats and one resolution while the alert flaps', () => {
+    const { reported } = watching(300, 15);
+    const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
+    const lines: string[] = [];
+    for (let turn = 0; turn < 20; turn += 1) {
+      lines.push(...reported(full));
+      lines.push(...reported());
+    }
+    for (let sample = 0; sample < 25; sample += 1) lines.push(...reported());
+    const nospace = lines.filter((line) => line.includes('alarm-nospace'));
+    expect(nospace.filter((line) => line.startsWith('returned')).length).toBeLessThanOrEqual(4);
+    expect(nospace.length).toBeLessThanOrEqual(14);
+    expect(nospace.at(-1)).toBe('cleared resolved critical alarm-nospace cluster');
+  });
+});
+
+describe('several daemons', () => {
+  const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
+  const nobody = () => false;
+  const nospace = (lines: readonly string[]) => lines.filter((line) => line.includes('alarm-nospace'));
+
+  test('one that does not report an alert still knows and counts it', () => {
+    const { step, notices } = watching();
+    const told = step(full, nobody);
+    expect(told.reported).toEqual([]);
+    expect(nospace(told.changes.map(words))).toEqual(['raised firing critical alarm-nospace cluster']);
+    expect(notices.firing.length).toBeGreaterThan(0);
+    expect(step({}, nobody).reported).toEqual([]);
+  });
+
+  test('one that takes over reports firing alerts once, and the other does not resolve them', () => {
+    const [old, young] = [watching(), watching()];
+    expect(nospace(old.reported(full))).toHaveLength(1);
+    expect(nospace(young.reported(full, nobody))).toEqual([]);
+    for (let sample = 0; sample < 4; sample += 1) {
+      expect(nospace(old.reported(full, nobody))).toEqual([]);
+      expect(nospace(young.reported(full))).toEqual(
+        sample === 0 ? ['raised firing critical alarm-nospace cluster'] : [],
+      );
+    }
+    expect(nospace(old.reported({}, nobody))).toEqual([]);
+    expect(nospace(young.reported({}))).toEqual(['cleared resolved critical alarm-nospace cluster']);
+  });
+
+  test('both resolve an alert that ends during a takeover', () => {
+    const old = watching();
+    old.reported(full);
+    expect(nospace(old.reported({}, nobody))).toEqual(['cleared resolved critical alarm-nospace cluster']);
+  });
+});
+
+test('an alert of the daemon about itself is repeated too, and ends with the next sample', () => {
+  const notices = createNotifier(60);
+  const finding = {
+    ...({
+      check: 'stale',
+      severity: 'critical',
+      subjectType: 'cluster',
+      subject: 'cluster',
+      subjectName: 'etcdoc',
+    } as const),
+    ...{ text: 'no sample', remedy: '', source: '' },
+  };
+  const alert: Alert = { ...finding, key: 'own', raisedAt: 0, flaps: 0, finding };
+  expect(notices.raiseSelfAlert(alert, 0, 0).reported.map(words)).toEqual(['raised firing critical stale etcdoc']);
+  expect(notices.raiseSelfAlert(alert, 30_000, 30_000).reported).toEqual([]);
+  expect(notices.raiseSelfAlert(alert, 60_000, 60_000).reported.map(words)).toEqual([
+    'repeated firing critical stale etcdoc',
+  ]);
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const next = (seconds: number) => notices.update(monitor.push(threeAt(seconds)), seconds * 1000, everything);
+  expect(next(61).reported.map(words)).toEqual(['cleared resolved critical stale etcdoc']);
+  expect(next(62).reported).toEqual([]);
+});
+
+test('a heartbeat comes with the first sample, and then at its own interval', () => {
+  const clock = createHeartbeatClock(60);
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const beats: number[] = [];
+  for (let seconds = 0; seconds <= 180; seconds += 15) {
+    const sample = threeAt(seconds, {}, { interval: 15 });
+    const beat = clock.takeDue(monitor.push(sample), sample.mono, { status: 'healthy', firing: 0 });
+    if (beat) beats.push(seconds);
+    if (beat) expect(beat.summary).toContain('3/3 OK');
+  }
+  expect(beats).toEqual([0, 60, 120, 180]);
+});

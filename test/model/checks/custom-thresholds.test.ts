@@ -1,0 +1,203 @@
+import { describe, expect, test } from 'vitest';
+import { parseConfig } from '../../../src/cli/options/parse-config.ts';
+import { readThresholds } from '../../../src/cli/options/thresholds.ts';
+import { lowerThresholdChecks, thresholdChecks } from '../../../src/model/checks/checks.ts';
+import { listChecks, listMetricChecks } from '../../../src/model/checks/custom-thresholds.ts';
+import { metricIds } from '../../../src/model/metrics/registry.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
+import { buildCheckReport } from '../../../src/report/check-json.ts';
+import { formatCheckReport } from '../../../src/report/check-text.ts';
+import { formatCsv } from '../../../src/report/csv.ts';
+import { all, samplesUntil } from '../causes/views.ts';
+import { beginning, type Page, pageAfter } from '../samples.ts';
+import { watch } from '../watch-recording.ts';
+import { every, viewOf } from './check-findings.ts';
+
+const thresholdsOf = (yaml: string) => readThresholds({}, parseConfig(yaml, 'c.yaml'));
+const limits = (metrics: string) => thresholdsOf(`thresholds: { metrics: { ${metrics} } }`);
+const onB = (seconds: number, page: (at: number) => Page) =>
+  every(2, seconds, (at) => ({ b: { page: pageAfter(at, page(at)) } }));
+const watchers = (count: number): Page => ({ etcd_debugging_mvcc_watcher_total: count });
+
+/** When each alert was first reported, in seconds. */
+async function raised(...given: Parameters<typeof watch>): Promise<Record<string, number>> {
+  const { lines } = await watch(...given);
+  return Object.fromEntries(lines.toReversed().map(({ check, at }) => [check, (at - beginning) / 1000]));
+}
+
+describe('a metric threshold', () => {
+  test.each(metricIds)('%s has a check that evaluates it', (id) => {
+    const ids = listChecks({ [id]: { warning: 1 } }).map((check) => check.id);
+    expect(ids).toContain(listMetricChecks(id)[0]);
+  });
+
+  test('gives a finding that names its origin and determines the exit code', () => {
+    const view = viewOf(
+      onB(4, () => watchers(120)),
+      limits('watchers: { warning: 50, critical: 100 }'),
+    );
+    expect(view.findings).toMatchObject([
+      { check: 'limit-watchers', subjectName: 'b', severity: 'critical', text: 'watchers 120 > 100 (your threshold)' },
+    ]);
+    expect(assessCluster(view).exitCode).toBe(1);
+  });
+
+  test('two on one member raise two alerts that resolve independently', () => {
+    const samples = onB(40, (at) => watchers(at < 10 ? 120 : 0));
+    const { alerts, events } = viewOf(samples, limits('watchers: { warning: 50 }, cpuCores: { warning: 0.01 }'));
+    const ofB = alerts.filter(({ subjectName }) => subjectName === 'b');
+    expect(ofB.map(({ check, clearedAt }) => [check, clearedAt === undefined])).toEqual([
+      ['limit-cpuCores', true],
+      ['limit-watchers', false],
+    ]);
+    expect(events.map(({ text }) => text)).toContain('watchers is back to normal after at least 10s (max 120)');
+  });
+
+  test('that cannot be measured has not passed', () => {
+    const { unmeasured = [] } = viewOf(
+      onB(4, () => watchers(1)),
+      limits('watchers: { warning: 50 }'),
+    );
+    const blind = unmeasured.filter(({ check }) => check === 'limit-watchers');
+    expect(blind.map(({ subjectName }) => subjectName)).toEqual(['a', 'c']);
+  });
+
+  test('is reported once if a dedicated check covers it', () => {
+    const elected = (at: number) => ({
+      status: { term: at < 10 ? 2n : 5n },
+      page: pageAfter(at, { etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }),
+    });
+    const { findings } = viewOf(samplesUntil(20, all(elected)), limits('leaderChanges: { warning: 2 }'));
+    expect(findings.map(({ check }) => check)).toEqual(['leader-changes']);
+  });
+});
+
+describe('a configured threshold', () => {
+  test('is labeled as configured in the finding and cause, unlike a default one', () => {
+    const slow = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 0.002: 0, 0.004: 50 * at, Infinity: 0 } }));
+    const { findings, causes } = viewOf(slow, limits('walFsyncP99: { warning: 0.002 }'));
+    expect(findings).toMatchObject([
+      { text: expect.stringContaining('(your threshold)'), source: expect.stringContaining('your threshold') },
+    ]);
+    expect(causes[0]?.why[0]).toContain('(your threshold)');
+    expect(causes[0]?.headline).toBe('The disk of b is slower than your threshold.');
+    const slower = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 1: 0, 2: 50 * at, Infinity: 0 } }));
+    const worse = viewOf(slower, limits('walFsyncP99: { warning: 0.002 }'));
+    const [usual] = worse.findings;
+    expect(worse.causes[0]?.headline).toBe('b has a slow disk.');
+    expect([usual?.severity, usual?.isCustomThreshold]).toEqual(['critical', undefined]);
+  });
+
+  test('on writes does not say that etcd is not made for them', () => {
+    const samples = every(2, 20, (at) => {
+      const page = pageAfter(at, { etcd_server_proposals_committed_total: 1000 + 15 * at });
+      return { a: { page }, b: { page }, c: { page } };
+    });
+    const { causes } = viewOf(samples, thresholdsOf('thresholds: { checks: { write-load: { warning: 10 } } }'));
+    expect(causes.map(({ headline }) => headline)).toEqual(['The write rate is above your threshold.']);
+  });
+
+  test.each(thresholdChecks.filter((id) => !lowerThresholdChecks.includes(id)))(
+    'of 0 on %s is not exceeded by 0',
+    (id) => {
+      const thresholds = thresholdsOf(`thresholds: { checks: { ${id}: { warning: 0, critical: 0 } } }`);
+      const { findings } = viewOf(
+        every(2, 20, () => ({})),
+        thresholds,
+      );
+      expect(findings.filter(({ value }) => value === 0)).toEqual([]);
+    },
+  );
+});
+
+describe('for:', () => {
+  const many = (from: number, to: number) => onB(200, (at) => watchers(at >= from && at < to ? 120 : 0));
+
+  test('delays a threshold alert and ignores shorter breaches', async () => {
+    const thresholds = limits('watchers: { warning: 50, for: 1m }');
+    expect(await raised(many(20, 200), 'screen', thresholds)).toEqual({ 'limit-watchers': 80 });
+    expect(await raised(many(20, 70), 'screen', thresholds)).toEqual({});
+  });
+
+  test('is mentioned in the report, which shows the current state', () => {
+    const view = viewOf(many(190, 300), limits('watchers: { warning: 50, for: 10m }'));
+    expect(formatCheckReport(view, { failOn: 'critical' })).toContain('alerts after 10m00s');
+  });
+
+  const waiting = thresholdsOf('thresholds: { checks: { member-down: { for: 2m } } }');
+
+  test('on member-down also delays its consequences', async () => {
+    const samples = every(2, 200, (at) => (at < 20 ? {} : { c: 'down' }));
+    const usual = await raised(samples, 'screen');
+    expect(Object.keys(usual)).toEqual(expect.arrayContaining(['member-down', 'quorum-margin']));
+    const later = Object.fromEntries(Object.entries(usual).map(([check]) => [check, 20 + 120]));
+    expect(await raised(samples, 'screen', waiting)).toEqual(later);
+  });
+
+  test('keeps a cause out of the timeline until its alert fires', async () => {
+    const slow = onB(100, (at) => ({
+      etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: 50 * at, Infinity: 0 },
+    }));
+    const { views, lines } = await watch(slow, 'screen', limits('walFsyncP99: { for: 1m }'));
+    const caused = views.find(({ causes }) => causes.length > 0);
+    const told = views.find(({ timeline }) => timeline?.some(({ kind }) => kind === 'trouble'));
+    expect(told?.at).toBe(lines[0]?.at);
+    expect((told?.at ?? 0) - (caused?.at ?? 0)).toBe(60_000);
+  });
+
+  test('on member-down does not hold back a lost quorum', async () => {
+    const samples = every(2, 60, (at) =>
+      at < 20 ? {} : { a: 'down', c: 'down', b: { status: { leaderId: undefined }, page: false } },
+    );
+    expect(Object.keys(await raised(samples, 'screen', waiting))).toContain('quorum-lost');
+  });
+});
+
+describe('a custom metric', () => {
+  const samples = onB(20, (at) => ({
+    etcd_streams: 7,
+    'etcd_calls_total{code="OK"}': 9 * at,
+    'etcd_calls_total{code="404"}': at,
+    etcd_pause_seconds: { 0.1: 0, 0.2: 10 * at, Infinity: 0 },
+  }));
+  const thresholds = thresholdsOf(`
+metrics:
+  streams: { gauge: etcd_streams, below: true }
+  calls: { rate: etcd_calls_total }
+  missing:
+    ratio: [{ rate: etcd_calls_total, where: { code: 404 } }, { rate: etcd_calls_total }]
+  failed: { rate: etcd_calls_total, where: { code: { not: OK } } }
+  pause: { percentile: 50, of: etcd_pause_seconds }
+thresholds:
+  metrics:
+    streams: { warning: 10 }
+    missing: { critical: 0.05 }
+    pause: { warning: 0.1 }
+`);
+  const view = viewOf(samples, thresholds);
+
+  test('supports each query type, in the unit implied by its name', () => {
+    const [a, b] = buildCheckReport(view, { failOn: 'critical' }).members;
+    expect(b?.readings).toMatchObject({
+      streams: { value: 7, unit: 'count' },
+      calls: { value: 10, unit: 'perSecond' },
+      missing: { value: 0.1, unit: 'ratio' },
+      failed: { value: 1 },
+      pause: { value: expect.closeTo(0.15), unit: 'seconds' },
+    });
+    expect(a?.readings.streams).toMatchObject({ value: null, level: 'unknown', reason: 'not-read' });
+  });
+
+  test('has upper and lower thresholds', () => {
+    expect(view.findings.map(({ text }) => text)).toEqual([
+      'missing 10% > 5% (your threshold)',
+      'streams 7 < 10 (your threshold)',
+      'pause 150 ms > 100 ms (your threshold)',
+    ]);
+    expect(view.members.map(({ health, level }) => `${health} ${level}`)).toEqual(['ok ok', 'WARN critical', 'ok ok']);
+  });
+
+  test('has the last columns of CSV', () => {
+    expect(formatCsv(view, { failOn: 'critical' }).split('\n')[0]).toMatch(/,streams,calls,missing,failed,pause$/);
+  });
+});

@@ -1,0 +1,133 @@
+import { describe, expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { beginning, type MemberPlan, pageAfter, threeAt, writesOf } from '../samples.ts';
+import { told } from './told.ts';
+
+function viewAfter(seconds: number, sampleAt: (second: number) => ClusterSample): ClusterView | undefined {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  for (let second = 0; second <= seconds; second += 2) monitor.push(sampleAt(second));
+  return monitor.latest;
+}
+
+const linesOf = (view: ClusterView | undefined) =>
+  told(view).map(({ severity, text, endedAt }) => `${severity}${endedAt === undefined ? ', still' : ''}: ${text}`);
+
+type Span = readonly [from: number, to: number];
+const within = (second: number, [from, to]: Span = [0, 0]) => second >= from && second < to;
+
+describe('node maintenance', () => {
+  type Plan = {
+    readonly cordoned: Span;
+    readonly down?: Span;
+    readonly otherDown?: Span;
+    readonly otherCordoned?: Span;
+  };
+  const linesAfter = (seconds: number, { cordoned, down, otherDown, otherCordoned }: Plan) =>
+    linesOf(
+      viewAfter(seconds, (second) => {
+        const a = within(second, otherDown)
+          ? { status: { leaderId: undefined }, page: pageAfter(second, { etcd_server_has_leader: 0 }) }
+          : {};
+        const sample = threeAt(second, {
+          a,
+          b: within(second, down) ? 'down' : {},
+          c: within(second, otherDown) ? 'down' : {},
+        });
+        const nodeOf = (name: string) => ({
+          name,
+          cordoned: within(second, { b: cordoned, c: otherCordoned }[name]),
+          cordonedAt: beginning - 1000,
+        });
+        return { ...sample, members: sample.members.map((member) => ({ ...member, node: nodeOf(member.name) })) };
+      }),
+    );
+
+  test('without a reboot says so', () => {
+    expect(linesAfter(30, { cordoned: [10, 20] })).toEqual(['info: b cordoned: uncordoned without a reboot']);
+  });
+
+  test('goes on until the uncordon', () => {
+    expect(linesAfter(50, { cordoned: [10, 60], down: [20, 40] })).toEqual([
+      'info, still: b rebooted as planned: down 20s, writes continued; still cordoned',
+    ]);
+  });
+
+  test('is one entry even if the cordon is seen a sample late', () => {
+    expect(linesAfter(70, { cordoned: [22, 60], down: [20, 40] })).toEqual([
+      'info: b rebooted as planned: down 20s, writes continued',
+    ]);
+  });
+
+  test('that takes too long is an alarm, and stays one', () => {
+    const plan: Plan = { cordoned: [10, 720], down: [20, 700] };
+    expect(linesAfter(680, plan)).toEqual(['critical, still: b down: the reboot is not going as planned']);
+    expect(linesAfter(730, plan)).toEqual(['critical: b rebooted with an alert: down 11m20s, writes continued']);
+  });
+
+  test('counts as planned again when a second cordon is reverted', () => {
+    const plan: Plan = { cordoned: [10, 90], down: [20, 80], otherCordoned: [30, 38] };
+    expect(linesAfter(34, plan)).toContain('critical, still: b down: the reboot is not going as planned');
+    expect(linesAfter(50, plan).join('\n')).toMatch(
+      /^info, still: b rebooting as planned: cordoned [\d:]+, down [\d:]+$/m,
+    );
+  });
+
+  test('that loses quorum does not claim that writes continued', () => {
+    expect(linesAfter(90, { cordoned: [10, 80], down: [20, 70], otherDown: [30, 50] })).toEqual([
+      'critical: b rebooted with an alert: down 50s, no writes for 20s',
+      'critical: quorum was lost: b and c down, no writes for 20s',
+    ]);
+  });
+
+  test('of a member that had failed before is no planned reboot', () => {
+    expect(linesAfter(90, { cordoned: [40, 80], down: [10, 70] })).toEqual([
+      'critical: b was down: lasted 1m00s, writes continued',
+      'info: b cordoned: it had already failed, uncordoned',
+    ]);
+  });
+
+  test('of a member that was down in the first sample gives no duration', () => {
+    expect(linesAfter(40, { cordoned: [0, 30], down: [0, 20] })).toEqual(['info: b rebooted as planned']);
+  });
+});
+
+test('downtime is a lower bound for a member that was down in the first sample', () => {
+  const view = viewAfter(30, (second) => threeAt(second, { b: second < 20 ? 'down' : {} }));
+  expect(linesOf(view)).toEqual(['critical: b was down: lasted at least 20s']);
+});
+
+const all = (second: number, plan: MemberPlan) => threeAt(second, { a: plan, b: plan, c: plan });
+
+test('an uncordon followed by pod starts reports the write rate', () => {
+  const view = viewAfter(120, (second) => {
+    const revision = BigInt(900 + 2 * second + 48 * Math.min(20, Math.max(0, second - 60)));
+    const writers = within(second, [62, 82]) ? [{ resource: 'pods', puts: 100 }] : [];
+    const nodes = [{ name: 'w-01', state: second < 60 ? 'cordoned' : 'open' } as const];
+    return { ...all(second, { status: { revision } }), writes: writesOf(writers, { nodes }) };
+  });
+  expect(linesOf(view)).toEqual(['info: w-01 uncordoned: no impact, 50 writes/s, 25x the usual rate']);
+  expect(told(view)).toMatchObject([{ at: beginning + 60_000, endedAt: beginning + 80_000 }]);
+});
+
+test('an idle etcd does not become the baseline', () => {
+  const view = viewAfter(400, (second) => {
+    const page = pageAfter(second, { etcd_debugging_mvcc_watcher_total: second < 60 ? 20 : 0 });
+    return all(second, { page, status: { revision: BigInt(900 + 2 * Math.min(60, second)) } });
+  });
+  expect(linesOf(view)).toEqual(['info, still: clients gone: no watchers, no writes']);
+  expect(view?.causes[0]?.headline).toBe('etcd is healthy but has no clients. Is the API server down?');
+});
+
+test('a cleared notice adds no second entry', () => {
+  const view = viewAfter(20, (second) => ({ ...threeAt(second), notices: within(second, [4, 10]) ? ['no room'] : [] }));
+  expect(linesOf(view)).toEqual(['warning: no room']);
+});
+
+test('caps the number of entries and of events per entry', () => {
+  const marks = Array.from({ length: 600 }, () => ({ at: beginning, text: 'mark' }));
+  expect(viewAfter(0, () => threeAt(0, {}, { marks }))?.timeline).toHaveLength(500);
+  const flapping = viewAfter(300, (second) => ({ ...threeAt(second), notices: second % 4 === 0 ? ['no room'] : [] }));
+  expect(told(flapping).map(({ events }) => events.length)).toEqual([100]);
+});

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import { listVotersLeaderLast, sortMembers } from '../../../src/model/view/members.ts';
+import { beginning, memberOf, sampleOf } from '../samples.ts';
+import { memberView } from '../views.ts';
+
+test('sorts members in natural order, unnamed ones last', () => {
+  const names = ['cp-10', '', 'cp-2', 'cp-1'];
+  const members = names.map((name) => {
+    const member = memberView(name || '8e9e05c5');
+    return { ...member, sample: { ...member.sample, name } };
+  });
+  expect(sortMembers(members).map(({ label }) => label)).toEqual(['cp-1', 'cp-2', 'cp-10', '8e9e05c5']);
+});
+
+test('the view has them in that order, whatever the order of the member list', () => {
+  const sample = sampleOf({ seconds: 0, members: {} });
+  const members = ['m10', 'm2', 'm1'].map((name, at) => memberOf('a', { id: `${at + 1}`, name }, sample.mono));
+  const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
+  expect(view.at).toBe(beginning);
+  expect(view.members.map(({ label }) => label)).toEqual(['m1', 'm2', 'm10']);
+});
+
+test('the leader comes last, and members that cannot be defragmented do not come at all', () => {
+  const rows = [
+    ['cp-1', { role: 'leader' }],
+    ['cp-2', { role: 'follower' }],
+    ['cp-3', { role: 'learner' }],
+    ['cp-4', { role: 'follower', access: 'down' }],
+    ['cp-5', { role: 'unstarted' }],
+    ['cp-6', { role: 'follower' }],
+  ] as const;
+  const members = rows.map(([name, more]) => ({ ...memberView(name), ...more }));
+  expect(listVotersLeaderLast(members).map(({ label }) => label)).toEqual(['cp-2', 'cp-6', 'cp-1']);
+});

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import {
+  formatBudgetVerdict,
+  type Measurement,
+  pickQuantile,
+  renderMeasurements,
+  toRatio,
+} from '../../scripts/bench/measurement.ts';
+
+const figure = (values: number[], more: Partial<Measurement> = {}): Measurement => ({
+  label: 'x',
+  unit: 'ms',
+  values,
+  ...more,
+});
+
+test('ranks are values that were measured', () => {
+  const hundred = Array.from({ length: 100 }, (_, at) => 100 - at);
+  expect([pickQuantile(hundred, 0.5), pickQuantile(hundred, 0.95), pickQuantile(hundred, 1)]).toEqual([50, 95, 100]);
+  expect(pickQuantile([7], 0.95)).toBe(7);
+  expect(pickQuantile([], 0.5)).toBeNaN();
+});
+
+test('a budget is met, missed by a stated amount, or not measured', () => {
+  expect(formatBudgetVerdict(figure([1, 2, 300], { budget: 2 }))).toBe('ok');
+  expect(formatBudgetVerdict(figure([1, 2, 300], { budget: 2, statistic: 'max' }))).toBe('over by 298');
+  expect(formatBudgetVerdict(figure([], { budget: 2 }))).toBe('not measured');
+  expect(formatBudgetVerdict(figure([1]))).toBe('');
+});
+
+test('the table has a line per figure with its numbers', () => {
+  const lines = renderMeasurements([figure([1.234, 5, 1000], { budget: 4, note: 'why' })]).split('\n');
+  expect(lines[2]?.split('|').map((cell) => cell.trim())).toEqual([
+    '',
+    'x (why)',
+    'ms',
+    '5',
+    '1000',
+    '3',
+    '4',
+    'over by 1',
+    '',
+  ]);
+});
+
+test('a ratio compares with the other median and reports both', () => {
+  const compared = toRatio('a', [10, 20, 90], 'b', [9, 10, 50], { budget: 1.5 });
+  expect(compared).toMatchObject({ label: 'a : b', unit: 'to 1', values: [1, 2, 9], note: '20 : 10 ms' });
+  expect(formatBudgetVerdict(compared)).toBe('over by 0.500');
+});
+
+test('a ratio to a program that is missing is not measured', () => {
+  const compared = toRatio('a', [10], 'b', [], { unit: 'MB' });
+  expect(compared.note).toBe('10 : - MB');
+  expect(formatBudgetVerdict(compared)).toBe('not measured');
+});

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { createGarbageCollection } from '../../src/system/garbage-collection.ts';
+
+test('garbage is collected now and then, not after each sample', () => {
+  let now = 0;
+  const collected: number[] = [];
+  const collect = createGarbageCollection(
+    () => collected.push(now),
+    () => now,
+  );
+  for (; now <= 30_000; now += 2000) collect();
+  expect(collected).toEqual([8000, 16_000, 24_000]);
+});
+
+test('a full collection runs every two minutes', () => {
+  let now = 0;
+  const full: number[] = [];
+  const collect = createGarbageCollection(
+    (isFull) => isFull && full.push(now),
+    () => now,
+  );
+  for (; now <= 300_000; now += 15_000) collect();
+  expect(full).toEqual([120_000, 240_000]);
+});
+
+test.each([
+  [500, 60],
+  [1, 400],
+])('with a sample every %i ms, a full collection runs every %i samples', (ms, samples) => {
+  let now = 0;
+  const full: number[] = [];
+  const collect = createGarbageCollection(
+    (isFull) => isFull && full.push(now / ms),
+    () => now,
+  );
+  for (now = ms; now <= 2 * samples * ms; now += ms) collect();
+  expect(full).toEqual([samples, 2 * samples]);
+});
+
+test('does not force collection on Node.js', () => {
+  let now = 0;
+  const collect = createGarbageCollection(undefined, () => now);
+  now = 60_000;
+  expect(collect).not.toThrow();
+});

@@ -1,0 +1,197 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { constants, gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import { decompressWith } from '../../../src/system/input/decompress.ts';
+import { describeFileError, InputError } from '../../../src/system/input/input-error.ts';
+import { openInputFiles } from '../../../src/system/input/input-files.ts';
+import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-contents-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+const path = join(directory, 'a file');
+const text = Array.from({ length: 100_000 }, (_, at) => `line ${at}\n`).join('');
+
+type Read = { name: string; packing: string; text: string; fault?: string | undefined; why?: string };
+
+const faultOf = (error: unknown) => ({
+  fault: error instanceof InputError ? error.fault : undefined,
+  why: describeFileError(error),
+});
+
+/** All that is read of a file with these bytes. What the archive itself throws comes last, without a name. */
+async function read(bytes: Buffer | string): Promise<Read[]> {
+  writeFileSync(path, bytes);
+  const all: Read[] = [];
+  try {
+    for await (const content of openInputFiles(path)) {
+      const one: Read = { name: content.name.replace(path, 'FILE'), packing: content.packing.join(), text: '' };
+      all.push(one);
+      try {
+        for await (const piece of content.bytes) one.text += piece.toString('latin1');
+      } catch (error) {
+        Object.assign(one, faultOf(error));
+      }
+    }
+  } catch (error) {
+    all.push({ name: '', packing: '', text: '', ...faultOf(error) });
+  }
+  return all;
+}
+
+test.each(['', 'x', text])('a plain file comes as it is (%#)', async (plain) =>
+  expect(await read(plain)).toEqual([{ name: 'FILE', packing: '', text: plain }]),
+);
+
+test.each(compressors)('detects %s by content and reads two concatenated files', async (program) => {
+  const packed = compressWith(program, text);
+  expect(await read(Buffer.concat([packed, packed]))).toEqual([{ name: 'FILE', packing: program, text: text + text }]);
+});
+
+test.each(compressors)('truncated %s is not treated as complete', async (program) => {
+  const packed = compressWith(program, text);
+  const [one] = await read(packed.subarray(0, packed.length >> 1));
+  expect(one?.fault).toBe('cut');
+  expect(text.startsWith(one?.text ?? '-')).toBe(true);
+});
+
+test.each(compressors)('%s with a changed byte is broken', async (program) => {
+  const packed = compressWith(program, text);
+  packed.fill(0x55, 5000, 5010);
+  expect((await read(packed))[0]?.fault).toBe('broken');
+});
+
+test('reads all available data from a truncated gzip file', async () => {
+  const cut = compressWith('gzip', text).subarray(0, 150_000);
+  expect((await read(cut))[0]?.text).toBe(gunzipSync(cut, { finishFlush: constants.Z_SYNC_FLUSH }).toString());
+});
+
+test('without the program the error says what to do', async () => {
+  const none = (async function* () {})();
+  const refusal = new InputError('refused', 'it is an xz file', { where: 'unpack it first', command: 'xz -dc FILE' });
+  await expect(decompressWith('no-such-xz', none, refusal).next()).rejects.toMatchObject({
+    fault: 'refused',
+    message:
+      'it is an xz file: unpack it first: xz -dc FILE (etcdoc does that automatically if no-such-xz is installed)',
+  });
+});
+
+const longName = `pods/${'kube-system_etcd'.repeat(8)}/0.log`;
+
+test.each([
+  ['tar', []],
+  ['tar', ['--format=pax']],
+  ['zip', []],
+  ['zip', ['-0']],
+  ['zip', ['-fz']],
+] as const)('each file of a %s %j is read, and unpacked in its turn', async (program, flags) => {
+  const files = { [longName]: text, '._0.log': 'of macOS', empty: '', 'old.gz': compressWith('gzip', 'older\n') };
+  expect(await read(createArchive(program, files, flags))).toEqual([
+    { name: `${longName} in FILE`, packing: program, text },
+    { name: 'empty in FILE', packing: program, text: '' },
+    { name: 'old.gz in FILE', packing: `${program},gzip`, text: 'older\n' },
+  ]);
+});
+
+test.each(['tar', 'zip'] as const)('a file of a %s that is left unread, or broken, hides no other', async (program) => {
+  const files = {
+    skipped: text,
+    'skipped.xz': compressWith('xz', text),
+    'cut.gz': compressWith('gzip', text).subarray(0, 20),
+    last: text,
+  };
+  writeFileSync(path, createArchive(program, files));
+  const lengths: number[] = [];
+  for await (const { entry, bytes } of openInputFiles(path))
+    if (entry === 'last') lengths.push(Buffer.concat(await Array.fromAsync(bytes)).length);
+  expect(lengths).toEqual([text.length]);
+});
+
+test('archives in archives are opened; a zip in one is named', async () => {
+  const inner = compressWith('gzip', createArchive('tar', { a: 'one', 'b.zip': createArchive('zip', { c: 'two' }) }));
+  expect(await read(createArchive('zip', { 'n.tgz': inner }))).toMatchObject([
+    { name: 'a in n.tgz in FILE', packing: 'zip,gzip,tar', text: 'one' },
+    { name: 'b.zip in n.tgz in FILE', fault: 'refused', why: 'it is a zip archive: unpack it first: unzip FILE' },
+  ]);
+});
+
+test('decompression is bounded', async () => {
+  const deep = Array.from({ length: 9 }).reduce<Buffer>((bytes) => compressWith('gzip', bytes), Buffer.from('x'));
+  expect(await read(deep)).toMatchObject([{ fault: 'refused' }]);
+});
+
+test.each([
+  ['tar', () => createArchive('tar', { a: text })],
+  ['tar.gz', () => compressWith('gzip', createArchive('tar', { a: text }))],
+  ['zip', () => createArchive('zip', { a: text })],
+])('a %s that is cut off says so', async (_, make) => {
+  const faults = (await read(make().subarray(0, 100_000))).map(({ fault }) => fault);
+  expect(new Set(faults)).toEqual(new Set(['cut']));
+});
+
+test('a changed byte in a zip is noticed, and a password is named', async () => {
+  expect(await read(createArchive('zip', { a: text }, ['-0']).fill(0x55, 5000, 5001))).toMatchObject([
+    { fault: 'broken' },
+  ]);
+  expect(await read(createArchive('zip', { a: text }, ['-P', 'x']))).toMatchObject([
+    { fault: 'refused', why: expect.stringContaining('password') },
+  ]);
+});
+
+test('an unsupported format comes with the command that opens it', async () =>
+  expect(await read('age-encryption.org/v1\n')).toMatchObject([
+    {
+      fault: 'refused',
+      why: `it is a file encrypted with age: decrypt it first: age --decrypt -i KEY -o PLAIN '${path}'`,
+    },
+  ]));
+
+test.each([
+  [join(directory, 'none'), 'no such file'],
+  [directory, 'it is a directory'],
+])('%s: %s', async (named, why) => {
+  const errors: unknown[] = [];
+  for await (const { bytes } of openInputFiles(named))
+    await Array.fromAsync(bytes).catch((error) => errors.push(error));
+  expect(errors.map(describeFileError)).toEqual([why]);
+});
+
+test('reports how much of the raw file has been read', async () => {
+  const packed = compressWith('gzip', text);
+  writeFileSync(path, packed);
+  const told: number[] = [];
+  for await (const { bytes } of openInputFiles(path, { onRead: (count) => told.push(count) }))
+    await Array.fromAsync(bytes);
+  expect(told.at(-1)).toBe(packed.length);
+});
+
+test('a pipe that nobody writes to ends with the signal', async () => {
+  const pipe = join(directory, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const reading = async () => {
+    for await (const { bytes } of openInputFiles(pipe, { signal: AbortSignal.timeout(200) }))
+      await Array.fromAsync(bytes);
+  };
+  await expect(reading()).rejects.toMatchObject({ name: 'TimeoutError' });
+});
+
+test('reading a truncated or corrupt archive always terminates with classified errors', async () => {
+  const files = { a: text.slice(0, 3000), 'b.gz': compressWith('gzip', text.slice(0, 3000)) };
+  const wholes = [
+    createArchive('tar', files),
+    createArchive('zip', files),
+    compressWith('gzip', createArchive('tar', files)),
+  ];
+  await fc.assert(
+    fc.asyncProperty(fc.constantFrom(...wholes), fc.nat(), fc.option(fc.nat(255)), async (whole, place, byte) => {
+      const at = place % whole.length;
+      const all = await read(byte === null ? whole.subarray(0, at) : Buffer.from(whole).fill(byte, at, at + 1));
+      expect(all.filter(({ why, fault }) => why !== undefined && fault === undefined)).toEqual([]);
+    }),
+    { numRuns: 300 },
+  );
+});

@@ -1,0 +1,56 @@
+import { beforeAll, expect, test } from 'vitest';
+import type { Monitor } from '../../../src/model/monitor.ts';
+import { renderScreenText } from '../../../src/ui/dashboard.tsx';
+import { played } from '../../model/timeline/told.ts';
+import { screenOf } from '../screen-of.ts';
+
+let monitor: Monitor;
+beforeAll(async () => {
+  monitor = await played('kubernetes/node-maintenance');
+});
+
+/** The page of all that happened; the function presses keys and returns the screen. */
+function page(given: Parameters<typeof screenOf>[0] = {}): (...keys: string[]) => string {
+  const { screen, press } = screenOf({ monitor, columns: 80, rows: 24, ...given });
+  press('l');
+  return (...keys) => {
+    press(...keys);
+    return renderScreenText(screen.frame());
+  };
+}
+
+test.each([40, 60, 80, 120, 200])('at %i columns each entry has one untruncated line', (columns) => {
+  const lines = page({ columns })().match(/^19:.*/gm);
+  expect(lines).toHaveLength(6);
+  expect(lines?.join()).not.toContain('~');
+});
+
+test('Enter opens the single events, and closes them from any of them', () => {
+  const press = page();
+  const closed = press('down', 'down', 'down');
+  expect(press('enter')).toMatch(/cp-2 rebooted as planned.*\n +19:05:55 {2}cp-2 cordoned\n/);
+  expect(press('down', 'down', 'enter')).toBe(closed);
+});
+
+test('b goes to the time of the chosen row', () => {
+  const screen = page()('j', 'j', 'j', 'enter', 'j', 'j', 'b');
+  expect(screen.split('\n')[0]).toContain('19:06:04');
+  expect(screen).toContain('v cp-2 rebooting as planned');
+});
+
+test('b reports when that time is no longer in history', () => {
+  expect(page({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain('19:03:45 is no longer in the history');
+});
+
+test('the page stays while a filter is typed, which looks at the single events too', () => {
+  const press = page();
+  expect(press('/', ...'uncord')).toMatch(/6 events {3}3 with uncord[\s\S]*filter: uncord_/);
+  expect(press('enter')).toMatch(/3 with uncord[\s\S]*y copy/);
+  expect(press('/', 'x', 'esc')).toMatch(/6 events +duration/);
+});
+
+test('the chosen row stays in sight', () => {
+  const press = page({ rows: 12 });
+  expect(press('j', 'enter')).toContain('more below');
+  expect(press('G')).toContain('etcdoc started');
+});

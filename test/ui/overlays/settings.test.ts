@@ -1,0 +1,60 @@
+import { describe, expect, test } from 'vitest';
+import { renderScreenText } from '../../../src/ui/dashboard.tsx';
+import type { Host } from '../../../src/ui/host.ts';
+import { createScreen } from '../../../src/ui/screen.ts';
+import { initialState } from '../../../src/ui/state.ts';
+import { clusterView, memberView } from '../../model/views.ts';
+import { hostOf } from '../host.ts';
+import { monitorOf } from '../shown-monitor.ts';
+
+const config = { file: '/etc/etcdoc/config.yaml', hasView: false, color: 'auto', glyphs: 'auto' } as const;
+
+/** A screen on which V was pressed, after other keys. */
+function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
+  const copied: string[] = [];
+  const copy = async (text: string) => {
+    copied.push(text);
+    return 'copied';
+  };
+  const { host } = hostOf(monitorOf([clusterView([memberView('cp-1')])]), { config, copy, ...given });
+  const screen = createScreen(host, {
+    look: { glyphs: 'ascii', colors: 'none' },
+    state: initialState,
+    columns: 100,
+    rows: 30,
+    tools: { quit() {}, repaint() {}, suspend() {}, text: () => 'the screen' },
+  });
+  const press = (...more: readonly string[]) => {
+    for (const key of more) screen.press(key);
+    return renderScreenText(screen.frame());
+  };
+  return { text: press(...keys, 'V'), press, copied };
+}
+
+describe('V', () => {
+  test('shows the changes and the file to save them in', () => {
+    const { text, press } = screenAfter(['I', 'H']);
+    expect(text).toContain('\nAdd these lines to /etc/etcdoc/config.yaml to start etcdoc top with this view.');
+    expect(text).toContain('\nview:\n  reverse: true\n  header: false\n\n');
+    expect(press('esc')).not.toContain('view:');
+  });
+
+  test('says to remove an existing view', () => {
+    const hasView = { config: { ...config, hasView: true } };
+    expect(screenAfter(['I'], hasView).text).toContain('config.yaml, replacing its view: section, to');
+    expect(screenAfter([], hasView).text).toContain('Remove view: from /etc/etcdoc/config.yaml to start');
+  });
+
+  test('shows what there is to set where nothing was changed', () => {
+    const { text } = screenAfter([]);
+    expect(text).toContain('\nThis is the default view.');
+    expect(text).toMatch(/\n#view:\n# {2}interval: 2 +# seconds between samples, at least 0\.5\n/);
+  });
+
+  test('lets y copy these lines alone, also before the first sample', () => {
+    const { press, copied } = screenAfter(['I'], { monitor: monitorOf([]) });
+    press('y');
+    press('esc', 'y');
+    expect(copied).toEqual(['view:\n  reverse: true']);
+  });
+});
