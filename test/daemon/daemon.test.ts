@@ -163,7 +163,7 @@ describe('a daemon', () => {
   });
 
   test('leaves the alerts of the cluster to the daemon of the lowest id, but shows and counts them', () => {
-    const { addSample, state } = daemonBesideC({}, { probe: () => undefined, isAlive: () => true });
+    const { addSample, state } = daemonBesideC({}, { probe: () => undefined, answers: () => true });
     addSample(threeAt(0));
     expect(addSample(threeAt(15, full))).toEqual([]);
     expect(state.firing.map(({ alert }) => alert.check)).toContain('alarm-nospace');
@@ -171,7 +171,7 @@ describe('a daemon', () => {
   });
 
   test('of scope cluster reports everything', () => {
-    const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
+    const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, answers: () => true });
     addSample(threeAt(0));
     expect(addSample(threeAt(15, full))).toContain('raised alarm-nospace cluster');
   });

@@ -16,7 +16,7 @@ const label = '[a-zA-Z_][a-zA-Z0-9_]*="(?:[^"\\\\\\n]|\\\\["\\\\n])*"';
 const sample = new RegExp(`^(${name})(\\{${label}(?:,${label})*\\})? (-?[0-9.]+(?:e[+-]?[0-9]+)?)$`);
 const reserved = /_(total|created|count|sum|bucket|gcount|gsum)$/;
 
-/** What an exposition breaks of OpenMetrics 1.0 as far as gauges and counters go: one line per fault. */
+/** Lists the violations of OpenMetrics 1.0 in a page of gauges and counters. */
 export function openMetricsFaults(text: string): string[] {
   const faults: string[] = [];
   if (!text.endsWith('\n# EOF\n')) faults.push('does not end with # EOF and a line break');
@@ -24,27 +24,31 @@ export function openMetricsFaults(text: string): string[] {
   const given = new Set<string>();
   let family = '';
   let type = '';
-  let typed = false;
+  const checkHelp = (metric: string, help: string) => {
+    if (seen.has(metric)) faults.push(`${metric} is interrupted or given twice`);
+    if (/(?<!\\)(?:\\\\)*\\[^\\"n]|(?<!\\)"/.test(help)) faults.push(`help of ${metric} is not escaped`);
+    seen.add(metric);
+    [family, type] = [metric, ''];
+  };
+  const checkType = (metric: string, declared: string) => {
+    if (metric !== family) faults.push(`type of ${metric} without its help`);
+    if (declared !== 'gauge' && declared !== 'counter') faults.push(`${metric} has the type ${declared}`);
+    if (reserved.test(metric)) faults.push(`${metric} has a reserved suffix`);
+    type = declared;
+  };
+  const checkSample = (line: string) => {
+    const [, metric = '', labels = ''] = sample.exec(line) ?? [];
+    if (metric === '') faults.push(`not a line: ${line}`);
+    else if (type === '' || metric !== (type === 'counter' ? `${family}_total` : family))
+      faults.push(`${metric} is listed under ${family}`);
+    if (given.has(metric + labels)) faults.push(`twice: ${metric}${labels}`);
+    given.add(metric + labels);
+  };
   for (const line of text.slice(0, -'# EOF\n'.length).split('\n').slice(0, -1)) {
-    const [, word, named = '', rest = ''] = /^# (HELP|TYPE) (\S+) (.+)$/.exec(line) ?? [];
-    if (word === 'HELP') {
-      if (seen.has(named)) faults.push(`${named} is interrupted or given twice`);
-      if (/(?<!\\)(?:\\\\)*\\[^\\"n]|(?<!\\)"/.test(rest)) faults.push(`help of ${named} is not escaped`);
-      seen.add(named);
-      [family, type, typed] = [named, '', false];
-    } else if (word === 'TYPE') {
-      if (named !== family) faults.push(`type of ${named} without its help`);
-      if (rest !== 'gauge' && rest !== 'counter') faults.push(`${named} is of the type ${rest}`);
-      if (reserved.test(named)) faults.push(`${named} expires in a word that is reserved`);
-      [type, typed] = [rest, true];
-    } else {
-      const [, metric = '', labels = ''] = sample.exec(line) ?? [];
-      if (metric === '') faults.push(`not a line: ${line}`);
-      else if (!typed || metric !== (type === 'counter' ? `${family}_total` : family))
-        faults.push(`${metric} stands under ${family}`);
-      if (given.has(metric + labels)) faults.push(`twice: ${metric}${labels}`);
-      given.add(metric + labels);
-    }
+    const [, keyword, metric = '', rest = ''] = /^# (HELP|TYPE) (\S+) (.+)$/.exec(line) ?? [];
+    if (keyword === 'HELP') checkHelp(metric, rest);
+    else if (keyword === 'TYPE') checkType(metric, rest);
+    else checkSample(line);
   }
   return faults;
 }

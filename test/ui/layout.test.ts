@@ -65,8 +65,8 @@ test.each(Object.entries(states))('%s: the panes fit every size', (_, state) => 
             { ...base, members, maintenance: rows % 4 },
             { ...initialState, ...state },
           );
-          for (const problem of layout ? listProblems(layout, columns, rows) : ['no layout'])
-            wrong.push(`${columns}x${rows}, ${members} members: ${problem}`);
+          const problems = layout ? listProblems(layout, columns, rows) : ['no layout'];
+          wrong.push(...problems.map((problem) => `${columns}x${rows}, ${members} members: ${problem}`));
         }
   expect(wrong).toEqual([]);
 });

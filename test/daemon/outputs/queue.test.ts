@@ -76,37 +76,39 @@ test('drops an expired or over-retried message together with its resolution', ()
 test('stays bounded and never sends a resolution without its firing notification', () => {
   const step = fc.record({
     key: fc.constantFrom('a', 'b', 'c', 'd'),
-    deed: fc.constantFrom('say', 'say', 'say', 'end', 'again', 'begin', 'expire'),
+    operation: fc.constantFrom('add', 'add', 'add', 'end', 'requeue', 'begin', 'expire'),
   });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), fc.integer({ min: 1, max: 6 }), (steps, limit) => {
       const queue = createMessageQueue<AlertMessage<string>>(limit);
       const active = new Set<string>();
-      const heard = new Set<string>();
-      let underWay: readonly AlertMessage<string>[] = [];
-      let [taken, gone] = [0, 0];
-      for (const [now, { key, deed }] of steps.entries()) {
-        if (deed === 'say') {
-          const occasion = active.has(key) ? 'cleared' : 'raised';
-          if (occasion === 'raised') active.add(key);
-          else active.delete(key);
-          const { content: _, ...rest } = message(key, occasion);
-          queue.add({ ...rest, content: message(key, occasion) }, now);
-          taken += 1;
-        } else if (deed === 'begin' && underWay.length === 0) underWay = queue.begin(2);
-        else if (deed === 'end') {
-          for (const one of underWay) {
-            if (one.state === 'firing') heard.add(one.key);
-            else expect(heard.delete(one.key)).toBe(true);
-          }
-          gone += queue.end();
-          underWay = [];
-        } else if (deed === 'again' && underWay.length > 0) {
-          gone += queue.requeue(3, now - 50);
-          underWay = [];
-        } else if (deed === 'expire' && underWay.length === 0) gone += queue.expire(now - 50);
+      const delivered = new Set<string>();
+      let inFlight: readonly AlertMessage<string>[] = [];
+      let [added, removed] = [0, 0];
+      const add = (key: string, now: number) => {
+        const occasion = active.delete(key) ? 'cleared' : 'raised';
+        if (occasion === 'raised') active.add(key);
+        queue.add({ ...message(key, occasion), content: message(key, occasion) }, now);
+        added += 1;
+      };
+      const deliver = () => {
+        for (const { state, key } of inFlight) {
+          if (state === 'firing') delivered.add(key);
+          else expect(delivered.delete(key)).toBe(true);
+        }
+        removed += queue.end();
+        inFlight = [];
+      };
+      for (const [now, { key, operation }] of steps.entries()) {
+        if (operation === 'add') add(key, now);
+        else if (operation === 'begin' && inFlight.length === 0) inFlight = queue.begin(2);
+        else if (operation === 'end') deliver();
+        else if (operation === 'requeue' && inFlight.length > 0) {
+          removed += queue.requeue(3, now - 50);
+          inFlight = [];
+        } else if (operation === 'expire' && inFlight.length === 0) removed += queue.expire(now - 50);
         expect(queue.size()).toBeLessThanOrEqual(Math.max(limit, 2));
-        expect(queue.size() + queue.dropped() + gone).toBe(taken);
+        expect(queue.size() + queue.dropped() + removed).toBe(added);
       }
     }),
   );

@@ -41,17 +41,16 @@ const course = fc.array(fc.record({ a: member, b: member, c: member, stay: fc.in
 test('every cause has a supporting finding or reading, and no two share a finding', () => {
   fc.assert(
     fc.property(course, (acts) => {
-      const samples: ClusterSample[] = [];
-      for (const act of acts)
-        for (let stay = 0; stay < act.stay; stay += 1) {
-          const at = samples.length * 2;
-          const planned: Record<string, MemberPlan | 'down' | 'hung' | 'gone'> = {};
-          for (const name of ['a', 'b', 'c'] as const) {
-            const plan = act[name];
-            planned[name] = typeof plan === 'string' ? plan : planOf(name, plan, at);
-          }
-          samples.push(threeAt(at, planned));
+      const actsBySample = acts.flatMap((act) => Array.from({ length: act.stay }, () => act));
+      const samples = actsBySample.map((act, index): ClusterSample => {
+        const at = index * 2;
+        const planned: Record<string, MemberPlan | 'down' | 'hung' | 'gone'> = {};
+        for (const name of ['a', 'b', 'c'] as const) {
+          const plan = act[name];
+          planned[name] = typeof plan === 'string' ? plan : planOf(name, plan, at);
         }
+        return threeAt(at, planned);
+      });
       const { causes, findings } = viewOf(samples);
       const explained = causes.flatMap(({ explains }) => explains);
       expect(new Set(explained).size).toBe(explained.length);
