@@ -94,7 +94,9 @@ export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
   const record = (pid: number, bytes: number) => {
     const existing = watched.get(pid);
     if (existing !== undefined) {
-      Object.assign(existing, { before: existing.last, last: bytes, reading: scan });
+      existing.previous = existing.last;
+      existing.last = bytes;
+      existing.scan = scan;
       return;
     }
     // A process that started after the first scan wrote all its bytes during the watch.
