@@ -10,7 +10,10 @@ export type PrintableText = string & { readonly [cleaned]: true };
  */
 export function clean(text: string): PrintableText {
   if (printable.test(text)) return text as PrintableText;
-  return text.replace(surplusMark, escapeCharacter).normalize('NFC').replace(unsafe, escapeCharacter) as PrintableText;
+  return text
+    .replace(excessMarkPattern, escapeCharacter)
+    .normalize('NFC')
+    .replace(unsafe, escapeCharacter) as PrintableText;
 }
 
 /** Sanitizes each line but keeps the line breaks, so embedded external text must go through `clean` first. */
@@ -24,7 +27,7 @@ export function cleanAscii(text: string): PrintableText {
 }
 
 /** A combining mark after eight others. Normalization sorts each run of marks, which takes quadratic time. */
-const surplusMark = /(?<=\p{M}{8})\p{M}/gu;
+const excessMarkPattern = /(?<=\p{M}{8})\p{M}/gu;
 
 /** ASCII, and the characters for charts and borders. */
 const printable = /^[ -~\u2500-\u25ff\u2800-\u28ff]*$/;
@@ -71,15 +74,13 @@ export function formatJson(value: unknown, indent?: number): PrintableText {
 /** Applies the escaping of `formatJson` to a chunk of a streamed document. */
 export function cleanJson(chunk: string): PrintableText {
   return chunk.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}]/gu, (character) =>
-    character === '\n' ? character : escapeUnits(character),
+    character === '\n' ? character : escapeCodeUnits(character),
   ) as PrintableText;
 }
 
 export const joinPrintable = (texts: readonly PrintableText[]): PrintableText => texts.join('') as PrintableText;
 
-function escapeUnits(character: string): string {
-  return Array.from(
-    { length: character.length },
-    (_, unit) => `\\u${character.charCodeAt(unit).toString(16).padStart(4, '0')}`,
-  ).join('');
+function escapeCodeUnits(character: string): string {
+  const escapeUnit = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return character.split('').map(escapeUnit).join('');
 }

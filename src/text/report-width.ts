@@ -1,3 +1,5 @@
+import { clamp } from '../util/math.ts';
+
 const [minColumns, maxColumns] = [40, 80];
 
 let columns = maxColumns;
@@ -7,5 +9,5 @@ export const getReportWidth = (): number => columns;
 
 /** Narrows all reports of this process to the terminal. Wider terminals keep 80 columns, which is easier to read. */
 export function limitReportWidth(terminalColumns: number): void {
-  columns = Math.max(minColumns, Math.min(maxColumns, terminalColumns));
+  columns = clamp(terminalColumns, minColumns, maxColumns);
 }

@@ -16,18 +16,18 @@ export function isSingleWidth(text: string): boolean {
   return singleWidthPattern.test(text);
 }
 
-/** Truncates or pads text to exactly `columns`. Truncated text ends in `mark`: `~` for ASCII, `…`, or '' for none. */
-export function fitText(text: string, columns: number, align: 'left' | 'right' = 'left', mark = '~'): string {
+/** Truncates or pads text to exactly `columns`. `ellipsis` marks truncated text: `~` for ASCII, `…`, or '' for none. */
+export function fitText(text: string, columns: number, align: 'left' | 'right' = 'left', ellipsis = '~'): string {
   if (columns <= 0) return '';
   const used = measureWidth(text);
   if (used === columns) return text;
-  if (used > columns) return truncate(text, columns, mark);
+  if (used > columns) return truncate(text, columns, ellipsis);
   const padding = ' '.repeat(columns - used);
   return align === 'left' ? text + padding : padding + text;
 }
 
-function truncate(text: string, columns: number, mark: string): string {
-  const available = columns - measureWidth(mark);
+function truncate(text: string, columns: number, ellipsis: string): string {
+  const available = columns - measureWidth(ellipsis);
   if (available < 0) return ' '.repeat(columns);
   let kept = '';
   let used = 0;
@@ -37,7 +37,7 @@ function truncate(text: string, columns: number, mark: string): string {
     kept += character;
     used += next;
   }
-  return kept + mark + ' '.repeat(available - used);
+  return kept + ellipsis + ' '.repeat(available - used);
 }
 
 function measureCharacter(code: number): number {

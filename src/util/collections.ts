@@ -30,5 +30,13 @@ export function memoizeRecent<Key, Value>(compute: (key: Key) => Value, maxSize 
   };
 }
 
+/** Shrinks a map to `maxSize` by deleting entries in insertion order. */
+export function dropOldestEntries<Key>(entries: Map<Key, unknown>, maxSize: number): void {
+  for (const key of entries.keys()) {
+    if (entries.size <= maxSize) break;
+    entries.delete(key);
+  }
+}
+
 /** Unlike `[value].flat()`, this does not copy a list. */
 export const toList = <T>(value: T | readonly T[]): readonly T[] => (Array.isArray(value) ? value : [value as T]);

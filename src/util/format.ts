@@ -69,7 +69,7 @@ const formatters: Readonly<Record<Unit, (value: number) => string>> = {
 function formatScaled(value: number, base: number, units: readonly string[]): string {
   let size = Math.abs(value);
   let power = 0;
-  while (power < units.length - 1 && Math.round(size) >= (power === 0 && base === 1000 ? 1000 : Math.min(base, 1000))) {
+  while (power < units.length - 1 && Math.round(size) >= 1000) {
     size /= base;
     power += 1;
   }
@@ -92,16 +92,14 @@ const trimZeros = (digits: string): string => (digits.includes('.') ? digits.rep
 const pad2 = (value: number): string => value.toString().padStart(2, '0');
 
 /** "a, b and c". */
-export function joinNames(names: readonly string[], last: 'and' | 'or' = 'and'): string {
-  return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} ${last} ${names.at(-1)}`;
+export function joinNames(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
+  return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} ${conjunction} ${names.at(-1)}`;
 }
 
-/** "cp-1, cp-2 and cp-3". */
-export const joinLabels = (members: readonly { readonly label: string }[], last?: 'and' | 'or'): string =>
-  joinNames(
-    members.map(({ label }) => label),
-    last,
-  );
+export function joinLabels(members: readonly { readonly label: string }[], conjunction?: 'and' | 'or'): string {
+  const labels = members.map(({ label }) => label);
+  return joinNames(labels, conjunction);
+}
 
 export const formatTimes = (count: number): string => (count === 1 ? 'once' : `${formatInteger(count)} times`);
 

@@ -6,12 +6,12 @@ export const formatIsoTime = (at: number): string => new Date(at).toISOString();
 
 /** Formats wall ms as HH:MM:SS in UTC, like etcd's server log. */
 export function formatClock(at: number): string {
-  return isValidTime(at) ? new Date(at).toISOString().slice(11, 19) : '--:--:--';
+  return isValidTime(at) ? formatIsoTime(at).slice(11, 19) : '--:--:--';
 }
 
 /** Formats wall ms as YYYY-MM-DD HH:MM in UTC. */
 export function formatDayTime(at: number): string {
-  return isValidTime(at) ? new Date(at).toISOString().slice(0, 16).replace('T', ' ') : '-';
+  return isValidTime(at) ? formatIsoTime(at).slice(0, 16).replace('T', ' ') : '-';
 }
 
 /** Parses `14:01` or `14:01:30` into ms since midnight. Returns undefined for any other text. */
@@ -26,9 +26,8 @@ export function resolveTimeOfDay(msOfDay: number, at: number): number {
   return sameDay > at ? sameDay - dayMs : sameDay;
 }
 
-function isValidTime(at: number): boolean {
-  return Math.abs(at) <= 8.64e15;
-}
+/** Date cannot represent times outside this range. */
+const isValidTime = (at: number): boolean => Math.abs(at) <= 8.64e15;
 
 /** Whether a periodic task is due, in monotonic ms. It can run half a poll early, so it is never a whole poll late. */
 export function isDue(

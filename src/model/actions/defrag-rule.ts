@@ -20,13 +20,10 @@ const maxRuleLength = 1000;
 
 const variableNames = Object.keys(toRuleVariables({ sizeBytes: 0, inUseBytes: 0, quotaBytes: 0 }));
 
+type DatabaseSizes = { readonly sizeBytes: number; readonly inUseBytes: number; readonly quotaBytes: number };
+
 /** All sizes must be known, because 0 is treated as a measured value. */
-export function toRuleVariables(sizes: {
-  readonly sizeBytes: number;
-  readonly inUseBytes: number;
-  readonly quotaBytes: number;
-}): RuleVariables {
-  const { sizeBytes, inUseBytes, quotaBytes } = sizes;
+export function toRuleVariables({ sizeBytes, inUseBytes, quotaBytes }: DatabaseSizes): RuleVariables {
   return {
     dbSize: sizeBytes,
     dbSizeInUse: inUseBytes,

@@ -20,7 +20,7 @@ import {
 } from './plan.ts';
 import { findChangeBlocker, toNamedMember } from './preconditions.ts';
 import { findDiskShortage, hasLocalWal, type LocalDiskSpace, shouldDefragment } from './space.ts';
-import { checkStep } from './steps.ts';
+import { checkStep, compactionCaution } from './steps.ts';
 
 export type DefragRequest = {
   /** Undefined for all members. */
@@ -41,6 +41,17 @@ export type DefragRequest = {
 
 /** The members at the user's endpoints, and an error for each unreachable endpoint. */
 export type ChosenMembers = { readonly ids: readonly string[]; readonly problems: readonly string[] };
+
+/** etcd's copy speed when the disk is not the bottleneck. See docs/measurements.md. */
+const copyBytesPerSecond = 70 * 2 ** 20;
+/** etcd commits the copy in batches, and each commit takes several fsyncs. */
+const keysPerCommit = 10_000;
+const syncsPerCommit = 5;
+
+const disarmAdvice = {
+  where: 'the NOSPACE alarm is still active and blocks writes until it is disarmed',
+  command: 'etcdoc disarm',
+};
 
 /** Defragments one member at a time, the leader last. */
 export function planDefragmentation(
@@ -75,13 +86,7 @@ export function planDefragmentation(
     cautions: listDefragCautions(view, targets, request, disk),
     confirm: isSingle ? confirmMember(first) : confirmCluster(view),
     adapt: adaptToLeader,
-    next: (current, isDone) =>
-      isDone && isAlarmActive(current, 'NOSPACE')
-        ? {
-            where: 'the NOSPACE alarm is still active and blocks writes until it is disarmed',
-            command: 'etcdoc disarm',
-          }
-        : undefined,
+    next: (current, isDone) => (isDone && isAlarmActive(current, 'NOSPACE') ? disarmAdvice : undefined),
   };
 }
 
@@ -92,11 +97,8 @@ function findSkipReason(member: MemberView, { members, excludeLocalhost }: Defra
   return `${member.label} is skipped: it advertises only a loopback address`;
 }
 
-function toDefragStep(
-  member: MemberView,
-  view: ClusterView,
-  { condition, moveLeader, stopsIfFull }: DefragRequest,
-): DefragmentStep {
+function toDefragStep(member: MemberView, view: ClusterView, request: DefragRequest): DefragmentStep {
+  const { condition, moveLeader, stopsIfFull } = request;
   const { dbSizeBytes, dbInUseBytes } = member.readings;
   return {
     kind: 'defragment',
@@ -136,21 +138,21 @@ function listDefragCautions(
   const pause = maxSeconds > 0 ? `, for about ${formatDuration(Math.max(1, maxSeconds))}` : '';
   const leader = targets.find(({ role }) => role === 'leader');
   const isOnlyVoter = wholeCluster && view.quorum.voters === 1;
-  return [
+  const cautions = [
     ...listBugCautions(targets, evaluateConditions(view)),
     ...listDiskCautions(targets, view, compaction, disk),
-    // Measured with 3.4 and 3.5: a member keeps participating in raft while it defragments.
     isOnlyVoter
       ? `All clients are blocked meanwhile${pause}, because there is no other member.`
       : "A member's clients are blocked while it is defragmented. Other members keep serving.",
-    ...(wholeCluster && !isOnlyVoter
-      ? [`The member keeps voting, so the cluster still tolerates ${plural(view.quorum.canLose, '# failure')}.`]
-      : []),
-    ...(!isOnlyVoter && leader !== undefined && !moveLeader
-      ? [`Leases cannot be renewed while the leader ${leader.label} is defragmented${pause}.`]
-      : []),
-    ...(compaction ? ['Clients that read or watch an older revision get an error and must start over.'] : []),
   ];
+  // Measured with 3.4 and 3.5: a member keeps participating in raft while it defragments.
+  if (wholeCluster && !isOnlyVoter)
+    cautions.push(
+      `The member keeps voting, so the cluster still tolerates ${plural(view.quorum.canLose, '# failure')}.`,
+    );
+  if (!isOnlyVoter && leader !== undefined && !moveLeader)
+    cautions.push(`Leases cannot be renewed while the leader ${leader.label} is defragmented${pause}.`);
+  return compaction ? [...cautions, compactionCaution] : cautions;
 }
 
 /** Returns one line per known defragmentation bug: "m1 and m2 run 3.5.16: ...". */
@@ -175,18 +177,11 @@ function listDiskCautions(
   const others = targets.filter((member) => member !== local);
   const copyBytes = Math.max(0, ...others.map(({ readings }) => readings.dbInUseBytes.value ?? 0));
   const size = copyBytes > 0 ? `, ${formatBytes(copyBytes)} at most` : '';
-  return [
-    ...(shortage === undefined
-      ? []
-      : [
-          `${shortage}. Free disk space first${compaction ? ', unless the compaction makes the copy small enough' : ''}.`,
-        ]),
-    ...(others.length === 0
-      ? []
-      : [
-          `${joinLabels(others)} ${plural(others, 'needs', 'need')} disk space for a copy of the data${size}. Check df first.`,
-        ]),
-  ];
+  const exception = compaction ? ', unless the compaction makes the copy small enough' : '';
+  const cautions = shortage === undefined ? [] : [`${shortage}. Free disk space first${exception}.`];
+  if (others.length === 0) return cautions;
+  const subject = `${joinLabels(others)} ${plural(others, 'needs', 'need')}`;
+  return [...cautions, `${subject} disk space for a copy of the data${size}. Check df first.`];
 }
 
 /** Returns the cleanup that a member needs after a failed defragmentation, before its next write. */
@@ -199,12 +194,6 @@ export function adviseDefragCleanup(label: string, version: string | undefined, 
     ? `${label} runs ${version} and will crash on the next write: free disk space, remove ${leftover} and restart it`
     : `free disk space and remove ${leftover}`;
 }
-
-/** etcd's copy speed when the disk is not the bottleneck. See docs/measurements.md. */
-const copyBytesPerSecond = 70 * 2 ** 20;
-/** etcd commits the copy in batches, and each commit takes several fsyncs. */
-const keysPerCommit = 10_000;
-const syncsPerCommit = 5;
 
 /** etcd copies only the data in use, so the file size is just a fallback. Returns undefined if both are unknown. */
 function estimateDefragSeconds({ readings }: Pick<MemberView, 'readings'>): number | undefined {

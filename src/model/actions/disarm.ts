@@ -44,8 +44,8 @@ export function planDisarm(view: ClusterView, requested: readonly KnownAlarm[] =
     ],
     confirm: confirmCluster(view),
     stopsOnFailure: true,
-    next: (now) =>
-      needsComparison && isAlarmActive(now, 'NOSPACE') && !isAlarmActive(now, 'CORRUPT')
+    next: (current) =>
+      needsComparison && isAlarmActive(current, 'NOSPACE') && !isAlarmActive(current, 'CORRUPT')
         ? { where: 'free space before you restart a member', command: 'etcdoc rescue nospace' }
         : undefined,
   };

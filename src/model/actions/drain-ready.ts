@@ -6,14 +6,11 @@ import { toNamedMember } from './preconditions.ts';
 /** Prepares a member for shutdown: waits out transient blockers such as lag, and moves the leader off it. */
 export function planDrainReady(view: ClusterView, member: MemberView, seconds: number): ActionPlan | NoPlan {
   const drain = assessDrains(view).find(({ memberId }) => memberId === member.id);
-  const isSafe = drain?.answer === 'yes' || drain?.answer === 'after';
-  if (drain === undefined || (drain.answer === 'unknown' && !drain.isTransient))
-    return {
-      kind: 'unknown',
-      reason: drain?.reasons.join('; ') ?? 'all members are unreachable',
-      advice: drain?.first[0],
-    };
-  if (!isSafe && !drain.isTransient) return refuseAction(drain.reasons.join('; '), drain.first[0]);
+  if (drain === undefined) return { kind: 'unknown', reason: 'all members are unreachable' };
+  const [reason, advice] = [drain.reasons.join('; '), drain.first[0]];
+  if (drain.answer === 'unknown' && !drain.isTransient) return { kind: 'unknown', reason, advice };
+  const isSafe = drain.answer === 'yes' || drain.answer === 'after';
+  if (!isSafe && !drain.isTransient) return refuseAction(reason, advice);
   const isLeader = member.id === view.leader.id;
   const ready: PlanStep = { kind: 'ready', member: toNamedMember(member), seconds, allowsLeader: false };
   return {

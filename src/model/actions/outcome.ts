@@ -1,4 +1,5 @@
 import { formatBytes, formatSeconds, plural } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
 import { formatStep, type Step } from '../core/step.ts';
 import type { StatusSample } from '../sample/sample.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -22,7 +23,7 @@ export type StepOutcome = {
 
 export type ActionEvent =
   | { readonly kind: 'planned'; readonly planned: ActionPlan | NoPlan }
-  /** `waitsFor` names who is blocking this run, possibly for a long time. */
+  /** `blockedBy` describes who or what this run is waiting for, possibly for a long time. */
   | { readonly kind: 'progress'; readonly text: string; readonly waitsFor?: string | undefined }
   | { readonly kind: 'step'; readonly outcome: StepOutcome }
   | { readonly kind: 'result'; readonly result: ActionResult };
@@ -37,6 +38,23 @@ export type ActionResult = {
   readonly remaining: readonly PlanStep[];
 };
 
+/** A member's health, as printed in the log of a run. */
+export type MemberHealth = {
+  readonly id: string;
+  readonly label: string;
+  /** `unknown` means that etcd rejects our user, which says nothing about the member's health. */
+  readonly health: 'healthy' | 'unhealthy' | 'unknown';
+  readonly problem?: string | undefined;
+  /** The latency of the health read, which is linearizable except on a learner. */
+  readonly seconds?: number | undefined;
+  readonly status?: StatusSample | undefined;
+  /** The name of the leader according to this member. */
+  readonly leader?: string | undefined;
+};
+
+/** The members before the first step of a run, and after the last. */
+export type MemberStates = { readonly [When in 'before' | 'after']?: readonly MemberHealth[] | undefined };
+
 type FinishedRun = {
   readonly outcomes: readonly StepOutcome[];
   readonly remaining: readonly PlanStep[];
@@ -45,21 +63,20 @@ type FinishedRun = {
   readonly now?: ClusterView | undefined;
 };
 
-export function concludeAction(
-  plan: ActionPlan,
-  { outcomes, remaining, cancelled: isCancelRequested, now }: FinishedRun,
-): ActionResult {
-  const cancelled = isCancelRequested && (remaining.length > 0 || outcomes.some(({ isInterrupted }) => isInterrupted));
+export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult {
+  const { outcomes, remaining, now: view } = run;
+  const cancelled = run.cancelled && (remaining.length > 0 || outcomes.some(({ isInterrupted }) => isInterrupted));
   const failures = outcomes.filter(
     ({ step, status, isFatal }) =>
       (status === 'failed' || status === 'stopped') && (isFatal === true || !isOptionalStep(step)),
   );
-  const lost = findLostEffects(outcomes, now);
-  const problems = [...new Set([...failures.map(({ text }) => text), ...lost.values()])];
-  const how = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (lost.size > 0 ? 'failed' : 'done'));
+  const lostEffects = findLostEffects(outcomes, view);
+  const problems = [...new Set([...failures.map(({ text }) => text), ...lostEffects.values()])];
+  const status = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (lostEffects.size > 0 ? 'failed' : 'done'));
   // Freed space still counts if the member has gone down since.
-  const kept = outcomes.filter((outcome) => outcome.bytes !== undefined || !lost.has(outcome));
-  const achieved = describeFreedSpace(kept) ?? (cancelled || problems.length > 0 ? describeChanges(kept) : undefined);
+  const lasting = outcomes.filter((outcome) => outcome.bytes !== undefined || !lostEffects.has(outcome));
+  const achieved =
+    describeFreedSpace(lasting) ?? (cancelled || problems.length > 0 ? describeChanges(lasting) : undefined);
   const parts = [
     ...(cancelled ? ['cancelled'] : []),
     ...problems,
@@ -67,8 +84,8 @@ export function concludeAction(
     ...(remaining.length === 0 ? [] : [`not done: ${remaining.map(getStepName).join(', ')}`]),
   ];
   const summary = parts.length > 0 ? parts.join('; ') : describeSuccess(outcomes);
-  const next = now && plan.next?.(now, how === 'done');
-  return { plan, status: how === 'skipped' ? 'done' : how, summary, next, outcomes, remaining };
+  const next = view && plan.next?.(view, status === 'done');
+  return { plan, status: status === 'skipped' ? 'done' : status, summary, next, outcomes, remaining };
 }
 
 /** Joins the summary and the user's next step into one line. */
@@ -78,12 +95,12 @@ export const formatActionSummary = ({ summary, next }: Pick<ActionResult, 'summa
 /** Returns the completed steps whose effect has been undone, each with the reason. */
 export function findLostEffects(
   outcomes: readonly StepOutcome[],
-  now: ClusterView | undefined,
+  view: ClusterView | undefined,
 ): ReadonlyMap<StepOutcome, string> {
-  const done = now === undefined ? [] : outcomes.filter(({ status }) => status === 'done');
+  const done = view === undefined ? [] : outcomes.filter(({ status }) => status === 'done');
   return new Map(
     done.flatMap((outcome) => {
-      const reason = now && findLostEffect(outcome.step, now);
+      const reason = view && findLostEffect(outcome.step, view);
       return reason === undefined ? [] : [[outcome, reason] as const];
     }),
   );
@@ -108,11 +125,10 @@ function describeChanges(outcomes: readonly StepOutcome[]): string | undefined {
 function describeFreedSpace(outcomes: readonly StepOutcome[]): string | undefined {
   const defragmented = outcomes.filter(({ bytes }) => bytes !== undefined);
   if (defragmented.length === 0) return undefined;
-  const sum = (select: (outcome: StepOutcome) => number | undefined) =>
-    defragmented.reduce((total, outcome) => total + (select(outcome) ?? 0), 0);
-  const [before, after] = [sum(({ bytes }) => bytes?.before), sum(({ bytes }) => bytes?.after)];
+  const before = sumBy(defragmented, ({ bytes }) => bytes?.before ?? 0);
+  const after = sumBy(defragmented, ({ bytes }) => bytes?.after ?? 0);
   const members = plural(defragmented, '# member');
-  const time = formatSeconds(sum(({ seconds }) => seconds));
+  const time = formatSeconds(sumBy(defragmented, ({ seconds }) => seconds ?? 0));
   const later = outcomes.slice(outcomes.findLastIndex(({ bytes }) => bytes !== undefined) + 1);
   return [
     `${members} defragmented in ${time}: ${formatBytes(before)} before, ${formatBytes(after)} now`,
@@ -121,10 +137,8 @@ function describeFreedSpace(outcomes: readonly StepOutcome[]): string | undefine
 }
 
 /** Explains why --continue-on-error did not continue. Returns undefined if no member was left or the user canceled. */
-export function explainEarlyStop(
-  { status, outcomes, remaining }: ActionResult,
-  continueOnError: boolean,
-): string | undefined {
+export function explainEarlyStop(result: ActionResult, continueOnError: boolean): string | undefined {
+  const { status, outcomes, remaining } = result;
   const last = outcomes.at(-1);
   if (status === 'cancelled' || last === undefined || !remaining.some(({ kind }) => kind === 'defragment'))
     return undefined;
@@ -135,20 +149,3 @@ export function explainEarlyStop(
     ? '--continue-on-error applies only while all voters are healthy and no other run is in progress'
     : '--continue-on-error does not apply after etcd failed or rejected a step, because the next member could fail too';
 }
-
-/** A member's health, as printed in the log of a run. */
-export type MemberHealth = {
-  readonly id: string;
-  readonly label: string;
-  /** `unknown` means that etcd rejects our user, which says nothing about the member's health. */
-  readonly health: 'healthy' | 'unhealthy' | 'unknown';
-  readonly problem?: string | undefined;
-  /** The latency of the health read, which is linearizable except on a learner. */
-  readonly seconds?: number | undefined;
-  readonly status?: StatusSample | undefined;
-  /** The name of the leader according to this member. */
-  readonly leader?: string | undefined;
-};
-
-/** The members before the first step of a run, and after the last. */
-export type MemberStates = { readonly [When in 'before' | 'after']?: readonly MemberHealth[] | undefined };

@@ -40,7 +40,7 @@ export type DefragmentStep = {
   readonly movesLeader: boolean;
   /** Stops the run if the member's live data fills its quota. */
   readonly stopsIfFull?: boolean | undefined;
-  /** If omitted, the member is always defragmented. `now` is the rule's result at planning time. */
+  /** If omitted, the member is always defragmented. `isMet` is the rule's result at planning time. */
   readonly condition?: (DefragCondition & { readonly now: boolean }) | undefined;
 };
 
@@ -105,7 +105,6 @@ export type SnapshotStep = {
   readonly member: NamedMember;
   /** Undefined for standard output. */
   readonly file?: string | undefined;
-  /** Overwrites an existing file. */
   readonly replace: boolean;
   /** The database size at planning time. */
   readonly bytes?: number | undefined;
@@ -128,7 +127,7 @@ export type ActionPlan = {
   /** Down members that the user excluded with --without. The run ignores them. */
   readonly without?: readonly NamedMember[] | undefined;
   /** Suggests the user's next step, given the view after the run. */
-  readonly next?: ((now: ClusterView, isDone: boolean) => Step | undefined) | undefined;
+  readonly next?: ((view: ClusterView, isDone: boolean) => Step | undefined) | undefined;
   /** Reorders the remaining steps for the current state of the cluster. */
   readonly adapt?: ((remaining: readonly PlanStep[], view: ClusterView) => readonly PlanStep[]) | undefined;
 };

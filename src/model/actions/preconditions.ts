@@ -24,13 +24,13 @@ export function omitMembers(view: ClusterView, omitted: readonly NamedMember[]):
 
 /** Returns the view as it would be with these alarms disarmed. */
 export function omitAlarms(view: ClusterView, ...types: readonly Alarm['type'][]): ClusterView {
-  const isKept = ({ type }: Alarm) => !types.includes(type);
+  const staysActive = ({ type }: Alarm) => !types.includes(type);
   const members = view.members.map((member) => ({
     ...member,
-    alarms: member.alarms.filter(isKept),
+    alarms: member.alarms.filter(staysActive),
     state: types.includes('CORRUPT') ? removeIssue(member.state, 'corrupt') : member.state,
   }));
-  return { ...view, members, alarms: view.alarms.filter(isKept) };
+  return { ...view, members, alarms: view.alarms.filter(staysActive) };
 }
 
 /** Returns why disarming these alarms is unsafe now, regardless of what raised them. */

@@ -7,7 +7,7 @@ import { isUnavailable } from '../view/member-state.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../view/quorum.ts';
 import { findQuotaMismatch, isBeyondRescue, quotaFullRatio } from '../view/quota.ts';
 import type { ClusterView } from '../view/view.ts';
-import { planDefragmentation } from './defrag.ts';
+import { type DefragRequest, planDefragmentation } from './defrag.ts';
 import { type ActionPlan, isPlan, type NamedMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
 import { omitMembers, toNamedMember } from './preconditions.ts';
 import type { LocalDiskSpace } from './space.ts';
@@ -41,7 +41,7 @@ export function planRescue(
   if (without.length > 0 && countToleratedFailures(view) < 0)
     return refuseAction(`there is no quorum without ${joinLabels(without)}`, 'bring voters back (see etcdoc check)');
   const hasAlarm = isAlarmActive(view, 'NOSPACE');
-  const used = Math.max(0, ...view.members.flatMap(({ readings }) => readings.quotaUsedRatio.value ?? []));
+  const usedRatio = Math.max(0, ...view.members.flatMap(({ readings }) => readings.quotaUsedRatio.value ?? []));
   const mismatch = findQuotaMismatch(view);
   if (mismatch?.fitsLargestQuota && mismatch.members.some((member) => isBeyondRescue(member, view)))
     return refuseAction(
@@ -49,15 +49,12 @@ export function planRescue(
       `${mismatch.remedy}${hasAlarm ? ', then run etcdoc disarm' : ''}`,
     );
   const disarm = hasAlarm ? { below: quotaFullRatio } : undefined;
-  const plan = planDefragmentation(
-    view,
-    { compaction: true, moveLeader: true, stopsIfFull: true, disarm, wholeCluster: true },
-    disk,
-  );
+  const defrag: DefragRequest = { compaction: true, moveLeader: true, stopsIfFull: true, disarm, wholeCluster: true };
+  const plan = planDefragmentation(view, defrag, disk);
   if (!isPlan(plan)) return suggestWithoutFlag(plan, fullView, request);
-  if (!hasAlarm && used < minUsedRatio)
+  if (!hasAlarm && usedRatio < minUsedRatio)
     return skipAction(
-      `the NOSPACE alarm is not active, and ${used === 0 ? 'no member is known to be full' : `at most ${formatRatio(used)} of the quota is used`}`,
+      `the NOSPACE alarm is not active, and ${usedRatio === 0 ? 'no member is known to be full' : `at most ${formatRatio(usedRatio)} of the quota is used`}`,
     );
   const excluded = fullView.members.filter((member) => !view.members.includes(member));
   return {
@@ -71,9 +68,9 @@ export function planRescue(
     ],
     cautions: excluded.length === 0 ? plan.cautions : [...listExclusionCautions(view, excluded), ...plan.cautions],
     without,
-    next: (now, isDone) => {
+    next: (current, isDone) => {
       if (isDone) return excluded.length === 0 ? undefined : describeReturnRisk(excluded);
-      const retry = planRescue(now, undefined, request);
+      const retry = planRescue(current, undefined, request);
       return isPlan(retry) ? undefined : retry.advice;
     },
   };

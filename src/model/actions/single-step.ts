@@ -9,6 +9,7 @@ import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type ActionPlan, confirmCluster, confirmMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
 import { findChangeBlocker, findLeaderBlocker, reportNoResponse, toNamedMember } from './preconditions.ts';
+import { compactionCaution, describeCompactTarget } from './steps.ts';
 
 /** Moves the leader to `target`, which defaults to the healthiest follower. */
 export function planMoveLeader(view: ClusterView, target: MemberView | undefined): ActionPlan | NoPlan {
@@ -63,10 +64,10 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
     return skipAction(`the history is already compacted to revision ${formatInteger(compactRevision)}`);
   return {
     action: 'compact',
-    title: `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}`,
+    title: describeCompactTarget(revision),
     steps: [{ kind: 'compact', revision }],
     cautions: [
-      'Clients that read or watch an older revision get an error and must start over.',
+      compactionCaution,
       'The database files do not shrink. etcd reuses the space, or etcdoc defrag frees it.',
     ],
     confirm: confirmCluster(view),
@@ -74,7 +75,7 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
 }
 
 /** Prefers a healthy, caught-up follower, and works without quorum. Writes to standard output if there is no `file`. */
-export function planSnapshot(view: ClusterView, file: string | undefined, replace: boolean): ActionPlan | NoPlan {
+export function planSnapshot(view: ClusterView, file: string | undefined, overwrite: boolean): ActionPlan | NoPlan {
   const candidates = view.members.filter(
     ({ access, role }) => access !== 'down' && (role === 'follower' || role === 'leader'),
   );
@@ -82,20 +83,28 @@ export function planSnapshot(view: ClusterView, file: string | undefined, replac
     (explainIneligibility(member) === undefined ? 0 : 4) +
     (isCaughtUp(member) ? 0 : 2) +
     (member.role === 'leader' ? 1 : 0);
-  const [from] = candidates.toSorted((a, b) => rank(a) - rank(b));
-  if (from === undefined) {
+  const [source] = candidates.toSorted((a, b) => rank(a) - rank(b));
+  if (source === undefined) {
     if (findDenialReason(view) === undefined && view.members.some(({ access }) => access !== 'down'))
       return refuseAction('only learners are reachable, and they do not serve snapshots');
     return reportNoResponse(view);
   }
   const { healthy, needed } = view.quorum;
   const problem =
-    explainIneligibility(from) ??
+    explainIneligibility(source) ??
     (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters respond` : undefined);
   return {
     action: 'snapshot',
-    title: `take a snapshot of ${from.label}`,
-    steps: [{ kind: 'snapshot', member: toNamedMember(from), file, replace, bytes: from.readings.dbSizeBytes.value }],
+    title: `take a snapshot of ${source.label}`,
+    steps: [
+      {
+        kind: 'snapshot',
+        member: toNamedMember(source),
+        file,
+        replace: overwrite,
+        bytes: source.readings.dbSizeBytes.value,
+      },
+    ],
     cautions: [
       ...(problem === undefined ? [] : [`It is possibly not the latest state: ${problem}.`]),
       ...(isAlarmActive(view, 'CORRUPT')

@@ -8,7 +8,7 @@ import type { DefragCondition, DisarmStep } from './plan.ts';
 
 const defaultQuotaBytes = 2 * 2 ** 30;
 
-/** Returns one line for each member that uses more than the share `below` of its quota. */
+/** Returns one line for each member that uses more than `maxUsedRatio` of its quota. */
 export function listFullMembers(
   { members }: Pick<ClusterView, 'members'>,
   { below, quotaBytes }: Omit<DisarmStep, 'kind' | 'alarms'>,
@@ -48,15 +48,11 @@ export const hasLocalWal = ({ id }: Pick<MemberView, 'id'>, { writes }: ClusterV
   writes?.memberId === id;
 
 /** Returns a message if this is the local member and its disk has no space for a copy of its data. */
-export function findDiskShortage(
-  member: MemberView,
-  view: ClusterView,
-  disk: LocalDiskSpace | undefined,
-): string | undefined {
-  const copy = member.readings.dbInUseBytes.value;
-  if (disk === undefined || copy === undefined || !hasLocalWal(member, view) || copy <= disk.freeBytes)
+export function findDiskShortage(member: MemberView, view: ClusterView, disk?: LocalDiskSpace): string | undefined {
+  const copyBytes = member.readings.dbInUseBytes.value;
+  if (disk === undefined || copyBytes === undefined || !hasLocalWal(member, view) || copyBytes <= disk.freeBytes)
     return undefined;
-  return `${member.label} lacks disk space for defragmentation: the copy of its data needs ${formatBytes(copy)}, but only ${formatBytes(Math.max(0, disk.freeBytes))} is available`;
+  return `${member.label} lacks disk space for defragmentation: the copy of its data needs ${formatBytes(copyBytes)}, but only ${formatBytes(Math.max(0, disk.freeBytes))} is available`;
 }
 
 export function formatDbSizes(sizeBytes: number | undefined, inUseBytes: number | undefined): string {
@@ -75,15 +71,15 @@ export function describeDataGrowth(first: ClusterView, last: ClusterView): strin
   const increases = last.members.flatMap(({ id, readings: { dbInUseBytes, quotaBytes } }) => {
     const from = before.get(id);
     if (from === undefined || dbInUseBytes.value === undefined) return [];
-    return [{ bytes: dbInUseBytes.value - from, left: (quotaBytes.value ?? Number.NaN) - dbInUseBytes.value }];
+    return [{ bytes: dbInUseBytes.value - from, free: (quotaBytes.value ?? Number.NaN) - dbInUseBytes.value }];
   });
   const largest = increases.toSorted((a, b) => b.bytes - a.bytes)[0];
   if (largest === undefined || seconds <= 0) return 'the growth rate is unknown, because no member reports its size';
   if (largest.bytes < minGrowthBytes)
     return `the data grows by less than ${formatBytes((minGrowthBytes / seconds) * 60)}/min`;
   const rate = largest.bytes / seconds;
-  const forecast = Number.isNaN(largest.left)
+  const forecast = Number.isNaN(largest.free)
     ? ''
-    : `: without compaction it will be full again in ${formatDuration(largest.left / rate)}`;
+    : `: without compaction it will be full again in ${formatDuration(largest.free / rate)}`;
   return `the data grows by ${formatBytes(rate * 60)}/min${forecast}`;
 }

@@ -24,31 +24,8 @@ import type {
 import { describeLagging, findChangeBlocker, findDisarmBlocker, findLeaderBlocker } from './preconditions.ts';
 import { formatDbSizes, isFullOfLiveData, listFullMembers, shouldDefragment } from './space.ts';
 
-const getDefinition = (step: PlanStep) => definitions[step.kind] as StepDefinition<PlanStep>;
-
-export const changesCluster = (step: PlanStep): boolean => getDefinition(step).changesCluster ?? false;
-export const isOptionalStep = (step: PlanStep): boolean => getDefinition(step).optional ?? false;
-export const isDisruptive = (step: PlanStep): boolean => getDefinition(step).isDisruptive ?? false;
-/** Whether the step relies on the other members being able to store writes. */
-export const needsHealthyPeers = (step: PlanStep): boolean => changesCluster(step) || isDisruptive(step);
-export const getStepName = (step: PlanStep): string => getDefinition(step).name(step);
-export const describePlanStep = (step: PlanStep): string => getDefinition(step).describe(step);
-/** Whether the step's effect can be checked again later. */
-export const canLoseEffect = (step: PlanStep): boolean => getDefinition(step).findLostEffect !== undefined;
-export const findLostEffect = (step: PlanStep, view: ClusterView): string | undefined =>
-  getDefinition(step).findLostEffect?.(step, view);
-
-export function checkStep(step: PlanStep, view: ClusterView): StepVerdict {
-  const { changesCluster, findBlocker = () => findChangeBlocker(view), check } = getDefinition(step);
-  const blocker = changesCluster ? findBlocker(step, view) : undefined;
-  return blocker === undefined ? (check?.(step, view) ?? proceed) : stopRun(blocker.reason);
-}
-
 /** `skip` means that the step is no longer needed. `stop` means that it and all later steps are unsafe. */
-export type StepVerdict =
-  | { readonly go: 'on' }
-  | { readonly go: 'skip'; readonly reason: string }
-  | { readonly go: 'stop'; readonly reason: string };
+export type StepVerdict = { readonly go: 'on' } | { readonly go: 'skip' | 'stop'; readonly reason: string };
 
 type StepDefinition<T extends PlanStep> = {
   /** Such a step is recorded as an event, and runs only while the cluster is safe to change. */
@@ -69,15 +46,39 @@ type StepDefinition<T extends PlanStep> = {
   readonly findLostEffect?: ((step: T, view: ClusterView) => string | undefined) | undefined;
 };
 
+const getDefinition = (step: PlanStep) => definitions[step.kind] as StepDefinition<PlanStep>;
+
+export const changesCluster = (step: PlanStep): boolean => getDefinition(step).changesCluster ?? false;
+export const isOptionalStep = (step: PlanStep): boolean => getDefinition(step).optional ?? false;
+export const isDisruptive = (step: PlanStep): boolean => getDefinition(step).isDisruptive ?? false;
+/** Whether the step relies on the other members being able to store writes. */
+export const needsHealthyPeers = (step: PlanStep): boolean => changesCluster(step) || isDisruptive(step);
+export const getStepName = (step: PlanStep): string => getDefinition(step).name(step);
+export const describePlanStep = (step: PlanStep): string => getDefinition(step).describe(step);
+/** Whether the step's effect can be checked again later. */
+export const canLoseEffect = (step: PlanStep): boolean => getDefinition(step).findLostEffect !== undefined;
+export const findLostEffect = (step: PlanStep, view: ClusterView): string | undefined =>
+  getDefinition(step).findLostEffect?.(step, view);
+
+export function checkStep(step: PlanStep, view: ClusterView): StepVerdict {
+  const { changesCluster, findBlocker = () => findChangeBlocker(view), check } = getDefinition(step);
+  const blocker = changesCluster ? findBlocker(step, view) : undefined;
+  return blocker === undefined ? (check?.(step, view) ?? proceed) : stopRun(blocker.reason);
+}
+
 const proceed: StepVerdict = { go: 'on' };
 const skip = (reason: string): StepVerdict => ({ go: 'skip', reason });
 export const stopRun = (reason: string): StepVerdict => ({ go: 'stop', reason });
 
+export const compactionCaution = 'Clients that read or watch an older revision get an error and must start over.';
+
+export const describeCompactTarget = (revision: bigint | undefined): string =>
+  `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}`;
+
 const compact: StepDefinition<CompactStep> = {
   changesCluster: true,
   name: () => 'the compaction',
-  describe: ({ revision }) =>
-    `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}, which deletes older revisions`,
+  describe: ({ revision }) => `${describeCompactTarget(revision)}, which deletes older revisions`,
   check: ({ revision }, { revision: latest, compactRevision = 0 }) => {
     const target = revision ?? latest;
     // etcd rejects a compaction to a revision that is already compacted.
@@ -90,33 +91,33 @@ const defragment: StepDefinition<DefragmentStep> = {
   changesCluster: true,
   isDisruptive: true,
   name: ({ member }) => `the defragmentation of ${member.label}`,
-  describe: ({ member, sizeBytes, inUseBytes, seconds, isLeader, movesLeader, condition: due }) => {
-    const condition = due === undefined ? '' : ` if the rule is true at that point (now ${due.now ? 'true' : 'false'})`;
-    const facts = [
+  describe: ({ member, sizeBytes, inUseBytes, seconds, isLeader, movesLeader, condition }) => {
+    const clause = condition === undefined ? '' : ` if the rule is true at that point (now ${condition.now})`;
+    const details = [
       formatDbSizes(sizeBytes, inUseBytes),
       seconds === undefined ? '' : `its clients are blocked for about ${formatDuration(Math.max(1, seconds))}`,
       isLeader && movesLeader ? 'the leader is moved first' : '',
-    ].filter((fact) => fact !== '');
-    return `defragment ${member.label}${condition}${facts.length === 0 ? '' : `: ${facts.join('; ')}`}`;
+    ].filter((detail) => detail !== '');
+    return `defragment ${member.label}${clause}${details.length === 0 ? '' : `: ${details.join('; ')}`}`;
   },
   check: ({ member, condition, stopsIfFull }, view) => {
     const current = view.members.find(({ id }) => id === member.id);
     if (current === undefined) return skip(`${member.label} is no longer a member`);
     if (!isVoter(current)) return skip(`${member.label} is a learner, and learners reject defragmentation`);
     const voters = view.members.filter(isVoter);
-    const behind = voters.filter((voter) => !isCaughtUp(voter));
-    if (behind.length > 0) return stopRun(describeLagging(behind));
+    const lagging = voters.filter((voter) => !isCaughtUp(voter));
+    if (lagging.length > 0) return stopRun(describeLagging(lagging));
     // All voters hold the same data, but some may not have accounted for the compaction yet.
     if (stopsIfFull && voters.every(isFullOfLiveData))
       return stopRun(
         `the live data of ${member.label} fills its quota: delete unneeded keys, or raise --quota-backend-bytes`,
       );
     if (condition === undefined) return proceed;
-    const isTrue = shouldDefragment(current, condition, view);
+    const isMet = shouldDefragment(current, condition, view);
     const sizes = formatDbSizes(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);
-    if (isTrue === undefined)
+    if (isMet === undefined)
       return stopRun(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
-    return isTrue ? proceed : skip(`the rule is false for ${member.label} (${sizes})`);
+    return isMet ? proceed : skip(`the rule is false for ${member.label} (${sizes})`);
   },
   findLostEffect: ({ member }, { members }) => {
     const current = members.find(({ id }) => id === member.id);
@@ -182,7 +183,7 @@ const compare: StepDefinition<CompareStep> = {
   describe: () => 'compare the data of all voters and stop if it differs (each reads its database once)',
 };
 
-const contents: StepDefinition<CountKeysStep> = {
+const countKeys: StepDefinition<CountKeysStep> = {
   optional: true,
   name: () => 'the key count',
   describe: () => 'count the keys, to see what fills the database',
@@ -195,14 +196,14 @@ const growth: StepDefinition<GrowthStep> = {
     `watch writes for ${formatDuration(seconds)} to see who will fill it again and when (without a local WAL, one member sends all writes)`,
 };
 
-const ready: StepDefinition<WaitUntilSafeStep> = {
+const waitUntilSafe: StepDefinition<WaitUntilSafeStep> = {
   isDisruptive: true,
   name: ({ member }) => `the wait until ${member.label} is safe to take down`,
   describe: ({ member, seconds, allowsLeader }) =>
     `wait until ${allowsLeader ? `the others keep quorum without ${member.label}` : `${member.label} is safe to take down and the others are caught up`} (${formatDuration(seconds)} at most)`,
 };
 
-const back: StepDefinition<WaitForRestartStep> = {
+const waitForRestart: StepDefinition<WaitForRestartStep> = {
   name: ({ member }) => `the wait for ${member.label}`,
   describe: ({ member, seconds }) =>
     `wait until ${member.label} has restarted and caught up (${formatDuration(seconds)} at most)`,
@@ -230,10 +231,10 @@ const definitions: { readonly [Kind in PlanStep['kind']]: StepDefinition<Extract
   compare,
   disarm,
   'try-write': tryWrite,
-  contents,
+  contents: countKeys,
   growth,
-  ready,
-  back,
+  ready: waitUntilSafe,
+  back: waitForRestart,
   release,
   snapshot,
 };

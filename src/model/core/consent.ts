@@ -11,7 +11,7 @@ export type Confirmation = {
 };
 
 /** Resolves to whether the user agrees. Rejects if there is nobody to prompt. */
-export type AskUser = (question: ConsentPrompt) => Promise<boolean>;
+export type AskUser = (prompt: ConsentPrompt) => Promise<boolean>;
 
 /** An operation and the prompt that guards it. The prompt is undefined if no confirmation is needed. */
 export type GuardedRun<Run> = { readonly question: ConsentPrompt | undefined; readonly run: Run };

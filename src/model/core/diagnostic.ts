@@ -53,7 +53,6 @@ export type DiagnosticEvent =
   | { readonly kind: 'progress'; readonly done: number; readonly total: number; readonly text: string }
   | { readonly kind: 'result'; readonly result: DiagnosticResult };
 
-/** A verdict, a sentence that explains it, and the evidence as a table. */
 export type DiagnosticResult = {
   readonly id: string;
   readonly verdict: Level;

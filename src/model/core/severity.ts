@@ -1,4 +1,4 @@
-/** How bad a number is. `unknown` is never drawn, exported or counted as ok. */
+/** The state of a value relative to its thresholds. `unknown` is never drawn, exported or counted as ok. */
 export type Level = 'ok' | 'warning' | 'critical' | 'unknown';
 
 export type Severity = 'info' | 'warning' | 'critical';
@@ -27,6 +27,14 @@ export const severityLabels = {
   unknown: 'UNKNOWN',
 } as const satisfies Readonly<Record<Level | Severity, string>>;
 
+const markers: Readonly<Record<Level | Severity, string>> = {
+  critical: '!!',
+  warning: '!',
+  info: 'i',
+  ok: '',
+  unknown: '',
+};
+
 export function getSeverityMarker(severity: Level | Severity | undefined): string {
   return severity === undefined ? '' : markers[severity];
 }
@@ -35,11 +43,3 @@ export function getSeverityMarker(severity: Level | Severity | undefined): strin
 export function withSeverityMarker(value: string, severity: Level | undefined): string {
   return `${value} ${getSeverityMarker(severity)}`.trimEnd();
 }
-
-const markers: Readonly<Record<Level | Severity, string>> = {
-  critical: '!!',
-  warning: '!',
-  info: 'i',
-  ok: '',
-  unknown: '',
-};

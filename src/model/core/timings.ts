@@ -1,6 +1,6 @@
 /** How long etcd, hosts and maintenance steps take. Member states, the drain gate and actions all use this table. */
 export const timings = {
-  /** The longest normal election. A member without a leader for longer is cut off. */
+  /** The longest normal election. A member that has no leader for longer counts as partitioned. */
   electionSeconds: 4,
   /** From the loss of a leader until all members follow a new one. Election timeouts are 1 to 5 seconds. */
   failoverSeconds: 15,

@@ -7,7 +7,7 @@ export type ProblemTraits = {
   readonly diagnostic?: DiagnosticId | undefined;
   /** The cluster states that the problem explains. In these states it takes the headline, whatever its severity. */
   readonly states?: readonly ClusterStateId[] | undefined;
-  /** The problem reports missing members. Such problems turn into each other, so headline and timeline group them. */
+  /** Problems about missing members turn into each other, so the headline and the timeline group them. */
   readonly isAbsence?: true | undefined;
 };
 

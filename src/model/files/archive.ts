@@ -33,7 +33,7 @@ export function listArchiveNotes(archive: ArchiveInfo | undefined, snapshot?: Da
   if (archive === undefined) return [];
   const { entry, fault, others, closed, logFiles } = archive;
   const steps = ['to check the rest, unpack the archive and inspect its files'];
-  const info = (text: string): FileNote => ({ severity: 'info', text, steps });
+  const toInfo = (text: string): FileNote => ({ severity: 'info', text, steps });
   const notes: (FileNote | false)[] = [
     fault !== undefined && {
       // A correct checksum proves that the damage comes after the snapshot.
@@ -42,12 +42,12 @@ export function listArchiveNotes(archive: ArchiveInfo | undefined, snapshot?: Da
       steps: damagedSnapshotSteps,
     },
     others.length > 0 &&
-      info(
+      toInfo(
         `The archive has ${others.length + 1} snapshots. Only ${entry} was verified, not ${summarizeNames(others)}.`,
       ),
-    closed.length > 0 && info(`Not verified, because it cannot be opened here: ${summarizeNames(closed)}.`),
+    closed.length > 0 && toInfo(`Not verified, because it cannot be opened here: ${summarizeNames(closed)}.`),
     logFiles > 0 &&
-      info('The archive also contains a WAL, which was not verified. Whether a member can start from it is unknown.'),
+      toInfo('The archive also contains a WAL, which was not verified. Whether a member can start from it is unknown.'),
   ];
   return notes.filter((note) => note !== false);
 }

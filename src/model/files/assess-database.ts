@@ -37,13 +37,9 @@ export function assessOutline(
   const notes = sortBySeverity([...archiveNotes, ...applyFileRules([...outlineRules, metaPageRule], outline), unread]);
   const level = getNotesLevel(notes);
   if (level === 'critical') return { level, headline: 'This snapshot is damaged.', notes };
-  return outline.checksum === 'right'
-    ? { level, headline: 'This snapshot is intact: its length and checksum are correct.', notes }
-    : {
-        level: 'unknown',
-        headline: 'This database has its full length, but no checksum to verify it.',
-        notes,
-      };
+  if (outline.checksum === 'right')
+    return { level, headline: 'This snapshot is intact: its length and checksum are correct.', notes };
+  return { level: 'unknown', headline: 'This database has its full length, but no checksum to verify it.', notes };
 }
 
 const describeContent = ({ keys, revisions }: DatabaseSummary): string =>

@@ -13,11 +13,8 @@ export function assessWal(wal: WalSummary): FileAssessment {
   const { entries, committed, term } = wal;
   if (entries === 0) return { level, headline: 'This WAL is intact and has no entries yet.', notes };
   const count = plural(entries, '# entry', '# entries');
-  return {
-    level,
-    headline: `This WAL is intact: ${count}, committed up to ${formatInteger(committed)} in term ${term}.`,
-    notes,
-  };
+  const headline = `This WAL is intact: ${count}, committed up to ${formatInteger(committed)} in term ${term}.`;
+  return { level, headline, notes };
 }
 
 /** Skips torn records, which etcd repairs by itself. */

@@ -19,34 +19,35 @@ import { type DataDirSummary, getIfReadable, type Inspection, isUnreadableFile }
 import { adviseMemberRecovery, isOnlyVoter } from './remedies.ts';
 import type { WalSummary } from './wal.ts';
 
-export function assessInspection(inspected: Inspection): FileAssessment {
-  const { packed } = inspected;
-  if (inspected.kind === 'database')
-    return assessDatabase(inspected.database, listArchiveNotes(packed, inspected.database));
-  if (inspected.kind === 'outline')
-    return assessOutline(inspected.outline, listArchiveNotes(packed, inspected.outline), packed?.unpack);
-  if (inspected.kind === 'log') return assessWal(inspected.log);
-  if (inspected.kind === 'member') return assessDataDir(inspected.member);
-  const { broken, text, steps } = inspected.why;
+type MemberFiles = { readonly database: DatabaseSummary; readonly log: WalSummary; readonly member: DataDirSummary };
+
+export function assessInspection(inspection: Inspection): FileAssessment {
+  const { packed } = inspection;
+  if (inspection.kind === 'database')
+    return assessDatabase(inspection.database, listArchiveNotes(packed, inspection.database));
+  if (inspection.kind === 'outline')
+    return assessOutline(inspection.outline, listArchiveNotes(packed, inspection.outline), packed?.unpack);
+  if (inspection.kind === 'log') return assessWal(inspection.log);
+  if (inspection.kind === 'member') return assessDataDir(inspection.member);
+  const { broken, text, steps } = inspection.why;
   return { level: broken ? 'critical' : 'unknown', headline: text, notes: listArchiveNotes(packed), steps };
 }
 
 /** Assesses whether a member can start from its data directory, with the checks that etcd runs at startup. */
 function assessDataDir(member: DataDirSummary): FileAssessment {
   const { database, log } = member;
-  const unread = [database, log].filter(isUnreadableFile);
+  const unreadable = [database, log].filter(isUnreadableFile);
   const [db, wal] = [getIfReadable(database), getIfReadable(log)];
   const files = db && wal && { database: db, log: wal, member };
   const problems = sortBySeverity([
-    ...unread.map(({ text, broken }): FileNote => ({ severity: broken ? 'critical' : 'warning', text })),
+    ...unreadable.map(({ text, broken }): FileNote => ({ severity: broken ? 'critical' : 'warning', text })),
     ...(db ? assessDatabase(db).notes : []),
     ...(wal ? assessWal(wal).notes : []),
     ...applyFileRules(missingFileRules, member),
     ...(files ? applyFileRules(consistencyRules, files) : []),
   ]);
-  const notes = problems.map(
-    withRecoverySteps((files && planRepair(files, problems)) ?? adviseMemberRecovery(wal, db)),
-  );
+  const recovery = (files && planRepair(files, problems)) ?? adviseMemberRecovery(wal, db);
+  const notes = problems.map(withRecoverySteps(recovery));
   const level = getNotesLevel(notes);
   if (files && (isAheadOfWal(files) || wouldLoseWrites(files.log)))
     return { level: 'critical', headline: 'Do not start this member from these files: it would lose writes.', notes };
@@ -55,16 +56,12 @@ function assessDataDir(member: DataDirSummary): FileAssessment {
     return { level: 'unknown', headline: 'It is unknown whether this member can start from these files.', notes };
   if (isEmpty(files)) return { level, headline: 'These files contain no entries and no members.', notes };
   const lock = files.database.lock ?? files.log.lock;
-  if (lock !== undefined || files.database.changed) return assessRunning(files, lock, notes);
+  if (lock !== undefined || files.database.changed) return assessRunning(files, notes, lock);
   return { level, headline: `This member can start: ${describeStart(files)}.`, notes };
 }
 
 /** The files of a running member can change while they are read, and then look inconsistent. */
-function assessRunning(
-  { database }: MemberFiles,
-  lock: FileLock | undefined,
-  notes: readonly FileNote[],
-): FileAssessment {
+function assessRunning({ database }: MemberFiles, notes: readonly FileNote[], lock?: FileLock): FileAssessment {
   const prefix = `This member is running${lock?.process === undefined ? '' : `, as process ${lock.process}`}`;
   if (database.changed) return { level: 'unknown', headline: `${prefix}.`, notes };
   // The headline already says that the files are in use.
@@ -90,8 +87,6 @@ const missingFileRules: readonly FileRule<DataDirSummary>[] = [
       steps: [{ where: 'if it is elsewhere', command: 'etcdoc inspect DATA-DIR --wal-dir WAL-DIR' }],
     },
 ];
-
-type MemberFiles = { readonly database: DatabaseSummary; readonly log: WalSummary; readonly member: DataDirSummary };
 
 /** Whether the files were last written by an etcd older than `release`. */
 const isBefore = (release: string, { storageVersion, clusterVersion }: DatabaseSummary): boolean =>
@@ -119,18 +114,10 @@ const isAheadOfWal = (files: MemberFiles): boolean =>
   findFatalRecord(files.log.broken) === undefined &&
   (files.database.index ?? 0) > Math.max(files.log.last ?? 0, findReplayStart(files));
 
-function isTooOld(files: MemberFiles): boolean {
+function isDatabaseTooOld(files: MemberFiles): boolean {
   const { index = 0 } = files.database;
   const start = findReplayStart(files);
   return index > 0 && index < start && !files.member.received.includes(start);
-}
-
-/** A member with peers is replaced instead, which needs no change to etcd's files. */
-function planRepair(files: MemberFiles, notes: readonly FileNote[]) {
-  const { member, database, log } = files;
-  const isOnlyProblem = isTooOld(files) && notes.filter(({ severity }) => severity === 'critical').length === 1;
-  if (!isOnlyProblem || !needsSnapFiles(database) || !isOnlyVoter(log, database)) return undefined;
-  return planWalReplay(member, database, log);
 }
 
 /** The first entries of every cluster add its members. Empty files come from a start that received none of them. */
@@ -146,22 +133,20 @@ const consistencyRules: readonly FileRule<MemberFiles>[] = [
     },
   (files) => {
     const next = findEntryAfterGap(findReplayStart(files), files.log);
-    return (
-      next !== undefined && {
-        severity: 'critical',
-        text: `The WAL continues at entry ${formatInteger(next)}, and there is no usable raft snapshot for the earlier entries.${needsSnapFiles(files.database) ? ' etcd 3.6 and earlier need its file in snap/.' : ''}`,
-      }
-    );
+    if (next === undefined) return undefined;
+    return {
+      severity: 'critical',
+      text: `The WAL continues at entry ${formatInteger(next)}, and there is no usable raft snapshot for the earlier entries.${needsSnapFiles(files.database) ? ' etcd 3.6 and earlier need its file in snap/.' : ''}`,
+    };
   },
   (files) => {
+    if (!isDatabaseTooOld(files)) return undefined;
     const { index = 0 } = files.database;
     const start = findReplayStart(files);
-    return (
-      isTooOld(files) && {
-        severity: 'critical',
-        text: `The database is too old: it ends at entry ${formatInteger(index)}, and the WAL continues from ${formatInteger(start)}. A power failure or a partial restore can cause this.`,
-      }
-    );
+    return {
+      severity: 'critical',
+      text: `The database is too old: it ends at entry ${formatInteger(index)}, and the WAL continues from ${formatInteger(start)}. A power failure or a partial restore can cause this.`,
+    };
   },
   (files) =>
     isAheadOfWal(files) && {
@@ -169,26 +154,28 @@ const consistencyRules: readonly FileRule<MemberFiles>[] = [
       text: `The database is ahead of the WAL: it has entries up to ${formatInteger(files.database.index ?? 0)}, and the WAL ends at ${formatInteger(files.log.last ?? 0)}. etcd would start, and ${isBefore('3.6', files.database) ? '' : 'serve no clients and '}skip new writes until it is past that entry.`,
     },
   ({ database, member: { snapshots } }) => {
-    const first = snapshots.find(({ whole }) => !whole);
-    return (
-      first &&
-      needsSnapFiles(database) && {
-        severity: 'warning',
-        text: `A raft snapshot is corrupt: ${first.name}. etcd uses an older one instead.`,
-      }
-    );
+    const corrupt = snapshots.find(({ whole }) => !whole);
+    if (corrupt === undefined || !needsSnapFiles(database)) return undefined;
+    return {
+      severity: 'warning',
+      text: `A raft snapshot is corrupt: ${corrupt.name}. etcd uses an older one instead.`,
+    };
   },
 ];
+
+/** A member with peers is replaced instead, which needs no change to etcd's files. */
+function planRepair(files: MemberFiles, notes: readonly FileNote[]) {
+  const { database, log } = files;
+  const isOnlyProblem = isDatabaseTooOld(files) && notes.filter(({ severity }) => severity === 'critical').length === 1;
+  if (!isOnlyProblem || !needsSnapFiles(database) || !isOnlyVoter(log, database)) return undefined;
+  return planWalReplay(files);
+}
 
 /**
  * Repairs a database that is older than the newest raft snapshot. Without the newer snapshot files, etcd up to 3.6
  * starts from an older one and applies the WAL again. Undefined unless the files prove that no write is lost.
  */
-function planWalReplay(
-  member: DataDirSummary,
-  database: DatabaseSummary,
-  wal: WalSummary,
-): readonly Step[] | undefined {
+function planWalReplay({ member, database, log: wal }: MemberFiles): readonly Step[] | undefined {
   const { paths, snapshots } = member;
   const { index: applied = 0 } = database;
   if (paths === undefined || database.lock || wal.lock || database.changed) return undefined;

@@ -7,7 +7,7 @@ export type FileNote = {
   readonly steps?: readonly Step[] | undefined;
 };
 
-/** The verdict on a file or data directory. The notes are sorted worst first. */
+/** The notes are sorted worst first. */
 export type FileAssessment = {
   readonly level: Level;
   readonly headline: string;

@@ -62,11 +62,11 @@ function decideNewest(positions: readonly Position[]): Verdict {
     return toWarning(
       'Entries and revisions contradict each other, so one of these was restored from a snapshot. Only their history can show which is newest.',
     );
-  const same = others.filter((other) => compareNewestFirst(newest, other) === 0);
+  const ties = others.filter((other) => compareNewestFirst(newest, other) === 0);
   const data = `entry ${formatInteger(newest.committed ?? 0)} and revision ${formatInteger(newest.revision ?? 0)}`;
   const headline =
-    same.length > 0
-      ? `${[newest, ...same].map(({ path }) => path).join(' and ')} have the same data, up to ${data}: recover from one of them.`
+    ties.length > 0
+      ? `${[newest, ...ties].map(({ path }) => path).join(' and ')} have the same data, up to ${data}: recover from one of them.`
       : `${newest.path} has the newest data, up to ${data}: recover from it.`;
   const ahead = positions.find((position) => position.level === 'critical' && compareNewestFirst(position, newest) < 0);
   return ahead ? toWarning(`${headline} ${ahead.path} is newer, but damaged.`) : { level: 'ok', headline };
@@ -88,8 +88,8 @@ function toPosition({ inspected, judgement: { level } }: AssessedFile): Position
   };
 }
 
-const areUnrelated = (one: Position, other: Position): boolean =>
-  one.members.length > 0 && other.members.length > 0 && !one.members.some((id) => other.members.includes(id));
+const areUnrelated = (a: Position, b: Position): boolean =>
+  a.members.length > 0 && b.members.length > 0 && !a.members.some((id) => b.members.includes(id));
 
 /** WALs show which member is ahead, but are not enough for recovery. */
 function decideByWal(newest: Position | undefined): Verdict {
@@ -101,13 +101,13 @@ function decideByWal(newest: Position | undefined): Verdict {
 }
 
 /** Committed entries are identical on all members, so more entries mean newer data. */
-function compareNewestFirst(one: Position, other: Position): number {
-  return (other.committed ?? 0) - (one.committed ?? 0) || (other.revision ?? 0) - (one.revision ?? 0);
+function compareNewestFirst(a: Position, b: Position): number {
+  return (b.committed ?? 0) - (a.committed ?? 0) || (b.revision ?? 0) - (a.revision ?? 0);
 }
 
 /** More entries never give a lower revision, unless a restore has reset the raft index. */
-function isRestored(one: Position, other: Position): boolean {
-  if (one.applied === undefined || other.applied === undefined) return false;
-  const revisions = (one.revision ?? 0) - (other.revision ?? 0);
-  return (one.applied - other.applied) * revisions < 0;
+function isRestored(a: Position, b: Position): boolean {
+  if (a.applied === undefined || b.applied === undefined) return false;
+  const revisions = (a.revision ?? 0) - (b.revision ?? 0);
+  return (a.applied - b.applied) * revisions < 0;
 }

@@ -12,17 +12,6 @@ export type Inspection = { readonly path: string; readonly packed?: ArchiveInfo 
   | { readonly kind: 'unread'; readonly why: UnreadableFile }
 );
 
-export function getReadableParts(inspected: Inspection): {
-  readonly database?: DatabaseSummary | undefined;
-  readonly log?: WalSummary | undefined;
-} {
-  if (inspected.kind === 'database') return { database: inspected.database };
-  if (inspected.kind === 'log') return { log: inspected.log };
-  if (inspected.kind !== 'member') return {};
-  const { database, log } = inspected.member;
-  return { database: getIfReadable(database), log: getIfReadable(log) };
-}
-
 /** Why a file gave no data. `broken` distinguishes a corrupt file from an inaccessible one. */
 export type UnreadableFile = {
   readonly broken: boolean;
@@ -48,6 +37,17 @@ export type DataDirSummary = {
   /** The indexes of databases that were received from a leader but not applied yet. */
   readonly received: readonly number[];
 };
+
+export function getReadableParts(inspection: Inspection): {
+  readonly database?: DatabaseSummary | undefined;
+  readonly log?: WalSummary | undefined;
+} {
+  if (inspection.kind === 'database') return { database: inspection.database };
+  if (inspection.kind === 'log') return { log: inspection.log };
+  if (inspection.kind !== 'member') return {};
+  const { database, log } = inspection.member;
+  return { database: getIfReadable(database), log: getIfReadable(log) };
+}
 
 export const isUnreadableFile = (result: object | undefined): result is UnreadableFile =>
   result !== undefined && 'broken' in result && 'text' in result;

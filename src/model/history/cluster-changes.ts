@@ -1,3 +1,4 @@
+import { dropOldestEntries } from '../../util/collections.ts';
 import { type Access, countVoters, getAccess, hasNoData, hasResponded, isUnstarted } from '../sample/access.ts';
 import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
@@ -73,11 +74,11 @@ export function createClusterChanges(): ClusterChanges {
       cluster.leader.record(time, findReportedLeader(sample));
       const voters = countVoters(sample);
       cluster.quorumSeesLeader.record(time, voters.healthy >= voters.needed);
-      const stuckSince = detectCommitStall(sample);
-      cluster.commitsNothing.record(time, stuckSince);
+      const stalledSince = detectCommitStall(sample);
+      cluster.commitsNothing.record(time, stalledSince);
       if (gapFrom !== undefined)
         cluster.writes.record({ sampleNumber: time.sampleNumber, mono: time.mono, at: gapFrom }, 'unknown');
-      cluster.writes.record(time, deriveWritesState(sample, stuckSince !== undefined));
+      cluster.writes.record(time, deriveWritesState(sample, stalledSince !== undefined));
       cluster.wentBack.record(time, detectRollback(sample));
       const started = sample.members.filter((member) => !isUnstarted(member));
       cluster.allAnswered.record(time, started.length > 0 && !started.some(hasNoData));
@@ -94,10 +95,7 @@ export function createClusterChanges(): ClusterChanges {
         if (changes.record(time, sample, member)) restarted.add(member.id);
       }
       cluster.nodeSteps.record(time, trackMaintenance(sample, { cordoned, restarted }));
-      for (const id of members.keys()) {
-        if (members.size <= Math.max(64, 2 * sample.members.length)) break;
-        members.delete(id);
-      }
+      dropOldestEntries(members, Math.max(64, 2 * sample.members.length));
     },
   };
 }

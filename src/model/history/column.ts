@@ -5,7 +5,7 @@ const initialCapacity = 64;
 /** A ring buffer with one lazily computed number per sample. It grows to cover the oldest sample that is read. */
 export class HistoryColumn {
   #values = new Float64Array(initialCapacity);
-  /** The number of the sample in each slot, plus 1. */
+  /** The number of the sample in each slot, plus 1 so that 0 marks an empty slot. */
   #owners = new Int32Array(initialCapacity);
   readonly #compute: (sampleNumber: number) => number | undefined;
 

@@ -19,8 +19,8 @@ export function createCordonTracker(): (sample: ClusterSample) => readonly Cordo
     for (const { name, state, cordonedAt } of writes?.nodes ?? []) {
       const others = cordoned.filter((node) => node.name !== name);
       const isNew = state === 'cordoned' && others.length === cordoned.length;
-      const witnessed = seen.has(name) || (cordonedAt !== undefined && Math.abs(at - cordonedAt) <= recentCordonMs);
-      if (isNew) cordoned = [...cordoned, { name, since: witnessed ? at : undefined }].sort(byName);
+      const wasObserved = seen.has(name) || (cordonedAt !== undefined && Math.abs(at - cordonedAt) <= recentCordonMs);
+      if (isNew) cordoned = [...cordoned, { name, since: wasObserved ? at : undefined }].sort(byName);
       else if (state !== 'cordoned' && others.length < cordoned.length) cordoned = others;
       if (seen.size < maxTrackedNodes) seen.add(name);
     }
@@ -48,9 +48,13 @@ const leaseExpiryMs = 40_000;
 const maxRebootMs = 30 * 60_000;
 
 /** A subset of `NodeMaintenance`. */
-type InferredMaintenance = Readonly<
-  Partial<Record<'cordonedAt' | 'downAt' | 'backAt', number | undefined> & Record<'foundDown' | 'unplanned', boolean>>
->;
+type InferredMaintenance = {
+  readonly cordonedAt: number | undefined;
+  readonly downAt?: number;
+  readonly backAt?: number | undefined;
+  readonly foundDown?: boolean;
+  readonly unplanned?: boolean;
+};
 
 /** Infers the progress of a maintenance that predates the history. Returns undefined for a permanent cordon. */
 export function inferMaintenance(

@@ -13,19 +13,19 @@ export function createDivergenceDetector(): (sample: ClusterSample) => ReadonlyM
     const statuses = members.flatMap(({ id, status }) => (status ? [{ id, status }] : []));
     for (const member of statuses) updateMismatch(mismatches, member, statuses, mono);
     for (const id of mismatches.keys()) if (!members.some((member) => member.id === id)) mismatches.delete(id);
-    return mismatches.size === 0 ? none : new Map([...mismatches].map(([id, { level }]) => [id, level]));
+    return mismatches.size === 0 ? noDivergence : new Map([...mismatches].map(([id, { level }]) => [id, level]));
   };
 }
 
-const none: ReadonlyMap<string, Divergence> = new Map();
+const noDivergence: ReadonlyMap<string, Divergence> = new Map();
 
 type Responder = { readonly id: string; readonly status: StatusSample };
 
 function updateMismatch(mismatches: Map<string, Mismatch>, member: Responder, statuses: Responder[], mono: number) {
   const { id, status } = member;
-  const witnesses = statuses.filter((other) => other.id !== id && mismatches.get(other.id)?.level !== 'confirmed');
+  const trusted = statuses.filter((other) => other.id !== id && mismatches.get(other.id)?.level !== 'confirmed');
   // If every other member has diverged, they are compared with each other.
-  const others = witnesses.length > 0 || !mismatches.has(id) ? witnesses : statuses.filter((other) => other.id !== id);
+  const others = trusted.length > 0 || !mismatches.has(id) ? trusted : statuses.filter((other) => other.id !== id);
   const signs = others.map((other) => compareRevisions(status, other.status)).filter((sign) => sign !== undefined);
   const contradictions = signs.filter((sign) => sign !== 0);
   const [sign] = contradictions;
@@ -37,13 +37,13 @@ function updateMismatch(mismatches: Map<string, Mismatch>, member: Responder, st
 }
 
 /**
- * Returns 1 or -1 if `one` is further ahead or behind than unapplied entries can explain, 0 if both provably agree, and
+ * Returns 1 or -1 if `a` is further ahead or behind than unapplied entries can explain, 0 if both provably agree, and
  * undefined if writes in flight prevent a comparison. An entry raises the revision by at most one.
  */
-function compareRevisions(one: StatusSample, other: StatusSample): number | undefined {
+function compareRevisions(a: StatusSample, b: StatusSample): number | undefined {
   const isAhead = (high: StatusSample, low: StatusSample) =>
     high.revision > low.revision && high.revision - low.revision > high.raftIndex - low.appliedIndex;
-  if (isAhead(one, other)) return 1;
-  if (isAhead(other, one)) return -1;
-  return one.appliedIndex === other.appliedIndex && one.revision === other.revision ? 0 : undefined;
+  if (isAhead(a, b)) return 1;
+  if (isAhead(b, a)) return -1;
+  return a.appliedIndex === b.appliedIndex && a.revision === b.revision ? 0 : undefined;
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../util/math.ts';
 import type { PageShape } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { WritesSample } from '../sample/writes-sample.ts';
@@ -11,6 +12,15 @@ const defaultMemberSamples = 1800 * 7;
 
 /** Nearly three times the size of such an hour, so only very large metrics pages reach this limit. */
 const defaultMaxBytes = 96 * 1024 * 1024;
+
+/** The fixed size of a member sample, measured on real clusters. */
+const memberBytes = 1400;
+/** The size of one series in a shape (key, labels and index entries), excluding its text. */
+const seriesBytes = 300;
+
+/** The size of a writer and of each of its keys. Samples share the text of a key. */
+const writerBytes = 250;
+const keyBytes = 80;
 
 /** The retained moments, numbered from 0. The oldest are evicted when the member-sample or byte limit is reached. */
 export type History = {
@@ -58,8 +68,10 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
       moments.push(moment);
       state.changes.record(moment, shared, comparableFrom === sampleNumber ? before?.at : undefined);
       state.columns.keepMembers(shared.members);
-      memberCounts.push(countMembers(shared));
-      totalMembers += countMembers(shared);
+      // Samples without members count toward the limit too.
+      const memberCount = Math.max(1, shared.members.length);
+      memberCounts.push(memberCount);
+      totalMembers += memberCount;
       const size = estimateSize(shared, before?.sample);
       sizes.push(size);
       bytes += size;
@@ -75,11 +87,6 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
     at: (sampleNumber) => moments[sampleNumber - oldest()],
     numberAt: (at) => moments.findLast((moment) => moment.at <= at)?.sampleNumber ?? oldest(),
   };
-}
-
-/** Returns at least 1, so that samples without members are limited too. */
-function countMembers(sample: ClusterSample): number {
-  return Math.max(1, sample.members.length);
 }
 
 /** A clock jump, missing samples or an etcdoc restart is a gap, across which no rate can be computed. */
@@ -118,20 +125,8 @@ function reuseIfEqual(list: readonly string[], before: readonly string[]): reado
   return list.length === before.length && list.every((text, index) => text === before[index]) ? before : list;
 }
 
-/** The fixed size of a member sample, measured on real clusters. */
-const memberBytes = 1400;
-/** The size of one series in a shape (key, labels and index entries), excluding its text. */
-const seriesBytes = 300;
-
-/** The size of a writer and of each of its keys. Samples share the text of a key. */
-const writerBytes = 250;
-const keyBytes = 80;
-
-function estimateWritesSize(writes: WritesSample | undefined): number {
-  let bytes = 0;
-  for (const { keys } of writes?.writers ?? []) bytes += writerBytes + keyBytes * keys.length;
-  return bytes;
-}
+const estimateWritesSize = (writes: WritesSample | undefined): number =>
+  sumBy(writes?.writers ?? [], ({ keys }) => writerBytes + keyBytes * keys.length);
 
 /** Estimates the memory use of samples. Data that is shared with earlier samples is counted once. */
 function createSizeEstimator(): (sample: ClusterSample, before: ClusterSample | undefined) => number {

@@ -48,12 +48,7 @@ function countObservations(pair: PagePair, buckets: readonly Int32Array[], resta
   return counts;
 }
 
-function hasSameBounds(
-  pair: PagePair,
-  bounds: readonly number[],
-  family: string,
-  where: LabelFilter | undefined,
-): boolean {
+function hasSameBounds(pair: PagePair, bounds: readonly number[], family: string, where?: LabelFilter): boolean {
   if (pair.from.shape === pair.to.shape) return true;
   const before = getHistogramIndex(pair.from.shape, family, where);
   if (before === undefined) return isLabeled(pair.to, family);
@@ -66,13 +61,13 @@ function isLabeled({ shape }: MetricSet, family: string): boolean {
 }
 
 function computeSeriesIncrease(pair: PagePair, index: number): number | undefined {
-  const now = pair.to.values[index];
-  if (now === undefined || Number.isNaN(now)) return undefined;
-  if (pair.restarted) return Math.max(0, now);
+  const current = pair.to.values[index];
+  if (current === undefined || Number.isNaN(current)) return undefined;
+  if (pair.restarted) return Math.max(0, current);
   const before = getPreviousValue(pair, index);
-  if (before === undefined) return Math.max(0, now);
+  if (before === undefined) return Math.max(0, current);
   if (Number.isNaN(before)) return undefined;
-  return now < before ? Math.max(0, now) : now - before;
+  return current < before ? Math.max(0, current) : current - before;
 }
 
 /** Callers treat an absent series as 0, because etcd's labeled counters appear with their first increment. */

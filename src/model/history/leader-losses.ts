@@ -8,7 +8,7 @@ import type { Moment } from './moment.ts';
 import { getStartTime } from './process-start.ts';
 
 /**
- * How often a member lost contact with a leader that stayed in office. etcd counts a leader change when it finds the
+ * How often a member lost contact with a leader that remained the leader. etcd counts a leader change when it finds the
  * same leader again. Losses due to a closed connection are network problems, and are excluded.
  */
 export type LeaderLosses = { readonly count: number; readonly seconds: number };
@@ -17,15 +17,19 @@ export type LeaderLosses = { readonly count: number; readonly seconds: number };
 export function countRecentLeaderLosses(moment: Moment, id: string, seconds: number): LeaderLosses {
   const leaders = moment.changes('leader');
   // A page that was read during an election may not have counted its leader yet.
-  const elected = leaders.length > 1 ? (leaders.at(-1)?.mono ?? 0) + 1000 : Number.NEGATIVE_INFINITY;
-  const from = Math.max(elected, findLastRestart(moment, id)?.mono ?? elected);
+  const electedMono = leaders.length > 1 ? (leaders.at(-1)?.mono ?? 0) + 1000 : Number.NEGATIVE_INFINITY;
+  const from = Math.max(electedMono, findLastRestart(moment, id)?.mono ?? electedMono);
   const past = moment.past(Math.min(seconds, (moment.mono - from) / 1000));
-  const now = moment.member(id)?.metrics?.set;
-  if (now === undefined) return { count: countLeaderGaps(past, id), seconds: moment.secondsSince(past[0] ?? moment) };
+  const current = moment.member(id)?.metrics?.set;
+  if (current === undefined)
+    return { count: countLeaderGaps(past, id), seconds: moment.secondsSince(past[0] ?? moment) };
   const first = past.find((earlier) => (earlier.member(id)?.metrics?.mono ?? Number.NaN) >= from) ?? moment;
-  const before = first.member(id)?.metrics?.set ?? now;
-  const increase = countLeaders(now) - countLeaders(before);
-  return { count: increase > 0 ? increase - countDisconnects(now, before) : 0, seconds: moment.secondsSince(first) };
+  const before = first.member(id)?.metrics?.set ?? current;
+  const increase = countLeaders(current) - countLeaders(before);
+  return {
+    count: increase > 0 ? increase - countDisconnects(current, before) : 0,
+    seconds: moment.secondsSince(first),
+  };
 }
 
 /** Returns a lower bound: how many more leaders the member has counted than can have existed. */
@@ -35,11 +39,11 @@ export function countLeaderLossesSinceStart({ sample }: Moment, member: MemberSa
   const others = sample.members.filter((other) => other !== member);
   // Each leader has a term of its own, and the first one has term 2.
   const byTerm = Math.max(0, ...others.map(({ status }) => Number(status?.term ?? 0))) - 1;
-  const older = others.flatMap((other) =>
+  const peerCounts = others.flatMap((other) =>
     other.metrics && !other.learner && hasRunAsLong(other, member) ? countLeaders(other.metrics.set) : [],
   );
-  const bounds = [byTerm, Math.max(0, ...older)].filter((bound) => bound > 0);
-  return Math.max(0, countLeaders(set) - Math.min(...bounds) - countDisconnects(set));
+  const upperBounds = [byTerm, Math.max(0, ...peerCounts)].filter((bound) => bound > 0);
+  return Math.max(0, countLeaders(set) - Math.min(...upperBounds) - countDisconnects(set));
 }
 
 /** The start times of members that are started together differ by up to this much. */
@@ -56,9 +60,9 @@ const countLeaders = (set: MetricSet): number =>
   Math.max(1, sumSeries(set, 'etcd_server_leader_changes_seen_total') ?? 0);
 
 /** Returns the highest count for any one peer. */
-function countDisconnects(now: MetricSet, before?: MetricSet): number {
+function countDisconnects(current: MetricSet, before?: MetricSet): number {
   const family = 'etcd_network_disconnected_peers_total';
-  const counts = listSeries(now, family).map(
+  const counts = listSeries(current, family).map(
     ({ labels, value }) => value - ((before && sumSeries(before, family, labels)) ?? 0),
   );
   return Math.max(0, ...counts);

@@ -1,4 +1,5 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { clamp, sum } from '../../util/math.ts';
 import { timings } from '../core/timings.ts';
 import { hasConnectedPeer, hasResponded, isHostUnreachable } from '../sample/access.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
@@ -9,7 +10,7 @@ import { getLocalStartTime, getStartTime } from './process-start.ts';
 
 /** A series of closely spaced exits of a member's process. */
 export type ExitSeries = {
-  /** The observed exits. Empty for a healthy member. */
+  /** Empty for a healthy member. */
   readonly seen: readonly MemberExit[];
   /** The exits that followed a restart. */
   readonly repeated: readonly MemberExit[];
@@ -85,27 +86,18 @@ function assessExits(moment: Moment, id: string): ExitSeries {
     (wasInitiallyDown
       ? last !== undefined || run?.by === 'answers'
       : hasStartedWithin(initial.at, id, timings.startSeconds));
-  const isLoop =
-    wasInitiallyLooping || weights.reduce((sum, weight) => sum + weight, hasEarlierExits ? 2 : 1) >= crashLoopExits;
+  const isLoop = wasInitiallyLooping || (hasEarlierExits ? 2 : 1) + sum(weights) >= crashLoopExits;
   if (run !== undefined) {
     const expectedSeconds = Math.max(timings.startSeconds, ...repeated.map(({ ranSeconds }) => 2 * ranSeconds));
-    return {
-      seen,
-      repeated,
-      isLoop,
-      isOngoing: moment.secondsSince(run.from) < Math.min(expectedSeconds, recoverySeconds),
-    };
+    const isOngoing = moment.secondsSince(run.from) < Math.min(expectedSeconds, recoverySeconds);
+    return { seen, repeated, isLoop, isOngoing };
   }
   if (last === undefined) return noExits;
   const before = seen.findLast(({ mono }) => mono < last.mono);
   const backoff = before === undefined ? maxBackoffSeconds : (last.mono - before.mono) / 1000;
-  const waitSeconds = Math.min(Math.max(minWaitSeconds, backoff * backoffFactor), maxBackoffSeconds);
-  return {
-    seen,
-    repeated,
-    isLoop,
-    isOngoing: moment.secondsSince(last) < waitSeconds + moment.sample.intervalSeconds,
-  };
+  const waitSeconds = clamp(backoff * backoffFactor, minWaitSeconds, maxBackoffSeconds);
+  const isOngoing = moment.secondsSince(last) < waitSeconds + moment.sample.intervalSeconds;
+  return { seen, repeated, isLoop, isOngoing };
 }
 
 type Run = { readonly by: MemberExit['by']; readonly from: Moment; to: Moment };
@@ -148,13 +140,13 @@ function advanceScan(scan: Scan, moment: Moment, now: Observation, hasRestarted:
   scan.lastStart = now.startedAt ?? scan.lastStart;
   // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
   if (now.by === 'answers') scan.seen = scan.seen.filter(({ by }) => by !== 'address');
-  const isGone = now.by === undefined && (now.port === 'refuses' || now.port === 'resets');
-  const unseen = isGone && previous?.by === undefined ? countUnseenExits(previous, now) : 0;
-  const hasExited = isGone && (run?.by !== 'address' || now.port === 'refuses');
+  const isDown = now.by === undefined && (now.port === 'refuses' || now.port === 'resets');
+  const unseen = isDown && previous?.by === undefined ? countUnseenExits(previous, now) : 0;
+  const hasExited = isDown && (run?.by !== 'address' || now.port === 'refuses');
   if (run?.by === 'address' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
-  else if (run && (hasExited || (hasRestarted && run.by === 'answers'))) recordExit(scan, run, moment, isGone);
+  else if (run && (hasExited || (hasRestarted && run.by === 'answers'))) recordExit(scan, run, moment, isDown);
   for (let count = 0; count < unseen; count++) scan.seen.push({ mono: moment.mono, by: 'peers', ranSeconds: 0 });
-  if (previous === undefined) scan.initial = { at: moment, isGone };
+  if (previous === undefined) scan.initial = { at: moment, isGone: isDown };
   scan.run = startOrExtendRun(scan, moment, now);
   scan.previous = now;
 }
@@ -163,11 +155,11 @@ function advanceScan(scan: Scan, moment: Moment, now: Observation, hasRestarted:
 const wasHostOff = (run: Run, now: Observation): boolean =>
   now.port === 'unreachable' || run.to.secondsSince(run.from) > timings.startSeconds;
 
-function recordExit(scan: Scan, run: Run, { mono }: Moment, isGone: boolean): void {
+function recordExit(scan: Scan, run: Run, { mono }: Moment, isDown: boolean): void {
   const ranSeconds = run.to.secondsSince(run.from);
   if (ranSeconds >= recoverySeconds) [scan.seen, scan.initial] = [[], undefined];
   // The last page of an exiting process can look like the first page of a new one.
-  const isSameExit = isGone && ranSeconds === 0 && scan.seen.at(-1)?.mono === run.from.mono;
+  const isSameExit = isDown && ranSeconds === 0 && scan.seen.at(-1)?.mono === run.from.mono;
   if (!isSameExit) scan.seen.push({ mono, by: run.by, ranSeconds });
   scan.run = undefined;
 }

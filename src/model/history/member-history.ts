@@ -13,35 +13,31 @@ import { getCommitIndex } from './write-availability.ts';
 export function measureMemberStreak(
   moment: Moment,
   id: string,
-  isTrue: (member: MemberSample) => boolean,
+  matches: (member: MemberSample) => boolean,
   maxSeconds = 900,
 ): number | undefined {
-  const wasTrue = (past: Moment) => {
+  const matchesAt = (past: Moment) => {
     const member = past.member(id);
-    return member !== undefined && isTrue(member);
+    return member !== undefined && matches(member);
   };
-  return wasTrue(moment) ? moment.secondsWhile(wasTrue, maxSeconds) : undefined;
+  return matchesAt(moment) ? moment.secondsWhile(matchesAt, maxSeconds) : undefined;
 }
 
 /** The seconds for which a member has not seen the cluster's leader. Undefined during an election or a start. */
 export function measureLeaderless(moment: Moment, id: string): number | undefined {
-  const unseen = measureMemberStreak(moment, id, (member) => seesLeader(member) === false);
+  const leaderless = measureMemberStreak(moment, id, (member) => seesLeader(member) === false);
   const leader = moment.changes('leader').at(-1);
-  if (unseen === undefined || leader?.value.state !== 'leader') return undefined;
+  if (leaderless === undefined || leader?.value.state !== 'leader') return undefined;
   // Members are not polled at the same instant, so one that responded during the election lacks the new leader.
-  const seconds = Math.min(unseen, moment.secondsSince(leader));
-  return seconds < timings.electionSeconds || getSecondsSinceRestart(moment, id) < timings.startSeconds
-    ? undefined
-    : seconds;
+  const seconds = Math.min(leaderless, moment.secondsSince(leader));
+  if (seconds < timings.electionSeconds) return undefined;
+  return getSecondsSinceRestart(moment, id) < timings.startSeconds ? undefined : seconds;
 }
 
 /** Whether an unresponsive member was just added or first started, and is therefore joining rather than hung. */
 export function isJoining(moment: Moment, id: string): boolean {
-  for (
-    let past: Moment | undefined = moment;
-    past && moment.secondsSince(past) <= timings.joinSeconds;
-    past = past.before
-  ) {
+  let past: Moment | undefined = moment;
+  for (; past && moment.secondsSince(past) <= timings.joinSeconds; past = past.before) {
     const member = past.member(id);
     if (!member || isUnstarted(member)) return past !== moment;
     if (hasResponded(member)) return false;
@@ -55,12 +51,12 @@ export function isJoining(moment: Moment, id: string): boolean {
  */
 export function measureStall(moment: Moment, id: string): number | undefined {
   const indexes = moment.column(indexColumn, id);
-  const furthest = moment.column(furthestIndexColumn);
+  const highest = moment.column(highestIndexColumn);
   const index = indexes.at(moment.sampleNumber);
   if (index === undefined) return undefined;
   return moment.secondsWhile(({ sampleNumber }) => {
     const pastIndex = indexes.at(sampleNumber);
-    return pastIndex === undefined ? undefined : pastIndex === index && (furthest.at(sampleNumber) ?? 0) > pastIndex;
+    return pastIndex === undefined ? undefined : pastIndex === index && (highest.at(sampleNumber) ?? 0) > pastIndex;
   });
 }
 
@@ -70,15 +66,15 @@ export function measureStall(moment: Moment, id: string): number | undefined {
  */
 export function hasStoredEntry(moment: Moment, id: string): boolean {
   const indexes = moment.column(indexColumn, id);
-  let rises = 0;
+  let increases = 0;
   let last: number | undefined;
   for (const past of moment.past(Math.max(timings.writeEvidenceSeconds, 3 * moment.sample.intervalSeconds))) {
     const index = indexes.at(past.sampleNumber);
     if (index === undefined) continue;
-    if (last !== undefined && index > last) rises += 1;
+    if (last !== undefined && index > last) increases += 1;
     last = index;
   }
-  return rises > 1 && measureStall(moment, id) === 0;
+  return increases > 1 && measureStall(moment, id) === 0;
 }
 
 const indexColumn: ColumnDefinition = (moment, id) => {
@@ -86,8 +82,8 @@ const indexColumn: ColumnDefinition = (moment, id) => {
   return member && getCommitIndex(member);
 };
 
-const furthestIndexColumn: ColumnDefinition = ({ sample: { members } }) =>
-  members.reduce((furthest, member) => Math.max(furthest, getCommitIndex(member) ?? 0), 0);
+const highestIndexColumn: ColumnDefinition = ({ sample: { members } }) =>
+  members.reduce((highest, member) => Math.max(highest, getCommitIndex(member) ?? 0), 0);
 
 /** A restart of a member that responded both before and after it. */
 export type MemberRestart = SampleTime & {
@@ -112,29 +108,21 @@ function extractRestarts(runs: readonly ValueChange<ProcessRun>[]): readonly Mem
   const restarts: MemberRestart[] = [];
   let first = runs[0];
   for (let index = 1; index < runs.length; index++) {
-    const [before, now] = [runs[index - 1], runs[index]];
-    if (!first || !before || !now || now.value.run === before.value.run) continue;
-    const lastAt = now.previousAt ?? now.at;
-    const [from, to] = [before.value.version, now.value.version];
-    restarts.push({
-      sampleNumber: now.sampleNumber,
-      at: now.at,
-      mono: now.mono,
-      versions: from && to && from !== to ? [from, to] : undefined,
-      lastAt,
-      ranSeconds: Math.max(0, lastAt - first.at) / 1000,
-    });
-    first = now;
+    const [before, after] = [runs[index - 1], runs[index]];
+    if (!first || !before || !after || after.value.run === before.value.run) continue;
+    const lastAt = after.previousAt ?? after.at;
+    const [from, to] = [before.value.version, after.value.version];
+    const versions = from && to && from !== to ? ([from, to] as const) : undefined;
+    const ranSeconds = Math.max(0, lastAt - first.at) / 1000;
+    restarts.push({ sampleNumber: after.sampleNumber, at: after.at, mono: after.mono, versions, lastAt, ranSeconds });
+    first = after;
   }
   return restarts;
 }
 
 /** Returns the seconds of uninterrupted responses before a restart. Earlier ones may be from another process. */
-export function measureUptimeBefore(
-  moment: Moment,
-  id: string,
-  { sampleNumber, lastAt, ranSeconds }: MemberRestart,
-): number {
+export function measureUptimeBefore(moment: Moment, id: string, restart: MemberRestart): number {
+  const { sampleNumber, lastAt, ranSeconds } = restart;
   const changes = moment.memberChanges(id, 'access');
   const recovery = changes.findLast(
     (change, index) =>
@@ -171,7 +159,7 @@ export function measureLearnerWait(moment: Moment, id: string, maxSeconds: numbe
 
 function hasCaughtUp(moment: Moment, id: string): boolean {
   const { learner, status } = moment.member(id) ?? {};
-  const furthest = findHighestStatus(moment.sample, 'raftIndex');
-  if (learner !== true || !status || !furthest) return false;
-  return furthest.raftIndex - status.raftIndex <= caughtUpEntries;
+  const highest = findHighestStatus(moment.sample, 'raftIndex');
+  if (learner !== true || !status || !highest) return false;
+  return highest.raftIndex - status.raftIndex <= caughtUpEntries;
 }

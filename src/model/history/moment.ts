@@ -74,7 +74,7 @@ export class Moment {
     return undefined;
   }
 
-  /** The previous moment, or undefined after a gap. */
+  /** Undefined after a gap. */
   get before(): Moment | undefined {
     return this.sampleNumber > this.comparableFrom ? this.earlier(this.sampleNumber - 1) : undefined;
   }
@@ -109,11 +109,11 @@ export class Moment {
     return this.earlier(low) ?? this;
   }
 
-  /** Returns the earliest moment in the last `seconds` that matches `isTrue`. */
-  first(isTrue: (moment: Moment) => boolean, seconds: number): Moment | undefined {
+  /** Searches the moments of the last `seconds`, oldest first. */
+  first(predicate: (moment: Moment) => boolean, seconds: number): Moment | undefined {
     for (let number = this.since(seconds).sampleNumber; number <= this.sampleNumber; number += 1) {
       const moment = this.earlier(number);
-      if (moment && isTrue(moment)) return moment;
+      if (moment && predicate(moment)) return moment;
     }
     return undefined;
   }
@@ -124,10 +124,10 @@ export class Moment {
     return this.#history.moments.slice(this.since(seconds).sampleNumber - first, this.sampleNumber - first + 1);
   }
 
-  /** Returns the latest moment in the last `seconds` that matches `isTrue`. */
-  last(isTrue: (moment: Moment) => boolean, seconds = Number.POSITIVE_INFINITY): Moment | undefined {
+  /** Searches the moments of the last `seconds`, newest first. */
+  last(predicate: (moment: Moment) => boolean, seconds = Number.POSITIVE_INFINITY): Moment | undefined {
     for (let moment: Moment | undefined = this; moment && this.secondsSince(moment) <= seconds; moment = moment.before)
-      if (isTrue(moment)) return moment;
+      if (predicate(moment)) return moment;
     return undefined;
   }
 
@@ -140,17 +140,14 @@ export class Moment {
     return this.secondsSince(this.since(seconds));
   }
 
-  /** How long `isTrue` has held, up to about `maxSeconds`. An undefined result does not break the streak. */
-  secondsWhile(isTrue: (moment: Moment) => boolean | undefined, maxSeconds = Number.POSITIVE_INFINITY): number {
+  /** How long `predicate` has been true, up to about `maxSeconds`. An undefined result does not break the streak. */
+  secondsWhile(predicate: (moment: Moment) => boolean | undefined, maxSeconds = Number.POSITIVE_INFINITY): number {
     let since: Moment = this;
-    for (
-      let moment: Moment | undefined = this;
-      moment && this.secondsSince(since) <= maxSeconds;
-      moment = moment.before
-    ) {
-      const holds = isTrue(moment);
-      if (holds === false) break;
-      if (holds) since = moment;
+    let moment: Moment | undefined = this;
+    for (; moment && this.secondsSince(since) <= maxSeconds; moment = moment.before) {
+      const matches = predicate(moment);
+      if (matches === false) break;
+      if (matches) since = moment;
     }
     return this.secondsSince(since);
   }

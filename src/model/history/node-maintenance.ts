@@ -48,17 +48,16 @@ type Observation = {
 
 const maxRecords = 100;
 
+type Tracker = (sample: ClusterSample, derived: DerivedState) => readonly NodeMaintenance[];
+
 /** Tracks node maintenances across samples, oldest first. The list keeps its identity until it changes. */
-export function createMaintenanceTracker(): (
-  sample: ClusterSample,
-  derived: DerivedState,
-) => readonly NodeMaintenance[] {
+export function createMaintenanceTracker(): Tracker {
   let records: readonly NodeMaintenance[] = [];
   let last = new Map<string, Observation>();
 
   function update(sample: ClusterSample, member: MemberSample, node: MemberNode | undefined, restarted: boolean) {
     const before = last.get(member.id);
-    const now = observeMember(sample, member, node, before);
+    const now = observeMember(sample.at, member, node, before);
     const open = records.findLast((item) => item.memberId === member.id && isMaintenanceOpen(item));
     const record =
       open ?? (node?.cordoned && !before?.cordoned ? startMaintenance(sample, member, node, before) : undefined);
@@ -70,17 +69,17 @@ export function createMaintenanceTracker(): (
 
   return (sample, { cordoned, restarted }) => {
     if (sample.clusterId === undefined) return records;
-    const seen = new Map<string, Observation>();
+    const observations = new Map<string, Observation>();
     for (const member of sample.members) {
       const node = findMemberNode(member, cordoned);
       if (node === undefined && member.nodeProblem !== undefined) continue;
-      seen.set(member.id, update(sample, member, node, restarted.has(member.id)));
+      observations.set(member.id, update(sample, member, node, restarted.has(member.id)));
     }
-    last = seen;
+    last = observations;
     // Drop open maintenances of removed members, unknown nodes and permanently cordoned nodes.
     const shouldKeep = (item: NodeMaintenance) =>
       !isMaintenanceOpen(item) ||
-      (seen.has(item.memberId) && sample.at - (item.cordonedAt ?? item.seenAt) < maxMaintenanceSeconds * 1000);
+      (observations.has(item.memberId) && sample.at - (item.cordonedAt ?? item.seenAt) < maxMaintenanceSeconds * 1000);
     if (!records.every(shouldKeep)) records = records.filter(shouldKeep);
     return records;
   };
@@ -91,12 +90,7 @@ export const isMisconfigured = ({ statusError }: MemberSample): boolean => confi
 
 const configErrors: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch', 'unstarted'] as const);
 
-function observeMember(
-  { at }: ClusterSample,
-  member: MemberSample,
-  node?: MemberNode,
-  before?: Observation,
-): Observation {
+function observeMember(at: number, member: MemberSample, node?: MemberNode, before?: Observation): Observation {
   const { status, statusError, metrics } = member;
   const hadStatus = status !== undefined || before?.hadStatus === true;
   const isSilent =
@@ -104,8 +98,8 @@ function observeMember(
   // While etcd stops or starts, it serves metrics but not its API.
   const isOffline = isSilent && (metrics === undefined || hadStatus);
   const downSince = isOffline ? (before?.downSince ?? at) : undefined;
-  const led = status ? status.leaderId === member.id : before?.led === true;
-  return { at, cordoned: node?.cordoned, downSince, hadStatus, led };
+  const wasLeader = status ? status.leaderId === member.id : before?.led === true;
+  return { at, cordoned: node?.cordoned, downSince, hadStatus, led: wasLeader };
 }
 
 /** A cordon can be reported this long after the member went down. */
@@ -124,8 +118,8 @@ function startMaintenance(
     seenAt: at,
     ...(node.kubeletVersion && { kubeletVersion: node.kubeletVersion }),
   };
-  const isWitnessed = before?.cordoned === false || node.cordonedAt === at;
-  if (!isWitnessed) {
+  const wasObserved = before?.cordoned === false || node.cordonedAt === at;
+  if (!wasObserved) {
     const inferred = inferMaintenance(sample, member, node);
     return inferred && { ...record, ...inferred };
   }
@@ -165,15 +159,13 @@ function findDrainTime(record: NodeMaintenance, { node, now }: Transition): numb
 /** A shorter run is not a recovery, so a crash-looping member becomes overdue like one that stays down. */
 const shortRunMs = 60_000;
 
-function updateDowntime(
-  record: NodeMaintenance,
-  { member, now, before, restarted }: Transition,
-): Partial<NodeMaintenance> {
+function updateDowntime(record: NodeMaintenance, transition: Transition): Partial<NodeMaintenance> {
+  const { member, now, before, restarted } = transition;
   const { downAt, backAt } = record;
   if (isStillDown(record)) return now.downSince === undefined && seesLeader(member) ? { backAt: now.at } : {};
   const wasShort = downAt !== undefined && backAt !== undefined && now.at - backAt < shortRunMs;
-  const gone = { foundDown: false, unplanned: false, led: before?.led };
-  if (now.downSince !== undefined) return { ...(!wasShort && { ...gone, downAt: now.at }), backAt: undefined };
+  const shutdown = { foundDown: false, unplanned: false, led: before?.led };
+  if (now.downSince !== undefined) return { ...(!wasShort && { ...shutdown, downAt: now.at }), backAt: undefined };
   // The member restarted between two samples.
-  return restarted && backAt === undefined ? { ...gone, downAt: before?.at, backAt: now.at } : {};
+  return restarted && backAt === undefined ? { ...shutdown, downAt: before?.at, backAt: now.at } : {};
 }

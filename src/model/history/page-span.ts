@@ -48,11 +48,10 @@ function listPairs(start: Moment, end: Moment, id: string): PagePair[] {
   const first = start.member(id)?.metrics;
   if (first && getStartTime(first.set) === undefined) {
     // Without a start time, only a falling counter reveals a restart, so each page is compared with the next.
-    for (let number = start.sampleNumber + 1; number <= end.sampleNumber; number += 1)
-      extendTo(
-        end.earlier(number),
-        resets.some(({ sampleNumber }) => sampleNumber === number),
-      );
+    for (let number = start.sampleNumber + 1; number <= end.sampleNumber; number += 1) {
+      const restarted = resets.some(({ sampleNumber }) => sampleNumber === number);
+      extendTo(end.earlier(number), restarted);
+    }
     return pairs;
   }
   const next = resets.findLastIndex(({ sampleNumber }) => sampleNumber <= start.sampleNumber) + 1;

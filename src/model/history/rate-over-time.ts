@@ -13,6 +13,11 @@ const minBlockSeconds = 10;
 const minBlocks = 2;
 const maxBlocks = 90;
 
+type Counter = (sample: ClusterSample) => number | bigint | undefined;
+
+/** Only blocks in which the cluster accepted writes count toward the baseline. */
+type Block = { readonly rate: number; readonly isWritable: boolean };
+
 /** The current and the baseline rate of a counter, per second. */
 export type RateOverTime = {
   readonly now: number;
@@ -26,8 +31,6 @@ export type RateOverTime = {
 /** Returns undefined if the history is too short. The median keeps a short burst from becoming the baseline. */
 export const getRateOverTime = (moment: Moment, counter: Counter): RateOverTime | undefined =>
   getOrCreate(getCache(moment), counter, () => measureRate(moment, counter));
-
-type Counter = (sample: ClusterSample) => number | bigint | undefined;
 
 /** Several checks and causes request the same rate at the same moment. */
 const getCache = memoizeRecent<Moment, Map<Counter, RateOverTime | undefined>>(() => new Map());
@@ -81,15 +84,12 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   };
 }
 
-/** Only blocks in which the cluster accepted writes count toward the baseline. */
-type Block = { readonly rate: number; readonly isWritable: boolean };
-
 const listWritableRates = (blocks: readonly Block[]): readonly number[] =>
   blocks.filter(({ isWritable }) => isWritable).map(({ rate }) => rate);
 
 /** Returns the rates before the current burst, however long it has lasted. Undefined if there are too few. */
-function listRatesBeforeBurst(blocks: readonly Block[], now: number): readonly number[] | undefined {
-  const end = blocks.findIndex(({ rate, isWritable }) => isWritable && rate < now / 2);
+function listRatesBeforeBurst(blocks: readonly Block[], currentRate: number): readonly number[] | undefined {
+  const end = blocks.findIndex(({ rate, isWritable }) => isWritable && rate < currentRate / 2);
   const before = end < 0 ? [] : listWritableRates(blocks.slice(end));
   return before.length < minBlocks ? undefined : before;
 }

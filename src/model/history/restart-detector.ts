@@ -46,12 +46,10 @@ function inferRestart(downtime: Downtime | undefined, mono: number, hasMetrics: 
   return downtime.wasPortClosed || (wasLong && !hasMetrics) ? 'likely' : undefined;
 }
 
-/** The detector takes a member's samples in order. After a reset, it returns the previous page's sample number. */
-export function createResetDetector(): (
-  number: number,
-  sample: ClusterSample,
-  member: MemberSample,
-) => number | undefined {
+/** Takes a member's samples in order. After a counter reset, it returns the previous page's sample number. */
+type ResetDetector = (number: number, sample: ClusterSample, member: MemberSample) => number | undefined;
+
+export function createResetDetector(): ResetDetector {
   let previous: { readonly number: number; readonly page: MetricsSample; readonly at: number } | undefined;
   return (number, sample, { metrics: page }) => {
     const before = previous;

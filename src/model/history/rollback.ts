@@ -121,23 +121,18 @@ function isAnotherProcess({ sample }: Observation, { leader }: Observation): boo
 /** A partitioned leader can lag behind its successor without having lost anything. */
 function isOnlyLagging({ sample }: Observation, { leader }: Observation): boolean {
   const before = sample.members.find(({ id }) => id === leader.id)?.status;
-  return (
-    before !== undefined && before.revision <= leader.status.revision && before.raftIndex <= leader.status.raftIndex
-  );
+  if (before === undefined) return false;
+  return before.revision <= leader.status.revision && before.raftIndex <= leader.status.raftIndex;
 }
 
 /** Deleting keys that were written during the observation, as a benchmark does, is not a loss. */
-const hasLostMostKeys = (
-  fewest: number,
-  last: Observation,
-  { contents: { keys = Number.NaN } }: Observation,
-): boolean => fewest >= minKeys && keys < Math.min(fewest, last.contents.keys ?? 0) / 2;
+const hasLostMostKeys = (fewestKeys: number, last: Observation, now: Observation): boolean =>
+  fewestKeys >= minKeys && (now.contents.keys ?? Number.NaN) < Math.min(fewestKeys, last.contents.keys ?? 0) / 2;
 
 function isRecovered({ kind, before }: Rollback, last: Observation, now: Observation): boolean {
   if (kind === 'voters') return now.contents.voters.length >= before.voters.length;
   if (kind !== 'revision') return (now.contents.keys ?? Number.NaN) >= (before.keys ?? Number.NaN);
+  const hasRegainedRevision = last.contents.revision < before.revision && now.contents.revision >= before.revision;
   // New writes that pass the old revision fix nothing, because a client that saw that revision misses them.
-  return (
-    last.contents.revision < before.revision && now.contents.revision >= before.revision && isAnotherProcess(last, now)
-  );
+  return hasRegainedRevision && isAnotherProcess(last, now);
 }

@@ -33,9 +33,8 @@ export function findLastStreak(
     const longestPauseSeconds = streak === undefined ? 0 : Math.max(streak.longestPauseSeconds, pause);
     streak = { from, to: streak?.to ?? to, intervals: (streak?.intervals ?? 0) + 1, longestPauseSeconds, isOpen: true };
   }
-  return (
-    streak && { ...streak, isOpen: streak.from.before === undefined || moment.secondsSince(streak.from) > seconds }
-  );
+  if (streak === undefined) return undefined;
+  return { ...streak, isOpen: streak.from.before === undefined || moment.secondsSince(streak.from) > seconds };
 }
 
 /** Sums the increase of a counter family over a span. An unknown increase counts as 0. */

@@ -2,10 +2,7 @@
 export type SampleTime = { readonly sampleNumber: number; readonly at: number; readonly mono: number };
 
 /** The first sample with a new value. `previousAt` is the wall ms of the last sample with the old value. */
-export type ValueChange<T> = SampleTime & {
-  readonly previousAt?: number | undefined;
-  readonly value: T;
-};
+export type ValueChange<T> = SampleTime & { readonly previousAt?: number | undefined; readonly value: T };
 
 /** A value over time: only its changes are kept, and it can be read at any sample. */
 export type ValueChanges<T> = {

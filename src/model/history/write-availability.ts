@@ -9,7 +9,8 @@ export type WritesState = 'work' | 'fail' | 'unknown';
 
 export type WriteOutage = { readonly failedSeconds: number; readonly unknownSeconds: number };
 
-type WithChanges = { changes(key: 'writes'): readonly ValueChange<WritesState>[] };
+type WritesChanges = readonly ValueChange<WritesState>[];
+type WithChanges = { changes(key: 'writes'): WritesChanges };
 
 export function deriveWritesState(sample: ClusterSample, isStalled: boolean): WritesState {
   if (sample.members.every(hasNoData)) return 'unknown';
@@ -25,11 +26,7 @@ export const getWritesState = (moment: WithChanges): WritesState => moment.chang
 export const measureWriteOutage = (moment: WithChanges, fromAt: number, toAt: number): WriteOutage =>
   sumWriteOutage(moment.changes('writes'), fromAt, toAt);
 
-export function sumWriteOutage(
-  changes: readonly ValueChange<WritesState>[],
-  fromAt: number,
-  toAt: number,
-): WriteOutage {
+export function sumWriteOutage(changes: WritesChanges, fromAt: number, toAt: number): WriteOutage {
   const ms = { work: 0, fail: 0, unknown: Math.max(0, Math.min(toAt, changes[0]?.at ?? toAt) - fromAt) };
   for (const [index, { at, value }] of changes.entries())
     ms[value] += Math.max(0, Math.min(toAt, changes[index + 1]?.at ?? toAt) - Math.max(fromAt, at));
@@ -55,28 +52,24 @@ const minStallMs = 3000;
 export function createCommitStallDetector(): (sample: ClusterSample) => number | undefined {
   let lastCommit: { readonly leader: string; readonly index: number } | undefined;
   let firstPending: ClusterSample | undefined;
-  let isStuck = false;
+  let isStalled = false;
   return (sample) => {
     const member = findLeaderSample(sample);
     const index = member && getCommitIndex(member);
     // While the leader does not respond, the state of its raft log is unknown.
-    if (member === undefined || index === undefined) return isStuck ? firstPending?.at : undefined;
-    if (
-      lastCommit === undefined ||
-      lastCommit.index !== index ||
-      lastCommit.leader !== member.id ||
-      (firstPending && sample.mono < firstPending.mono)
-    ) {
+    if (member === undefined || index === undefined) return isStalled ? firstPending?.at : undefined;
+    const hasClockReset = firstPending !== undefined && sample.mono < firstPending.mono;
+    if (lastCommit?.index !== index || lastCommit.leader !== member.id || hasClockReset) {
       lastCommit = { leader: member.id, index };
       firstPending = undefined;
-      isStuck = false;
+      isStalled = false;
     }
     const pending = member.metrics && sumSeries(member.metrics.set, 'etcd_server_proposals_pending');
     // Proposals stay pending until they are applied, which a defragmentation blocks.
     if (pending && !isDefragmenting(member)) {
       firstPending ??= sample;
-      isStuck ||= sample.mono - firstPending.mono >= minStallMs;
-    } else if (pending === 0 && !isStuck) firstPending = undefined;
-    return isStuck ? firstPending?.at : undefined;
+      isStalled ||= sample.mono - firstPending.mono >= minStallMs;
+    } else if (pending === 0 && !isStalled) firstPending = undefined;
+    return isStalled ? firstPending?.at : undefined;
   };
 }

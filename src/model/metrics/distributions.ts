@@ -1,3 +1,4 @@
+import { sum, sumBy } from '../../util/math.ts';
 import { type BucketIncrease, computeBucketIncrease, type PagePair } from '../history/increase.ts';
 import { getScrapeTime, hasRestartedBetween } from '../history/process-start.ts';
 import { hasResponded } from '../sample/access.ts';
@@ -32,14 +33,14 @@ export function readHistogramWindow(
     if (!from || (from.page.relay && from.page.mono === to.page.mono)) continue;
     // The window gets half a second of slack for poll jitter.
     const seconds = (last.page.mono - from.page.mono) / 1000;
-    const onlyPair = last.page.relay !== undefined && to === last;
-    if ((seconds > windowSeconds + 0.5 && !onlyPair) || from.page.mono >= to.page.mono) break;
+    const isOnlyPair = last.page.relay !== undefined && to === last;
+    if ((seconds > windowSeconds + 0.5 && !isOnlyPair) || from.page.mono >= to.page.mono) break;
     const restarted = hasRestartedBetween(from.page.set, to.page.set, from.at);
     const pair: PagePair = { from: from.page.set, to: to.page.set, restarted };
-    const step = computeBucketIncrease(pair, family);
-    const sum = step && buckets ? addBuckets(buckets, step) : step;
-    if (!sum) break;
-    buckets = sum;
+    const increase = computeBucketIncrease(pair, family);
+    const total = increase && buckets ? addBuckets(buckets, increase) : increase;
+    if (!total) break;
+    buckets = total;
     to = from;
   }
   return buckets && { buckets, seconds: (last.page.mono - to.page.mono) / 1000 };
@@ -63,7 +64,7 @@ export function measureRttSpread(
 ): Spread | undefined {
   const where = { To: to };
   const end = samples.sampleAt(sampleNumber)?.mono ?? 0;
-  const records: number[] = [];
+  const rtts: number[] = [];
   let later: { count: number; sum: number } | undefined;
   for (let index = sampleNumber; index >= 0; index--) {
     const sample = samples.sampleAt(index);
@@ -73,15 +74,15 @@ export function measureRttSpread(
     const [count, sum] = ['count', 'sum'].map((part) => set && sumSeries(set, `${roundTripFamily}_${part}`, where));
     if (count === undefined || sum === undefined) continue;
     if (later !== undefined && later.count < count) break;
-    if (later !== undefined && later.count > count) records.push((later.sum - sum) / (later.count - count));
+    if (later !== undefined && later.count > count) rtts.push((later.sum - sum) / (later.count - count));
     later = { count, sum };
   }
-  if (records.length < minRecords) return undefined;
-  const mean = records.reduce((subtotal, seconds) => subtotal + seconds) / records.length;
-  const squares = records.reduce((subtotal, seconds) => subtotal + (seconds - mean) ** 2, 0);
-  return {
-    min: Math.min(...records),
-    max: Math.max(...records),
-    deviation: Math.sqrt(squares / (records.length - 1)),
-  };
+  if (rtts.length < minRecords) return undefined;
+  return computeSpread(rtts);
+}
+
+function computeSpread(values: readonly number[]): Spread {
+  const mean = sum(values) / values.length;
+  const variance = sumBy(values, (value) => (value - mean) ** 2) / (values.length - 1);
+  return { min: Math.min(...values), max: Math.max(...values), deviation: Math.sqrt(variance) };
 }

@@ -44,9 +44,9 @@ export function evaluateQuery(query: MetricQuery, context: MetricContext): Evalu
       return evaluateHostGauge(query.field, context);
     case 'hostRate':
       return evaluateHostRate(query.field, context);
-    case 'behind':
+    case 'lag':
       return evaluateLag(query.field, context);
-    case 'standstill':
+    case 'stall':
       return evaluateStall(context);
     case 'revisionRate':
       return evaluateRevisionRate(context);
@@ -57,7 +57,7 @@ export function evaluateQuery(query: MetricQuery, context: MetricContext): Evalu
     case 'untilFull':
       return evaluateUntilFull(query, context);
     case 'ratio':
-      return combine(query.over, query.under, context, (over, under) => (under > 0 ? over / under : undefined));
+      return combine(query.over, query.under, context, (a, b) => (b > 0 ? a / b : undefined));
     case 'difference':
       return combine(query.left, query.right, context, (left, right) => Math.max(0, left - right));
     case 'quota': {
@@ -126,12 +126,11 @@ function evaluateRevisionRate({ moment, member }: MetricContext): Evaluation {
 }
 
 function evaluateGrowth({ of }: QueryOfKind<'growth'>, context: MetricContext): Evaluation {
-  const now = evaluateQuery(of, context);
-  if (now.value === undefined) return now;
+  const size = evaluateQuery(of, context);
+  if (size.value === undefined) return size;
   const { perSecond, secondsLeft, historySeconds } = getDataGrowth(context.moment, context.member.id);
-  return perSecond === undefined
-    ? stillCollecting(secondsLeft)
-    : { ...knownValue(perSecond), windowSeconds: historySeconds };
+  if (perSecond === undefined) return stillCollecting(secondsLeft);
+  return { value: perSecond, windowSeconds: historySeconds };
 }
 
 function evaluateUntilFull(query: QueryOfKind<'untilFull'>, context: MetricContext): Evaluation {
@@ -171,23 +170,23 @@ function evaluateFirst(queries: readonly MetricQuery[], context: MetricContext):
   return reason ?? unknownValue('not-exposed');
 }
 
-type LagField = QueryOfKind<'behind'>['field'];
+type LagField = QueryOfKind<'lag'>['field'];
 
 /** Returns the lag behind the most advanced member, or 0 if writes between the two responses can explain it. */
 function evaluateLag(field: LagField, context: MetricContext): Evaluation {
   const { status } = context.member;
   if (!status) return explainNoStatus(context.member);
-  const furthest = findHighestStatus(context.moment.sample, field) ?? status;
-  const lag = Number(furthest[field] - status[field]);
-  const secondsBetween = status.rttSeconds + furthest.rttSeconds;
-  return knownValue(lag <= Math.ceil(measureRate(field, furthest, context.moment) * secondsBetween) ? 0 : lag);
+  const highest = findHighestStatus(context.moment.sample, field) ?? status;
+  const lag = Number(highest[field] - status[field]);
+  const secondsBetween = status.rttSeconds + highest.rttSeconds;
+  return knownValue(lag <= Math.ceil(measureRate(field, highest, context.moment) * secondsBetween) ? 0 : lag);
 }
 
 /** Returns the growth of the field per second since the previous sample. */
-function measureRate(field: LagField, furthest: StatusSample, moment: Moment): number {
+function measureRate(field: LagField, highest: StatusSample, moment: Moment): number {
   const { before } = moment;
   const old = before && findHighestStatus(before.sample, field);
-  return before && old ? Math.max(0, Number(furthest[field] - old[field])) / moment.secondsSince(before) : 0;
+  return before && old ? Math.max(0, Number(highest[field] - old[field])) / moment.secondsSince(before) : 0;
 }
 
 /** Host metrics are unavailable for most members, which is not an error. */
@@ -199,13 +198,13 @@ function evaluateHostGauge(field: HostGauge, { member }: MetricContext): Evaluat
 }
 
 export function evaluateHostRate(field: HostCounter, context: MetricContext): Evaluation {
-  const now = context.member.host;
-  const to = now?.[field];
-  if (now === undefined || to === undefined) return noHost;
-  const first = getOrCreate(firstHostSamples, context, () => findFirstHostSample(now, context));
+  const latest = context.member.host;
+  const to = latest?.[field];
+  if (latest === undefined || to === undefined) return noHost;
+  const first = getOrCreate(firstHostSamples, context, () => findFirstHostSample(latest, context));
   const from = first?.[field];
   if (first === undefined || from === undefined) return stillCollecting(context.moment.sample.intervalSeconds);
-  const windowSeconds = now.upSeconds - first.upSeconds;
+  const windowSeconds = latest.upSeconds - first.upSeconds;
   // A summed counter falls when a thread exits or an interface disappears.
   return { ...knownValue(Math.max(0, to - from) / windowSeconds), windowSeconds };
 }
@@ -216,10 +215,8 @@ const firstHostSamples = new WeakMap<MetricContext, HostSample | undefined>();
 const maxHostLookbackSeconds = 300;
 
 /** Returns the earliest host sample in the window since which neither the host nor etcd has restarted. */
-function findFirstHostSample(
-  now: HostSample,
-  { moment, member, windowSeconds = 0 }: MetricContext,
-): HostSample | undefined {
+function findFirstHostSample(now: HostSample, context: MetricContext): HostSample | undefined {
+  const { moment, member, windowSeconds = 0 } = context;
   const isEarlier = (past: Moment): boolean => {
     const host = past.member(member.id)?.host;
     return host !== undefined && host.upSeconds < now.upSeconds && host.etcdStartSeconds === now.etcdStartSeconds;

@@ -21,7 +21,7 @@ const probersPerPeer = 2;
 const countFamily = `${roundTripFamily}_count`;
 const windowSeconds = 300;
 /** The weight of one record in the next: each of the seven probes in between keeps 7/8. */
-const carriedOver = (7 / 8) ** 7;
+const carryOverWeight = (7 / 8) ** 7;
 
 /** The mean RTT that the probers recorded at one time, and whether one of them got no response. */
 type ProbeRecord = { readonly seconds: number; readonly observations: number; readonly unanswered: boolean };
@@ -38,7 +38,7 @@ export function evaluateRoundTrip(to: string | undefined, context: MetricContext
   const measured = results.filter(({ value }) => value !== undefined);
   return (
     measured.toSorted(compareSlowestFirst)[0] ??
-    results.find(({ unknown: missing }) => missing?.reason === 'collecting') ??
+    results.find(({ unknown }) => unknown?.reason === 'collecting') ??
     unknownValue('no-observations')
   );
 }
@@ -68,7 +68,7 @@ function computePeerRtt(id: string, context: MetricContext): Evaluation {
   if (!before) return { value, confirmedValue: 0, observations, ...stillCollecting(periodSeconds) };
   // After one slow probe, each record is less than half of the previous one and says nothing about the network now.
   if (value <= before.seconds / 2) return stillCollecting(periodSeconds);
-  const unsmoothed = (value - carriedOver * before.seconds) / (1 - carriedOver);
+  const unsmoothed = (value - carryOverWeight * before.seconds) / (1 - carryOverWeight);
   const confirmedValue = Math.min(value, before.seconds, unsmoothed);
   return { value, confirmedValue, observations: observations + before.observations, ...stillCollecting(periodSeconds) };
 }
@@ -103,10 +103,9 @@ function findRecords(moment: Moment, id: string, where: LabelFilter, first: numb
   const records: { seconds: number; observations: number; unanswered: boolean; mono: number }[] = [];
   const read = (past: Moment) => {
     const page = past.member(id)?.metrics;
-    const count = page && sumSeries(page.set, countFamily, where);
-    return (
-      page && { mono: page.mono, count: count ?? 0, sum: sumSeries(page.set, toSumFamily(roundTripFamily), where) ?? 0 }
-    );
+    if (!page) return undefined;
+    const count = sumSeries(page.set, countFamily, where) ?? 0;
+    return { mono: page.mono, count, sum: sumSeries(page.set, toSumFamily(roundTripFamily), where) ?? 0 };
   };
   let later = read(moment);
   let past = moment.before;
@@ -139,7 +138,7 @@ function findRecords(moment: Moment, id: string, where: LabelFilter, first: numb
 }
 
 /** A member counts as down after this long, because a single failed poll is no proof. */
-const downSeconds = 10;
+const minDownSeconds = 10;
 /** An RTT can be stale for this long after an outage. */
 const outdatedSeconds = 90;
 
@@ -159,17 +158,13 @@ type Outages = {
  */
 export function isRoundTripOutdated(moment: Moment, from: string, to: string): boolean {
   const { down, withoutLeader, silent } = getRecentOutages(moment);
-  return (
-    down.has(to) ||
-    withoutLeader.has(from) ||
-    withoutLeader.has(to) ||
-    (silent.size > 0 && silent.has(toPairKey(from, to)))
-  );
+  if (down.has(to) || withoutLeader.has(from) || withoutLeader.has(to)) return true;
+  return silent.size > 0 && silent.has(toPairKey(from, to));
 }
 
 const getRecentOutages = memoizeRecent(findOutages);
 
-const toPairKey = (one: string, other: string): string => (one < other ? `${one} ${other}` : `${other} ${one}`);
+const toPairKey = (a: string, b: string): string => (a < b ? `${a} ${b}` : `${b} ${a}`);
 
 /** 1 if a sample shows no sign of an outage. */
 const healthyColumn: ColumnDefinition = (moment) => {
@@ -179,7 +174,7 @@ const healthyColumn: ColumnDefinition = (moment) => {
 
 function findOutages(moment: Moment): Outages {
   /** The seconds for which each member did not respond. */
-  const unanswered = new Map<string, number>();
+  const downtimes = new Map<string, number>();
   /** Since when each member has seen no leader, in monotonic ms. */
   const leaderLostAt = new Map<string, number>();
   const withoutLeader = new Set<string>();
@@ -190,13 +185,12 @@ function findOutages(moment: Moment): Outages {
     const { members, intervalSeconds } = past.sample;
     for (const member of members) {
       const { id } = member;
-      if (!hasResponded(member) && !isUnstarted(member))
-        unanswered.set(id, (unanswered.get(id) ?? 0) + intervalSeconds);
+      if (!hasResponded(member) && !isUnstarted(member)) downtimes.set(id, (downtimes.get(id) ?? 0) + intervalSeconds);
     }
     trackLeaderLoss(past, leaderLostAt, withoutLeader);
     for (const { from, to } of findSilentPairs(past)) silent.add(toPairKey(from, to));
   }
-  const down = new Set([...unanswered].flatMap(([id, seconds]) => (seconds >= downSeconds ? [id] : [])));
+  const down = new Set([...downtimes].flatMap(([id, seconds]) => (seconds >= minDownSeconds ? [id] : [])));
   return { down, withoutLeader, silent };
 }
 

@@ -94,14 +94,8 @@ export function evaluateQuantile(query: QueryOfKind<'quantile'>, context: Metric
     const quantile = computeQuantile(buckets, query.q);
     if (!quantile) return unknownValue('no-observations');
     const sum = sumPairs(pairs, (pair) => computeIncrease(pair, toSumFamily(query.family), query.where));
-    return {
-      value: quantile.value,
-      observations: quantile.observations,
-      bucket: quantile.bucket,
-      buckets,
-      sum,
-      windowSeconds: seconds,
-    };
+    const { value, observations, bucket } = quantile;
+    return { value, observations, bucket, buckets, sum, windowSeconds: seconds };
   });
 }
 

@@ -14,18 +14,18 @@ export type FailureCounter = {
 
 export const snapshotFailures = 'etcd_network_snapshot_send_failures';
 
-const checkPath = 'Look for a proxy, load balancer or NAT between the members that closes connections.';
-const checkProbes = "Read the reason in this member's log. Failed liveness probes make the kubelet restart etcd.";
+const networkRemedy = 'Look for a proxy, load balancer or NAT between the members that closes connections.';
+const probeRemedy = "Read the reason in this member's log. Failed liveness probes make the kubelet restart etcd.";
 
 /** Covers etcd 3.4 to 3.7, most specific first. The v2 store's counters are omitted, as they count missing keys. */
 export const failureCounters: readonly FailureCounter[] = [
-  { family: snapshotFailures, noun: 'failed snapshot sends', label: 'To', minCount: 3, remedy: checkPath },
+  { family: snapshotFailures, noun: 'failed snapshot sends', label: 'To', minCount: 3, remedy: networkRemedy },
   {
     family: 'etcd_network_snapshot_receive_failures',
     noun: 'failed snapshot downloads',
     label: 'From',
     minCount: 3,
-    remedy: `Check this member's free disk space. ${checkPath}`,
+    remedy: `Check this member's free disk space. ${networkRemedy}`,
   },
   {
     family: 'etcd_server_learner_promote_failures',
@@ -39,14 +39,14 @@ export const failureCounters: readonly FailureCounter[] = [
     noun: 'lost peer connections',
     label: 'Remote',
     minCount: 5,
-    remedy: checkPath,
+    remedy: networkRemedy,
   },
   {
     family: 'etcd_network_peer_received_failures_total',
     noun: 'unreadable peer messages',
     label: 'From',
     minCount: 5,
-    remedy: checkPath,
+    remedy: networkRemedy,
   },
   {
     family: 'etcd_server_healthchecks_total',
@@ -54,9 +54,9 @@ export const failureCounters: readonly FailureCounter[] = [
     noun: 'failed /livez or /readyz checks',
     label: 'name',
     minCount: 5,
-    remedy: checkProbes,
+    remedy: probeRemedy,
   },
-  { family: 'etcd_server_health_failures', noun: 'failed /health checks', minCount: 5, remedy: checkProbes },
+  { family: 'etcd_server_health_failures', noun: 'failed /health checks', minCount: 5, remedy: probeRemedy },
   {
     family: 'etcd_server_read_indexes_failed_total',
     noun: 'failed read indexes',

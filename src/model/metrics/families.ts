@@ -40,11 +40,10 @@ const queriesByType = {
   summary: { label: 'mean', query: (name, where) => ratio(rate(`${name}_sum`, where), rate(`${name}_count`, where)) },
 } as const satisfies Record<string, { label: string; query: (name: string, where?: Labels) => MetricQuery }>;
 
+type FamilyQuery = { readonly label: string; readonly query: MetricQuery; readonly unit: Unit };
+
 /** Returns the query that reduces a family, or one of its series, to a single value. */
-export function getFamilyQuery(
-  { name, type }: MetricFamily,
-  labels?: Labels,
-): { label: string; query: MetricQuery; unit: Unit } {
+export function getFamilyQuery({ name, type }: MetricFamily, labels?: Labels): FamilyQuery {
   const query = queriesByType[type].query(name, labels);
   return { label: queriesByType[type].label, query, unit: inferUnit(query) };
 }

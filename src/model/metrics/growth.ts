@@ -1,4 +1,5 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { sumBy } from '../../util/math.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { sumSeries } from '../sample/series-index.ts';
 
@@ -39,11 +40,8 @@ const getCache = memoizeRecent<Moment, Map<string, DataGrowth>>(() => new Map())
 function measureGrowth(moment: Moment, id: string): DataGrowth {
   const allPoints = samplePoints(moment, id, maxHistorySeconds, maxPoints);
   const historySeconds = getSpanSeconds(allPoints);
-  const secondsLeft = Math.max(
-    0,
-    minHistorySeconds - historySeconds,
-    (minPoints - allPoints.length) * moment.sample.intervalSeconds,
-  );
+  const secondsForPoints = (minPoints - allPoints.length) * moment.sample.intervalSeconds;
+  const secondsLeft = Math.max(0, minHistorySeconds - historySeconds, secondsForPoints);
   if (secondsLeft > 0) return { historySeconds, secondsLeft };
   const points = trimToLastDrop(allPoints);
   const { slope, error } = fitLine(points);
@@ -93,8 +91,8 @@ const getRiseAfter = (points: readonly Point[], i: number): number =>
 
 /** Keeps only the points since the data last shrank by half, if there are enough of them. */
 function trimToLastDrop(points: readonly Point[]): readonly Point[] {
-  const fall = points.findIndex(({ bytes }, i) => i > 0 && bytes > 2 * (points[i - 1]?.bytes ?? bytes));
-  const rest = fall < 0 ? points : points.slice(0, fall);
+  const dropIndex = points.findIndex(({ bytes }, i) => i > 0 && bytes > 2 * (points[i - 1]?.bytes ?? bytes));
+  const rest = dropIndex < 0 ? points : points.slice(0, dropIndex);
   return rest.length >= minPoints && getSpanSeconds(rest) >= minHistorySeconds ? rest : points;
 }
 
@@ -109,8 +107,8 @@ const getSpanSeconds = (points: readonly Point[]): number => -(points.at(-1)?.se
 /** Returns the least-squares slope and its standard error, or zeros without two distinct x values. */
 function fitLine(points: readonly Point[]): { readonly slope: number; readonly error: number } {
   const count = points.length;
-  const meanX = points.reduce((sum, { seconds }) => sum + seconds, 0) / count;
-  const meanY = points.reduce((sum, { bytes }) => sum + bytes, 0) / count;
+  const meanX = sumBy(points, ({ seconds }) => seconds) / count;
+  const meanY = sumBy(points, ({ bytes }) => bytes) / count;
   let covariance = 0;
   let variance = 0;
   for (const { seconds: x, bytes: y } of points) {
@@ -119,6 +117,6 @@ function fitLine(points: readonly Point[]): { readonly slope: number; readonly e
   }
   if (count < 2 || variance === 0) return { slope: 0, error: 0 };
   const slope = covariance / variance;
-  const residual = points.reduce((sum, { seconds: x, bytes: y }) => sum + (y - meanY - slope * (x - meanX)) ** 2, 0);
+  const residual = sumBy(points, ({ seconds: x, bytes: y }) => (y - meanY - slope * (x - meanX)) ** 2);
   return { slope, error: count > 2 ? Math.sqrt(residual / (count - 2) / variance) : 0 };
 }

@@ -1,3 +1,4 @@
+import { sum } from '../../util/math.ts';
 import type { BucketIncrease } from '../history/increase.ts';
 
 /** `bucket` is the range (low, high] that contains the value. `high` is Infinity beyond the last finite bound. */
@@ -9,7 +10,7 @@ export type Quantile = {
 
 /** Interpolates linearly within the bucket, like histogram_quantile. The result is capped at the last finite bound. */
 export function computeQuantile({ bounds, counts }: BucketIncrease, q: number): Quantile | undefined {
-  const observations = counts.reduce((sum, count) => sum + count, 0);
+  const observations = sum(counts);
   if (observations <= 0) return undefined;
   const rank = q * observations;
   let below = 0;

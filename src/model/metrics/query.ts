@@ -6,7 +6,7 @@ import type { StatusSample } from '../sample/sample.ts';
 export type MetricQuery =
   /** The sum of the matching series. With `isLazy`, etcd exposes the gauge only after its first use. */
   | (Selector & { readonly kind: 'gauge'; readonly isLazy?: boolean | undefined })
-  /** Increase of a counter per second over the window. With `persists`, the counter survives restarts. */
+  /** Increase of a counter per second over the window. With `isPersistent`, the counter survives restarts. */
   | (RangeSelector & { readonly kind: 'rate'; readonly persists?: boolean | undefined })
   | (RangeSelector & { readonly kind: 'increase' })
   | (RangeSelector & { readonly kind: 'quantile'; readonly q: number })
@@ -16,7 +16,7 @@ export type MetricQuery =
   | { readonly kind: 'status'; readonly field: StatusField }
   | { readonly kind: 'hostGauge'; readonly field: HostGauge }
   | { readonly kind: 'hostRate'; readonly field: HostCounter }
-  /** `over` divided by `under`; unknown when `under` is 0. */
+  /** Unknown if the denominator is 0. */
   | { readonly kind: 'ratio'; readonly over: MetricQuery; readonly under: MetricQuery }
   /** `left` minus `right`, never below 0. */
   | { readonly kind: 'difference'; readonly left: MetricQuery; readonly right: MetricQuery }
@@ -25,9 +25,9 @@ export type MetricQuery =
   /** Revisions per second according to Status, which works without metrics. */
   | { readonly kind: 'revisionRate' }
   /** The lag behind the most advanced member in the same sample. */
-  | { readonly kind: 'behind'; readonly field: 'raftIndex' | 'revision' }
+  | { readonly kind: 'lag'; readonly field: 'raftIndex' | 'revision' }
   /** Seconds for which the member has stored no raft entry although others had more. */
-  | { readonly kind: 'standstill' }
+  | { readonly kind: 'stall' }
   /** Seconds since the unix time in a gauge; unknown when that is 0. */
   | { readonly kind: 'since'; readonly family: string }
   /** Data growth in bytes per second. `of` is the size. */
@@ -54,33 +54,25 @@ export type StatusField = Extract<
 >;
 
 export const gauge = (family: string, where?: LabelFilter): MetricQuery => ({ kind: 'gauge', family, where });
-export const rate = (family: string, where?: LabelFilter, window?: QueryWindow): MetricQuery => ({
-  kind: 'rate',
-  family,
-  where,
-  window,
-});
-export const indexRate = (family: string): MetricQuery => ({
-  kind: 'rate',
-  family,
-  persists: true,
-  window: shortWindow,
-});
+export function rate(family: string, where?: LabelFilter, window?: QueryWindow): MetricQuery {
+  return { kind: 'rate', family, where, window };
+}
+export function indexRate(family: string): MetricQuery {
+  return { kind: 'rate', family, persists: true, window: shortWindow };
+}
 export const increase = (family: string, window?: QueryWindow): MetricQuery => ({ kind: 'increase', family, window });
-export const quantile = (q: number, family: string, window?: QueryWindow, where?: LabelFilter): MetricQuery => ({
-  kind: 'quantile',
-  q,
-  family,
-  where,
-  window,
-});
+export function quantile(q: number, family: string, window?: QueryWindow, where?: LabelFilter): MetricQuery {
+  return { kind: 'quantile', q, family, where, window };
+}
 export const status = (field: StatusField): MetricQuery => ({ kind: 'status', field });
 export const hostGauge = (field: HostGauge): MetricQuery => ({ kind: 'hostGauge', field });
 export const hostRate = (field: HostCounter): MetricQuery => ({ kind: 'hostRate', field });
-export const ratio = (over: MetricQuery, under: MetricQuery): MetricQuery => ({ kind: 'ratio', over, under });
+export function ratio(numerator: MetricQuery, denominator: MetricQuery): MetricQuery {
+  return { kind: 'ratio', over: numerator, under: denominator };
+}
 export const difference = (left: MetricQuery, right: MetricQuery): MetricQuery => ({ kind: 'difference', left, right });
 export const firstKnown = (...of: readonly MetricQuery[]): MetricQuery => ({ kind: 'first', of });
-export const lagBehind = (field: QueryOfKind<'behind'>['field']): MetricQuery => ({ kind: 'behind', field });
+export const lagBehind = (field: QueryOfKind<'lag'>['field']): MetricQuery => ({ kind: 'lag', field });
 export const timeSince = (family: string): MetricQuery => ({ kind: 'since', family });
 export const growthRate = (of: MetricQuery): MetricQuery => ({ kind: 'growth', of });
 export const quota = (of: MetricQuery): MetricQuery => ({ kind: 'quota', of });

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { hasNoQuota, type Reading, type UnknownValue } from '../core/reading.ts';
-import type { Level } from '../core/severity.ts';
+import { isBreached, type Level } from '../core/severity.ts';
 import type { BucketIncrease } from '../history/increase.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -18,7 +18,7 @@ export function readMetric(query: MetricQuery, context: MetricContext, levels: L
   if (levels === undefined) return reading;
   const level = reading.value === undefined ? 'unknown' : getLevel(evaluation.confirmedValue ?? reading.value, levels);
   // A value that is too low has no bad events whose end could be detected.
-  if ((level !== 'warning' && level !== 'critical') || levels.below) return reading;
+  if (!isBreached(level) || levels.below) return reading;
   const evaluateSince = (bound: number) => evaluateSinceRecovery(bound, query, context, evaluation);
   const warning = levels.warning ?? levels.critical ?? 0;
   const [low = 0] = evaluation.bucket ?? [];
@@ -26,9 +26,9 @@ export function readMetric(query: MetricQuery, context: MetricContext, levels: L
   const recovered = evaluateSince(Math.min(warning, evaluation.bucket ? low : warning));
   if (recovered) return withLevel(recovered, levels);
   // The member can still be slow, but much less so than before.
-  const eased = low > warning ? evaluateSince(low) : undefined;
-  if (!eased) return reading;
-  const recent = withLevel(eased, levels);
+  const improved = low > warning ? evaluateSince(low) : undefined;
+  if (!improved) return reading;
+  const recent = withLevel(improved, levels);
   return recent.level === 'unknown' && reading.level !== 'unknown' ? { ...recent, level: 'warning' } : recent;
 }
 
@@ -43,26 +43,18 @@ export function withLevel(evaluation: Evaluation, levels: Levels | undefined): R
   if (confirmedValue !== undefined && level === 'ok' && getLevel(value, levels) !== 'ok')
     return toReading(evaluation, 'unknown', unknown);
   if (!buckets || level === 'ok' || levels.below) return toReading(evaluation, level);
-  const bounds = level === 'critical' ? [levels.critical, levels.warning] : [levels.warning];
-  const confirmed = bounds.findIndex(
+  const thresholds = level === 'critical' ? [levels.critical, levels.warning] : [levels.warning];
+  const confirmed = thresholds.findIndex(
     (bound) => bound !== undefined && isConfirmed(evaluation, bound, levels.minEvents),
   );
   if (confirmed < 0) return { ...toReading(evaluation, 'unknown'), slow: countSlow(buckets, levels) };
   return toReading(evaluation, level === 'critical' && confirmed === 0 ? 'critical' : 'warning');
 }
 
-const toReading = (
-  { value, observations, bucket, windowSeconds }: Evaluation,
-  level: Level,
-  unknown?: UnknownValue,
-): Reading => ({
-  value,
-  observations,
-  bucket,
-  windowSeconds,
-  unknown,
-  level,
-});
+function toReading(evaluation: Evaluation, level: Level, unknown?: UnknownValue): Reading {
+  const { value, observations, bucket, windowSeconds } = evaluation;
+  return { value, observations, bucket, windowSeconds, unknown, level };
+}
 
 /** A breach needs this many slow observations, or half of all observations and at least `minSlowIfSparse`. */
 const defaultMinSlow = 5;
@@ -129,15 +121,15 @@ function evaluateSinceRecovery(
     if (!quiet) continue;
     const { evaluation } = quiet;
     const seconds = evaluation.windowSeconds ?? quiet.seconds;
-    const missed = ((breaches - tolerated) * seconds) / (windowSeconds - seconds);
-    if (seconds < longPauseSeconds ? !isSurelyOver(spans, quiet, expected) : missed < expected) continue;
+    const predicted = ((breaches - tolerated) * seconds) / (windowSeconds - seconds);
+    if (seconds < longPauseSeconds ? !hasClearlyEnded(spans, quiet, expected) : predicted < expected) continue;
     return evaluation.value === undefined && hasPendingProposals(context) ? undefined : evaluation;
   }
   return undefined;
 }
 
 /** A short pause ends a problem if events were frequent and never paused for half as long. */
-function isSurelyOver(spans: readonly Span[], quiet: Span, expected: number): boolean {
+function hasClearlyEnded(spans: readonly Span[], quiet: Span, expected: number): boolean {
   const first = spans.at(-1);
   if (!first || quiet.count > 0) return false;
   const rate = first.count / (first.seconds - quiet.seconds);

@@ -16,6 +16,8 @@ export const getLinkDetectionSeconds = (members: number): number => secondsPerPe
 const missingShare = 0.7;
 /** Every pair is compared, which would take too long with more members. */
 const maxMembers = 15;
+/** Each poll rereads the last 90 seconds, which is 180 samples at the shortest interval. */
+const cacheSize = 200;
 
 /** Two member ids: `to` receives nothing from `from`. */
 export type SilentPair = { readonly from: string; readonly to: string };
@@ -26,7 +28,7 @@ export type SilentPair = { readonly from: string; readonly to: string };
  * receiver counts them all as From="0" (rafthttp/stream.go). If it counts fewer than were sent, the peers from which it
  * receives nothing else are silent.
  */
-export const findSilentPairs = (moment: Moment): readonly SilentPair[] => getCachedPairs(moment);
+export const findSilentPairs = memoizeRecent(detectPairs, cacheSize);
 
 /** Like `findSilentPairs`, but returns a view's members, in their order. Both ends respond and see a leader. */
 export function findSilentLinks<Member extends { readonly id: string }>(
@@ -37,9 +39,6 @@ export function findSilentLinks<Member extends { readonly id: string }>(
   const isSilent = (from: Member, to: Member) => pairs.some((pair) => pair.from === from.id && pair.to === to.id);
   return members.flatMap((to) => members.flatMap((from) => (isSilent(from, to) ? [{ from, to }] : [])));
 }
-
-/** Each poll rereads the last 90 seconds, which is 180 samples at the shortest interval. */
-const getCachedPairs = memoizeRecent(detectPairs, 200);
 
 type InboundTraffic = {
   readonly context: MetricContext;
@@ -58,11 +57,11 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
   if (!haveAllResponded(moment, 2 * window.exactly)) return [];
   const contexts = connected.map((member) => createMetricContext(moment, member, 0));
   const peers = members.filter((member) => !isUnstarted(member)).length - 1;
-  const received = contexts.flatMap((context) => measureInbound(context, contexts, peers) ?? []);
+  const inbound = contexts.flatMap((context) => measureInbound(context, contexts, peers) ?? []);
   const lacking = new Set(
-    received.filter(({ missing }) => missing >= missingShare).map(({ context }) => context.member),
+    inbound.filter(({ missing }) => missing >= missingShare).map(({ context }) => context.member),
   );
-  return received.flatMap(({ context: { member }, quiet, missing }) => {
+  return inbound.flatMap(({ context: { member }, quiet, missing }) => {
     // When exactly two members miss one peer each, they miss each other.
     const silent = lacking.size === 2 && lacking.has(member) ? quiet.filter((peer) => lacking.has(peer)) : quiet;
     // When there are more quiet peers than missing ones, it is not known which of them are silent.

@@ -19,6 +19,8 @@ export type Thresholds = {
 /** How many seconds a finding must last before it becomes an alert. */
 export type AlertDelays = Readonly<Partial<Record<CheckId, number>>>;
 
+export type LevelOverrides = Readonly<Partial<Record<AnyMetricId, Levels>>>;
+
 export type LevelsLookup = (metric: AnyMetricId) => Levels | undefined;
 
 /** Returns a lookup for the effective thresholds: those of the registry, with the config's overrides. */
@@ -31,8 +33,6 @@ export function createLevelsLookup(thresholds: Thresholds | undefined): LevelsLo
     return byMetric || byCheck ? { ...(below && { below }), ...levels, ...byCheck, ...byMetric } : levels;
   };
 }
-
-export type LevelOverrides = Readonly<Partial<Record<AnyMetricId, Levels>>>;
 
 /** Returns the thresholds that the config overrides, or undefined if there are none. */
 export function getLevelOverrides(thresholds: Thresholds | undefined): LevelOverrides | undefined {
@@ -53,8 +53,8 @@ export function findBreachedLevel(value: number, { warning, critical, below = fa
   return isBeyond(value, warning, below) ? ({ severity: 'warning', threshold: warning } as const) : undefined;
 }
 
-const isBeyond = (value: number, bound: number | undefined, below: boolean): bound is number =>
-  bound !== undefined && (below ? value < bound : value > bound);
+const isBeyond = (value: number, threshold: number | undefined, below: boolean): threshold is number =>
+  threshold !== undefined && (below ? value < threshold : value > threshold);
 
 /** Returns the thresholds that applied to a view: those of the config, or else the registry's. */
 export function getMetricLevels(

@@ -1,3 +1,4 @@
+import { dropOldestEntries } from '../../util/collections.ts';
 import type { Moment } from '../history/moment.ts';
 import { findOlderPage, getPageSpanBetween } from '../history/page-span.ts';
 import { hasResponded, isStatusDenied } from '../sample/access.ts';
@@ -53,8 +54,8 @@ export function createTrends(customMetrics?: CustomMetrics) {
     const cache = caches.get(key) ?? { finalColumns: new Map<number, FinalColumn>() };
     caches.delete(key);
     caches.set(key, cache);
-    dropOldest(caches, maxTrendsPerMember * Math.max(4, moment?.sample.members.length ?? 0));
-    dropOldest(cache.finalColumns, 4 * columns);
+    dropOldestEntries(caches, maxTrendsPerMember * Math.max(4, moment?.sample.members.length ?? 0));
+    dropOldestEntries(cache.finalColumns, 4 * columns);
     return cache;
   }
 
@@ -69,8 +70,8 @@ export function createTrends(customMetrics?: CustomMetrics) {
     const cache = getCache(request, moment);
     const { finalColumns, closed } = cache;
     if (request.isClosed && closed?.startAt === startAt && closed.values.length === columns) return closed;
-    const drawn = computeColumns(request, query, moment, windowSeconds, finalColumns);
-    const trend = { startAt, values: drawn.map(({ value }) => value), failed: drawn.map(({ failed }) => failed) };
+    const computed = computeColumns(request, query, moment, windowSeconds, finalColumns);
+    const trend = { startAt, values: computed.map(({ value }) => value), failed: computed.map(({ failed }) => failed) };
     if (request.isClosed) cache.closed = trend;
     return trend;
   };
@@ -85,10 +86,10 @@ function computeColumns(
 ): Column[] {
   const width = secondsPerColumn * 1000;
   const current = Math.floor((moment?.at ?? 0) / width);
-  const drawn: Column[] = [];
+  const computed: Column[] = [];
   let end = moment?.sampleNumber ?? -1;
   if (isClosed) end -= listMoments(current * width, end, moment).length;
-  for (let index = isClosed ? current - 1 : current; drawn.length < columns; index--) {
+  for (let index = isClosed ? current - 1 : current; computed.length < columns; index--) {
     let column = index < current ? cache.get(index) : undefined;
     if (column === undefined) {
       const moments = listMoments(index * width, end, moment);
@@ -96,17 +97,10 @@ function computeColumns(
       column = { ...computeColumn(query, { memberId, moments, windowSeconds }), start };
       if (index < current) cache.set(index, column);
     }
-    drawn.push(column);
+    computed.push(column);
     end = column.start - 1;
   }
-  return drawn.reverse();
-}
-
-function dropOldest<Key>(entries: Map<Key, unknown>, maxSize: number): void {
-  for (const key of entries.keys()) {
-    if (entries.size <= maxSize) break;
-    entries.delete(key);
-  }
+  return computed.reverse();
 }
 
 /** Returns the moments from wall ms `at` to sample `end`, oldest first. It stops where the clock was set back. */
@@ -123,9 +117,8 @@ function computeColumn(query: MetricQuery, span: ColumnSpan): Column {
   const failed = span.moments.some((moment) => {
     const member = moment.member(span.memberId);
     // An authentication error is a response, not a failed poll.
-    return (
-      member !== undefined && !isStatusDenied(member) && (member.statusError !== undefined || !hasResponded(member))
-    );
+    if (member === undefined || isStatusDenied(member)) return false;
+    return member.statusError !== undefined || !hasResponded(member);
   });
   const value = isWindowed(query)
     ? (evaluateColumn(query, span) ?? evaluateByStatus(query, span))

@@ -17,7 +17,7 @@ export const hasResponded = (member: MemberSample): boolean => getAccess(member)
 export const isStatusDenied = ({ status, statusError }: MemberSample): boolean =>
   status === undefined && statusError?.kind === 'auth';
 
-/** The member can still be healthy. */
+/** A member without data can still be healthy. */
 export const hasNoData = ({ status, metrics }: MemberSample): boolean => status === undefined && metrics === undefined;
 
 export const isFullyDenied = (member: MemberSample): boolean => isStatusDenied(member) && hasNoData(member);
@@ -69,15 +69,23 @@ export function anySeesLeader(members: readonly { readonly sample: MemberSample 
   return reports.length === 0 ? undefined : reports.includes(true);
 }
 
+type MemberIdentity = Pick<MemberSample, 'id' | 'name'>;
+
 /** The display name of a member: its name, or the first digits of its id until it has one. */
-export const getMemberLabel = (member: Pick<MemberSample, 'id' | 'name'>): string =>
-  member.name || member.id.slice(0, 8);
+export const getMemberLabel = (member: MemberIdentity): string => member.name || member.id.slice(0, 8);
+
+/** Adds the first digits of the id if several members have the same name: `default:8e9e`. */
+export function getUniqueLabel(members: readonly MemberIdentity[], member: MemberIdentity): string {
+  const others = members.filter(({ id, name }) => name === member.name && id !== member.id);
+  if (member.name === '' || others.length === 0) return getMemberLabel(member);
+  const digits = member.id.slice(0, 4);
+  return `${member.name}:${others.some(({ id }) => id.startsWith(digits)) ? member.id : digits}`;
+}
 
 /** Falls back to the id if there is no such member. */
-export const findLabelById = (
-  members: readonly { readonly id: string; readonly label: string }[],
-  id: string,
-): string => members.find((member) => member.id === id)?.label ?? id;
+export function findLabelById(members: readonly { readonly id: string; readonly label: string }[], id: string): string {
+  return members.find((member) => member.id === id)?.label ?? id;
+}
 
 /** The voters of one sample. Learners have no vote; members that were added but never started have one. */
 export type VoterCounts = {
@@ -88,7 +96,7 @@ export type VoterCounts = {
   readonly hidden: number;
   /** Voters that respond and see a leader. */
   readonly healthy: number;
-  /** Listed voters that were not polled. They are not in `all`, but count as hidden and toward `needed`. */
+  /** Listed voters that were not polled also count toward `unobservable` and `needed`. */
   readonly unasked: number;
   readonly needed: number;
   /** Whether any member sees a leader, learners included. */
@@ -96,16 +104,16 @@ export type VoterCounts = {
 };
 
 export function countVoters(sample: ClusterSample): VoterCounts {
-  const all = sample.members.filter((member) => !isLearner(member));
-  const unasked = sample.unasked?.filter(({ learner }) => !learner).length ?? 0;
+  const polled = sample.members.filter((member) => !isLearner(member));
+  const unpolled = sample.unasked?.filter(({ learner }) => !learner).length ?? 0;
   return {
-    all,
-    unasked,
-    answered: all.filter((member) => !hasNoData(member)).length,
-    hidden: all.filter(isUnobservable).length + unasked,
-    healthy: all.filter((member) => seesLeader(member) === true).length,
+    all: polled,
+    unasked: unpolled,
+    answered: polled.filter((member) => !hasNoData(member)).length,
+    hidden: polled.filter(isUnobservable).length + unpolled,
+    healthy: polled.filter((member) => seesLeader(member) === true).length,
     hasLeader: sample.members.some((member) => seesLeader(member) === true),
-    needed: Math.floor((all.length + unasked) / 2) + 1,
+    needed: Math.floor((polled.length + unpolled) / 2) + 1,
   };
 }
 
@@ -114,15 +122,8 @@ export const canAcceptWrites = (sample: ClusterSample): boolean => countVoters(s
 /** The member's own Status is more recent than the member list. */
 export const isLearner = (member: MemberSample): boolean => member.status?.learner ?? member.learner;
 
-type MemberIdentity = Pick<MemberSample, 'id' | 'name'>;
-
-/** Adds the first digits of the id if several members have the same name: `default:8e9e`. */
-export function getUniqueLabel(members: readonly MemberIdentity[], member: MemberIdentity): string {
-  const others = members.filter(({ id, name }) => name === member.name && id !== member.id);
-  if (member.name === '' || others.length === 0) return getMemberLabel(member);
-  const digits = member.id.slice(0, 4);
-  return `${member.name}:${others.some(({ id }) => id.startsWith(digits)) ? member.id : digits}`;
-}
+const slowStatusSeconds = 0.1;
+const slowScrapeSeconds = 0.3;
 
 /** Whether Status or the scrape was slow or timed out. */
 export const hasSlowResponse = (member: MemberSample): boolean => hasSlowStatus(member) || hasSlowScrape(member);
@@ -132,6 +133,3 @@ export const hasSlowStatus = ({ status, statusError }: MemberSample): boolean =>
 
 export const hasSlowScrape = ({ metrics, metricsError }: MemberSample): boolean =>
   metrics === undefined ? metricsError?.kind === 'timeout' : !metrics.relay && metrics.seconds >= slowScrapeSeconds;
-
-const slowStatusSeconds = 0.1;
-const slowScrapeSeconds = 0.3;

@@ -8,10 +8,7 @@ type ClientError = {
 };
 
 const errors = {
-  tooLarge: {
-    message: 'etcdserver: request is too large',
-    short: 'request too large',
-  },
+  tooLarge: { message: 'etcdserver: request is too large', short: 'request too large' },
   tooManyOperations: {
     message: 'etcdserver: too many operations in txn request',
     short: 'too many operations',
@@ -26,19 +23,12 @@ const errors = {
     message: 'etcdserver: authentication failed, invalid user ID or password',
     short: 'wrong user or password',
   },
-  invalidToken: {
-    message: 'etcdserver: invalid auth token',
-    short: 'invalid auth token',
-    needsAuth: true,
-  },
+  invalidToken: { message: 'etcdserver: invalid auth token', short: 'invalid auth token', needsAuth: true },
   outdatedToken: { message: 'etcdserver: revision of auth store is old', short: 'outdated JWT', needsAuth: true },
   denied: { message: 'etcdserver: permission denied', short: 'permission denied', needsAuth: true },
   leaseNotFound: { message: 'etcdserver: requested lease not found', short: 'lease not found' },
   longLease: { message: 'etcdserver: too large lease TTL', short: 'lease TTL too large' },
-  compacted: {
-    message: 'etcdserver: mvcc: required revision has been compacted',
-    short: 'compacted revision',
-  },
+  compacted: { message: 'etcdserver: mvcc: required revision has been compacted', short: 'compacted revision' },
   futureRevision: { message: 'etcdserver: mvcc: required revision is a future revision', short: 'future revision' },
 } as const satisfies Record<string, ClientError>;
 
@@ -54,7 +44,6 @@ export type RejectionKind = {
   readonly where: { readonly grpc_code: string; readonly grpc_method: readonly string[] };
   /** The most likely first. */
   readonly errors: readonly ClientErrorId[];
-  /** Errors that are possible but rare. */
   readonly seldom?: readonly ClientErrorId[];
   /** Whether healthy clients get it too: `sometimes` (a wrong user) or `in bursts` (after a compaction or restart). */
   readonly expected: 'never' | 'sometimes' | 'in bursts';
@@ -138,7 +127,7 @@ export function listPossibleErrors(
     const { method, needsAuth } = clientErrors[id];
     return (method === undefined || methods.includes(method)) && !(needsAuth && hasAuth === false);
   };
-  const [likely, seldom] = [kind.errors.filter(isPossible), (kind.seldom ?? []).filter(isPossible)];
-  if (likely.length > 0) return { errors: likely, seldom };
-  return { errors: seldom.length > 0 ? seldom : kind.errors, seldom: [] };
+  const [likely, rare] = [kind.errors.filter(isPossible), (kind.seldom ?? []).filter(isPossible)];
+  if (likely.length > 0) return { errors: likely, seldom: rare };
+  return { errors: rare.length > 0 ? rare : kind.errors, seldom: [] };
 }

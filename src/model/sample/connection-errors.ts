@@ -4,6 +4,11 @@ import type { EndpointSample, ErrorCode, MemberSample, SampleError } from './sam
 /** Why etcd denies a request, and how to get access. */
 export type AuthDenial = { readonly reason: string; readonly remedy: string };
 
+type PolledCluster = {
+  readonly members: readonly { readonly sample: MemberSample }[];
+  readonly endpoints: readonly EndpointSample[];
+};
+
 const useRootAdvice = 'Use a user with the root role (--user root, or a client certificate with the common name root)';
 
 const denials: readonly (AuthDenial & { readonly code: ErrorCode })[] = [
@@ -39,11 +44,6 @@ export function listAuthErrors({ members, endpoints }: PolledCluster): readonly 
   if (members.length === 0) return endpoints.flatMap(({ error }) => (error.kind === 'auth' ? [error] : []));
   return members.flatMap(({ sample }) => (isStatusDenied(sample) && sample.statusError) || []);
 }
-
-type PolledCluster = {
-  readonly members: readonly { readonly sample: MemberSample }[];
-  readonly endpoints: readonly EndpointSample[];
-};
 
 /** Returns the denial that hides the alarms, if there is one. */
 export function findAlarmDenial({ members }: Pick<PolledCluster, 'members'>): AuthDenial | undefined {

@@ -1,3 +1,5 @@
+import { sum } from '../../util/math.ts';
+
 /** The criteria for deciding which of several clusters the user intended. Unknown values are undefined. */
 export type ClusterWeight = {
   /** How many of the configured endpoints belong to the cluster. */
@@ -7,12 +9,13 @@ export type ClusterWeight = {
 };
 
 /** Whether more criteria favor the first cluster than the second. */
-export const isLikelier = (first: ClusterWeight, second: ClusterWeight): boolean => sum(compare(first, second)) > 0;
+export const isLikelier = (first: ClusterWeight, second: ClusterWeight): boolean =>
+  sum(scoreCriteria(first, second)) > 0;
 
 /** Whether some criterion favors the first cluster and none favors the second. */
 export function isClearlyIntended(first: ClusterWeight, second: ClusterWeight): boolean {
-  const points = compare(first, second);
-  return points.every((point) => point >= 0) && sum(points) > 0;
+  const scores = scoreCriteria(first, second);
+  return scores.every((score) => score >= 0) && sum(scores) > 0;
 }
 
 /** `second` is the current cluster. Endpoints alone cannot decide, because a load balancer can reroute them. */
@@ -26,7 +29,7 @@ export const isNeverWritten = ({ revision }: Pick<ClusterWeight, 'revision'>): b
 const minRevisionFactor = 10n;
 
 /** Scores each criterion: 1 favors the first cluster, -1 the second, and 0 is a tie or unknown. */
-const compare = (first: ClusterWeight, second: ClusterWeight): readonly number[] => [
+const scoreCriteria = (first: ClusterWeight, second: ClusterWeight): readonly number[] => [
   compareCounts(first.endpoints, second.endpoints),
   compareCounts(first.voters, second.voters),
   Number(hasMoreHistory(first, second)) - Number(hasMoreHistory(second, first)),
@@ -39,5 +42,3 @@ function hasMoreHistory({ revision }: ClusterWeight, other: ClusterWeight): bool
   if (revision === undefined || other.revision === undefined) return false;
   return isNeverWritten(other) ? revision > other.revision : revision >= other.revision * minRevisionFactor;
 }
-
-const sum = (points: readonly number[]): number => points.reduce((total, point) => total + point, 0);

@@ -6,10 +6,7 @@ export type PageShape = {
   readonly families: ReadonlyMap<string, readonly SeriesKey[]>;
 };
 
-export type SeriesKey = {
-  readonly index: number;
-  readonly labels: Labels;
-};
+export type SeriesKey = { readonly index: number; readonly labels: Labels };
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -17,10 +14,7 @@ export type Labels = Readonly<Record<string, string>>;
 export const maxMetricValue = 1e30;
 
 /** The values of a metrics page, one per key of its shape. NaN stands for any non-finite value. */
-export type MetricSet = {
-  readonly shape: PageShape;
-  readonly values: Float64Array;
-};
+export type MetricSet = { readonly shape: PageShape; readonly values: Float64Array };
 
 /** Throws on a key that is not `name` or `name{label="value",...}`. */
 export function createShape(keys: readonly string[]): PageShape {

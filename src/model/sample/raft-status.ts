@@ -13,10 +13,10 @@ export function findReportedLeader(sample: ClusterSample): ReportedLeader {
   let best: { id: string; term: bigint } | undefined;
   let hasResponse = false;
   for (const member of sample.members) {
-    const seen = seesLeader(member);
-    if (seen !== undefined) hasResponse = true;
+    const hasLeader = seesLeader(member);
+    if (hasLeader !== undefined) hasResponse = true;
     const { status } = member;
-    if (!seen || !status?.leaderId) continue;
+    if (!hasLeader || !status?.leaderId) continue;
     if (!best || status.term > best.term || (status.term === best.term && status.leaderId === member.id)) {
       best = { id: status.leaderId, term: status.term };
     }
@@ -26,8 +26,8 @@ export function findReportedLeader(sample: ClusterSample): ReportedLeader {
     ({ status, metrics }) => !status && metrics && (sumSeries(metrics.set, 'etcd_server_is_leader') ?? 0) > 0,
   );
   if (byMetrics) return { state: 'leader', id: byMetrics.id, name: getUniqueLabel(sample.members, byMetrics) };
-  const seen = sample.members.some((member) => seesLeader(member));
-  return hasResponse && !seen ? { state: 'none' } : { state: 'unknown' };
+  const hasLeader = sample.members.some((member) => seesLeader(member));
+  return hasResponse && !hasLeader ? { state: 'none' } : { state: 'unknown' };
 }
 
 export function findLeaderSample(sample: ClusterSample): MemberSample | undefined {

@@ -198,6 +198,7 @@ export type ClusterSample = {
   readonly clusterId?: string | undefined;
   readonly members: readonly MemberSample[];
   readonly endpoints: readonly EndpointSample[];
+  /** Members that were not polled. */
   readonly unasked?: readonly UnpolledMember[] | undefined;
   /** The maintenance lock. Recordings store it under this name. */
   readonly reservation?: MaintenanceLock | undefined;

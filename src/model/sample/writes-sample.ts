@@ -53,10 +53,10 @@ export type WritesSample = {
 };
 
 /** Returns the owner if both are equal, their kind if only that is equal, and otherwise undefined. */
-export function findCommonOwner(one: string | undefined, other: string | undefined): string | undefined {
-  if (one === other || one === undefined || other === undefined) return one === other ? one : undefined;
-  const [kind] = one.split(' ');
-  return other.split(' ')[0] === kind ? kind : undefined;
+export function findCommonOwner(a: string | undefined, b: string | undefined): string | undefined {
+  if (a === b || a === undefined || b === undefined) return a === b ? a : undefined;
+  const [kind] = a.split(' ');
+  return b.split(' ')[0] === kind ? kind : undefined;
 }
 
 /** Counts a write's fsync as 4 KiB, so that a few large writes can weigh as much as many small ones. */

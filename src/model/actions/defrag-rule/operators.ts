@@ -37,13 +37,8 @@ export const ruleOperators: Readonly<Record<string, RuleOperator>> = {
 /** Returns undefined if the operator does not accept the operand types. */
 export function applyOperator(operator: RuleOperator, left: RuleTerm, right: RuleTerm): RuleTerm | undefined {
   const { conditions, compare, integers, floats } = operator;
-  if (left.kind === 'condition' && right.kind === 'condition')
-    return (
-      conditions && {
-        kind: 'condition',
-        value: (variables) => conditions(left.value(variables), right.value(variables)),
-      }
-    );
+  if (conditions && left.kind === 'condition' && right.kind === 'condition')
+    return { kind: 'condition', value: (variables) => conditions(left.value(variables), right.value(variables)) };
   if (left.kind === 'condition' || right.kind === 'condition') return undefined;
   if (left.kind === 'integer' && right.kind === 'integer') {
     if (integers) return toInteger(integers(left.value, right.value));

@@ -1,6 +1,24 @@
 import { suggestValue } from '../../../util/strings.ts';
 import { applyOperator, negateTerm, type RuleOperator, type RuleTerm, ruleOperators } from './operators.ts';
 
+/** `at` is the offset of the error in the rule text. */
+export class RuleError extends Error {
+  readonly at: number;
+
+  constructor(at: number, problem: string, advice: string) {
+    super(`${problem}: ${advice}`);
+    this.name = 'RuleError';
+    this.at = at;
+  }
+}
+
+/** `at` is the offset in the rule text. The last token has the kind `end` and no text. */
+type RuleToken = {
+  readonly kind: 'number' | 'name' | 'symbol' | 'end';
+  readonly text: string;
+  readonly at: number;
+};
+
 /** A term and its offset in the rule text. */
 type Operand = { readonly term: RuleTerm; readonly at: number };
 
@@ -72,12 +90,8 @@ function applyMinus({ term, at }: Operand): RuleTerm {
 }
 
 function applyBinary({ text: symbol }: RuleToken, operator: RuleOperator, left: Operand, right: Operand): RuleTerm {
-  if (
-    (symbol === '/' || symbol === '%') &&
-    left.term.kind === 'integer' &&
-    right.term.kind === 'integer' &&
-    right.term.value === 0n
-  )
+  const isIntegerDivision = (symbol === '/' || symbol === '%') && left.term.kind === 'integer';
+  if (isIntegerDivision && right.term.kind === 'integer' && right.term.value === 0n)
     throw new RuleError(right.at, 'division by zero', 'use another number');
   const term = applyOperator(operator, left.term, right.term);
   if (term !== undefined) return term;
@@ -105,24 +119,6 @@ function createExtraTokenError({ text, at }: RuleToken): RuleError {
 function truncate(word: string): string {
   return word.length > 40 ? `${[...word].slice(0, 30).join('')}...` : word;
 }
-
-/** `at` is the offset of the error in the rule text. */
-export class RuleError extends Error {
-  readonly at: number;
-
-  constructor(at: number, problem: string, advice: string) {
-    super(`${problem}: ${advice}`);
-    this.name = 'RuleError';
-    this.at = at;
-  }
-}
-
-/** `at` is the offset in the rule text. The last token has the kind `end` and no text. */
-type RuleToken = {
-  readonly kind: 'number' | 'name' | 'symbol' | 'end';
-  readonly text: string;
-  readonly at: number;
-};
 
 /** Matches whitespace and Go comments, but not an unclosed comment. */
 const blankPattern = /(?:[ \t\r\n]|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
@@ -170,14 +166,10 @@ function readToken(text: string, at: number, match: (pattern: RegExp) => string)
 }
 
 function createCharacterError(text: string, at: number): RuleError {
-  const code = text.codePointAt(0) ?? 0;
+  const hex = (text.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
   // Some characters are invisible, such as a non-breaking space copied from a web page.
   if (!/^[\p{L}\p{N}\p{P}\p{S}]/u.test(text))
-    return new RuleError(
-      at,
-      `unexpected character U+${code.toString(16).toUpperCase().padStart(4, '0')}`,
-      'replace it with a plain space, or remove it',
-    );
+    return new RuleError(at, `unexpected character U+${hex}`, 'replace it with a plain space, or remove it');
   return new RuleError(at, `unexpected ${text}`, advice[text] ?? `the operators are ${symbols.join(' ')}`);
 }
 

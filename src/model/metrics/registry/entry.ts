@@ -7,7 +7,6 @@ import type { MetricQuery } from '../query.ts';
 /** The definition of a metric, shared by the parser, the screen, the checks, /metrics and the docs. */
 export type MetricEntry = {
   readonly title: string;
-  /** A shorter title for narrow lines. */
   readonly brief?: string | undefined;
   readonly unit: Unit;
   readonly query: MetricQuery;
@@ -49,7 +48,7 @@ export type Levels = {
 
 export type LevelCheck = CheckTraits & {
   readonly id: CheckId;
-  /** What to do, one sentence. */
+  /** One sentence of advice. */
   readonly remedy: string;
   /** Where the thresholds come from. */
   readonly source: string;
@@ -74,7 +73,6 @@ export type LeakRule = {
   readonly minGrowth: number;
   /** Normal load can make the gauge grow for this long. */
   readonly minSeconds?: number;
-  /** The usual reason. */
   readonly suspect: string;
   readonly remedy: string;
   readonly diagnostic: DiagnosticId;

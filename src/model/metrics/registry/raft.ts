@@ -14,7 +14,7 @@ export const raftMetrics = {
   standstillSeconds: {
     title: 'replication stall',
     unit: 'seconds',
-    query: { kind: 'standstill' },
+    query: { kind: 'stall' },
     levels: { critical: 3 },
     checkedBy: 'no-new-entry',
     help: 'Time for which this member has stored no new entry although others had more.',
