@@ -8,6 +8,8 @@ import type { Alert, Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type AlertDelay, getPendingSeconds } from './alert-delay.ts';
 
+export type AlertChangeKind = 'raised' | 'returned' | 'worse' | 'cleared';
+
 export type AlertChange = {
   readonly kind: AlertChangeKind;
   readonly alert: Alert;
@@ -19,36 +21,35 @@ export type AlertChange = {
 /** Tracks findings over time. An alert fires once its finding has lasted long enough, and resolves with it. */
 export type AlertTracker = {
   /** Takes the findings and the monotonic time (ms) of the next sample. */
-  update(facts: Facts, findings: readonly Finding[], mono: number, getDelay?: DelayLookup): readonly AlertChange[];
+  update(facts: Facts, findings: readonly Finding[], mono: number, getDelay?: AlertDelayLookup): readonly AlertChange[];
   /** Active alerts, worst first, then resolved ones, newest first. Replaced on every change. */
   readonly list: readonly Alert[];
 };
 
-/** Returns the configured alert delay in seconds. */
-type DelayLookup = (finding: Finding, defaultSeconds: number) => number;
+type AlertDelayLookup = (finding: Finding, defaultSeconds: number) => number;
 
 /** An alert that fires again within this time counts as the same alert. */
 const mergeSeconds = 30;
 const maxResolvedAlerts = 100;
 
 /** `at` is wall-clock time for display. `ms` is monotonic, for durations. */
-type Time = { readonly at: number; readonly ms: number };
+type Timestamp = { readonly at: number; readonly ms: number };
 
 type TrackedFinding = {
   readonly check: Check;
   finding: Finding;
-  /** The first sample of the finding, and the first one without it. */
-  since: Time;
-  goneSince?: Time | undefined;
+  /** `since` is the first sample with the finding, and `goneSince` is the first one without it. */
+  since: Timestamp;
+  goneSince?: Timestamp | undefined;
   readonly preexisting: boolean;
   foundAt: number;
   /** Undefined while the alert is pending. */
   alert?: Alert | undefined;
   /** Covers all values of the finding, including the pending phase. */
-  range: Range;
+  range: ValueRange;
 };
 
-type Range = Pick<Alert, 'min' | 'max'>;
+type ValueRange = Pick<Alert, 'min' | 'max'>;
 
 type ResolvedAlert = { readonly alert: Alert; readonly ms: number };
 
@@ -59,7 +60,7 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
   const isStartup = createStartupDetector();
   let last = { at: Number.NaN, mono: Number.NEGATIVE_INFINITY, ms: 0 };
 
-  function advanceClock(at: number, mono: number): Time {
+  function advanceClock(at: number, mono: number): Timestamp {
     // A recording can span several runs, each with its own monotonic clock. Use the wall clock between them.
     const elapsedMs = mono >= last.mono ? mono - last.mono : Math.max(0, at - last.at);
     last = { at, mono, ms: last.ms + (Number.isFinite(elapsedMs) ? elapsedMs : 0) };
@@ -70,8 +71,8 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
     key: string,
     finding: Finding,
     facts: Facts,
-    now: Time & { readonly isStartup: boolean },
-    getDelay?: DelayLookup,
+    now: Timestamp & { readonly isStartup: boolean },
+    getDelay?: AlertDelayLookup,
   ): AlertChange | undefined {
     const state = states.get(key) ?? trackFinding(finding, now, now.isStartup);
     if (!state) return undefined;
@@ -87,23 +88,12 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
       const forSeconds = getDelay?.(finding, defaultSeconds) ?? defaultSeconds;
       if (now.ms - state.since.ms < forSeconds * 1000) return undefined;
       before = takeResolved(key, state, now);
-      const reopened = before && {
-        ...before,
-        clearedAt: undefined,
-        isMemberRemoved: undefined,
-        flaps: before.flaps + 1,
-      };
-      state.alert = updateAlert(reopened ?? createAlert(key, state, forSeconds), state);
+      state.alert = updateAlert(before ? reopenAlert(before) : createAlert(key, state, forSeconds), state);
     }
     return toChange(before, state.alert, state, now);
   }
 
-  function updateMissing(
-    key: string,
-    state: TrackedFinding,
-    now: Time,
-    isMemberRemoved: boolean,
-  ): AlertChange | undefined {
+  function updateMissing(key: string, state: TrackedFinding, now: Timestamp, isMemberRemoved: boolean) {
     state.goneSince ??= now;
     const before = state.alert;
     if (!before) {
@@ -112,19 +102,15 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
     }
     state.alert = { ...before, goneAt: state.goneSince.at };
     if (now.ms - state.goneSince.ms < (state.check.clearSeconds ?? 0) * 1000) return undefined;
-    const alert = {
-      ...before,
-      goneAt: undefined,
-      clearedAt: state.goneSince.at,
-      ...(isMemberRemoved && { isMemberRemoved }),
-    };
+    const clearedAt = state.goneSince.at;
+    const alert = { ...before, goneAt: undefined, clearedAt, ...(isMemberRemoved && { isMemberRemoved }) };
     states.delete(key);
     resolved = [{ alert, ms: state.goneSince.ms }, ...resolved].slice(0, maxResolvedAlerts);
     return toChange(before, alert, state, state.goneSince);
   }
 
   /** Removes and returns the recently resolved alert with this key, and merges its range into `state`. */
-  function takeResolved(key: string, state: TrackedFinding, now: Time): Alert | undefined {
+  function takeResolved(key: string, state: TrackedFinding, now: Timestamp): Alert | undefined {
     const found = resolved.find(({ alert, ms }) => alert.key === key && now.ms - ms <= mergeSeconds * 1000);
     if (!found) return undefined;
     resolved = resolved.filter((other) => other !== found);
@@ -167,40 +153,6 @@ export function hasFinding({ check, subject }: Alert, { findings }: Pick<Cluster
   return findings.some((finding) => finding.check === check && finding.subject === subject);
 }
 
-function trackFinding(finding: Finding, since: Time, preexisting: boolean): TrackedFinding | undefined {
-  const check = findCheck(finding.check);
-  return check && { check, finding, since, preexisting, foundAt: since.at, range: {} };
-}
-
-function extendRange(range: Range, value: number | undefined): Range {
-  if (value === undefined) return range;
-  return { min: Math.min(range.min ?? value, value), max: Math.max(range.max ?? value, value) };
-}
-
-function createAlert(key: string, { finding, since, preexisting }: TrackedFinding, forSeconds: number): Alert {
-  const { check, subject, subjectName, severity } = finding;
-  const timing = { raisedAt: since.at, preexisting, forSeconds };
-  return { key, check, subject, subjectName, severity, ...timing, flaps: 0, finding };
-}
-
-function updateAlert(alert: Alert, { finding, foundAt, range }: TrackedFinding): Alert {
-  const severity = maxSeverity(alert.severity, finding.severity);
-  return { ...alert, ...range, goneAt: undefined, finding, foundAt, subjectName: finding.subjectName, severity };
-}
-
-function toChange(before: Alert | undefined, alert: Alert, { check, since }: TrackedFinding, at: Time) {
-  const kind = classifyAlertChange(before, alert);
-  return kind && { kind, alert, check, seconds: (at.ms - since.ms) / 1000 };
-}
-
-function listAlerts(states: ReadonlyMap<string, TrackedFinding>, resolved: readonly ResolvedAlert[]): readonly Alert[] {
-  const active = [...states.values()].flatMap(({ alert }) => alert ?? []);
-  active.sort((a, b) => compareSeverity(a.severity, b.severity) || b.raisedAt - a.raisedAt);
-  return [...active, ...resolved.map(({ alert }) => alert)];
-}
-
-export type AlertChangeKind = 'raised' | 'returned' | 'worse' | 'cleared';
-
 type AlertState = Pick<Alert, 'raisedAt' | 'severity' | 'clearedAt'>;
 
 /** The only place that classifies alert transitions. Returns undefined if nothing changed. */
@@ -218,6 +170,42 @@ export function describeResolvedAlert(alert: Alert, seconds: number): string {
   const check = findCheck(alert.check);
   const after = `after ${alert.preexisting && alert.flaps === 0 ? 'at least ' : ''}${formatDuration(seconds)}`;
   return check?.cleared?.(alert, after) ?? `${check?.title ?? alert.check}: resolved ${after}`;
+}
+
+function trackFinding(finding: Finding, since: Timestamp, preexisting: boolean): TrackedFinding | undefined {
+  const check = findCheck(finding.check);
+  return check && { check, finding, since, preexisting, foundAt: since.at, range: {} };
+}
+
+function extendRange(range: ValueRange, value: number | undefined): ValueRange {
+  if (value === undefined) return range;
+  return { min: Math.min(range.min ?? value, value), max: Math.max(range.max ?? value, value) };
+}
+
+function createAlert(key: string, { finding, since, preexisting }: TrackedFinding, forSeconds: number): Alert {
+  const { check, subject, subjectName, severity } = finding;
+  const timing = { raisedAt: since.at, preexisting, forSeconds };
+  return { key, check, subject, subjectName, severity, ...timing, flaps: 0, finding };
+}
+
+function reopenAlert(alert: Alert): Alert {
+  return { ...alert, clearedAt: undefined, isMemberRemoved: undefined, flaps: alert.flaps + 1 };
+}
+
+function updateAlert(alert: Alert, { finding, foundAt, range }: TrackedFinding): Alert {
+  const severity = maxSeverity(alert.severity, finding.severity);
+  return { ...alert, ...range, goneAt: undefined, finding, foundAt, subjectName: finding.subjectName, severity };
+}
+
+function toChange(before: Alert | undefined, alert: Alert, { check, since }: TrackedFinding, at: Timestamp) {
+  const kind = classifyAlertChange(before, alert);
+  return kind && { kind, alert, check, seconds: (at.ms - since.ms) / 1000 };
+}
+
+function listAlerts(states: ReadonlyMap<string, TrackedFinding>, resolved: readonly ResolvedAlert[]): readonly Alert[] {
+  const active = [...states.values()].flatMap(({ alert }) => alert ?? []);
+  active.sort((a, b) => compareSeverity(a.severity, b.severity) || b.raisedAt - a.raisedAt);
+  return [...active, ...resolved.map(({ alert }) => alert)];
 }
 
 /** The first samples have no rates or durations, so they cannot show that the cluster is healthy. */

@@ -32,7 +32,7 @@ export function deriveEvents(
     ...(before ? tagEvents('membership', listMembershipEvents(sample, before)) : []),
     ...tagEvents('restart', listRestartEvents(moment)),
     ...tagEvents('leader', listLeaderEvents(moment)),
-    ...tagEvents('node', listNodeEvents(moment)),
+    ...tagEvents('node', [...listCordonEvents(moment), ...listStepEvents(moment)]),
     ...changes.flatMap((change) => toAlertEvent(sample, change, causes) ?? []),
   ];
 }
@@ -43,13 +43,8 @@ const tagEvents = (about: EventEntry['about'], events: readonly EventEntry[]): E
   events.map((event) => ({ ...event, about }));
 
 function toStartEvent(sample: ClusterSample): EventEntry {
-  const count = sample.members.length;
-  return {
-    at: sample.at,
-    kind: 'INFO',
-    about: 'start',
-    ...withDetails('etcdoc started', [plural(count, '# member'), `interval ${formatDuration(sample.intervalSeconds)}`]),
-  };
+  const details = [plural(sample.members, '# member'), `interval ${formatDuration(sample.intervalSeconds)}`];
+  return { at: sample.at, kind: 'INFO', about: 'start', ...withDetails('etcdoc started', details) };
 }
 
 function listMarkEvents(sample: ClusterSample): EventEntry[] {
@@ -82,13 +77,8 @@ function listMembershipEvents(sample: ClusterSample, before: ClusterSample): Eve
     const old = before.members.find(({ id }) => id === member.id);
     if (!old) {
       const role = isLearner(member) ? ' as a learner' : '';
-      return [
-        toEvent(
-          member,
-          `was added to the cluster${role}${isUnstarted(member) ? ', not started yet' : ''}`,
-          'was added',
-        ),
-      ];
+      const state = isUnstarted(member) ? ', not started yet' : '';
+      return [toEvent(member, `was added to the cluster${role}${state}`, 'was added')];
     }
     const events: EventEntry[] = [];
     if (isLearner(old) && !isLearner(member))
@@ -150,8 +140,6 @@ function describeFlaps({ flaps, raisedAt, clearedAt = raisedAt }: Alert): string
   return flaps === 0 ? '' : `; fired ${flaps + 1} times in ${formatDuration((clearedAt - raisedAt) / 1000)}`;
 }
 
-const listNodeEvents = (moment: Moment): EventEntry[] => [...listCordonEvents(moment), ...listStepEvents(moment)];
-
 /** The maintenance steps in order. Each text follows the member's name. */
 const stepTexts: Readonly<Record<NodeStep, string>> = {
   cordoned: 'cordoned',
@@ -165,17 +153,12 @@ function listStepEvents(moment: Moment): EventEntry[] {
   const changes = moment.changes('nodeSteps');
   const change = changes.at(-1);
   if (change?.sampleNumber !== moment.sampleNumber) return [];
+  const previous = changes.at(-2)?.value;
   return change.value.flatMap((current) => {
-    const before = changes
-      .at(-2)
-      ?.value.find((steps) => steps.memberId === current.memberId && steps.seenAt === current.seenAt);
+    const before = previous?.find((steps) => steps.memberId === current.memberId && steps.seenAt === current.seenAt);
     const member = moment.member(current.memberId);
-    const base = {
-      at: moment.at,
-      kind: 'INFO',
-      subject: current.memberId,
-      subjectName: member && getUniqueLabel(moment.sample.members, member),
-    } as const;
+    const subjectName = member && getUniqueLabel(moment.sample.members, member);
+    const base = { at: moment.at, kind: 'INFO', subject: current.memberId, subjectName } as const;
     return listNewSteps(current, before).map((step) => ({ ...base, text: stepTexts[step], step }));
   });
 }
@@ -197,20 +180,14 @@ function listCordonEvents(moment: Moment): EventEntry[] {
   const isAmong = (nodes: readonly CordonedNode[], { name }: CordonedNode) => nodes.some((node) => node.name === name);
   const isDeleted = ({ name }: CordonedNode) =>
     moment.sample.writes?.nodes?.findLast((node) => node.name === name)?.state === 'deleted';
-  const released = Map.groupBy(
-    before.filter((node) => !isAmong(change.value, node)),
-    isDeleted,
-  );
-  const memberNodes =
-    moment
-      .changes('nodeSteps')
-      .at(-1)
-      ?.value.map(({ node }) => node) ?? [];
+  const released = before.filter((node) => !isAmong(change.value, node));
+  const maintenances = moment.changes('nodeSteps').at(-1)?.value ?? [];
+  const memberNodes = maintenances.map(({ node }) => node);
   const nodesByChange = {
     // Skip nodes that were already cordoned when first seen.
     cordoned: change.value.filter((node) => node.since !== undefined && !isAmong(before, node)),
-    uncordoned: released.get(false) ?? [],
-    deleted: released.get(true) ?? [],
+    uncordoned: released.filter((node) => !isDeleted(node)),
+    deleted: released.filter(isDeleted),
   };
   return Object.entries(nodesByChange).flatMap(([kind, nodes]): EventEntry[] => {
     const names = nodes.map(({ name }) => name).filter((name) => kind === 'deleted' || !memberNodes.includes(name));

@@ -10,8 +10,8 @@ import type { AlertNotification, Heartbeat, QuietNotification } from './notifica
 
 /** Produces a notification for each alert change, and one every `repeatSeconds` while an alert fires. */
 type Notifier = {
-  /** `mono` is monotonic ms. `isOurs` selects the alerts that this daemon reports. */
-  update(view: ClusterView, mono: number, isOurs: AlertFilter): NotificationBatch;
+  /** `mono` is monotonic ms. `ownsAlert` selects the alerts that this daemon reports. */
+  update(view: ClusterView, mono: number, ownsAlert: AlertFilter): NotificationBatch;
   /** Raises an alert about the daemon itself, which fires until the next `update`. */
   raiseSelfAlert(alert: Alert, at: number, mono: number): NotificationBatch;
   /** All firing alerts, worst first, including those reported by other daemons. */
@@ -48,34 +48,33 @@ export function createNotifier(repeatSeconds: number): Notifier {
   let firing = new Map<string, FiringAlert>();
   /** Resolved alerts that the view still lists, and that can fire again. */
   let ended = new Map<string, Alert>();
-  let repeat = repeatSeconds;
 
-  function updatePresent(alert: Alert, view: ClusterView, mono: number, ours: boolean): NotificationBatch {
+  function updatePresent(alert: Alert, view: ClusterView, mono: number, isOwned: boolean): NotificationBatch {
     const before = firing.get(alert.key);
     const { severity } = alert.finding;
     const last = before && { ...before.notification.alert, severity: before.severity };
     const current = { ...alert, raisedAt: Math.min(alert.raisedAt, last?.raisedAt ?? alert.raisedAt) };
     const change = classifyAlertChange(last ?? ended.get(alert.key), { ...current, severity });
-    const takenOver = ours && before?.ours === false;
-    const repeated = isDue(mono, before?.reportedMono, repeat, view.intervalSeconds);
-    const reported = ours && (change !== undefined || takenOver || repeated);
+    const takenOver = isOwned && before?.ours === false;
+    const repeated = isDue(mono, before?.reportedMono, repeatSeconds, view.intervalSeconds);
+    const reported = isOwned && (change !== undefined || takenOver || repeated);
     const occasion = change ?? (before?.reportedMono === undefined ? 'raised' : 'repeated');
     const unchanged = change === undefined && !reported ? before : undefined;
     const notification = toFiring(view, current, unchanged?.notification.occasion ?? occasion);
     firing.set(alert.key, {
       notification,
       severity: unchanged?.severity ?? severity,
-      ours,
-      handedOverMono: before?.ours && !ours ? mono : before?.handedOverMono,
+      ours: isOwned,
+      handedOverMono: before?.ours && !isOwned ? mono : before?.handedOverMono,
       reportedMono: reported ? mono : before?.reportedMono,
     });
     return toBatch(notification, change !== undefined, reported);
   }
 
   /** Resolves an alert that has left the view or dropped to info. */
-  function updateMissing(key: string, before: FiringAlert, view: ClusterView, mono: number, isOurs: AlertFilter) {
+  function updateMissing(key: string, before: FiringAlert, view: ClusterView, mono: number, ownsAlert: AlertFilter) {
     const { notification, reportedMono, goneMono = mono } = before;
-    const delayMs = Math.min(repeat, maxResolveDelaySeconds) * 1000;
+    const delayMs = Math.min(repeatSeconds, maxResolveDelaySeconds) * 1000;
     if (notification.alert.flaps > maxFlaps && mono - goneMono < delayMs) {
       firing.set(key, { ...before, goneMono });
       return emptyBatch;
@@ -86,12 +85,12 @@ export function createNotifier(repeatSeconds: number): Notifier {
     const resolved: AlertNotification = { ...notification, at: view.at, state: 'resolved', occasion: 'cleared', alert };
     // The daemon that took over might never have seen the alert. A duplicate resolution is better than none.
     const justHandedOver = mono - (before.handedOverMono ?? Number.NEGATIVE_INFINITY) <= 2000 * view.intervalSeconds;
-    const ours = before.ours || justHandedOver || isOurs(alert);
-    return toBatch(resolved, true, ours && reportedMono !== undefined);
+    const isOwned = before.ours || justHandedOver || ownsAlert(alert);
+    return toBatch(resolved, true, isOwned && reportedMono !== undefined);
   }
 
   return {
-    update(view, mono, isOurs) {
+    update(view, mono, ownsAlert) {
       const present = view.alerts.filter(
         (alert) =>
           alert.clearedAt === undefined &&
@@ -102,8 +101,8 @@ export function createNotifier(repeatSeconds: number): Notifier {
       const keys = new Set(present.map(({ key }) => key));
       const missing = [...firing].filter(([key]) => !keys.has(key));
       const batches = [
-        ...missing.map(([key, before]) => updateMissing(key, before, view, mono, isOurs)),
-        ...present.map((alert) => updatePresent(alert, view, mono, isOurs(alert))),
+        ...missing.map(([key, before]) => updateMissing(key, before, view, mono, ownsAlert)),
+        ...present.map((alert) => updatePresent(alert, view, mono, ownsAlert(alert))),
       ];
       const listed = new Set(view.alerts.map(({ key }) => key));
       ended = new Map([...ended].filter(([key]) => listed.has(key)));
@@ -114,7 +113,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
     },
     raiseSelfAlert(alert, at, mono) {
       const before = firing.get(alert.key);
-      if (before && mono - (before.reportedMono ?? mono) < repeat * 1000) return emptyBatch;
+      if (before && mono - (before.reportedMono ?? mono) < repeatSeconds * 1000) return emptyBatch;
       const { severity } = alert.finding;
       const occasion = before ? 'repeated' : 'raised';
       const notification: AlertNotification = { kind: 'alert', at, state: 'firing', occasion, alert, severity };
@@ -129,7 +128,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
         .sort((a, b) => compareSeverity(a.severity, b.severity) || a.alert.raisedAt - b.alert.raisedAt);
     },
     setRepeat(seconds) {
-      repeat = seconds;
+      repeatSeconds = seconds;
     },
   };
 }
@@ -170,27 +169,26 @@ type DaemonStatus = Pick<Heartbeat, 'status' | 'firing'> & { readonly summary?: 
 
 /** Produces a heartbeat on the first sample, and then at the given interval. */
 export function createHeartbeatClock(everySeconds: number) {
-  let seconds = everySeconds;
   let lastMono: number | undefined;
   return {
     takeDue(view: ClusterView, mono: number, status: DaemonStatus): Heartbeat | undefined {
-      if (!isDue(mono, lastMono, seconds, view.intervalSeconds)) return undefined;
+      if (!isDue(mono, lastMono, everySeconds, view.intervalSeconds)) return undefined;
       lastMono = mono;
       return { kind: 'heartbeat', at: view.at, summary: formatStatusLine(view), ...status };
     },
-    setInterval(newSeconds: number) {
-      seconds = newSeconds;
+    setInterval(seconds: number) {
+      everySeconds = seconds;
     },
   };
 }
 
 /** Returns a function that reports each alert of a quiet check once, if this daemon is responsible for it. */
-export function createQuietNotifier(): (view: ClusterView, isOurs: AlertFilter) => readonly QuietNotification[] {
+export function createQuietNotifier(): (view: ClusterView, ownsAlert: AlertFilter) => readonly QuietNotification[] {
   let sent: readonly Alert[] = [];
-  return ({ at, alerts }, isOurs) => {
+  return ({ at, alerts }, ownsAlert) => {
     const isSent = ({ key, raisedAt }: Alert) => sent.some((old) => old.key === key && old.raisedAt === raisedAt);
     const quiet = alerts.filter(({ check }) => quietChecks.includes(check));
-    const unsent = quiet.filter((alert) => alert.clearedAt === undefined && !isSent(alert) && isOurs(alert));
+    const unsent = quiet.filter((alert) => alert.clearedAt === undefined && !isSent(alert) && ownsAlert(alert));
     sent = [...quiet.filter(isSent), ...unsent];
     return unsent.map((alert) => ({ kind: 'quiet', at, alert }));
   };

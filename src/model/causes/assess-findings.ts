@@ -12,15 +12,15 @@ import { findPlannedReboot, isRebooting, measureRebootSeconds, wasReadDuringElec
 import type { ClusterView } from '../view/view.ts';
 import type { CauseContext, CauseDefinition, Detailed, PossibleCause } from './cause-definition.ts';
 import { causeDefinitions } from './causes.ts';
-import { getFindings } from './evidence.ts';
+import { getFindings, getWorstSeverity } from './evidence.ts';
 import { addGeneralEvidence, describeUnexplained } from './general-evidence.ts';
 import { isCausedByDefrag } from './storage/defragmentation.ts';
 
 type AssessOptions = { readonly thresholds: Thresholds | undefined; readonly hasRuleSet: boolean };
 
 /**
- * Applies the inhibit rules, finds the causes and sets every severity. No output changes the result. Findings from a
- * rule set (--rules) are final: they are never inhibited, and they cap each cause's severity.
+ * Applies the inhibit rules, finds the causes and sets the final severities, which every output shows as they are.
+ * Findings from a rule set (--rules) are never inhibited, and they cap each cause's severity.
  */
 export function assessFindings(
   context: CauseContext,
@@ -32,9 +32,8 @@ export function assessFindings(
     : sortBySeverity([...context.findings.map(assess), ...retainFindings(context)]);
   const { healthy, needed } = context.view.quorum;
   const causes = evaluateCauses({ ...context, findings }).map((cause): Cause => {
-    const severities = cause.explains.map(({ severity }) => severity);
-    const severity = hasRuleSet ? severities.reduce(maxSeverity, 'info') : cause.severity;
-    const effectiveSeverity = maxSeverity(severity, severities[0] ?? 'info');
+    const severity = hasRuleSet ? getWorstSeverity(cause.explains) : cause.severity;
+    const effectiveSeverity = maxSeverity(severity, cause.explains[0]?.severity ?? 'info');
     return { ...cause, severity, effectiveSeverity, isInGracePeriod: severity === 'info' && healthy >= needed };
   });
   const isUnexplained = (finding: Finding) =>
@@ -63,22 +62,14 @@ function inhibit(finding: Finding, context: CauseContext): Finding {
   const tags = findCheck(finding.check)?.tags ?? [];
   for (const [inhibitedBy, rule] of inhibitRules) {
     const reason = rule(finding, tags, context);
-    if (reason)
-      return {
-        ...finding,
-        severity: 'info',
-        inhibitedBy,
-        text: reason === true ? finding.text : `${finding.text}; ${reason}`,
-      };
+    if (!reason) continue;
+    const text = reason === true ? finding.text : `${finding.text}; ${reason}`;
+    return { ...finding, severity: 'info', inhibitedBy, text };
   }
   return finding;
 }
 
-function isCausedByReboot(
-  { check, subject, severity }: Finding,
-  tags: readonly CheckTag[],
-  context: CauseContext,
-): boolean {
+function isCausedByReboot({ check, subject, severity }: Finding, tags: readonly CheckTag[], context: CauseContext) {
   const { view } = context;
   return view.members.some((member) => {
     if (check === 'linearizable-read' && subject === member.id && wasReadDuringElection(view, member)) return true;
@@ -107,10 +98,10 @@ const confidenceRank: Readonly<Record<Confidence, number>> = { high: 0, medium: 
 
 /** Returns the current causes, worst first. Omits a cause if others already explain all its supporting findings. */
 function evaluateCauses(context: CauseContext): Cause[] {
-  const candidates = causeDefinitions.flatMap((row, rank) =>
-    toList(row.find(context)).map((cause) => {
+  const candidates = causeDefinitions.flatMap((definition, rank) =>
+    toList(definition.find(context)).map((cause) => {
       const consequences = findConsequences(context, cause);
-      return { row, rank, cause, consequences, severity: deriveSeverity(cause, consequences) };
+      return { row: definition, rank, cause, consequences, severity: deriveSeverity(cause, consequences) };
     }),
   );
   candidates.sort(
@@ -121,13 +112,13 @@ function evaluateCauses(context: CauseContext): Cause[] {
   );
   const explained = new Set<Finding>();
   const isUnexplained = (finding: Finding) => !explained.has(finding);
-  const accepted = candidates.flatMap(({ row, cause, consequences }) => {
+  const accepted = candidates.flatMap(({ row: definition, cause, consequences }) => {
     if (cause.support.length > 0 && !cause.support.some(isUnexplained)) return [];
     // Findings that a worse cause explains do not raise the severity of this one.
     const severity = deriveSeverity(cause, consequences.filter(isUnexplained));
     const explains = [...new Set([...cause.support, ...consequences])].filter(isUnexplained);
     for (const finding of explains) explained.add(finding);
-    return [toCause(context, row, addGeneralEvidence(context, cause), severity, explains)];
+    return [toCause(context, definition, addGeneralEvidence(context, cause), severity, explains)];
   });
   return accepted.sort((a, b) => compareSeverity(a.severity, b.severity) || Number(isGuess(a)) - Number(isGuess(b)));
 }
@@ -177,22 +168,19 @@ function toCause(
   };
 }
 
-/** If a cause rests only on custom thresholds, say so first: the cluster can be healthy by the defaults. */
+/** Cites the finding first if only custom thresholds were exceeded, since the cluster can still meet the defaults. */
 const describeCustomThreshold = (support: readonly Finding[]): readonly string[] =>
   support.every(({ isCustomThreshold }) => isCustomThreshold) ? support.slice(0, 1).map(({ text }) => text) : [];
 
 const isDetail = <T>(item: Detailed<T>): item is { readonly detail: T } =>
   typeof item === 'object' && item !== null && 'detail' in item;
 
-function findConsequences(
-  context: CauseContext,
-  { about, ownConsequences = [], consequences = [] }: PossibleCause,
-): readonly Finding[] {
-  const shared = context.findings.filter((finding) =>
-    [finding, finding.check].some((key) => consequences.includes(key)),
-  );
+function findConsequences(context: CauseContext, cause: PossibleCause): readonly Finding[] {
+  const { about, ownConsequences = [], consequences = [] } = cause;
+  const isListed = (finding: Finding) => consequences.includes(finding) || consequences.includes(finding.check);
+  const shared = context.findings.filter(isListed);
   return about === undefined ? shared : [...getFindings(context, ownConsequences, about.id), ...shared];
 }
 
 const deriveSeverity = ({ severity, support }: PossibleCause, consequences: readonly Finding[]): Severity =>
-  severity ?? [...support, ...consequences].map((finding) => finding.severity).reduce(maxSeverity, 'info');
+  severity ?? getWorstSeverity([...support, ...consequences]);

@@ -14,7 +14,7 @@ import type { MemberView } from '../view/view.ts';
 export type CauseDefinition = ProblemTraits & {
   readonly id: CauseId;
   readonly title: string;
-  /** The inputs of the cause, for the generated documentation. */
+  /** The data that `find` reads, for the generated documentation. */
   readonly reads: string;
   /** At severity info, the screen shows the cause as a note. */
   readonly isNote?: true;
@@ -24,25 +24,24 @@ export type CauseDefinition = ProblemTraits & {
   readonly isTitleRedundant?: true;
   /** Checks whose finding already names this cause, so that the cause is not appended to it. */
   readonly namedBy?: readonly CheckId[] | undefined;
-  /** Returns `[]` if the cause does not apply. */
   readonly find: (context: CauseContext) => PossibleCause | readonly PossibleCause[];
 };
 
-/** A possible cause, before evaluateCauses compares it with the others. */
+/** A candidate that `evaluateCauses` compares with the others. `Cause` documents the text fields. */
 export type PossibleCause = {
   /** The affected member or endpoint. Defaults to the whole cluster. */
   readonly about?: Pick<MemberView, 'id' | 'label'> | undefined;
   readonly confidence: Confidence;
   /** Defaults to the worst severity of the findings that it explains. */
   readonly severity?: Severity | undefined;
-  /** See `Cause`. */
   readonly headline: string;
   readonly brief?: string | undefined;
   readonly effect?: string | undefined;
   /** Strongest first. If empty, the texts of the supporting findings are used. */
   readonly evidence: readonly Optional<Detailed<string>>[];
+  /** The alternative that was ruled out, such as "not a crash: ...". */
   readonly against?: string | undefined;
-  /** Names the measurement, if a host without idle CPU time would produce it too. */
+  /** The symptom, such as "slow commits", if a saturated host CPU could produce it too. */
   readonly canBeCpu?: Optional<string>;
   /** Safest first. */
   readonly steps: readonly Optional<Detailed<Step>>[];

@@ -90,13 +90,9 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   earlierStall,
 ];
 
-export function findCause(
-  { check, subject }: Pick<Alert, 'check' | 'subject'>,
-  active: readonly Cause[],
-): Cause | undefined {
-  return active.find(({ explains }) =>
-    explains.some((finding) => finding.check === check && finding.subject === subject),
-  );
+export function findCause(alert: Pick<Alert, 'check' | 'subject'>, active: readonly Cause[]): Cause | undefined {
+  const matches = ({ check, subject }: Finding) => check === alert.check && subject === alert.subject;
+  return active.find(({ explains }) => explains.some(matches));
 }
 
 /**

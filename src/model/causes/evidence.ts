@@ -1,6 +1,7 @@
 import { formatValue } from '../../util/format.ts';
 import type { CheckId } from '../core/check-id.ts';
-import { isBreached } from '../core/severity.ts';
+import { isBreached, maxSeverity, type Severity } from '../core/severity.ts';
+import { onHost, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { getSecondsSinceRestart } from '../history/member-history.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
@@ -14,32 +15,27 @@ import type { CauseContext } from './cause-definition.ts';
 /** For example, "WAL fsync p99 38 ms". Returns undefined if the value is unknown. */
 export function describeReading(member: MemberView, metric: MetricId): string | undefined {
   const value = member.readings[metric].value;
-  return value === undefined
-    ? undefined
-    : `${metricRegistry[metric].title} ${formatValue(value, metricRegistry[metric].unit)}`;
+  const { title, unit } = metricRegistry[metric];
+  return value === undefined ? undefined : `${title} ${formatValue(value, unit)}`;
 }
 
 export function listReadingTexts(member: MemberView, metrics: readonly MetricId[]): string[] {
   return metrics.flatMap((metric) => describeReading(member, metric) ?? []);
 }
 
-export function findMaxReading(
-  members: readonly MemberView[],
-  metric: MetricId,
-): { readonly member: MemberView; readonly value: number } | undefined {
-  let best: { member: MemberView; value: number } | undefined;
+type MemberValue = { readonly member: MemberView; readonly value: number };
+
+export function findMaxReading(members: readonly MemberView[], metric: MetricId): MemberValue | undefined {
+  let max: MemberValue | undefined;
   for (const member of members) {
     const { value } = member.readings[metric];
-    if (value !== undefined && (best === undefined || value > best.value)) best = { member, value };
+    if (value !== undefined && (max === undefined || value > max.value)) max = { member, value };
   }
-  return best;
+  return max;
 }
 
 /** Returns undefined unless every member is within the thresholds, because only then does it rule out a cause. */
-export const findMaxIfHealthy = (
-  members: readonly MemberView[],
-  metric: MetricId,
-): ReturnType<typeof findMaxReading> =>
+export const findMaxIfHealthy = (members: readonly MemberView[], metric: MetricId): MemberValue | undefined =>
   members.every(({ readings }) => readings[metric].level === 'ok') ? findMaxReading(members, metric) : undefined;
 
 export const isOverThreshold = (member: MemberView, metric: MetricId): boolean =>
@@ -63,10 +59,16 @@ export function getPeerConnections({ view, moment }: CauseContext, id: string) {
   return { connectedPeers, disconnectedPeers };
 }
 
+export const formatWithSubject = ({ subjectName, text }: Finding): string => `${subjectName}: ${text}`;
+
+export const getWorstSeverity = (items: readonly Pick<Finding, 'severity'>[], min: Severity = 'info'): Severity =>
+  items.reduce((worst, { severity }) => maxSeverity(worst, severity), min);
+
+export const findLeader = ({ members }: Facts): MemberView | undefined => members.find(({ role }) => role === 'leader');
+
 /** Picks the target for a cluster-wide command. */
-export const pickLeaderOrVoter = ({ members }: Facts): MemberView | undefined =>
-  members.find(({ role }) => role === 'leader') ??
-  members.find(({ access, role }) => access !== 'down' && role !== 'learner');
+export const pickLeaderOrVoter = (view: Facts): MemberView | undefined =>
+  findLeader(view) ?? view.members.find(({ access, role }) => access !== 'down' && role !== 'learner');
 
 export const getSoleMember = (members: readonly MemberView[]): MemberView | undefined =>
   members.length === 1 ? members[0] : undefined;
@@ -76,3 +78,6 @@ export const countActiveLinks = ({ metrics }: MemberSample, peer: string): numbe
 
 export const listAffectedMembers = ({ view }: CauseContext, findings: readonly Finding[]): MemberView[] =>
   view.members.filter(({ id }) => findings.some(({ subject }) => subject === id));
+
+export const suggestClientCheck = (member: MemberView, remark = 'shows the connected clients'): Step =>
+  onHost(member, 'etcdoc diagnose clients', remark);

@@ -19,12 +19,9 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
   const member = members.find(({ id }) => id === cause.about?.id);
   const differences = member ? describeDifferences(member, members) : describeSettings(members);
   const isSlow = cause.support.some(({ check }) => findCheck(check)?.tags?.includes('latency'));
-  const saturated = isSlow
-    ? members.filter(
-        (other) =>
-          isSaturated(other) && (other === member || cause.support.some(({ subject }) => subject === other.id)),
-      )
-    : [];
+  const isAffected = (other: MemberView) =>
+    other === member || cause.support.some(({ subject }) => subject === other.id);
+  const saturated = isSlow ? members.filter(isSaturated).filter(isAffected) : [];
   const [host] = saturated;
   const baseEvidence = cause.evidence.some(isPresent) ? cause.evidence : cause.support.map(({ text }) => text);
   const evidence = [
@@ -43,15 +40,11 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
     against: undefined,
     dont: undefined,
     evidence: [describeSaturation(host), ...evidence],
-    steps: [
-      ...describeBusyHost(host, undefined).steps,
-      'If the problem persists with idle CPU time, continue:',
-      ...cause.steps,
-    ],
+    steps: [...describeBusyHost(host).steps, 'If the problem persists with idle CPU time, continue:', ...cause.steps],
   };
 }
 
-/** For a symptom that no cause explains, says so and adds the evidence and the diagnostic that can find the cause. */
+/** Marks a symptom that no cause explains, and adds the available evidence and the diagnostic to run next. */
 export function describeUnexplained(context: CauseContext, finding: Finding): Finding {
   const { members } = context.view;
   const member = members.find(({ id }) => id === finding.subject);
@@ -96,10 +89,8 @@ const describeSaturation = ({ label, readings }: MemberView): string =>
 function describeFailedCalls({ moment }: CauseContext, { id }: MemberView): Optional<string> {
   const span = getPageSpan(moment, id, 60);
   const [method] = rankIncreases(span, handledCallsFamily, 'grpc_method', failedCalls);
-  const [code] = rankIncreases(span, handledCallsFamily, 'grpc_code', {
-    ...failedCalls,
-    grpc_method: method?.name ?? '',
-  });
+  const methodFailures = { ...failedCalls, grpc_method: method?.name ?? '' };
+  const [code] = rankIncreases(span, handledCallsFamily, 'grpc_code', methodFailures);
   return method && code && `${formatInteger(code.count)} ${method.name} calls failed with ${code.name}`;
 }
 

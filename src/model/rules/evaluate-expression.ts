@@ -6,10 +6,13 @@ import { type SeriesStore, type StoredSeries, toLabelsKey } from './series-store
 /** A PromQL instant vector: one value per label set. */
 export type Vector = readonly { readonly labels: Labels; readonly value: number }[];
 
+/** The points of one series within a range, oldest first; times in ms. */
+type Points = { readonly times: readonly number[]; readonly values: readonly number[] };
+
 /** Evaluates an expression at wall time `at` (ms) as Prometheus 2 does: a range includes both its ends. */
 export function evaluateExpression(expression: Expression, store: SeriesStore, at: number): Vector {
-  const read = (part: Expression) => evaluateExpression(part, store, at);
-  const readSide = (part: Expression | number) => (typeof part === 'number' ? part : read(part));
+  const evaluate = (operand: Expression) => evaluateExpression(operand, store, at);
+  const evaluateSide = (operand: Expression | number) => (typeof operand === 'number' ? operand : evaluate(operand));
   switch (expression.kind) {
     case 'select':
       return selectEach(expression, store, (series) => findLatest(series, at - getOffsetMs(expression)));
@@ -23,28 +26,28 @@ export function evaluateExpression(expression: Expression, store: SeriesStore, a
         return predictLinear(slicePoints(series, end - expression.seconds * 1000, end), at, expression.ahead);
       });
     case 'aggregate':
-      return aggregate(expression, read(expression.operand));
+      return aggregate(expression, evaluate(expression.operand));
     case 'quantile':
-      return computeQuantiles(expression.q, read(expression.operand));
+      return computeQuantiles(expression.q, evaluate(expression.operand));
     case 'compare': {
       const matches = comparisons[expression.op];
-      return combine(read(expression.left), readSide(expression.right), (left, right) =>
+      return combine(evaluate(expression.left), evaluateSide(expression.right), (left, right) =>
         expression.bool ? Number(matches(left, right)) : matches(left, right) ? left : undefined,
       );
     }
     case 'calculate':
-      return combine(read(expression.left), readSide(expression.right), operators[expression.op]);
+      return combine(evaluate(expression.left), evaluateSide(expression.right), operators[expression.op]);
     case 'or': {
-      const left = read(expression.left);
+      const left = evaluate(expression.left);
       const keys = new Set(left.map(({ labels }) => toLabelsKey(labels)));
-      return [...left, ...read(expression.right).filter(({ labels }) => !keys.has(toLabelsKey(labels)))];
+      return [...left, ...evaluate(expression.right).filter(({ labels }) => !keys.has(toLabelsKey(labels)))];
     }
     case 'and': {
-      const keys = new Set(read(expression.right).map(({ labels }) => toLabelsKey(labels)));
-      return read(expression.left).filter(({ labels }) => keys.has(toLabelsKey(labels)));
+      const keys = new Set(evaluate(expression.right).map(({ labels }) => toLabelsKey(labels)));
+      return evaluate(expression.left).filter(({ labels }) => keys.has(toLabelsKey(labels)));
     }
     case 'absent':
-      return read(expression.operand).length === 0 ? [{ labels: noLabels, value: 1 }] : [];
+      return evaluate(expression.operand).length === 0 ? [{ labels: noLabels, value: 1 }] : [];
   }
 }
 
@@ -69,12 +72,12 @@ const operators: Readonly<Record<Operator, (left: number, right: number) => numb
 
 const getOffsetMs = ({ offset = 0 }: Selector) => offset * 1000;
 
-/** Combines the series of both sides that have equal labels; series without a partner are left out. */
+/** PromQL one-to-one vector matching. Series without a match are dropped. */
 function combine(left: Vector, right: Vector | number, apply: (a: number, b: number) => number | undefined): Vector {
-  const partners =
+  const rightValues =
     typeof right === 'number' ? undefined : new Map(right.map((series) => [toLabelsKey(series.labels), series.value]));
   return left.flatMap(({ labels, value }) => {
-    const other = partners ? partners.get(toLabelsKey(labels)) : (right as number);
+    const other = rightValues ? rightValues.get(toLabelsKey(labels)) : (right as number);
     const result = other === undefined ? undefined : apply(value, other);
     return result === undefined ? [] : [{ labels, value: result }];
   });
@@ -167,9 +170,6 @@ function computeQuantiles(q: number, vector: Vector): Vector {
     return value === undefined ? [] : [{ labels, value }];
   });
 }
-
-/** The points of one series within a range, oldest first; times in ms. */
-type Points = { readonly times: readonly number[]; readonly values: readonly number[] };
 
 /** The increase of a counter, extrapolated to both ends as in Prometheus. Pass seconds as `per` to get a rate. */
 function computeIncrease({ times, values }: Points, start: number, end: number, per = 1): number | undefined {

@@ -55,12 +55,9 @@ export type Operator = '+' | '-' | '*' | '/' | '%';
 /** Values older than this are ignored (the lookback delta of Prometheus). */
 export const lookbackSeconds = 300;
 
-export const select = (name: string, where?: LabelFilter, offset?: number): Selector => ({
-  kind: 'select',
-  name,
-  where,
-  offset,
-});
+export function select(name: string, where?: LabelFilter, offset?: number): Selector {
+  return { kind: 'select', name, where, offset };
+}
 
 const overRange =
   (op: 'rate' | 'increase' | 'last') =>
@@ -72,12 +69,7 @@ export const lastOver = overRange('last');
 
 const aggregate =
   (op: 'sum' | 'max' | 'count', clause: 'by' | 'without') =>
-  (operand: Expression, ...labels: string[]): Expression => ({
-    kind: 'aggregate',
-    op,
-    operand,
-    [clause]: labels,
-  });
+  (operand: Expression, ...labels: string[]): Expression => ({ kind: 'aggregate', op, operand, [clause]: labels });
 
 export const sumByLabels = aggregate('sum', 'by');
 export const countBy = aggregate('count', 'by');
@@ -92,24 +84,15 @@ export const p99 = (family: string, seconds: number, offset?: number): Expressio
 
 type CompareNode = Extract<Expression, { kind: 'compare' }>;
 
-export const compare = (left: Expression, op: Comparison, right: Expression | number): CompareNode => ({
-  kind: 'compare',
-  op,
-  left,
-  right,
-});
+export function compare(left: Expression, op: Comparison, right: Expression | number): CompareNode {
+  return { kind: 'compare', op, left, right };
+}
 
-export const compareBool = (...sides: Parameters<typeof compare>): CompareNode => ({
-  ...compare(...sides),
-  bool: true,
-});
+export const compareBool = (...args: Parameters<typeof compare>): CompareNode => ({ ...compare(...args), bool: true });
 
-export const calculate = (left: Expression, op: Operator, right: Expression | number): Expression => ({
-  kind: 'calculate',
-  op,
-  left,
-  right,
-});
+export function calculate(left: Expression, op: Operator, right: Expression | number): Expression {
+  return { kind: 'calculate', op, left, right };
+}
 
 function listOperands(expression: Expression): readonly Expression[] {
   if (expression.kind === 'select') return [];
@@ -125,7 +108,7 @@ export function collectLookbacks(expression: Expression, outerSeconds = 0, byNam
     byName.set(expression.name, Math.max(byName.get(expression.name) ?? 0, seconds));
   }
   const range = 'seconds' in expression ? expression.seconds : 0;
-  for (const part of listOperands(expression)) collectLookbacks(part, outerSeconds + range, byName);
+  for (const operand of listOperands(expression)) collectLookbacks(operand, outerSeconds + range, byName);
   return byName;
 }
 
@@ -133,6 +116,6 @@ export function collectLookbacks(expression: Expression, outerSeconds = 0, byNam
 export function canEvaluate(expression: Expression, hasSeries: (name: string) => boolean): boolean {
   if (expression.kind === 'select') return hasSeries(expression.name);
   if (expression.kind === 'absent') return true;
-  const parts = listOperands(expression).map((part) => canEvaluate(part, hasSeries));
+  const parts = listOperands(expression).map((operand) => canEvaluate(operand, hasSeries));
   return expression.kind === 'or' ? parts.includes(true) : !parts.includes(false);
 }

@@ -1,3 +1,4 @@
+import type { CheckId } from '../core/check-id.ts';
 import {
   calculate,
   compare,
@@ -18,7 +19,7 @@ const peers = select('etcd_network_active_peers');
 const fsync = p99('etcd_disk_wal_fsync_duration_seconds', 5 * minute);
 const commit = p99('etcd_disk_backend_commit_duration_seconds', 5 * minute);
 const pending = select('etcd_server_proposals_pending');
-const defrags = select('etcd_disk_defrag_inflight');
+const isDefragmenting = compare(select('etcd_disk_defrag_inflight'), '>', 0);
 const leaderChanges = increaseOver(select('etcd_server_leader_changes_seen_total'), 5 * minute);
 const hasMissingPeer = compare(sumByLabels(peers, 'instance'), '<', countBy(peers, 'instance'));
 const members = countWithout(select('up'), 'instance');
@@ -34,13 +35,7 @@ export const legacyRules: readonly Rule[] = [
     left: compare(size, '>=', 0.85 * 8 * gib),
     right: compare(size, '<=', 8 * gib),
   }),
-  rule(
-    'Defragmentation Inflight',
-    'defrag-in-flight',
-    'warning',
-    compare(defrags, '>', 0),
-    'defragmentations in flight',
-  ),
+  rule('Defragmentation Inflight', 'defrag-in-flight', 'warning', isDefragmenting, 'defragmentations in flight'),
   rule('Backend Commit Latency', 'backend-commit-p99', 'critical', compare(commit, '>', 1)),
   rule('Learner Node Status', 'learner', 'warning', compare(select('etcd_server_is_learner'), '==', 1), 'learner'),
   rule('Leader Changes', 'leader-changes', 'critical', compare(leaderChanges, '>=', 3), 'leader changes in 5 min'),
@@ -49,12 +44,6 @@ export const legacyRules: readonly Rule[] = [
   rule('Cluster Size', 'too-many-members', 'warning', compare(members, '>', 7), 'members'),
 ];
 
-function rule(
-  alert: string,
-  check: Rule['check'],
-  severity: Rule['severity'],
-  when: Expression,
-  valueText?: string,
-): Rule {
+function rule(alert: string, check: CheckId, severity: Rule['severity'], when: Expression, valueText?: string): Rule {
   return { alert, check, severity, forSeconds: 0, when, valueText };
 }

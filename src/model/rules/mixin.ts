@@ -25,6 +25,8 @@ const used = select('etcd_mvcc_db_total_size_in_use_in_bytes');
 const quota = select('etcd_server_quota_backend_bytes');
 const changes = select('etcd_server_leader_changes_seen_total');
 
+const quotaRatio = calculate(lastOver(size, 5 * minute), '/', lastOver(quota, 5 * minute));
+const majority = calculate(calculate(countWithout(up, 'instance'), '+', 1), '/', 2);
 const failedPercent = calculate(
   calculate(sumWithout(rateOver(failed, 5 * minute), 'grpc_type', 'grpc_code'), '*', 100),
   '/',
@@ -84,11 +86,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'quorum-lost',
     severity: 'critical',
     forSeconds: 3 * minute,
-    when: compare(
-      sumWithout(compareBool(up, '==', 1), 'instance'),
-      '<',
-      calculate(calculate(countWithout(up, 'instance'), '+', 1), '/', 2),
-    ),
+    when: compare(sumWithout(compareBool(up, '==', 1), 'instance'), '<', majority),
     valueText: 'members up',
   },
   {
@@ -146,11 +144,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'quota-used',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(
-      calculate(calculate(lastOver(size, 5 * minute), '/', lastOver(quota, 5 * minute)), '*', 100),
-      '>',
-      95,
-    ),
+    when: compare(calculate(quotaRatio, '*', 100), '>', 95),
     valueText: 'percent of the quota used',
   },
   {

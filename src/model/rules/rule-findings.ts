@@ -13,6 +13,16 @@ import { createSeriesStore, type SeriesStore, toLabelsKey, toScrape } from './se
 /** The findings of a rule set at one moment, and the rules that lack data. */
 export type RuleResults = { readonly findings: readonly Finding[]; readonly unmeasured: readonly UnmeasuredCheck[] };
 
+/** A rule that matches one label set. It is pending for `forSeconds`, then firing. */
+export type RuleAlert = {
+  readonly rule: Rule;
+  readonly labels: Labels;
+  readonly value: number;
+  /** Wall-clock ms since which the rule has matched at every evaluation. */
+  readonly activeAt: number;
+  readonly state: 'pending' | 'firing';
+};
+
 /** A typical Prometheus scrape and evaluation interval. */
 const defaultStepSeconds = 30;
 
@@ -39,6 +49,25 @@ export function createRuleEvaluator(set: RuleSet, stepSeconds = defaultStepSecon
       ),
     };
     return latest;
+  };
+}
+
+/** Returns a function that evaluates the rules. As in Prometheus, one miss resets the pending time. */
+export function createRuleAlerts(rules: readonly Rule[]) {
+  let active = new Map<string, number>();
+  return (store: SeriesStore, at: number): readonly RuleAlert[] => {
+    const next = new Map<string, number>();
+    const alerts = rules.flatMap((rule, index) =>
+      evaluateExpression(rule.when, store, at).map(({ labels, value }): RuleAlert => {
+        const key = `${index} ${toLabelsKey(labels)}`;
+        const activeAt = active.get(key) ?? at;
+        next.set(key, activeAt);
+        const state = at - activeAt >= rule.forSeconds * 1000 ? 'firing' : 'pending';
+        return { rule, labels, value, activeAt, state };
+      }),
+    );
+    active = next;
+    return alerts;
   };
 }
 
@@ -74,10 +103,10 @@ function toFinding(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
 }
 
 /** Returns undefined if the rule compares two series, tests for equality or compares with zero. */
-function getThreshold(when: Expression): number | undefined {
-  if (when.kind === 'and') return getThreshold(when.left);
-  const isThreshold = when.kind === 'compare' && when.op !== '==' && when.right !== 0 && typeof when.right === 'number';
-  return isThreshold ? when.right : undefined;
+function getThreshold(expr: Expression): number | undefined {
+  if (expr.kind === 'and') return getThreshold(expr.left);
+  const isThreshold = expr.kind === 'compare' && expr.op !== '==' && expr.right !== 0 && typeof expr.right === 'number';
+  return isThreshold ? expr.right : undefined;
 }
 
 /** Keeps the worst finding per check and subject, for example if both the warning and the critical rule fire. */
@@ -102,33 +131,4 @@ function findUnmeasured(rule: Rule, seconds: number, hasSeries: (name: string) =
   }
   const secondsLeft = Math.max(...lookbacks.values()) - lookbackSeconds + rule.forSeconds - seconds;
   return secondsLeft > 0 ? [{ ...base, text: `${rule.alert}: ${describeMissingHistory(secondsLeft).text}` }] : [];
-}
-
-/** A rule that matches one label set. It is pending for `forSeconds`, then firing. */
-export type RuleAlert = {
-  readonly rule: Rule;
-  readonly labels: Labels;
-  readonly value: number;
-  /** Wall-clock ms since which the rule has matched at every evaluation. */
-  readonly activeAt: number;
-  readonly state: 'pending' | 'firing';
-};
-
-/** Returns a function that evaluates the rules. As in Prometheus, one miss resets the pending time. */
-export function createRuleAlerts(rules: readonly Rule[]) {
-  let active = new Map<string, number>();
-  return (store: SeriesStore, at: number): readonly RuleAlert[] => {
-    const next = new Map<string, number>();
-    const alerts = rules.flatMap((rule, index) =>
-      evaluateExpression(rule.when, store, at).map(({ labels, value }): RuleAlert => {
-        const key = `${index} ${toLabelsKey(labels)}`;
-        const activeAt = active.get(key) ?? at;
-        next.set(key, activeAt);
-        const state = at - activeAt >= rule.forSeconds * 1000 ? 'firing' : 'pending';
-        return { rule, labels, value, activeAt, state };
-      }),
-    );
-    active = next;
-    return alerts;
-  };
 }

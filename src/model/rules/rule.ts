@@ -20,12 +20,7 @@ export type Rule = {
   readonly remedy?: string | undefined;
 };
 
-/** A rule set; `id` is its name on the command line. */
-export type RuleSet = {
-  readonly id: RuleSetId;
-  readonly title: string;
-  readonly rules: readonly Rule[];
-};
+export type RuleSet = { readonly id: RuleSetId; readonly title: string; readonly rules: readonly Rule[] };
 
 /** The overrides replace remedies that name members or durations, which a rule does not know. */
 const ruleRemedies: Readonly<Partial<Record<CheckId, string>>> = {

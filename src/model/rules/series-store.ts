@@ -20,7 +20,6 @@ export type StoredSeries = {
   readonly values: readonly (number | undefined)[];
 };
 
-/** The history of all series that the rules read. */
 export type SeriesStore = {
   push(scrape: Scrape): void;
   getSeries(name: string): readonly StoredSeries[];

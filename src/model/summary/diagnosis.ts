@@ -19,16 +19,16 @@ import { findClusterState, healthyBadge } from './states.ts';
 /** The summary at the top of the screen and of reports: state, problem, impact, evidence and advice. */
 export type Diagnosis = {
   readonly badge: Badge;
-  /** One sentence. */
   readonly headline: string;
-  /** The headline without its details, then in a few words. */
+  /** `brief` is the headline without its details, and `short` is the headline in a few words. */
   readonly brief?: string | undefined;
   readonly short?: string | undefined;
-  /** Says which requests still work, and since when the rest have failed. Empty if the cluster is healthy. */
+  /** Describes which requests still work, and since when the rest have failed. Empty if the cluster is healthy. */
   readonly effect: string;
+  /** `why` is the evidence, `do` the advice and `dont` the action to avoid, named as in the JSON output. */
   readonly why: readonly string[];
   readonly do: readonly Step[];
-  /** See `Cause`. */
+  /** The shell command that exports the variables that the steps need. */
   readonly exports?: string | undefined;
   readonly dont?: string | undefined;
   readonly chart: AnyChart;
@@ -61,14 +61,8 @@ function diagnose(view: ClusterView): Diagnosis {
   if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
   const badge = { word: state.word, level: state.level };
-  return {
-    ...base,
-    badge,
-    headline: stage?.headline ?? state.headline(view),
-    brief: stage?.brief,
-    effect,
-    goOn: stage?.goOn,
-  };
+  const headline = stage?.headline ?? state.headline(view);
+  return { ...base, badge, headline, brief: stage?.brief, effect, goOn: stage?.goOn };
 }
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {
@@ -122,7 +116,7 @@ const formatMembers = (members: readonly MemberView[]): string =>
   members.length > 3 ? `${members.length} members` : members.map(({ label }) => label).join(', ');
 
 /** "No writes since 14:01:20 (51s). Reads and deletes still work." */
-function describeEffect(state: Pick<StateDefinition, 'works' | 'fails'>, view: ClusterView): string {
+function describeEffect(state: StateDefinition, view: ClusterView): string {
   const { fails } = state;
   const works = typeof state.works === 'string' ? state.works : state.works(view);
   if (fails === undefined) return works;

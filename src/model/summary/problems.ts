@@ -41,7 +41,7 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
       ...pickTraits(findCauseDefinition(cause), state),
       id: cause.cause,
       severity: cause.effectiveSeverity ?? cause.severity,
-      short: nameProblem(cause, formatCauseTitle(cause)),
+      short: formatShortTitle(cause, formatCauseTitle(cause)),
     }))
     .filter(({ severity, explainsState }) => severity !== 'info' || explainsState);
   const unexplained = view.findings.filter(
@@ -78,7 +78,7 @@ function toProblem(finding: Finding, { members, waits }: ClusterView, state: Clu
     subject,
     headline: `${trimPeriod(addSubject(text))}.`,
     brief: finding.shorter?.slice(0, 1).map(addSubject)[0],
-    short: nameProblem(finding, traits?.title ?? check),
+    short: formatShortTitle(finding, traits?.title ?? check),
     effect: traits?.effect,
     why: [
       ...(value === undefined || threshold === undefined || unit === undefined
@@ -92,7 +92,7 @@ function toProblem(finding: Finding, { members, waits }: ClusterView, state: Clu
   };
 }
 
-const nameProblem = ({ subject, subjectName }: Pick<Finding, 'subject' | 'subjectName'>, title: string): string =>
+const formatShortTitle = ({ subject, subjectName }: Pick<Finding, 'subject' | 'subjectName'>, title: string): string =>
   subject === 'cluster' ? capitalize(title) : `${subjectName}: ${title}`;
 
 export const describeAlertDelay = (seconds: number): string => `alerts after ${formatDuration(seconds)}`;

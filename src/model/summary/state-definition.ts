@@ -32,6 +32,6 @@ export type StateDefinition = Badge & {
   readonly headline: (view: ClusterView) => string;
   /** Describes the requests that still work. */
   readonly works: string | ((view: ClusterView) => string);
-  /** Describes the requests that fail. The alert of the `since` check gives the start time. */
+  /** Describes the requests that fail. The alert of `check` gives the start time. */
   readonly fails?: { readonly what: string; readonly since: CheckId } | undefined;
 };

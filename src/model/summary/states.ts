@@ -117,10 +117,7 @@ const clusterStates: readonly StateDefinition[] = [
     word: 'AT RISK',
     level: 'warning',
     // Excludes clusters that are too small to ever tolerate a failure.
-    applies: (view) => {
-      const { healthy, unknown = 0, voters, needed } = view.quorum;
-      return healthy + unknown <= needed && healthy + unknown >= needed && needed < voters;
-    },
+    applies: ({ quorum: { healthy, unknown = 0, voters, needed } }) => healthy + unknown === needed && needed < voters,
     id: 'no-tolerance',
     headline: ({ quorum: { healthy, voters } }) => `Only ${healthy} of ${voters} voters are healthy.`,
     works: 'Reads and writes work. If one more voter fails, writes stop.',

@@ -39,10 +39,7 @@ function describeSlowNetwork(view: ClusterView): string | undefined {
   return `one read took ${formatSeconds(read)}, possibly due to a slow network`;
 }
 
-function findMax(
-  members: readonly MemberView[],
-  select: (readings: MemberView['readings']) => number | undefined,
-): number | undefined {
+function findMax(members: readonly MemberView[], select: (readings: MemberView['readings']) => number | undefined) {
   const values = members.flatMap(({ readings }) => select(readings) ?? []);
   return values.length === 0 ? undefined : Math.max(...values);
 }

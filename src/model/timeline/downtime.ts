@@ -38,11 +38,9 @@ type Downtime = {
 const rollingRestartMs = 180_000;
 
 /** Returns a function that updates a downtime entry from its active findings, on every sample until it ends. */
-export function createDowntimeTracker(
-  entries: EntryStore,
-): (entry: OpenEntry, findings: readonly Finding[], tick: TimelineTick) => void {
+export function createDowntimeTracker(entries: EntryStore) {
   const downtimes = new WeakMap<OpenEntry, Downtime>();
-  return (entry, findings, tick) => {
+  return (entry: OpenEntry, findings: readonly Finding[], tick: TimelineTick): void => {
     const downtime = getOrCreate(downtimes, entry, () => createDowntime(entry.at === tick.moment.earlier(0)?.at));
     const down = findings.filter(isMemberDown).map(({ subjectName }) => subjectName);
     recordSample(downtime, entry, down, tick);
@@ -92,15 +90,10 @@ function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly 
 }
 
 /** An election between two samples pauses writes unnoticed, so a measured pause of zero then means unknown. */
-function measurePause(
-  { at, events }: OpenEntry,
-  { lostQuorum }: Downtime,
-  { moment }: TimelineTick,
-): number | undefined {
+function measurePause({ at, events }: OpenEntry, { lostQuorum }: Downtime, { moment }: TimelineTick) {
   const seconds = measurePauseSince(at, moment);
-  return seconds === 0 && (lostQuorum || at === moment.at || events.some(({ about }) => about === 'leader'))
-    ? undefined
-    : seconds;
+  const couldMissPause = lostQuorum || at === moment.at || events.some(({ about }) => about === 'leader');
+  return seconds === 0 && couldMissPause ? undefined : seconds;
 }
 
 const isOutage = ({ causes }: Downtime): boolean => causes.has('quorum-lost') || causes.has('no-answer');

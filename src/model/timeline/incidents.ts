@@ -51,15 +51,10 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
   }
 
   /** Returns an entry, or the topic for one. */
-  function pickTarget(
-    alert: Alert,
-    cause: Cause | undefined,
-    tick: TimelineTick,
-    burst?: OpenEntry,
-  ): OpenEntry | string {
+  function pickTarget(alert: Alert, cause: Cause | undefined, tick: TimelineTick, burst?: OpenEntry) {
     const topic = cause && getTopic(cause);
     const ownReboot = maintenances.findReboot(tick, alert.subject);
-    const isOutage = !isOnlyMember(tick) && (cause?.cause === 'quorum-lost' || cause?.cause === 'no-answer');
+    const isOutage = !isSingleMember(tick) && (cause?.cause === 'quorum-lost' || cause?.cause === 'no-answer');
     if (ownReboot && !isOutage && (memberDownChecks.has(alert.check) || !assignments.has(alert.key))) return ownReboot;
     const reboot = cause && findReboot(cause, tick);
     if (reboot) return reboot;
@@ -76,7 +71,7 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
   }
 
   const findReboot = ({ subject }: Cause, tick: TimelineTick) =>
-    maintenances.findReboot(tick, isOnlyMember(tick) ? undefined : subject);
+    maintenances.findReboot(tick, isSingleMember(tick) ? undefined : subject);
 
   function assignAlert(alert: Alert, tick: TimelineTick, burst?: OpenEntry): void {
     const { at, causes } = tick.view;
@@ -180,6 +175,6 @@ function isDelayed({ explains }: Cause, view: TimelineTick['view']): boolean {
 }
 
 /** In a single-member cluster, a reboot and an outage are the same event. */
-const isOnlyMember = ({ view }: TimelineTick): boolean => view.members.length === 1;
+const isSingleMember = ({ view }: TimelineTick): boolean => view.members.length === 1;
 
 const getTopic = ({ cause }: Cause): string => (findCauseDefinition({ cause })?.isAbsence ? downtimeTopic : cause);

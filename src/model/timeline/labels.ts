@@ -61,9 +61,9 @@ export function summarizeIncident(
   const relevant = findings.filter(({ check }) => causes[0]?.because.includes(check) ?? !before?.cause);
   const subjects =
     memberCauses.length > 0 ? memberCauses : relevant.filter(({ subjectType }) => subjectType === 'member');
-  const isLessSure = before?.cause !== undefined && causes[0]?.confidence === 'low';
+  const isGuess = before?.cause !== undefined && causes[0]?.confidence === 'low';
   return {
-    cause: isLessSure ? before.cause : (causes[0] ?? before?.cause),
+    cause: isGuess ? before.cause : (causes[0] ?? before?.cause),
     names: [...new Set([...(before?.names ?? []), ...subjects.map(({ subjectName }) => subjectName)])],
     findings: [...worst.values()],
   };
@@ -96,7 +96,7 @@ export function describeIncident({ cause, names, findings }: IncidentSummary): E
       // A title such as "linearizable read" does not say what is wrong.
       short: `${memberPrefix}${first?.shorter?.at(-1) ?? getCheckTitle(first?.check)}`,
       text: `${prefix}${first?.text}`,
-      shorter: first?.shorter?.map((form) => prefix + form),
+      shorter: first?.shorter?.map((variant) => prefix + variant),
     };
   }
   const rank = ({ check }: Finding) => Number(!cause.because.includes(check));
@@ -108,7 +108,7 @@ export function describeIncident({ cause, names, findings }: IncidentSummary): E
     ? memberPrefix
     : `${short}${cause.confidence === 'low' ? '' : ','} `;
   const both = second && [`${first.text}; ${second.text}`, `${abbreviate(first)}; ${abbreviate(second)}`];
-  const [text = short, ...shorter] = [...(both ?? []), ...listForms(first)].map((form) => lead + form);
+  const [text = short, ...shorter] = [...(both ?? []), ...listForms(first)].map((variant) => lead + variant);
   return { text, shorter, ...label };
 }
 

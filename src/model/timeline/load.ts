@@ -25,6 +25,21 @@ export type LoadTracker = {
   updateLabels(tick: TimelineTick, hasIncident: boolean): void;
 };
 
+/** The observations for one write or read burst. */
+type Load = {
+  readonly entry: OpenEntry;
+  kind: KubernetesActivity['kind'] | 'writes' | 'runaway' | 'reads';
+  /** The nodes of a drain or an uncordon, the namespaces of a rollout. */
+  readonly names: Set<string>;
+  /** The main writer, or the one that started the rollout. */
+  writer?: WriterView | undefined;
+  /** The peak rate and its multiple of the baseline. Undefined for a cordon without a burst. */
+  peak?: { readonly rate: number; readonly times: number | undefined } | undefined;
+  /** The time of the last sample above the baseline. */
+  lastAt: number;
+  hadIncident: boolean;
+};
+
 /** An uncordon within this time after a drain counts as its last step. */
 const uncordonMs = 120_000;
 /** A burst can be reclassified for this long after it starts. */
@@ -37,7 +52,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
   let drain: Load | undefined;
   let idle: OpenEntry | undefined;
 
-  function beginLoad(kind: Load['kind'], at: number, before: Load | undefined): Load {
+  function startLoad(kind: Load['kind'], at: number, before: Load | undefined): Load {
     if (before) endLoad(before);
     const entry = entries.open('load', 'load', at);
     return { entry, kind, names: new Set(), lastAt: at, hadIncident: false };
@@ -46,7 +61,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
   function trackCordons({ events, moment, view }: TimelineTick): void {
     if (!events.some(({ nodeChange }) => nodeChange === 'cordoned')) return;
     if (writes?.kind === 'writes' && view.at - writes.entry.at <= view.intervalSeconds * 2000) writes.kind = 'drain';
-    if (writes?.kind !== 'drain' || !isRecentEntry(writes.entry, view.at)) writes = beginLoad('drain', view.at, writes);
+    if (writes?.kind !== 'drain' || !isRecentEntry(writes.entry, view.at)) writes = startLoad('drain', view.at, writes);
     drain = writes;
     drain.lastAt = view.at;
     const [current, before] = [-1, -2].map((at) => moment.changes('cordoned').at(at)?.value ?? []);
@@ -54,7 +69,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
       if (since !== undefined && !before?.some((node) => node.name === name)) drain.names.add(name);
   }
 
-  function continueOrBegin(kind: Load['kind'], burst: Burst, tick: TimelineTick): Load {
+  function continueOrStart(kind: Load['kind'], burst: Burst, tick: TimelineTick): Load {
     const isOngoing = writes !== undefined && writes.entry.endedAt === undefined;
     if (writes && isOngoing && shouldReclassify(writes, kind, tick.view.at)) {
       writes.kind = kind;
@@ -63,7 +78,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
     // A new drain begins with its cordon.
     const continues = isOngoing && kind !== 'rollout' && kind !== 'runaway';
     if (!writes || !(continues || (writes.kind === kind && isRecentEntry(writes.entry, burst.since))))
-      return beginLoad(kind, Math.max(burst.since, Math.min(writes?.lastAt ?? 0, tick.view.at)), writes);
+      return startLoad(kind, Math.max(burst.since, Math.min(writes?.lastAt ?? 0, tick.view.at)), writes);
     if (!writes.peak && writes.entry.at - burst.since < 10_000)
       writes.entry.at = Math.min(writes.entry.at, burst.since);
     return writes;
@@ -73,7 +88,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
     const runaway = getCause(tick, 'runaway-writer');
     const activity = runaway ? undefined : detectActivity(tick.moment);
     const kind = runaway ? 'runaway' : (activity?.kind ?? 'writes');
-    writes = continueOrBegin(kind, burst, tick);
+    writes = continueOrStart(kind, burst, tick);
     if (writes.kind === kind) {
       if (writes !== drain) for (const name of activity?.names ?? []) writes.names.add(name);
       writes.writer = activity?.writer ?? findMainWriter(tick.moment) ?? writes.writer;
@@ -88,7 +103,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
     if (!burst) return;
     if (!reads || !isRecentEntry(reads.entry, burst.since)) {
       if (writes && canExplainReads(writes, burst)) return;
-      reads = beginLoad('reads', burst.since, reads);
+      reads = startLoad('reads', burst.since, reads);
     }
     recordBurst(reads, burst);
   }
@@ -126,7 +141,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
       if (isLastStep && names.some((name) => drain?.names.has(name))) return drain?.entry;
       if (writes?.kind !== 'uncordon' || !isRecentEntry(writes.entry, view.at)) {
         if (writes && writes.entry.endedAt === undefined) return undefined;
-        writes = beginLoad('uncordon', view.at, writes);
+        writes = startLoad('uncordon', view.at, writes);
       }
       for (const name of names) writes.names.add(name);
       return writes.entry;
@@ -143,7 +158,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
 
 const getCause = ({ view }: TimelineTick, id: CauseId) => view.causes.find(({ cause }) => cause === id);
 
-/** Kubernetes reads the objects it moves. If the WAL does not identify the writes, both bursts must start together. */
+/** A Kubernetes activity also causes reads. If the WAL shows no such activity, both bursts must start together. */
 const canExplainReads = ({ names, entry }: Load, { since, lastAt }: Burst): boolean =>
   (names.size > 0 || Math.abs(since - entry.at) <= simultaneousMs) && isRecentEntry(entry, lastAt, simultaneousMs);
 
@@ -164,21 +179,6 @@ function endLoad(load: Load): void {
   load.entry.endedAt = load.lastAt;
   load.entry.label = describeLoadEntry(load);
 }
-
-/** The observations for one write or read burst. */
-type Load = {
-  readonly entry: OpenEntry;
-  kind: KubernetesActivity['kind'] | 'writes' | 'runaway' | 'reads';
-  /** The nodes of a drain or an uncordon, the namespaces of a rollout. */
-  readonly names: Set<string>;
-  /** The main writer, or the one that started the rollout. */
-  writer?: WriterView | undefined;
-  /** The peak rate and its multiple of the baseline. Undefined for a cordon without a burst. */
-  peak?: { readonly rate: number; readonly times: number | undefined } | undefined;
-  /** The time of the last sample above the baseline. */
-  lastAt: number;
-  hadIncident: boolean;
-};
 
 /** "w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate" */
 function describeLoadEntry(load: Load): EntryLabel {

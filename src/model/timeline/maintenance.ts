@@ -47,7 +47,7 @@ export function createMaintenanceEntries(entries: EntryStore): MaintenanceEntrie
       const { at, nodeSteps = [], members } = tick.view;
       for (const [key, maintenance] of open) {
         if (maintenance.entry.endedAt !== undefined) open.delete(key);
-        else if (!nodeSteps.some((steps) => toKey(steps) === key)) abandon(maintenance, tick);
+        else if (!nodeSteps.some((steps) => toKey(steps) === key)) abandonMaintenance(maintenance, tick);
       }
       for (const steps of nodeSteps.filter((node) => isMaintenanceOpen(node) || open.has(toKey(node)))) {
         const maintenance = getOrCreate(open, toKey(steps), () => ({
@@ -55,7 +55,7 @@ export function createMaintenanceEntries(entries: EntryStore): MaintenanceEntrie
           name: members.find(({ id }) => id === steps.memberId)?.label ?? steps.node,
           steps,
         }));
-        advance(maintenance, steps, tick);
+        updateMaintenance(maintenance, steps, tick);
       }
     },
     findReboot,
@@ -75,13 +75,13 @@ export function createMaintenanceEntries(entries: EntryStore): MaintenanceEntrie
 const toKey = ({ memberId, seenAt }: NodeMaintenance): string => `${memberId} ${seenAt}`;
 
 /** Closes a maintenance whose member was removed, or whose node stays cordoned indefinitely. */
-function abandon({ entry, name, steps }: Maintenance, { view, moment }: TimelineTick): void {
+function abandonMaintenance({ entry, name, steps }: Maintenance, { view, moment }: TimelineTick): void {
   entry.endedAt = view.at;
   if (!moment.member(steps.memberId)) entry.label = buildLabel(`${name} cordoned and removed`, []);
   else if (isStillDown(steps)) entry.label = buildLabel(`${name} did not come back`, []);
 }
 
-function advance(state: Maintenance, steps: NodeMaintenance, { view, moment }: TimelineTick): void {
+function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, moment }: TimelineTick): void {
   const { entry } = state;
   state.steps = steps;
   state.lostQuorum ||= isStillDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;

@@ -89,18 +89,14 @@ function upsertNote(event: EventEntry, entries: EntryStore, { view }: TimelineTi
     entry.label = describeLeaderChanges(events.length, event, view.leader.name);
   } else {
     const short = check ? getCheckTitle(check) : (shorter.at(-1) ?? text);
-    entry.label = { text: prefix + text, shorter: shorter.map((form) => prefix + form), short: prefix + short };
+    entry.label = { text: prefix + text, shorter: shorter.map((variant) => prefix + variant), short: prefix + short };
   }
   return entry;
 }
 
-function describeLeaderChanges(
-  changes: number,
-  { text, shorter = [] }: EventEntry,
-  leader = 'another member',
-): EntryLabel {
+function describeLeaderChanges(changes: number, { text, shorter }: EventEntry, leader = 'another member'): EntryLabel {
   if (changes > 1) return buildLabel(`leader changed ${changes} times`, [`last to ${leader}`]);
-  return { short: `${leader} became leader`, text: shorter[0] ?? text };
+  return { short: `${leader} became leader`, text: shorter?.[0] ?? text };
 }
 
 /** A problem in etcdoc itself stays open until its "resolved" event. */

@@ -17,7 +17,7 @@ import { type CauseContext, type CauseDefinition, detail, type PossibleCause } f
 import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
 import { formatJoinFlags, listMemberAddSteps, listNodeJoinSteps } from '../members/join-steps.ts';
 
-/** Endpoints belong to another cluster. One cluster is called the wrong one only if that is certain. */
+/** Some endpoints belong to another cluster. The advice picks a side only if the intended cluster is certain. */
 export const clusterMismatch: CauseDefinition = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
@@ -41,13 +41,13 @@ export const clusterMismatch: CauseDefinition = {
   },
 };
 
-const changeNothing = 'remove a member or change a data directory until you know which cluster is in use';
+const dontChangeAnything = 'remove a member or change a data directory until you know which cluster is in use';
 
 function explainMultipleClusters(finding: Finding): PossibleCause {
   return {
     confidence: 'high',
     headline: `The endpoints belong to ${finding.value} different clusters.`,
-    dont: changeNothing,
+    dont: dontChangeAnything,
     support: [finding],
     evidence: [finding.text],
     steps: [
@@ -66,6 +66,7 @@ function explainForeignEndpoint(
 ): PossibleCause {
   const isEmpty = isCertain && details !== undefined && isNeverWritten(details);
   const voter = pickLeaderOrVoter(context.view);
+  const showMembers = voter && context.commands.etcdctl(voter, 'member list');
   const isNamed = details?.name && !context.view.members.some(({ label }) => label === details.name);
   // A voter counts toward quorum as soon as it is added.
   const isOnlyMissingVoter =
@@ -76,7 +77,7 @@ function explainForeignEndpoint(
     headline: expectedMember
       ? `${isNamed ? details.name : finding.subjectName} was added, but is running as a separate cluster.`
       : `${finding.subjectName} belongs to another cluster.`,
-    dont: isCertain ? 'change anything on the members of this cluster' : changeNothing,
+    dont: isCertain ? 'change anything on the members of this cluster' : dontChangeAnything,
     support: [finding],
     consequences: isOnlyMissingVoter ? ['quorum-margin', 'quorum-lost', 'no-leader', 'even-members'] : [],
     evidence: [
@@ -92,10 +93,7 @@ function explainForeignEndpoint(
       ...(isEmpty
         ? listJoinSteps(context, finding.subject, details, expectedMember)
         : [
-            voter && {
-              ...context.commands.etcdctl(voter, 'member list'),
-              remark: 'shows whether it is a member of this cluster',
-            },
+            showMembers && { ...showMembers, remark: 'shows whether it is a member of this cluster' },
             adviseKeepingData(details),
           ]),
     ],

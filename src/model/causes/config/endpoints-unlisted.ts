@@ -25,9 +25,9 @@ export const endpointsUnlisted: CauseDefinition = {
   find: (context) => {
     const { view, moment } = context;
     const support = getFindings(context, ['unlisted-endpoint']);
-    const isAwaited = () =>
+    const areStillJoining = () =>
       getFindings(context, ['member-unstarted']).length > 0 && areAllOnUnstartedHosts(view, moment);
-    if (support.length === 0 || isAwaited()) return [];
+    if (support.length === 0 || areStillJoining()) return [];
     const unlisted = findUnlistedEndpoints(view, moment);
     const voter = pickLeaderOrVoter(view);
     // A DNS error or a response from another program does not suggest a former member.
@@ -98,9 +98,11 @@ function explainSoleVoter(context: CauseContext, voter: MemberView, unlisted: re
 function listReAddSteps(context: CauseContext, voter: MemberView, endpoint: string): PossibleCause['steps'] {
   const [peerUrl = ''] = voter.sample.peerUrls;
   const [voterHost = '', host = ''] = [peerUrl, endpoint].map(parseUrlHost);
-  const isPlain =
+  const canReplaceHost =
     voterHost !== host && quoteShellArg(host) === host && ![voterHost, host].some((name) => name.includes(':'));
-  return listMemberAddSteps(context, '', isPlain ? [peerUrl.replace(`//${voterHost}`, `//${host}`)] : []).map(detail);
+  return listMemberAddSteps(context, '', canReplaceHost ? [peerUrl.replace(`//${voterHost}`, `//${host}`)] : []).map(
+    detail,
+  );
 }
 
 const listErrors = (unlisted: readonly EndpointSample[]): PossibleCause['evidence'] =>

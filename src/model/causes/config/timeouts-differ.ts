@@ -2,7 +2,7 @@ import { joinLabels } from '../../../util/format.ts';
 import { onHost } from '../../core/step.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
-import { getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
+import { findLeader, getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
 
 /** `sort` makes the pipeline exit with 0 even if neither flag is set. */
 const showFlags = "ps -o args= -C etcd | grep -oE '(heartbeat|election)-\\w+.[0-9]+' | sort";
@@ -23,9 +23,8 @@ export const timeoutsDiffer: CauseDefinition = {
     const [flagFindings, losses] = [getFindings(context, ['election-timeout']), getFindings(context, ['leader-lost'])];
     const support = [...flagFindings, ...losses];
     const isCertain = flagFindings.length > 0;
-    const { members } = context.view;
     const losing = listAffectedMembers(context, support);
-    const leader = members.find(({ role }) => role === 'leader');
+    const leader = findLeader(context.view);
     if (losing.length === 0 || leader === undefined) return [];
     const names = joinLabels(losing);
     const soleMember = getSoleMember(losing);

@@ -1,6 +1,7 @@
+import { toList } from '../../../util/collections.ts';
 import { formatDuration, joinLabels, plural } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
-import { isBreached, maxSeverity } from '../../core/severity.ts';
+import { isBreached } from '../../core/severity.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import { hasSlowResponse } from '../../sample/access.ts';
 import type { Finding } from '../../view/finding.ts';
@@ -13,7 +14,7 @@ import {
   type PossibleCause,
   slowLeaderChecks,
 } from '../cause-definition.ts';
-import { getFindings, getSoleMember } from '../evidence.ts';
+import { getFindings, getSoleMember, getWorstSeverity } from '../evidence.ts';
 import { overload } from '../load/overload.ts';
 import { diskChecks, slowMemberChecks } from '../storage/slow-disk.ts';
 import {
@@ -45,7 +46,7 @@ export const busyHost: CauseDefinition = {
   },
 };
 
-type Starved = {
+type StarvedMember = {
   readonly member: MemberView;
   readonly shortage: Shortage;
   readonly isMeasured: boolean;
@@ -56,7 +57,7 @@ type Starved = {
   readonly isSlowNow: boolean;
 };
 
-function assessMember(context: CauseContext, member: MemberView): Starved | undefined {
+function assessMember(context: CauseContext, member: MemberView): StarvedMember | undefined {
   const { moment } = context;
   const { id, sample } = member;
   const isSlow = moment.last((past) => hasSlowResponse(past.member(id) ?? sample), slowWindowSeconds) !== undefined;
@@ -69,7 +70,7 @@ function assessMember(context: CauseContext, member: MemberView): Starved | unde
   if (diskFindings.length > 0 && !shortage.looksLikeSlowDisk) return undefined;
   const isWeak = isGuess || shortage.isSlight === true;
   const support = [...getFindings(context, isWeak ? slowMemberChecks : latencyChecks, id), ...diskFindings];
-  if (isWeak && (support.length === 0 || hasOtherReason(context))) return undefined;
+  if (isWeak && (support.length === 0 || hasBetterExplanation(context))) return undefined;
   const isStopped = isMeasured && measureCpuWait(moment, member) < minCpuWaitSeconds;
   const isSlowNow = isSlow && !isWeak && shortage.resource !== 'memory' && shortage.endedSeconds === undefined;
   const isTimingOut = isSlowNow && !isStopped && sample.statusError?.kind === 'timeout';
@@ -98,15 +99,19 @@ const slowWindowSeconds = 10;
 const latencyChecks: readonly CheckId[] = [...slowMemberChecks, 'peer-rtt-p99'];
 const symptomChecks: readonly CheckId[] = [...latencyChecks, ...diskChecks];
 
-function explainGroup(context: CauseContext, summary: string, starved: readonly Starved[]): PossibleCause | undefined {
+function explainGroup(
+  context: CauseContext,
+  summary: string,
+  starved: readonly StarvedMember[],
+): PossibleCause | undefined {
   const ongoing = starved.filter(({ shortage }) => shortage.endedSeconds === undefined);
   const group = ongoing.length > 0 ? ongoing : starved;
   const first = group.find(({ shortage }) => shortage.summary === summary) ?? group[0];
   const members = group.map(({ member }) => member);
   const support = starved.flatMap((entry) => entry.support);
   const slowLinks = starved.some(({ shortage }) => shortage.isSlight) ? [] : findRttFindings(context, starved);
-  const isClear = group.some(({ isSlowNow, shortage }) => isSlowNow && shortage.needsNoFinding);
-  if (first === undefined || (support.length + slowLinks.length === 0 && !isClear)) return undefined;
+  const isConclusive = group.some(({ isSlowNow, shortage }) => isSlowNow && shortage.needsNoFinding);
+  if (first === undefined || (support.length + slowLinks.length === 0 && !isConclusive)) return undefined;
   const { shortage, isMeasured } = first;
   const isOver = ongoing.length === 0;
   const timedOut = group.filter(({ isTimingOut }) => isTimingOut).map(({ member }) => member);
@@ -118,7 +123,6 @@ function explainGroup(context: CauseContext, summary: string, starved: readonly 
     ...(timedOut.length > 0 && !isOtherDown ? getFindings(context, timeoutConsequences) : []),
     ...(isOver ? [] : members.flatMap(({ id }) => getFindings(context, ['no-new-entry'], id))),
   ];
-  const worst = [...support, ...consequences].map(({ severity }) => severity).reduce(maxSeverity, 'warning');
   const successor = pickHealthySuccessor(context.view);
   const mainReasons = new Set(group.flatMap((entry) => entry.shortage.evidence.slice(0, 1)));
   const canMove =
@@ -126,8 +130,8 @@ function explainGroup(context: CauseContext, summary: string, starved: readonly 
   return {
     about: getSoleMember(members),
     confidence: isMeasured ? 'high' : 'medium',
-    // A member that is down ranks first.
-    severity: isOtherDown ? 'warning' : worst,
+    // Capped at warning, so that the cause of the other member's outage ranks first.
+    severity: isOtherDown ? 'warning' : getWorstSeverity([...support, ...consequences], 'warning'),
     ...formatHeadline(context, members, shortage),
     effect: isOver || timedOut.length > 0 ? undefined : describeEffect(members, isLeader),
     dont: timedOut.length > 0 ? 'take a voter down: etcd is starved, not frozen' : undefined,
@@ -150,7 +154,7 @@ function explainGroup(context: CauseContext, summary: string, starved: readonly 
 const timeoutConsequences = [...downtimeChecks, 'quorum-lost', 'nothing-committed', 'endpoint-down', 'stale'] as const;
 
 /** The RTT findings whose slow links all involve a starved member. */
-function findRttFindings(context: CauseContext, starved: readonly Starved[]): readonly Finding[] {
+function findRttFindings(context: CauseContext, starved: readonly StarvedMember[]): readonly Finding[] {
   const isStarved = (id: string) => starved.some(({ member }) => member.id === id);
   return getFindings(context, ['peer-rtt-p99']).filter(
     ({ subject }) =>
@@ -159,11 +163,7 @@ function findRttFindings(context: CauseContext, starved: readonly Starved[]): re
   );
 }
 
-function formatHeadline(
-  { view }: CauseContext,
-  members: readonly MemberView[],
-  shortage: Shortage,
-): Pick<PossibleCause, 'headline' | 'brief'> {
+function formatHeadline({ view }: CauseContext, members: readonly MemberView[], shortage: Shortage) {
   const { resource, summary, endedSeconds } = shortage;
   const isAll = members.length > 2 && members.length === view.members.length;
   const subject = isAll ? `All ${members.length} members` : joinLabels(members);
@@ -183,10 +183,10 @@ function describeEffect(members: readonly MemberView[], isLeader: boolean): stri
 }
 
 /** A measured disk, network or load problem outweighs a guess. So does a healthy member on an equally busy host. */
-const hasOtherReason = (context: CauseContext): boolean =>
+const hasBetterExplanation = (context: CauseContext): boolean =>
   getFindings(context, [...diskChecks, 'peer-rtt-p99', 'peer-disconnected', 'no-new-entry']).length > 0 ||
   getFindings(context, ['write-load', 'unusual-writes']).length > 0 ||
   context.view.members.some(
     (member) => guessShortage(member) && getFindings(context, slowMemberChecks, member.id).length === 0,
   ) ||
-  [overload.find(context)].flat().length > 0;
+  toList(overload.find(context)).length > 0;

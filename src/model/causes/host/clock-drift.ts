@@ -1,7 +1,7 @@
 import { joinLabels, plural } from '../../../util/format.ts';
 import { onHost } from '../../core/step.ts';
 import type { CauseDefinition } from '../cause-definition.ts';
-import { getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
+import { formatWithSubject, getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
 
 export const clockDrift: CauseDefinition = {
   id: 'clock-drift',
@@ -19,7 +19,7 @@ export const clockDrift: CauseDefinition = {
       headline: `The ${plural(members, 'clock')} of ${names} ${plural(members, 'is', 'are')} out of sync.`,
       effect: 'Reads and writes work. Lease expiry and certificate checks depend on the clock.',
       support,
-      evidence: support.map(({ subjectName, text }) => `${subjectName}: ${text}`),
+      evidence: support.map(formatWithSubject),
       steps: [
         `Fix time synchronization on ${names}`,
         ...members.map((member) => onHost(member, 'chronyc tracking; timedatectl')),

@@ -34,10 +34,10 @@ export function findExhaustion({ moment }: CauseContext, member: MemberView): Ex
   const readFree = (past: Moment | undefined) => getFreeDiskBytes(past?.member(member.id)?.host);
   const lastFree = free ?? readFree(last?.last((past) => readFree(past) !== undefined, lookbackSeconds));
   if (lastFree !== undefined && lastFree < freeSpaceThresholds.critical) return describeLowDisk(member, lastFree);
-  const files = readLast('openFdsRatio') ?? 0;
-  if (files > (metricRegistry.openFdsRatio.levels?.warning ?? 1)) return describeLowFds(member, files);
-  const memory = readLast('hostMemoryUsedRatio') ?? 0;
-  return memory >= maxMemoryRatio ? describeLowMemory(member, memory) : undefined;
+  const fdRatio = readLast('openFdsRatio') ?? 0;
+  if (fdRatio > (metricRegistry.openFdsRatio.levels?.warning ?? 1)) return describeLowFds(member, fdRatio);
+  const memoryRatio = readLast('hostMemoryUsedRatio') ?? 0;
+  return memoryRatio >= maxMemoryRatio ? describeLowMemory(member, memoryRatio) : undefined;
 }
 
 /** Returns the reasons for all members that refuse connections, and the steps for the first one. */

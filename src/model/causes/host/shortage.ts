@@ -19,11 +19,10 @@ export type Shortage = {
   readonly resource: 'memory' | 'cpu' | 'likely-cpu' | 'cpu-or-network';
   readonly evidence: readonly string[];
   readonly steps: readonly Step[];
-  /** The shortage explains the disk latency that etcd reports. */
   readonly looksLikeSlowDisk?: boolean;
-  /** Any other measured problem takes precedence. */
+  /** A mild shortage yields to any other measured problem. */
   readonly isSlight?: boolean;
-  /** Slow responses are enough to report it. A busy host or a bad network path also needs a finding. */
+  /** If true, slow responses alone are enough to report the shortage. Otherwise a check must have fired too. */
   readonly needsNoFinding?: boolean;
   /** Seconds since the shortage ended. Undefined while it lasts. */
   readonly endedSeconds?: number | undefined;
@@ -34,7 +33,7 @@ const maxPauseSeconds = 8;
 /** How long etcd's metrics still show a shortage: RTTs are smoothed, and late heartbeats are counted per minute. */
 const lookbackSeconds = 90;
 
-/** Memoizes `detect`. The returned function finds its latest recent result, and how long ago that ended. */
+/** Wraps `detect` in a function that returns its last result in the look-back window, and how long ago that was. */
 function trackLatest<T>(detect: (past: Moment, id: string) => T | undefined) {
   const foundColumn: ColumnDefinition = (past, id) => Number(detect(past, id) !== undefined);
   return (moment: Moment, id: string): { readonly found: T; readonly endedSeconds: number | undefined } | undefined => {
@@ -82,7 +81,7 @@ const p99WaitFactor = 20;
 /** A disk with a higher average latency is slow regardless of the CPU. */
 const fastFsyncSeconds = 0.01;
 
-/** Out of ten CFS periods per second. */
+/** The maximum is ten, because a CFS period lasts 100 ms. */
 const minThrottlesPerSecond = 2.5;
 const heavyThrottlesPerSecond = 5;
 /** Minimum total wait per second, so that a few timeslices of an idle or stopped process prove nothing. */
@@ -111,11 +110,13 @@ function measureThrottling(moment: Moment, id: string, minPerSecond: number) {
 
 /** Detects from the kernel's per-process counters that a member waits for memory or CPU. */
 export function measureShortage(context: CauseContext, member: MemberView): Shortage | undefined {
-  const limit = detectThrottling(context.moment, member);
+  const throttling = detectThrottling(context.moment, member);
   // Throttling explains the CPU waits in the window, even after it has ended.
-  if (limit?.endedSeconds !== undefined) return detectEtcdSwapping(member);
+  if (throttling?.endedSeconds !== undefined) return detectEtcdSwapping(member);
   const waits = detectCpuWait(context, member);
-  return detectEtcdSwapping(member) ?? (limit && waits ? { ...limit, isSlight: false } : (limit ?? waits));
+  return (
+    detectEtcdSwapping(member) ?? (throttling && waits ? { ...throttling, isSlight: false } : (throttling ?? waits))
+  );
 }
 
 const thresholds = {
@@ -141,7 +142,7 @@ function detectCpuWait({ moment, view }: CauseContext, member: MemberView): Shor
   };
 }
 
-export function describeBusyHost(member: MemberView, busy: number | undefined): Shortage {
+export function describeBusyHost(member: MemberView, busy?: number): Shortage {
   return {
     summary: 'the host is overloaded',
     resource: 'cpu',
@@ -156,19 +157,19 @@ export function describeBusyHost(member: MemberView, busy: number | undefined): 
 function detectEtcdSwapping(member: MemberView): Shortage | undefined {
   const { majorFaultsPerSecond, swappedBytes } = member.readings;
   const [faults, bytes] = [majorFaultsPerSecond.value ?? 0, swappedBytes.value ?? 0];
-  const swaps = detectHostSwapping(member);
-  if (swaps === undefined || faults < thresholds.faultsPerSecond || bytes === 0) return undefined;
+  const swapping = detectHostSwapping(member);
+  if (swapping === undefined || faults < thresholds.faultsPerSecond || bytes === 0) return undefined;
   const swappedText = `${formatBytes(bytes)} of etcd's memory is swapped out, with ${formatCount(faults)} major page faults per second`;
-  return { ...swaps, evidence: [swappedText, ...swaps.evidence], looksLikeSlowDisk: true };
+  return { ...swapping, evidence: [swappedText, ...swapping.evidence], looksLikeSlowDisk: true };
 }
 
 function detectHostSwapping(member: MemberView): Shortage | undefined {
-  const pages = member.readings.hostSwapPagesPerSecond.value ?? 0;
-  if (pages < thresholds.swapPagesPerSecond) return undefined;
+  const pagesPerSecond = member.readings.hostSwapPagesPerSecond.value ?? 0;
+  if (pagesPerSecond < thresholds.swapPagesPerSecond) return undefined;
   return {
     summary: 'the host is swapping',
     resource: 'memory',
-    evidence: [`the host swaps ${formatCount(pages)} pages per second`],
+    evidence: [`the host swaps ${formatCount(pagesPerSecond)} pages per second`],
     steps: [
       'Move other work off the host, or add memory. MemorySwapMax=0 keeps the etcd service out of swap',
       onHost(member, 'top -o %MEM', 'shows what uses the memory'),
@@ -190,9 +191,9 @@ export function guessShortage(member: MemberView): Shortage | undefined {
         onHost(member, 'top', 'st is the steal time'),
       ],
     };
-  const swaps = swappedBytes.value === undefined ? detectHostSwapping(member) : undefined;
+  const swapping = swappedBytes.value === undefined ? detectHostSwapping(member) : undefined;
   const isBusy = cpuWaitSeconds.value === undefined && isSaturated(member);
-  return swaps ?? (isBusy ? describeBusyHost(member, busy) : undefined);
+  return swapping ?? (isBusy ? describeBusyHost(member, busy) : undefined);
 }
 
 export const isSaturated = ({ readings }: MemberView): boolean =>
@@ -205,19 +206,19 @@ export const isSaturated = ({ readings }: MemberView): boolean =>
 export function inferShortage(moment: Moment, member: MemberView): Shortage | undefined {
   const last = findSlowResponses(moment, member.id);
   if (last === undefined) return undefined;
-  const { answers, inside } = last.found;
-  const variation = `response times of ${member.label} vary: ${answers}`;
+  const { responseTimes, internalDelays } = last.found;
+  const variation = `response times of ${member.label} vary: ${responseTimes}`;
   const common = {
-    looksLikeSlowDisk: inside !== undefined || canExplainDiskLatency(member, 0),
+    looksLikeSlowDisk: internalDelays !== undefined || canExplainDiskLatency(member, 0),
     endedSeconds: last.endedSeconds,
   };
-  if (inside !== undefined)
+  if (internalDelays !== undefined)
     return {
       ...common,
       summary: 'all responses are slow',
       resource: 'likely-cpu',
       needsNoFinding: true,
-      evidence: [variation, ...inside],
+      evidence: [variation, ...internalDelays],
       steps: [showThrottling(member), removeCpuLimit, showBusyHost(member)],
     };
   const ping = {
@@ -257,20 +258,21 @@ const findSlowResponses = trackLatest((moment, id) => {
   if (member === undefined || member.host?.etcdWaitSeconds !== undefined || !hasSlowResponse(member)) return undefined;
   const history = moment.past(responseWindowSeconds).flatMap((past) => past.member(id) ?? []);
   const samples = history.slice(history.findIndex(hasSlowResponse));
-  const isMostly = (matches: (sample: MemberSample) => boolean, share: number) =>
+  const hasShare = (matches: (sample: MemberSample) => boolean, share: number) =>
     samples.filter(matches).length >= share * samples.length;
   // Require some responses, because a frozen or defragmenting member sends none.
   const times = samples.flatMap(({ status }) => status?.rttSeconds ?? []);
-  if (times.length < 2 || !isMostly(hasSlowScrape, 0.7) || !isMostly(hasSlowStatus, 0.4)) return undefined;
+  if (times.length < 2 || !hasShare(hasSlowScrape, 0.7) || !hasShare(hasSlowStatus, 0.4)) return undefined;
   // The first response time can include connection setup.
   const [shortest, longest] = [Math.min(...times), Math.max(...times.slice(1))];
   if (longest < Math.max(2 * shortest, shortest + minSpreadSeconds)) return undefined;
-  const pages = samples.flatMap(({ metrics }) => metrics?.seconds ?? []);
-  const page = pages.length === 0 ? 'metrics timed out' : `metrics ${formatSeconds(Math.max(...pages))}`;
-  const answers = `Status ${formatSeconds(shortest)} to ${formatSeconds(longest)}, ${page}`;
-  const inside = describeInternalDelays(moment, id);
-  const isErratic = times.length >= 4 && longest >= 4 * shortest && isMostly(({ metrics }) => !metrics, 0.7);
-  return inside !== undefined || isErratic ? { answers, inside } : undefined;
+  const scrapeTimes = samples.flatMap(({ metrics }) => metrics?.seconds ?? []);
+  const scrapeText =
+    scrapeTimes.length === 0 ? 'metrics timed out' : `metrics ${formatSeconds(Math.max(...scrapeTimes))}`;
+  const responseTimes = `Status ${formatSeconds(shortest)} to ${formatSeconds(longest)}, ${scrapeText}`;
+  const internalDelays = describeInternalDelays(moment, id);
+  const isErratic = times.length >= 4 && longest >= 4 * shortest && hasShare(({ metrics }) => !metrics, 0.7);
+  return internalDelays !== undefined || isErratic ? { responseTimes, internalDelays } : undefined;
 });
 
 const lateHeartbeats = rate('etcd_server_heartbeat_send_failures_total');
@@ -289,18 +291,15 @@ function describeInternalDelays(moment: Moment, id: string): readonly string[] |
   const [cores, fsync] = [read(metricRegistry.cpuCores.query), read(medianFsync)];
   const isBusy = (read(metricRegistry.clientSentBytesPerSecond.query) ?? 0) >= maxLoad.sentBytesPerSecond;
   if (cores === undefined || cores >= maxLoad.cores || isBusy || (fsync ?? 0) > fastFsyncSeconds) return undefined;
-  const [heartbeats = 0, applies = 0, commit = 0] = [
-    lateHeartbeats,
-    metricRegistry.slowApplyPerSecond.query,
-    metricRegistry.backendCommitP99.query,
-  ].map(read);
+  const heartbeats = read(lateHeartbeats) ?? 0;
+  const applies = read(metricRegistry.slowApplyPerSecond.query) ?? 0;
+  const commit = read(metricRegistry.backendCommitP99.query) ?? 0;
   const [delay] = [
     heartbeats > 0 && `${formatCount(heartbeats)} heartbeats per second are late`,
     applies > 0 && `${formatCount(applies)} requests per second are slow`,
     commit >= slowCommitSeconds && `commits take ${formatSeconds(commit)} (p99)`,
   ].filter(isPresent);
   const disk = fsync === undefined ? '' : `not its disk (fsync ${formatSeconds(fsync)}), `;
-  return delay === undefined
-    ? undefined
-    : [`not only the network: inside etcd, ${delay}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
+  if (delay === undefined) return undefined;
+  return [`not only the network: inside etcd, ${delay}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
 }

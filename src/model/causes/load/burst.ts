@@ -1,4 +1,5 @@
 import { joinNames } from '../../../util/format.ts';
+import { sumBy } from '../../../util/math.ts';
 import type { Moment } from '../../history/moment.ts';
 import { createRateReader, getRateOverTime, type RateOverTime } from '../../history/rate-over-time.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
@@ -15,6 +16,17 @@ export type Burst = {
   /** Wall-clock ms of the last sample before the burst, and of the last sample in it. */
   readonly since: number;
   readonly lastAt: number;
+};
+
+/** The Kubernetes operation behind a write burst. */
+export type KubernetesActivity = {
+  readonly kind: 'drain' | 'rollout' | 'uncordon';
+  /** For example, "drain of w-01 and w-02". */
+  readonly text: string;
+  /** Node names, or the namespaces of a rollout. */
+  readonly names: readonly string[];
+  /** The writer that started a rollout. */
+  readonly writer?: WriterView | undefined;
 };
 
 /** A burst is at least this multiple of the baseline, and at least `minRate` per second. */
@@ -55,21 +67,10 @@ function sumSentBytes({ members }: ClusterSample): number | undefined {
   return members.length === 0 ? undefined : sum;
 }
 
-/** The Kubernetes operation behind a write burst. */
-export type KubernetesActivity = {
-  readonly kind: 'drain' | 'rollout' | 'uncordon';
-  /** For example, "drain of w-01 and w-02". */
-  readonly text: string;
-  /** Node names, or the namespaces of a rollout. */
-  readonly names: readonly string[];
-  /** The writer that started a rollout. */
-  readonly writer?: WriterView | undefined;
-};
-
 /** Returns undefined if the WAL is not being read, or if the writes match no known operation. */
 export function detectActivity(moment: Moment): KubernetesActivity | undefined {
   const writers = deriveRecentWrites(moment)?.writers ?? [];
-  const share = writers.reduce((sum, writer) => sum + (isWorkload(writer) ? writer.share : 0), 0);
+  const share = sumBy(writers, (writer) => (isWorkload(writer) ? writer.share : 0));
   if (share < minWorkloadShare) return undefined;
   const movesPods = writers.some(({ resource }) => resource === 'pods');
   return movesPods ? (detectDrain(moment) ?? detectRollout(moment) ?? detectUncordon(moment)) : detectRollout(moment);
@@ -83,11 +84,7 @@ const activeSeconds = 300;
 const uncordonSeconds = 60;
 
 /** These writers update the objects of a rollout but never start one. */
-const controllerWriters: ReadonlySet<string | undefined> = new Set([
-  'kube-controller-manager',
-  'kube-apiserver',
-  undefined,
-]);
+const controllerWriters = new Set(['kube-controller-manager', 'kube-apiserver', undefined]);
 const rolloutResources: ReadonlySet<string> = new Set(['deployments', 'statefulsets', 'daemonsets']);
 
 const isWorkload = ({ resource }: WriterView): boolean =>
@@ -104,9 +101,8 @@ function detectRollout(moment: Moment): KubernetesActivity | undefined {
   const writer = deriveWrites(moment, activeSeconds)?.writers.find(
     (candidate) => rolloutResources.has(candidate.resource) && !controllerWriters.has(candidate.writer),
   );
-  return (
-    writer && { kind: 'rollout', names: writer.namespaces, writer, text: `rollout of ${describeWriteTarget(writer)}` }
-  );
+  if (!writer) return undefined;
+  return { kind: 'rollout', names: writer.namespaces, writer, text: `rollout of ${describeWriteTarget(writer)}` };
 }
 
 function detectUncordon(moment: Moment): KubernetesActivity | undefined {

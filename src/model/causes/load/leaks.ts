@@ -10,7 +10,7 @@ import { handledCallsFamily } from '../../sample/client-errors.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
-import { getFindings, getSoleMember, listAffectedMembers, pickLeaderOrVoter } from '../evidence.ts';
+import { getFindings, getSoleMember, listAffectedMembers, pickLeaderOrVoter, suggestClientCheck } from '../evidence.ts';
 
 /** A client keeps requesting leases and never revokes them. */
 export const leaseLeak: CauseDefinition = {
@@ -25,9 +25,10 @@ export const leaseLeak: CauseDefinition = {
     const { view, moment } = context;
     const support = getFindings(context, ['lease-leak']);
     const leak = support.length === 0 ? undefined : findLeaseBacklog(view, moment);
-    if (leak === undefined) return support.filter(({ severity }) => severity === 'info').map(explainLeftovers);
+    if (leak === undefined) return support.filter(({ severity }) => severity === 'info').map(explainRemainingLeases);
     const grantors = findGrantors(view.members, moment);
     const member = grantors[0] ?? pickLeaderOrVoter(view);
+    const steadyCount = formatCount(leak.perSecond * leak.ttlSeconds);
     const ttl = formatDuration(Math.round(leak.ttlSeconds));
     return {
       confidence: 'high',
@@ -39,43 +40,39 @@ export const leaseLeak: CauseDefinition = {
       evidence: [
         `leases grow by ${formatPerSecond(leak.perSecond)} with a TTL of ${ttl}, typical of one lease per request`,
         `counted ${formatBacklogPeriod(leak)}${grantors.length > 0 ? `; requested from ${joinLabels(grantors)}` : ''}`,
-        detail(
-          `at this rate ${formatCount(leak.perSecond * leak.ttlSeconds)} exist at once, or more if they are kept alive`,
-        ),
+        detail(`at this rate ${steadyCount} exist at once, or more if they are kept alive`),
       ],
       steps: [
-        member && onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
+        member && suggestClientCheck(member),
         'Change the client to share one lease among keys, or to revoke each lease after use',
         `Stop the client until then, if you can: its leases expire in ${ttl}`,
         detail('Avoid leader changes: a new leader resets every TTL unless lease checkpoints are enabled'),
       ],
-      dont: revokeAll,
+      dont: dontRevokeAll,
     };
   },
 };
 
 /** The count has stopped growing, but the leases remain until they expire. */
-const explainLeftovers = (finding: Finding): PossibleCause => ({
+const explainRemainingLeases = (finding: Finding): PossibleCause => ({
   confidence: 'medium',
   headline: `${finding.text}.`,
   effect: 'The number of leases is not growing now. Each lease uses memory on every member.',
   support: [finding],
   evidence: ['this is typical of one lease per request, unless there are that many clients'],
   steps: ['Change the client to share one lease among keys. Leases that are not renewed expire on their own'],
-  dont: revokeAll,
+  dont: dontRevokeAll,
 });
 
-const revokeAll = 'revoke all leases: that deletes the keys and locks of other clients too';
+const dontRevokeAll = 'revoke all leases: that deletes the keys and locks of other clients too';
 
 const grantWindowSeconds = 10;
+const grantCalls = { grpc_method: 'LeaseGrant', grpc_code: 'OK' };
 
 /** The members that handle most LeaseGrant calls. */
 function findGrantors(members: readonly MemberView[], moment: Moment): readonly MemberView[] {
   const countGrants = ({ id }: MemberView) =>
-    sumIncrease(getPageSpan(moment, id, grantWindowSeconds), handledCallsFamily, {
-      grpc_method: 'LeaseGrant',
-      grpc_code: 'OK',
-    });
+    sumIncrease(getPageSpan(moment, id, grantWindowSeconds), handledCallsFamily, grantCalls);
   const maxGrants = Math.max(...members.map(countGrants));
   return members.filter((member) => countGrants(member) > maxGrants / 10);
 }

@@ -6,10 +6,16 @@ import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
-import { getFindings, isOverThreshold, listReadingTexts } from '../evidence.ts';
+import { getFindings, isOverThreshold, listReadingTexts, suggestClientCheck } from '../evidence.ts';
 import { adviseRateLimit, adviseStopWriter } from './writer-advice.ts';
 
 export const loadChecks = listChecksTagged('load');
+
+const minSlowAppliesPerSecond = 0.1;
+const largeReadBytesPerSecond = 8 * 2 ** 20;
+/** The capacity of a 1 Gbit/s link. More harms other traffic even if the member responds in time. */
+const gigabitBytesPerSecond = 120 * 2 ** 20;
+const busyCores = 1.5;
 
 /** A member cannot keep up although its disk and network are fine: slow requests, large reads or high CPU usage. */
 export const overload: CauseDefinition = {
@@ -25,18 +31,23 @@ export const overload: CauseDefinition = {
         return [];
       const { slowApplyPerSecond, clientSentBytesPerSecond, cpuCores } = member.readings;
       const support = getFindings(context, loadChecks, member.id);
-      const slow = (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond || support.length > 0;
+      const isSlow = (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond || support.length > 0;
       const sent = clientSentBytesPerSecond.value ?? 0;
-      if (!(slow || sent >= gigabitBytesPerSecond)) return [];
+      if (!(isSlow || sent >= gigabitBytesPerSecond)) return [];
       const isBusy =
         sent >= largeReadBytesPerSecond ||
         (cpuCores.value ?? 0) >= busyCores ||
         getFindings(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0;
-      return isBusy ? explainOverload(context, member, support, slow) : [];
+      return isBusy ? explainOverload(context, member, support, isSlow) : [];
     }),
 };
 
-function explainOverload(context: CauseContext, member: MemberView, support: Finding[], slow: boolean): PossibleCause {
+function explainOverload(
+  context: CauseContext,
+  member: MemberView,
+  support: Finding[],
+  isSlow: boolean,
+): PossibleCause {
   const { clientSentBytesPerSecond, walFsyncP99 } = member.readings;
   const sent = clientSentBytesPerSecond.value ?? 0;
   const hasLargeReads = sent >= largeReadBytesPerSecond;
@@ -44,13 +55,13 @@ function explainOverload(context: CauseContext, member: MemberView, support: Fin
   const writer = hasLargeReads ? undefined : findMainWriter(context.moment);
   return {
     about: member,
-    confidence: slow && hasLargeReads && walFsyncP99.value !== undefined ? 'high' : 'medium',
+    confidence: isSlow && hasLargeReads && walFsyncP99.value !== undefined ? 'high' : 'medium',
     severity: support.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
     headline: hasLargeReads
       ? `${member.label} is busy with large reads: it sends ${formatBytes(sent)}/s to clients.`
       : `${member.label} is overloaded${writer ? `: ${describeWriter(writer)}` : ''}.`,
     brief: `${member.label} is ${hasLargeReads ? 'busy with large reads' : 'overloaded'}`,
-    effect: slow
+    effect: isSlow
       ? 'Reads and writes work, but requests take longer than 100 ms.'
       : 'Reads and writes work. That rate exceeds a gigabit link.',
     support,
@@ -74,11 +85,7 @@ function explainOverload(context: CauseContext, member: MemberView, support: Fin
     steps: [
       ...adviseStopWriter(context, writer),
       hasLargeReads
-        ? onHost(
-            member,
-            'etcdoc diagnose clients',
-            'shows the heavy readers, such as unpaginated lists or restarting caches',
-          )
+        ? suggestClientCheck(member, 'shows the heavy readers, such as unpaginated lists or restarting caches')
         : onHost(member, 'top', 'check CPU and steal time; fewer or smaller requests help'),
       context.commands.logs(member, '"apply request took too long" names the request'),
       isLeader && 'Spread clients over all endpoints, and give etcd dedicated CPU',
@@ -86,12 +93,6 @@ function explainOverload(context: CauseContext, member: MemberView, support: Fin
     ],
   };
 }
-
-const minSlowAppliesPerSecond = 0.1;
-const largeReadBytesPerSecond = 8 * 2 ** 20;
-/** The capacity of a 1 Gbit/s link. More harms other traffic even if the member responds in time. */
-const gigabitBytesPerSecond = 120 * 2 ** 20;
-const busyCores = 1.5;
 
 /** Calls of one gRPC method use up a member's CPU, which then looks like a slow disk, network or host. */
 export const expensiveCalls: CauseDefinition = {
@@ -126,7 +127,7 @@ export const expensiveCalls: CauseDefinition = {
           isLogin
             ? 'Change the clients to log in once and reuse the token, or to use client certificates'
             : `Make the client call ${culprit.name} less often`,
-          onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
+          suggestClientCheck(member),
         ],
       };
     }),

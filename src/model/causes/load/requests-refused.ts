@@ -1,10 +1,9 @@
 import { formatDuration, formatInteger, joinLabels, joinNames } from '../../../util/format.ts';
 import { describeRejectedCalls, findRejectedCalls, type RejectedCalls } from '../../checks/load/requests-refused.ts';
-import { onHost } from '../../core/step.ts';
 import { type ClientErrorId, clientErrors } from '../../sample/client-errors.ts';
 import type { Cause } from '../../view/cause.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
-import { getFindings } from '../evidence.ts';
+import { getFindings, suggestClientCheck } from '../evidence.ts';
 
 export const requestsRefused: CauseDefinition = {
   id: 'requests-refused',
@@ -15,10 +14,10 @@ export const requestsRefused: CauseDefinition = {
   namedBy: ['requests-refused'],
   find: (context) => {
     const support = getFindings(context, ['requests-refused']);
-    const refused = support.length === 0 ? [] : findRejectedCalls(context.view, context.moment);
-    const [main, ...others] = refused;
+    const rejected = support.length === 0 ? [] : findRejectedCalls(context.view, context.moment);
+    const [main, ...others] = rejected;
     if (main === undefined) return [];
-    const errors = [...new Set(refused.flatMap((group) => group.errors))];
+    const errors = [...new Set(rejected.flatMap((group) => group.errors))];
     const [member] = main.members;
     return {
       confidence: rateConfidence(main),
@@ -30,13 +29,13 @@ export const requestsRefused: CauseDefinition = {
         ...others.map((group) => `also ${describeRejectedCalls(group, quoteError)}`),
         describeCount(main),
         ...others.map((group) => detail(describeCount(group))),
-        ...refused.map((group) => detail(describeRareErrors(group))),
+        ...rejected.map((group) => detail(describeRareErrors(group))),
       ],
       against: main.isUnsure
         ? 'etcd does not record why a watch ends: clients can also cancel them, or send too many pings ("too_many_pings")'
         : undefined,
       steps: [
-        member && onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
+        member && suggestClientCheck(member),
         ...errors.map((id) => adviceByError[id]),
         detail(errors.includes('tooLarge') && raiseLimit),
       ],

@@ -3,7 +3,6 @@ import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
 import { findRunawayRate, isRewritingSameKeys } from '../../checks/load/unusual-writes.ts';
 import { hasNoQuota } from '../../core/reading.ts';
-import { onHost } from '../../core/step.ts';
 import { describeRateChange, getRateOverTime, measureRateStreak } from '../../history/rate-over-time.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
@@ -15,7 +14,7 @@ import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
 import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
-import { findMaxReading, getFindings } from '../evidence.ts';
+import { findLeader, findMaxReading, getFindings, suggestClientCheck } from '../evidence.ts';
 import { detectActivity, detectBurst } from './burst.ts';
 import { loadChecks } from './overload.ts';
 import { adviseObjectQuota, adviseRateLimit, adviseStopWriter } from './writer-advice.ts';
@@ -28,7 +27,6 @@ const minIdleSeconds = 20;
 const idleFactor = 10;
 const maxIdleRate = 0.2;
 
-/** More writes than usual, for example while nodes are drained. */
 export const writeBurst: CauseDefinition = {
   id: 'write-burst',
   title: 'write burst',
@@ -38,7 +36,7 @@ export const writeBurst: CauseDefinition = {
   find: (context) => (findRunawayRate(context.moment, context.alerts) ? [] : explainBurst(context, 'writes')),
 };
 
-/** More data read than usual, for example by a client that repeatedly lists everything. */
+/** A read burst comes, for example, from a client that repeatedly lists everything. */
 export const readBurst: CauseDefinition = {
   id: 'read-burst',
   title: 'read burst',
@@ -87,20 +85,20 @@ function explainBurst(context: CauseContext, kind: 'writes' | 'reads'): Possible
   if (burst === undefined) return [];
   const { rate, since } = burst;
   const format = kind === 'writes' ? formatPerSecond : (bytes: number) => `${formatBytes(bytes)}B/s`;
-  const times = burst.times === undefined ? '' : ` (${burst.times}x the usual rate)`;
+  const factor = burst.times === undefined ? '' : ` (${burst.times}x the usual rate)`;
   const disk = findMaxReading(context.view.members, 'walFsyncP99');
   const activity = kind === 'writes' ? detectActivity(context.moment)?.text : undefined;
   const writer = kind === 'writes' && activity === undefined ? findMainWriter(context.moment) : undefined;
-  const mostly = writer && `mostly ${describeWriteTarget(writer)}${writer.writer ? ` by ${writer.writer}` : ''}`;
+  const mainWriter = writer && `mostly ${describeWriteTarget(writer)}${writer.writer ? ` by ${writer.writer}` : ''}`;
   const name = capitalize(activity ?? (kind === 'writes' ? 'write burst' : 'read burst'));
-  const stats = `${capitalize(kind)} at ${format(rate.now)}${times} since ${formatClock(since).slice(0, 5)}`;
+  const stats = `${capitalize(kind)} at ${format(rate.now)}${factor} since ${formatClock(since).slice(0, 5)}`;
   const fsync = disk ? ` WAL fsync p99 is ${formatSeconds(disk.value)}.` : '';
   return {
     severity: 'info',
     support: [],
     confidence: 'high',
     // The verdict comes first, because a narrow screen drops sentences from the end.
-    headline: `${name}${hasWarnings(context) ? '' : ': no impact'}. ${stats}${mostly ? `, ${mostly}` : ''}.${fsync}`,
+    headline: `${name}${hasWarnings(context) ? '' : ': no impact'}. ${stats}${mainWriter ? `, ${mainWriter}` : ''}.${fsync}`,
     since,
     evidence: [describeRateChange(rate, format), disk && `WAL fsync p99 ${formatSeconds(disk.value)} at most`],
     steps: ['No action is needed during a drain, rollout or backup. Otherwise find the client'],
@@ -131,18 +129,18 @@ export const runawayWriter: CauseDefinition = {
     const support = [...load, ...getFindings(context, ['unusual-writes'])];
     const runaway = findRunawayRate(context.moment, context.alerts);
     const rate = runaway ?? getRateOverTime(context.moment, getMaxRevision);
-    const repeats = rate !== undefined && isRewritingSameKeys(context.moment, rate);
-    const jumped = runaway !== undefined;
-    if (!jumped && load.every(({ severity }) => severity === 'info')) return [];
-    const leader = context.view.members.find(({ role }) => role === 'leader');
+    const isRewriting = rate !== undefined && isRewritingSameKeys(context.moment, rate);
+    const hasJumped = runaway !== undefined;
+    if (!hasJumped && load.every(({ severity }) => severity === 'info')) return [];
+    const leader = findLeader(context.view);
     const growth = findMaxReading(context.view.members, 'dbGrowthBytesPerSecond');
     const busiest = findMaxReading(context.view.members, 'clientReceivedBytesPerSecond');
     const writer = findMainWriter(context.moment);
     const stopSteps = adviseStopWriter(context, writer);
-    const showClients = busiest && onHost(busiest.member, 'etcdoc diagnose clients', 'shows the connected clients');
+    const showClients = busiest && suggestClientCheck(busiest.member);
     const baseline = rate && formatPerSecond(rate.baseline);
     return {
-      confidence: jumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
+      confidence: hasJumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
       severity: 'warning',
       headline: writer ? `${describeWriter(writer)}: ${formatWriterShare(writer)}.` : describeWriteRate(runaway, load),
       brief: writer && describeWriter(writer),
@@ -151,7 +149,7 @@ export const runawayWriter: CauseDefinition = {
       consequences: [...loadChecks, 'growth-forecast'],
       evidence: [
         writer && baseline !== undefined && `the usual rate is ${baseline}`,
-        writer && describeKeys(writer, repeats),
+        writer && describeKeys(writer, isRewriting),
         leader && describeQuota(leader),
         detail(rate && describeRateChange(rate, formatPerSecond, ' revisions')),
         detail(load[0]?.text),
@@ -167,7 +165,7 @@ export const runawayWriter: CauseDefinition = {
               'Throttle or stop that client before the database is full',
             ]),
         ...adviseRateLimit(context),
-        ...(repeats ? [] : adviseObjectQuota(context)),
+        ...(isRewriting ? [] : adviseObjectQuota(context)),
       ],
     };
   },
@@ -177,10 +175,10 @@ export const runawayWriter: CauseDefinition = {
 const minRewritesPerSecond = 0.5;
 
 /** For example, "50 objects repeatedly, such as /registry/configmaps/ci/labels-7". */
-function describeKeys({ objects, keys: [first] }: WriterView, repeats: boolean): string | undefined {
+function describeKeys({ objects, keys: [first] }: WriterView, isRewriting: boolean): string | undefined {
   if (first === undefined) return undefined;
   const amount = objects >= maxKeysPerWriter ? `${maxKeysPerWriter} objects or more` : `${objects} objects`;
-  const count = repeats || first.writesPerSecond >= minRewritesPerSecond ? `${amount} repeatedly` : amount;
+  const count = isRewriting || first.writesPerSecond >= minRewritesPerSecond ? `${amount} repeatedly` : amount;
   return objects === 1 ? `always the same object: ${first.key}` : `${count}, such as ${first.key}`;
 }
 

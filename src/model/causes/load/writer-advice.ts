@@ -15,12 +15,9 @@ const plainName = /^[A-Za-z0-9][\w.@/-]{0,62}$/;
 export function adviseStopWriter({ commands }: CauseContext, client: WriterView | undefined): readonly Step[] {
   if (client?.writer === undefined || systemWriters.test(client.writer)) return [];
   if (!plainName.test(client.writer)) return ['Stop or throttle that client'];
-  return [
-    `Stop or throttle ${client.writer}`,
-    ...(client.namespaces.length > 0
-      ? [commands.kubectl(`get all -A | grep ${quoteShellArg(client.writer)}`, 'finds where it runs')]
-      : []),
-  ];
+  const stop = `Stop or throttle ${client.writer}`;
+  if (!isNamespaced(client)) return [stop];
+  return [stop, commands.kubectl(`get all -A | grep ${quoteShellArg(client.writer)}`, 'finds where it runs')];
 }
 
 const writeWindowSeconds = 600;
@@ -37,24 +34,24 @@ export function describeSpaceUse(context: CauseContext): string | undefined {
 const minContentShare = 0.3;
 
 function describeContents({ resource, keys, bytes, totalBytes, secrets, inUseBytes }: KeyspaceSample) {
-  const share = (part: number) =>
+  const formatShare = (part: number) =>
     `about ${formatBytes(Math.min(part, inUseBytes))} of the ${formatBytes(inUseBytes)} in use`;
   if ((totalBytes ?? bytes) >= minContentShare * inUseBytes)
-    return `the largest sampled resource is ${resource} (${plural(keys, '# key')}, ${share(bytes)})`;
+    return `the largest sampled resource is ${resource} (${plural(keys, '# key')}, ${formatShare(bytes)})`;
   if (totalBytes === undefined) return undefined;
   const unread = secrets > 0 ? ` or ${plural(secrets, '# Secret')} (not sampled)` : ' or leases';
-  return `current keys take ${share(totalBytes)}, so the rest is probably old revisions${unread}`;
+  return `current keys take ${formatShare(totalBytes)}, so the rest is probably old revisions${unread}`;
 }
 
 /** For example, "configmaps in ci by label-sync: 13M/min, 81% of the bytes written in 10m". */
 function describeMainWriter({ moment }: CauseContext): string | undefined {
   const writes = deriveWrites(moment, writeWindowSeconds);
-  // Deletes free space.
-  const filling = writes?.writers.filter((writer) => writer.deletesPerSecond <= writer.writesPerSecond / 2) ?? [];
-  const [first] = filling.toSorted((a, b) => b.bytesPerSecond - a.bytesPerSecond);
+  // Skip writers that mostly delete, because they free space.
+  const growers = writes?.writers.filter((writer) => writer.deletesPerSecond <= writer.writesPerSecond / 2) ?? [];
+  const [first] = growers.toSorted((a, b) => b.bytesPerSecond - a.bytesPerSecond);
   if (writes === undefined || first === undefined || writes.seconds < minWriteWindowSeconds) return undefined;
-  const filled = filling.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, writes.others.bytesPerSecond);
-  const share = first.bytesPerSecond / filled;
+  const totalRate = growers.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, writes.others.bytesPerSecond);
+  const share = first.bytesPerSecond / totalRate;
   if (share < minWriterShare) return undefined;
   const byWriter = first.writer === undefined ? '' : ` by ${first.writer}`;
   return `${describeWriteTarget(first)}${byWriter}: ${formatBytes(first.bytesPerSecond * 60)}/min, ${formatRatio(share)} of the bytes written in ${formatDuration(writes.seconds)}`;

@@ -9,6 +9,8 @@ import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
 import { pickLeaderOrVoter } from '../evidence.ts';
 
+export type InitialMember = { readonly name: string; readonly peerUrls: readonly string[] };
+
 /** Quotes etcd's error, which is usually why the user is investigating. */
 export const blocksLearnersText = 'it blocks other learners ("too many learner members in cluster")';
 
@@ -19,6 +21,10 @@ export const listNodeJoinSteps = ({ commands, view }: CauseContext): readonly St
 export function formatJoinFlags({ view }: CauseContext, listed: MemberView, name: string): string {
   // etcd identifies peers by URL, so an unnamed member can be given any name.
   const members = view.members.map(({ id, label, sample }) => ({ ...sample, name: id === listed.id ? name : label }));
+  return formatExistingClusterFlags(members);
+}
+
+function formatExistingClusterFlags(members: readonly InitialMember[]): string {
   const flag = formatInitialCluster(members) ?? 'the --initial-cluster value that member add printed';
   return `--initial-cluster-state existing and ${flag}`;
 }
@@ -35,23 +41,15 @@ export function listMemberAddSteps(
   const isLocal = peerUrls.some((url) => isLoopback(parseUrlHost(url) ?? '')) && !isLoopbackCluster(context);
   const isTaken = context.view.members.some(({ sample, access }) => sample.name === name && access !== 'down');
   const urls = peerUrls.length === 0 || isLocal ? 'PEER_URL' : peerUrls.join(',');
+  const newName = isTaken ? 'OTHER_NAME' : name || 'NAME';
   return [
-    voter &&
-      context.commands.etcdctl(
-        voter,
-        'member add',
-        isTaken ? 'OTHER_NAME' : name || 'NAME',
-        '--learner',
-        `--peer-urls=${urls}`,
-      ),
+    voter && context.commands.etcdctl(voter, 'member add', newName, '--learner', `--peer-urls=${urls}`),
     'Start it with the settings that member add printed, and promote it once it has caught up',
   ];
 }
 
 const isLoopbackCluster = ({ view }: CauseContext): boolean =>
   view.members.every(({ sample }) => sample.peerUrls.every((url) => isLoopback(parseUrlHost(url) ?? '')));
-
-export type InitialMember = { readonly name: string; readonly peerUrls: readonly string[] };
 
 /** Returns undefined unless every member has a unique name and a peer URL. */
 export function formatInitialCluster(members: readonly InitialMember[]): string | undefined {
@@ -77,10 +75,9 @@ export function listRejoinSteps(view: Facts, commands: Commands, member: MemberV
     commands.etcdctl(voter, 'member remove', member.id),
   ];
   if (commands.addsMembers) return [...removal, ...commands.rejoin(member.label, voter)];
-  const flag = formatInitialCluster(view.members.map(({ sample }) => sample));
   return [
     ...removal,
     commands.etcdctl(voter, 'member add', name, ...(learner ? ['--learner'] : []), `--peer-urls=${peerUrls.join(',')}`),
-    `Start it with --initial-cluster-state existing and ${flag ?? 'the --initial-cluster value that member add printed'}`,
+    `Start it with ${formatExistingClusterFlags(view.members.map(({ sample }) => sample))}`,
   ];
 }

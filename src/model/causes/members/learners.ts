@@ -3,12 +3,12 @@ import { forgottenLearnerSeconds } from '../../checks/members/membership.ts';
 import { caughtUpEntries, measureLearnerWait, measureMemberStreak } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
-import { getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
+import { findLeader, getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
 import { blocksLearnersText } from './join-steps.ts';
 
 /** A tool that adds a learner normally promotes it within this time. Kubernetes distributions poll less often. */
-const joinSeconds = 10;
-const distributionSeconds = 60;
+const promoteSeconds = 10;
+const distroPromoteSeconds = 60;
 
 export const learnerNotPromoted: CauseDefinition = {
   id: 'learner-not-promoted',
@@ -18,15 +18,15 @@ export const learnerNotPromoted: CauseDefinition = {
   namedBy: ['learner'],
   find: (context) => {
     const { moment, view, commands } = context;
-    const leader = view.members.find(({ role }) => role === 'leader');
+    const leader = findLeader(view);
     return view.members.flatMap((member) => {
       if (member.role !== 'learner' || leader === undefined || !seesLeader(member.sample)) return [];
       const support = getFindings(context, ['learner'], member.id);
       const { seconds, isLowerBound } = measureLearnerWait(moment, member.id, forgottenLearnerSeconds);
-      const isJoining = !isLowerBound && seconds < (commands.addsMembers ? distributionSeconds : joinSeconds);
+      const isJoining = !isLowerBound && seconds < (commands.addsMembers ? distroPromoteSeconds : promoteSeconds);
       if (support.length === 0 || isJoining) return [];
       const { voters } = view.quorum;
-      const waited = seconds < joinSeconds ? '' : ` for at least ${formatDuration(Math.floor(seconds))}`;
+      const waited = seconds < promoteSeconds ? '' : ` for at least ${formatDuration(Math.floor(seconds))}`;
       return {
         about: member,
         confidence: 'high',
@@ -65,17 +65,17 @@ export const learnerStalled: CauseDefinition = {
     context.view.members.flatMap((member) => {
       const index = member.sample.status?.raftIndex;
       const support = getFindings(context, ['learner-stuck', 'learner'], member.id);
-      const stuck = support.some(({ check }) => check === 'learner-stuck');
+      const isStuck = support.some(({ check }) => check === 'learner-stuck');
       if (member.role !== 'learner' || index === undefined) return [];
       const lag = member.readings.raftIndexLag.value ?? 0;
       const stalledFor =
         measureMemberStreak(context.moment, member.id, ({ status }) => status?.raftIndex === index) ?? 0;
-      if (!stuck && (lag <= caughtUpEntries || stalledFor < minStallSeconds)) return [];
+      if (!isStuck && (lag <= caughtUpEntries || stalledFor < minStallSeconds)) return [];
       const { disconnectedPeers } = getPeerConnections(context, member.id);
       const voter = pickLeaderOrVoter(context.view);
       return {
         about: member,
-        confidence: stuck || stalledFor >= 4 * minStallSeconds || disconnectedPeers.length > 0 ? 'high' : 'medium',
+        confidence: isStuck || stalledFor >= 4 * minStallSeconds || disconnectedPeers.length > 0 ? 'high' : 'medium',
         severity: 'warning',
         headline: `Learner ${member.label} is not catching up.`,
         effect: 'Reads and writes work, because a learner does not vote. It cannot be promoted.',

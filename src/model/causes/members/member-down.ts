@@ -4,7 +4,7 @@ import { onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { findFrequentDisconnects, findRecentExits } from '../../history/member-exits.ts';
 import { isHostUnreachable } from '../../sample/access.ts';
-import type { ErrorKind, MemberSample } from '../../sample/sample.ts';
+import type { ErrorKind } from '../../sample/sample.ts';
 import { isStarting } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -54,20 +54,20 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
   const exhaustion = findExhaustion(context, member);
   const isStopping = member.state.kind === 'stopping';
   const hasFailedToStart = isLoop || repeated.at(-1)?.by === 'peers';
-  const recent =
+  const isRecent =
     !hasFailedToStart &&
     !exhaustion?.isCurrent &&
     (isStopping || hasJustFailed(context, member, timings.restartSeconds));
   const disconnects = describeDisconnects(context, member);
-  const suspectLoop = !recent && (hasFailedToStart || hasFrequentDisconnects(context, member));
+  const mayBeLooping = !isRecent && (hasFailedToStart || hasFrequentDisconnects(context, member));
   const isPortClosed = member.sample.statusError?.code === 'port-closed';
   return {
     about: member,
-    confidence: rateConfidence(recent, disconnectedPeers.length > 0),
-    severity: recent ? 'info' : undefined,
-    headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(member, exhaustion, recent, suspectLoop)}.`,
-    brief: isStopping ? undefined : `${member.label} is ${isPortClosed && !recent ? 'down' : 'unreachable'}`,
-    dont: suspectLoop
+    confidence: rateConfidence(isRecent, disconnectedPeers.length > 0),
+    severity: isRecent ? 'info' : undefined,
+    headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(member, exhaustion, isRecent, mayBeLooping)}.`,
+    brief: isStopping ? undefined : `${member.label} is ${isPortClosed && !isRecent ? 'down' : 'unreachable'}`,
+    dont: mayBeLooping
       ? 'take another voter down'
       : 'take another voter down, or remove a member that still has its data',
     support: getFindings(context, ['member-down'], member.id),
@@ -76,19 +76,19 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     evidence: [
       exhaustion?.evidence,
       hasFailedToStart && describeMemberExits(context, seen),
-      suspectLoop && disconnects,
+      mayBeLooping && disconnects,
       member.sample.statusError?.text ?? 'no response',
       describeLastResponse(member),
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)} also lost the connection`,
-      !suspectLoop && detail(disconnects),
+      !mayBeLooping && detail(disconnects),
     ],
     against: isPortClosed ? 'not frozen: its host refuses connections immediately' : undefined,
-    steps: suspectLoop && !exhaustion ? listCrashSteps(context, member) : listStartSteps(context, member, exhaustion),
+    steps: mayBeLooping && !exhaustion ? listCrashSteps(context, member) : listStartSteps(context, member, exhaustion),
   };
 }
 
-function rateConfidence(recent: boolean, peersAgree: boolean): PossibleCause['confidence'] {
-  if (recent) return 'low';
+function rateConfidence(isRecent: boolean, peersAgree: boolean): PossibleCause['confidence'] {
+  if (isRecent) return 'low';
   return peersAgree ? 'high' : 'medium';
 }
 
@@ -100,16 +100,11 @@ function listStartSteps({ commands: { state, logs } }: CauseContext, member: Mem
   return [start, state(member), logs(member), 'If it crashes again or its data is gone, its log shows why'];
 }
 
-function describeState(
-  { sample }: MemberView,
-  resource: Exhaustion | undefined,
-  recent: boolean,
-  isLoop: boolean,
-): string {
-  if (resource !== undefined)
-    return resource.isCurrent ? `is down: ${resource.summary}` : `went down with ${resource.summary}`;
+function describeState({ sample }: MemberView, exhaustion: Exhaustion | undefined, isRecent: boolean, isLoop: boolean) {
+  if (exhaustion)
+    return exhaustion.isCurrent ? `is down: ${exhaustion.summary}` : `went down with ${exhaustion.summary}`;
   if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or disconnected';
-  if (recent) return 'is unreachable: restarting or failed';
+  if (isRecent) return 'is unreachable: restarting or failed';
   return isLoop ? 'is down and possibly crash-looping' : 'is down';
 }
 
@@ -136,23 +131,23 @@ export const memberHung: CauseDefinition = {
 };
 
 function explainHungMember(context: CauseContext, member: MemberView): PossibleCause {
-  const joining = isStarting(member, 'joining');
-  const loading = isStarting(member, 'loading');
-  const recent = joining || loading || hasJustFailed(context, member, timings.pauseSeconds);
+  const isJoining = isStarting(member, 'joining');
+  const isLoading = isStarting(member, 'loading');
+  const isRecent = isJoining || isLoading || hasJustFailed(context, member, timings.pauseSeconds);
   const { connectedPeers, disconnectedPeers } = getPeerConnections(context, member.id);
-  const connected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
+  const isConnected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
   const shortage = measureShortage(context, member);
   return withLoggedExit(context, member, {
     about: member,
-    confidence: rateConfidence(recent, connected),
-    severity: recent ? 'info' : undefined,
-    headline: joining
+    confidence: rateConfidence(isRecent, isConnected),
+    severity: isRecent ? 'info' : undefined,
+    headline: isJoining
       ? `${member.label} was just added and does not serve clients yet.`
-      : loading
+      : isLoading
         ? `${member.label} is starting.`
         : `${member.label} is not responding: frozen, powered off or cut off.`,
-    brief: joining || loading ? undefined : `${member.label} is not responding`,
-    dont: joining ? undefined : 'take another voter down',
+    brief: isJoining || isLoading ? undefined : `${member.label} is not responding`,
+    dont: isJoining ? undefined : 'take another voter down',
     support: getFindings(context, ['member-down'], member.id),
     consequences: downtimeChecks,
     evidence: [
@@ -160,10 +155,10 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
       ...(shortage?.evidence ?? []).map(detail),
       member.sample.statusError?.text ?? 'no response',
       describeLastResponse(member),
-      connected && `${joinNames(connectedPeers)}: connected to it`,
+      isConnected && `${joinNames(connectedPeers)}: connected to it`,
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection`,
     ],
-    against: loading ? undefined : 'not an exited process: connections are not refused',
+    against: isLoading ? undefined : 'not an exited process: connections are not refused',
     steps: [
       ...(shortage?.steps ?? []),
       { where: 'from here', command: `ping -c 3 ${getPeerHost(member)}`, remark: 'shows whether the host responds' },
@@ -176,10 +171,12 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
 
 const reportedElsewhere: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch']);
 
-/** Leaves out what no-answer, certificate and cluster-mismatch report. */
+/** Omits members that the no-answer, certificate or cluster-mismatch cause reports. */
 function filterMembers(context: CauseContext, matches: (member: MemberView) => boolean): MemberView[] {
   if (!isAnyMemberUp(context)) return [];
-  return context.view.members.filter((member) => matches(member) && !isReportedElsewhere(member.sample));
+  return context.view.members.filter(
+    (member) => matches(member) && !reportedElsewhere.has(member.sample.statusError?.kind),
+  );
 }
 
 /** If the metrics of a hung member respond, its disk or its load is the cause. */
@@ -187,8 +184,6 @@ const isUnresponsive = ({ state, access }: MemberView): boolean =>
   state.kind === 'starting' ? state.phase !== 'waiting-for-peers' : state.kind === 'hung' && access === 'down';
 
 const isAnyMemberUp = ({ view }: CauseContext): boolean => view.members.some(({ access }) => access !== 'down');
-
-const isReportedElsewhere = ({ statusError }: MemberSample): boolean => reportedElsewhere.has(statusError?.kind);
 
 /** On average, a member fails half an interval after its last response. One that never responded is not restarting. */
 const hasJustFailed = ({ view }: CauseContext, { ageSeconds }: MemberView, graceSeconds: number): boolean =>

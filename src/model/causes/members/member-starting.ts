@@ -8,10 +8,12 @@ import {
   type PolledTarget,
   stripUrlScheme,
 } from '../../commands/polled-targets.ts';
+import type { CheckId } from '../../core/check-id.ts';
 import { isPresent, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
+import type { Finding } from '../../view/finding.ts';
 import { isStarting } from '../../view/member-state.ts';
 import { isRebooting } from '../../view/reboots.ts';
 import { isPeerPortWaiting } from '../../view/starting.ts';
@@ -42,24 +44,24 @@ export const memberStarting: CauseDefinition = {
     const waiting = targets.filter((target) => isWaiting(context, target));
     const [first] = waiting;
     if (first === undefined) return [];
-    const isServed = targets.some((target) => !waiting.includes(target) && isRunning(target));
+    const isOtherRunning = targets.some((target) => !waiting.includes(target) && isRunning(target));
     // If other members are serving, a member that is down gets its own cause.
-    const down = isServed ? [] : targets.filter((target) => !waiting.includes(target));
+    const down = isOtherRunning ? [] : targets.filter((target) => !waiting.includes(target));
     const stopped = down.filter(({ error }) => error?.kind === 'refused');
-    const isNormalStart = isServed && waiting.every((target) => hasJustStarted(context, target));
+    const isNormalStart = isOtherRunning && waiting.every((target) => hasJustStarted(context, target));
 
-    const lost = first.member ? getPeerConnections(context, first.id).disconnectedPeers : [];
+    const disconnected = first.member ? getPeerConnections(context, first.id).disconnectedPeers : [];
     const cause: PossibleCause = {
       about: waiting.length === 1 ? first.member : undefined,
-      confidence: isNormalStart ? 'low' : first.peerPort?.members || lost.length > 0 ? 'high' : 'medium',
+      confidence: isNormalStart ? 'low' : first.peerPort?.members || disconnected.length > 0 ? 'high' : 'medium',
       severity: isNormalStart ? 'info' : undefined,
       headline: formatHeadline(waiting, down, targets),
-      ...(isServed ? describeDegraded(context, waiting) : describeOutage(context, waiting)),
+      ...(isOtherRunning ? describeDegraded(context, waiting) : describeOutage(context, waiting)),
       consequences: listWaitingEffects(context, waiting),
       evidence: [
         describeLiveness(first),
         ...down.map(({ name, error }) => `${name}: ${error?.text}`),
-        lost.length > 0 && `${joinNames(lost)}: no connection to ${first.name}`,
+        disconnected.length > 0 && `${joinNames(disconnected)}: no connection to ${first.name}`,
         describeKnownPeers(first),
         describeWait(context, first),
         first.peerPort?.certificate?.fitsHost === false ? describeCert(first) : detail(describeCert(first)),
@@ -70,7 +72,7 @@ export const memberStarting: CauseDefinition = {
   },
 };
 
-/** Without a member list, metrics pages that show a start are attributed to the endpoints that time out. */
+/** Without a member list, endpoints that time out count as waiting if as many metrics pages show a waiting member. */
 function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }: PolledTarget): boolean {
   if (member)
     return (
@@ -80,10 +82,8 @@ function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }
     );
   if (isPeerPortWaiting(peerPort)) return true;
   const starting = view.members.filter((other) => isStarting(other, 'waiting-for-peers'));
-  return (
-    error?.kind === 'timeout' &&
-    starting.length >= view.endpoints.filter((other) => other.error.kind === 'timeout').length
-  );
+  const timedOut = view.endpoints.filter((other) => other.error.kind === 'timeout');
+  return error?.kind === 'timeout' && starting.length >= timedOut.length;
 }
 
 /** A member that rejects our credentials or certificate is running too. */
@@ -106,40 +106,33 @@ const describeOutage = (context: CauseContext, waiting: readonly PolledTarget[])
 });
 
 /** The findings caused by members that wait for peers. Includes quorum loss only if no other member is down. */
-export function listWaitingEffects(
-  context: CauseContext,
-  waiting: readonly PolledTarget[],
-): PossibleCause['consequences'] {
+export function listWaitingEffects(context: CauseContext, waiting: readonly PolledTarget[]): (CheckId | Finding)[] {
   const failed = listPolledTargets(context.view).filter(({ error }) => error !== undefined);
   const noOtherFailed = waiting.length > 0 && failed.every(({ id }) => waiting.some((target) => target.id === id));
   return [
     ...downtimeChecks,
-    ...waiting.flatMap(({ id }) =>
-      context.findings.filter(({ subject, check }) => subject === id && waitingChecks.has(check)),
-    ),
+    ...waiting.flatMap(({ id }) => getFindings(context, waitingChecks, id)),
     ...(noOtherFailed ? (['quorum-lost', 'endpoint-down', 'split-view'] as const) : []),
     ...(noOtherFailed && context.view.clusterId === undefined ? (['member-down'] as const) : []),
     ...(waiting.length > 0 ? (['stale'] as const) : []),
   ];
 }
 
-const waitingChecks: ReadonlySet<string> = new Set([
+const waitingChecks: readonly CheckId[] = [
   'member-down',
   'linearizable-read',
   'no-new-entry',
   'follower-lag',
   ...slowRequestChecks,
-]);
+];
 
 function formatHeadline(
   waiting: readonly PolledTarget[],
   down: readonly PolledTarget[],
   targets: readonly PolledTarget[],
 ): string {
-  const subject =
-    waiting.length > 1 && waiting.length === targets.length
-      ? `All ${targets.length} members`
-      : formatTargetNames(waiting);
+  const isAll = waiting.length > 1 && waiting.length === targets.length;
+  const subject = isAll ? `All ${targets.length} members` : formatTargetNames(waiting);
   const prefix = `${subject} ${plural(waiting, 'is', 'are')} waiting for`;
   const isNamed = down.length > 0 && down.length < 3 && down.every(({ name, label }) => name === label);
   if (!isNamed) return `${prefix} ${plural(waiting, 'its', 'their')} peers.`;
@@ -177,10 +170,8 @@ function describeKnownPeers({ member, peerPort, name }: PolledTarget): string | 
 
 function describeCert({ member, peerPort, name }: PolledTarget): string | undefined {
   const names = member ? undefined : peerPort?.certificate?.names;
-  return (
-    names &&
-    `the peer certificate of ${name} is valid for ${joinNames(names) || 'no address'}; peers reject it if its peer URL has a different host`
-  );
+  if (!names) return undefined;
+  return `the peer certificate of ${name} is valid for ${joinNames(names) || 'no address'}; peers reject it if its peer URL has a different host`;
 }
 
 const adviseStart = ({ commands }: CauseContext, down: readonly PolledTarget[]): Step[] => [
@@ -191,10 +182,8 @@ const adviseStart = ({ commands }: CauseContext, down: readonly PolledTarget[]):
 /** Advice for when the other members are running, or their state is unknown. */
 function advisePeerChecks({ commands }: CauseContext, target: PolledTarget, targets: readonly PolledTarget[]) {
   const ownUrl = getTargetPeerUrl(target);
-  const urls = [
-    ...targets.map(getTargetPeerUrl),
-    ...(target.peerPort?.members ?? []).map(({ peerUrls }) => peerUrls[0]),
-  ];
+  const knownPeers = target.peerPort?.members ?? [];
+  const urls = [...targets.map(getTargetPeerUrl), ...knownPeers.map(({ peerUrls }) => peerUrls[0])];
   const peerUrl = urls.find((url) => url !== undefined && url !== ownUrl);
   const isOpen = target.peerPort?.state === 'answers';
   const suspects = [!isOpen && 'firewall rules', !ownUrl?.startsWith('http:') && 'peer certificates', 'peer URLs'];

@@ -14,7 +14,7 @@ import {
   type PossibleCause,
   slowRequestChecks,
 } from '../cause-definition.ts';
-import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
+import { findLeader, getFindings, pickLeaderOrVoter } from '../evidence.ts';
 import { blocksLearnersText, formatJoinFlags } from './join-steps.ts';
 
 export const neverStarted: CauseDefinition = {
@@ -42,6 +42,7 @@ function explainUnstarted(context: CauseContext, member: MemberView, finding: Fi
     !commands.addsMembers &&
     `Start it with --name NAME, --initial-advertise-peer-urls ${quoteShellArg(urls)}, ${formatJoinFlags(context, member, 'NAME')}`;
   const host = { label: parseUrlHost(sample.peerUrls[0] ?? '') ?? 'its host', sample };
+  const logRemark = 'if etcd is running there, it is copying data, cannot reach its peers, or is a separate cluster';
   return {
     about: member,
     confidence: 'high',
@@ -64,18 +65,13 @@ function explainUnstarted(context: CauseContext, member: MemberView, finding: Fi
         ? `Let the host at ${urls} finish joining`
         : `Start etcd at ${urls} with --initial-cluster-state existing`,
       ...(stopsWrites ? [flags, ...listNewClusterSteps(context)] : [adviseRemoval(context, member), detail(flags)]),
-      detail(
-        commands.logs(
-          host,
-          'if etcd is running there, it is copying data, cannot reach its peers, or is a separate cluster',
-        ),
-      ),
+      detail(commands.logs(host, logRemark)),
     ],
   };
 }
 
 function adviseRemoval({ view, commands }: CauseContext, { id }: MemberView): Optional<Step> {
-  const leader = view.members.find(({ role }) => role === 'leader');
+  const leader = findLeader(view);
   return leader && prefixStep('or, only if that member is not needed', commands.etcdctl(leader, 'member remove', id));
 }
 

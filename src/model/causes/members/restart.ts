@@ -52,15 +52,15 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
   const exhaustion = findExhaustion(context, member);
   const { seen } = findRecentExits(context.moment, id);
   const restarts = listRestarts(context.moment, id).filter(({ mono }) => mono >= (seen[0]?.mono ?? 0));
-  const missing = getFindings(context, ['member-down'], id);
+  const downFindings = getFindings(context, ['member-down'], id);
   return {
     about: member,
     confidence: 'high',
-    severity: missing.length > 0 ? undefined : 'warning',
+    severity: downFindings.length > 0 ? undefined : 'warning',
     headline: `${label} keeps restarting${exhaustion === undefined ? '' : `${exhaustion.isCurrent ? ':' : ', with'} ${exhaustion.summary}`}.`,
     brief: `${label} keeps restarting`,
     dont: 'take another voter down',
-    support: [...missing, ...getFindings(context, ['member-restarted'], id)],
+    support: [...downFindings, ...getFindings(context, ['member-restarted'], id)],
     consequences: downtimeChecks,
     ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'linearizable-read', 'follower-lag'],
     evidence: [
@@ -75,7 +75,7 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
   };
 }
 
-/** Advice for a crashing process, based on the last lines of its server log. */
+/** Advice for a crashing process, covering each error that its server log can end with. */
 export function listCrashSteps({ commands, view, moment }: CauseContext, member: MemberView): readonly Step[] {
   // A member that has lost its WAL exits at the first heartbeat.
   const hasData =
@@ -103,10 +103,8 @@ export function describeMemberExits({ moment }: CauseContext, exits: readonly Me
 /** Uses the peers' counters, which also cover the time before etcdoc started. */
 export function describeDisconnects({ moment, view }: CauseContext, { id }: MemberView): string | undefined {
   const lost = findFrequentDisconnects(moment, id);
-  return (
-    lost &&
-    `${findLabelById(view.members, lost.peer.id)} has lost the connection to it ${formatTimes(lost.times)} since starting`
-  );
+  if (!lost) return undefined;
+  return `${findLabelById(view.members, lost.peer.id)} has lost the connection to it ${formatTimes(lost.times)} since starting`;
 }
 
 const maxListedRuns = 5;

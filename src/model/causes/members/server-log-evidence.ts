@@ -10,7 +10,7 @@ import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
 import { listRejoinSteps } from './join-steps.ts';
 
-/** The local server log's account of why a member is down. */
+/** The reason why a member is down, according to the local server log. */
 export type ExitEvidence = {
   readonly member: MemberView | undefined;
   readonly evidence: string;
@@ -42,7 +42,7 @@ export function withExitReason(report: ExitEvidence | undefined, cause: Possible
     ...cause,
     confidence: 'high',
     headline: `${failure.brief}: ${failure.reason}.`,
-    brief: `${failure.brief}: ${abbreviate(failure.reason, briefLength - failure.brief.length)}`,
+    brief: `${failure.brief}: ${truncate(failure.reason, maxBriefLength - failure.brief.length)}`,
     evidence: [evidence, ...cause.evidence.map((item) => (typeof item === 'string' ? detail(item) : item))],
     against: undefined,
     steps: failure.steps,
@@ -53,9 +53,9 @@ export function withExitReason(report: ExitEvidence | undefined, cause: Possible
 const localEtcdHost: CommandTarget = { label: localHostLabel, sample: { endpoint: '' } };
 
 /** Keeps the start of a long reason in the header of a narrow screen. */
-const briefLength = 52;
+const maxBriefLength = 52;
 
-const abbreviate = (text: string, length: number): string =>
+const truncate = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, Math.max(10, length - 3)).trimEnd()}...`;
 
 /** In a fast crash loop, the log often ends in the middle of the next start. */
@@ -67,20 +67,20 @@ function explainsError(exit: LoggedExit, error: SampleError | undefined, now: nu
   return error.code === 'port-closed' || error.kind === 'reset' || exit.kind === 'address-in-use';
 }
 
-type Incident = {
+type ExitContext = {
   readonly context: CauseContext;
   readonly exit: LoggedExit;
   readonly member: MemberView | undefined;
   readonly host: CommandTarget;
 };
 
-function describeExit(incident: Incident): ExitEvidence {
-  const { context, exit, member, host } = incident;
+function describeExit(exitContext: ExitContext): ExitEvidence {
+  const { context, exit, member, host } = exitContext;
   const age = formatDuration(Math.max(0, context.moment.at - exit.at) / 1000);
   const evidence = `its log shows ${exit.count > 1 ? `${exit.count} exits, the last` : 'an exit'} ${age} ago: ${exit.text}`;
   if (kindsWithoutReason.has(exit.kind)) return { member, evidence };
-  const advise = (Object.hasOwn(remedies, exit.kind) && remedies[exit.kind]) || adviseUnknown;
-  const { reason = exit.text, steps, isComplete } = advise(incident);
+  const advise = (Object.hasOwn(remediesByKind, exit.kind) && remediesByKind[exit.kind]) || adviseUnknown;
+  const { reason = exit.text, steps, isComplete } = advise(exitContext);
   const restart = exit.hitStartLimit
     ? 'After the fix, run systemctl reset-failed and start the unit: systemd has stopped retrying'
     : !isComplete && exit.manifest === undefined && 'After the fix, restart etcd unless it restarts automatically';
@@ -90,35 +90,34 @@ function describeExit(incident: Incident): ExitEvidence {
 
 const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout']);
 
-/** `reason` defaults to the logged text. `isComplete`: the steps also say when to start etcd. */
-type Remedy = (incident: Incident) => {
+/** `reason` defaults to the logged text. A restart step is appended unless `coversRestart` is set. */
+type Remedy = (exitContext: ExitContext) => {
   readonly reason?: string | undefined;
   readonly steps: readonly Optional<Step>[];
   readonly isComplete?: true;
 };
 
-const nameSettings = ({ manifest }: LoggedExit): string => manifest ?? "etcd's arguments, environment or config file";
+const locateSettings = ({ manifest }: LoggedExit): string => manifest ?? "etcd's arguments, environment or config file";
 
 const adviseUnknown: Remedy = ({ exit }) =>
   exit.count > 1
-    ? { steps: [`Fix this error: restarts have not helped. Check recent changes to ${nameSettings(exit)}`] }
+    ? { steps: [`Fix this error: restarts have not helped. Check recent changes to ${locateSettings(exit)}`] }
     : { steps: ['Fix this error if it names a setting or a file, then start etcd again'], isComplete: true };
 
-const inspectFiles =
+const adviseInspect =
   (reason?: string): Remedy =>
   ({ exit: { dataDir = 'DATA-DIR', walDir }, host }) => {
     const paths = `${quoteShellArg(dataDir)}${walDir === undefined ? '' : ` --wal-dir ${quoteShellArg(walDir)}`}`;
     return { reason, steps: [onHost(host, `etcdoc inspect ${paths}`, 'shows how to recover')], isComplete: true };
   };
 
-/** The fix for each kind of exit. */
-const remedies: Readonly<Record<string, Remedy>> = {
+const remediesByKind: Readonly<Record<string, Remedy>> = {
   'unknown-flag': ({ exit }) => {
     const { subject: flag = 'that flag', manifest = "etcd's arguments" } = exit;
     const renamed = flag.startsWith('--experimental-') && 'If you need its effect, find its successor in etcd --help';
     return { reason: exit.subject && `unknown flag ${flag}`, steps: [`Remove ${flag} from ${manifest}`, renamed] };
   },
-  'bad-setting': ({ exit }) => ({ steps: [`Correct that setting in ${nameSettings(exit)}`] }),
+  'bad-setting': ({ exit }) => ({ steps: [`Correct that setting in ${locateSettings(exit)}`] }),
   'address-in-use': ({ exit: { subject = 'its address' }, host }) => {
     const port = /:(\d{1,5})$/.exec(subject)?.[1];
     return {
@@ -132,13 +131,13 @@ const remedies: Readonly<Record<string, Remedy>> = {
   'address-missing': ({ exit, host }) => ({
     reason: exit.subject && `${exit.subject} is not an address of its host`,
     steps: [
-      `Give the host that IP address back, or correct the URLs in ${nameSettings(exit)}`,
+      `Give the host that IP address back, or correct the URLs in ${locateSettings(exit)}`,
       onHost(host, 'ip -brief address', 'a new address also needs new certificates and etcdctl member update'),
     ],
   }),
   'file-missing': ({ exit }) => ({
     reason: exit.subject && `${exit.subject} does not exist`,
-    steps: [`Restore that file, or correct its path in ${nameSettings(exit)}`],
+    steps: [`Restore that file, or correct its path in ${locateSettings(exit)}`],
   }),
   'file-denied': ({ exit }) => ({
     reason: exit.subject && `permission denied for ${exit.subject}`,
@@ -171,9 +170,9 @@ const remedies: Readonly<Record<string, Remedy>> = {
   'out-of-memory': () => ({ reason: 'OOM killed', steps: ['Raise its memory limit, or free memory on its host'] }),
   'not-run': () => ({ steps: ['Correct the executable, user, directory or environment file in its systemd unit'] }),
   watchdog: () => ({ reason: 'killed by the systemd watchdog', steps: ['Remove WatchdogSec= from its unit'] }),
-  'database-too-old': inspectFiles('its database is older than its raft snapshot'),
-  'damaged-file': inspectFiles(),
-  storage: inspectFiles(),
+  'database-too-old': adviseInspect('its database is older than its raft snapshot'),
+  'damaged-file': adviseInspect(),
+  storage: adviseInspect(),
   'data-lost': ({ context: { view, commands }, member }) => ({
     reason: 'its data directory is empty or outdated',
     steps: [

@@ -1,11 +1,10 @@
-import { joinNames, plural } from '../../../util/format.ts';
+import { joinLabels, plural } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { type Advisory, findUpgradeAdvisory } from '../../checks/config/advisories.ts';
-import { maxSeverity } from '../../core/severity.ts';
 import { toMinorVersion } from '../../sample/versions.ts';
 import { findDowngradeTarget, inferVersionDirection } from '../../view/version-direction.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
-import { getFindings } from '../evidence.ts';
+import { getFindings, getWorstSeverity } from '../evidence.ts';
 
 /** Members run different versions, as during a rolling upgrade. */
 export const upgradeInProgress: CauseDefinition = {
@@ -75,11 +74,11 @@ type VersionChange = { readonly text: string; readonly next: string; readonly ad
 function explainSkew(context: CauseContext, { text, next, advisory }: VersionChange): PossibleCause | [] {
   const support = getFindings(context, ['version-skew']);
   if (support.length === 0) return [];
-  const supported = support.every(({ severity }) => severity === 'info');
+  const isSupported = support.every(({ severity }) => severity === 'info');
   const advised = advisory === undefined ? [] : getFindings(context, ['version-advisory']);
   return {
-    confidence: supported ? 'high' : 'medium',
-    severity: advised.map(({ severity }) => severity).reduce(maxSeverity, supported ? 'info' : 'warning'),
+    confidence: isSupported ? 'high' : 'medium',
+    severity: getWorstSeverity(advised, isSupported ? 'info' : 'warning'),
     headline: `${capitalize(text)}.`,
     effect: 'Reads and writes work.',
     support,
@@ -93,6 +92,6 @@ function explainSkew(context: CauseContext, { text, next, advisory }: VersionCha
 }
 
 function describeRemaining({ view }: CauseContext, version: string): string {
-  const remaining = view.members.filter((member) => member.version === version).map(({ label }) => label);
-  return `${joinNames(remaining)} still ${plural(remaining, 'runs', 'run')} ${version}`;
+  const remaining = view.members.filter((member) => member.version === version);
+  return `${joinLabels(remaining)} still ${plural(remaining, 'runs', 'run')} ${version}`;
 }

@@ -1,3 +1,4 @@
+import { joinHostPort } from '../../../util/address.ts';
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { type AddressProblem, findAddressProblem } from '../../checks/network/address-unknown.ts';
 import { getClientPort, parseUrlHost, parseUrlPort } from '../../commands/endpoint.ts';
@@ -44,10 +45,9 @@ const isIntentional = ({ commands, view }: CauseContext, { kind, unknown }: Addr
   unknown.length === 0 &&
   (commands.addsMembers || view.members.every(({ sample }) => /-[0-9a-f]{8}$/.test(sample.name)));
 
-function buildAdvice(
-  problem: AddressProblem,
-  members: readonly MemberView[],
-): Pick<PossibleCause, 'evidence' | 'steps' | 'dont'> {
+type Advice = Pick<PossibleCause, 'evidence' | 'steps' | 'dont'>;
+
+function buildAdvice(problem: AddressProblem, members: readonly MemberView[]): Advice {
   const { unknown } = problem;
   const errors = unknown.map(({ label, sample }) => `${label}: ${sample.statusError?.text}`);
   if (problem.kind === 'advertised')
@@ -100,7 +100,7 @@ function suggestUrl(member: MemberView, members: readonly MemberView[]): string 
   const host = getPeerHost(member);
   const isAlone = members.every((other) => other === member || getPeerHost(other) !== host);
   const scheme = clientUrls[0]?.startsWith('https') ? 'https' : 'http';
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${isAlone ? parseUrlPort(clientUrls[0], 2379) : 'ITS_PORT'}`;
+  return `${scheme}://${joinHostPort(host, isAlone ? parseUrlPort(clientUrls[0], 2379) : 'ITS_PORT')}`;
 }
 
 /** The evidence that these members are not down. */

@@ -28,7 +28,7 @@ export const noAnswer: CauseDefinition = {
       ...started.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
     ];
     // A member that rejects our certificate, password or scheme has responded. Other causes report that.
-    if (support.length === 0 || !failed.some(({ error }) => countedErrors.has(error.kind))) return [];
+    if (support.length === 0 || !failed.some(({ error }) => connectionErrors.has(error.kind))) return [];
     const failure = classifyFailure(failed);
     const exhausted = describeExhaustions(context, started);
     return withLocalExit(context, failed, {
@@ -69,35 +69,29 @@ function withLocalExit(context: CauseContext, failed: readonly FailedTarget[], c
   };
 }
 
-const countedErrors = new Set<ErrorKind>(['refused', 'timeout', 'dns', 'other']);
+const connectionErrors = new Set<ErrorKind>(['refused', 'timeout', 'dns', 'other']);
 
-type FailureKind = 'refused' | 'silent' | 'unresolved' | 'mixed';
+type FailureKind = 'refused' | 'timeout' | 'dns' | 'mixed';
 
-const failureKinds: Readonly<Partial<Record<ErrorKind, FailureKind>>> = {
-  refused: 'refused',
-  timeout: 'silent',
-  dns: 'unresolved',
-};
-
-const meanings: Readonly<Record<FailureKind, string>> = {
+const explanations: Readonly<Record<FailureKind, string>> = {
   refused: 'connections are refused, so etcd is not running or the addresses are wrong',
-  silent: 'connections time out, so this host is cut off, or the hosts or processes are frozen',
-  unresolved: 'the names do not resolve on this host, which says nothing about etcd',
+  timeout: 'connections time out, so this host is cut off, or the hosts or processes are frozen',
+  dns: 'the names do not resolve on this host, which says nothing about etcd',
   mixed: 'etcd is down or unreachable from this host',
 };
 
 /** A member could be waiting for its peers unless its peer port times out too. */
 function explainFailure(failed: readonly FailedTarget[], failure: FailureKind): string {
   const couldBeWaiting = failed.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
-  if (!couldBeWaiting) return meanings[failure];
-  return failure === 'silent'
+  if (!couldBeWaiting) return explanations[failure];
+  return failure === 'timeout'
     ? 'connections time out, so this host is cut off, or etcd is frozen or waiting for its peers'
-    : `${meanings[failure]}; a member that times out can be frozen or waiting for its peers`;
+    : `${explanations[failure]}; a member that times out can be frozen or waiting for its peers`;
 }
 
 function classifyFailure(failed: readonly FailedTarget[]): FailureKind {
-  const kinds = new Set(failed.map(({ error }) => failureKinds[error.kind] ?? 'mixed'));
-  return (kinds.size === 1 && [...kinds][0]) || 'mixed';
+  const [kind, ...others] = new Set(failed.map(({ error }) => error.kind));
+  return others.length === 0 && (kind === 'refused' || kind === 'timeout' || kind === 'dns') ? kind : 'mixed';
 }
 
 function describeUnreachable({ view }: CauseContext, failed: readonly FailedTarget[]): string {
@@ -146,7 +140,7 @@ function listSteps(context: CauseContext, failed: readonly FailedTarget[], failu
     remark: 'if only the other host connects, this host is cut off',
   };
   if (failure === 'refused') return [...processSteps, !isLocal && networkStep];
-  if (failure === 'unresolved')
+  if (failure === 'dns')
     return [
       { where: 'from here', command: `getent hosts ${host}`, remark: 'fix DNS, or pass IP addresses with --endpoints' },
     ];

@@ -12,11 +12,17 @@ import type { MemberSample } from '../../sample/sample.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, downtimeChecks, type PossibleCause } from '../cause-definition.ts';
-import { countActiveLinks, getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
+import {
+  countActiveLinks,
+  formatWithSubject,
+  getFindings,
+  getPeerConnections,
+  pickLeaderOrVoter,
+} from '../evidence.ts';
 import { measureShortage } from '../host/shortage.ts';
 
 /** After this long without a leader, or without a peer, only a partition explains it. */
-const certainSeconds = 8;
+const partitionSeconds = 8;
 
 /** A member is reachable from some hosts but not from others. A crashed member is reachable from none. */
 export const partition: CauseDefinition = {
@@ -49,14 +55,15 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
   if (measureShortage(context, member) !== undefined) return undefined;
   const leaderlessSeconds = measureLeaderless(context.moment, member.id);
   const { disconnectedPeers, connectedPeers } = getPeerConnections(context, member.id);
-  const restarted = getFindings(context, ['member-restarted'], member.id)[0]?.value;
-  if (restarted !== undefined && restarted < timings.startSeconds) return undefined;
-  const lost = disconnectedPeers.length > 0 && connectedPeers.length === 0;
+  const uptimeSeconds = getFindings(context, ['member-restarted'], member.id)[0]?.value;
+  if (uptimeSeconds !== undefined && uptimeSeconds < timings.startSeconds) return undefined;
+  const isLost = disconnectedPeers.length > 0 && connectedPeers.length === 0;
   const support = getFindings(context, ['no-leader', 'peer-disconnected'], member.id);
-  if (leaderlessSeconds === undefined && (!lost || support.length === 0)) return undefined;
+  if (leaderlessSeconds === undefined && (!isLost || support.length === 0)) return undefined;
   return {
     about: member,
-    confidence: leaderlessSeconds !== undefined && (leaderlessSeconds >= certainSeconds || lost) ? 'high' : 'medium',
+    confidence:
+      leaderlessSeconds !== undefined && (leaderlessSeconds >= partitionSeconds || isLost) ? 'high' : 'medium',
     severity: member.role === 'leader' || leaderlessSeconds !== undefined ? 'critical' : 'warning',
     headline: `${member.label} is cut off from the other members.`,
     dont: 'take another voter down',
@@ -88,11 +95,8 @@ function explainSplitFollowers(context: CauseContext): PossibleCause[] {
     headline: `${first.label} and ${second.label} cannot reach each other.`,
     effect: 'Reads and writes work while the leader is up. An election could fail.',
     dont: 'stop the leader until they can reach each other',
-    support: [
-      ...getFindings(context, ['peer-disconnected'], first.id),
-      ...getFindings(context, ['peer-disconnected'], second.id),
-    ],
-    evidence: getFindings(context, ['peer-disconnected']).map(({ subjectName, text }) => `${subjectName}: ${text}`),
+    support: [first, second].flatMap(({ id }) => getFindings(context, ['peer-disconnected'], id)),
+    evidence: getFindings(context, ['peer-disconnected']).map(formatWithSubject),
     against: 'not a crash: both respond and see the leader',
     steps: [
       `Restore the network between ${first.label} and ${second.label}: check firewall rules, routes and peer certificates`,
@@ -103,8 +107,7 @@ function explainSplitFollowers(context: CauseContext): PossibleCause[] {
 }
 
 /** Pairs of followers whose connection stays closed or whose heartbeats do not arrive. */
-function findLostLinks(context: CauseContext): (readonly [MemberView, MemberView])[] {
-  const { view, moment } = context;
+function findLostLinks({ view, moment }: CauseContext): (readonly [MemberView, MemberView])[] {
   // A member that has just started is not connected to all peers yet.
   const isSettled = ({ id }: MemberView) => getSecondsSinceRestart(moment, id) >= timings.startSeconds;
   const followers = view.members.filter(
@@ -113,11 +116,11 @@ function findLostLinks(context: CauseContext): (readonly [MemberView, MemberView
   const closed = followers.flatMap((to) =>
     followers.flatMap((from) => {
       const isClosed = (sample: MemberSample) => countActiveLinks(sample, from.id) === 0;
-      return (measureMemberStreak(context.moment, to.id, isClosed) ?? 0) >= certainSeconds ? [[from, to] as const] : [];
+      return (measureMemberStreak(moment, to.id, isClosed) ?? 0) >= partitionSeconds ? [[from, to] as const] : [];
     }),
   );
-  const silent = findBrokenLinks(moment, view).filter(({ from, to }) => isSettled(from) && isSettled(to));
-  return [...closed, ...silent.map(({ from, to }) => [from, to] as const)];
+  const broken = findBrokenLinks(moment, view).filter(({ from, to }) => isSettled(from) && isSettled(to));
+  return [...closed, ...broken.map(({ from, to }) => [from, to] as const)];
 }
 
 function explainBlockedClientPort(context: CauseContext, member: MemberView): PossibleCause | undefined {
@@ -148,11 +151,8 @@ export function isReachableByPeersOnly(context: CauseContext, { state, ageSecond
   const kind = sample.statusError?.kind;
   if (state.kind !== 'down' || (kind !== 'refused' && kind !== 'dns' && kind !== 'reset')) return false;
   const { connectedPeers, disconnectedPeers } = getPeerConnections(context, id);
-  return (
-    connectedPeers.length > 0 &&
-    disconnectedPeers.length === 0 &&
-    (ageSeconds ?? Number.POSITIVE_INFINITY) >= timings.failoverSeconds
-  );
+  const isConnected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
+  return isConnected && (ageSeconds ?? Number.POSITIVE_INFINITY) >= timings.failoverSeconds;
 }
 
 /** All voters respond to etcdoc, but they elect no leader. */
@@ -196,37 +196,37 @@ function explainBlockedPeerUrl(context: CauseContext, member: MemberView): Possi
   const { id, label, sample } = member;
   const others = view.members.filter((other) => other.id !== id && other.sample.metrics !== undefined);
   const { peerPort } = sample;
-  const refuses = peerPort?.state === 'refuses' && others.every((other) => !countActiveLinks(other.sample, id));
+  const isRefused = peerPort?.state === 'refuses' && others.every((other) => !countActiveLinks(other.sample, id));
   if (others.length === 0 || seesLeader(sample) !== true) return undefined;
-  if (!refuses && !hasStayedUnreachable(context, member, others)) return undefined;
+  if (!isRefused && !hasStayedUnreachable(context, member, others)) return undefined;
   const voter = pickLeaderOrVoter(view);
   const actualUrl = peerPort?.foundAt;
-  const showPorts = onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below');
-  const update = voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${guessPeerUrl(sample, refuses)}`);
-  const isMoved = refuses || actualUrl !== undefined;
+  const showPorts = isRefused
+    ? onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below')
+    : onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls');
+  const update =
+    voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${guessPeerUrl(sample, isRefused)}`);
+  const isMoved = isRefused || actualUrl !== undefined;
   return {
     about: member,
     confidence: 'high',
     severity: 'warning',
-    headline: refuses
+    headline: isRefused
       ? `${label} is running but not listening on its peer URL.`
       : `Peers cannot reach ${label} at its peer URL.`,
     effect: `Reads and writes work, but ${label} could not receive a snapshot.`,
     support: others.flatMap((other) => getFindings(context, ['peer-disconnected'], other.id)),
     evidence: [
-      refuses && `${stripUrlScheme(peerPort.url)} refuses connections, although the client port responds`,
+      isRefused && `${stripUrlScheme(peerPort.url)} refuses connections, although the client port responds`,
       actualUrl && `etcd serves peers at ${actualUrl}`,
       `${joinLabels(others)}: no active connection to it at ${sample.peerUrls.join(', ')}`,
-      refuses ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',
+      isRefused ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',
     ],
-    against: refuses ? undefined : 'not down: it responds to etcdoc',
+    against: isRefused ? undefined : 'not down: it responds to etcdoc',
     steps: [
-      !refuses &&
+      !isRefused &&
         suggestPeerProbe(member, 'refused means it listens elsewhere; a timeout means a firewall drops this direction'),
-      !actualUrl &&
-        (refuses
-          ? showPorts
-          : onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls')),
+      !actualUrl && showPorts,
       update &&
         addRemark(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
       isMoved && `Otherwise restore --listen-peer-urls of ${label}. If that is unchanged, check the firewall`,
@@ -235,29 +235,19 @@ function explainBlockedPeerUrl(context: CauseContext, member: MemberView): Possi
 }
 
 /** Whether the one-way connection has lasted longer than a normal start. */
-function hasStayedUnreachable(
-  { moment }: CauseContext,
-  { id, readings, sample }: MemberView,
-  others: readonly MemberView[],
-): boolean {
-  const hasLost = (peer: MemberSample) => countActiveLinks(peer, id) === 0;
-  return (
-    (readings.uptimeSeconds.value ?? 0) >= timings.startSeconds &&
-    others.every(
-      (other) =>
-        (countActiveLinks(sample, other.id) ?? 0) > 0 &&
-        (measureMemberStreak(moment, other.id, hasLost) ?? 0) >= timings.electionSeconds,
-    )
-  );
+function hasStayedUnreachable({ moment }: CauseContext, member: MemberView, others: readonly MemberView[]): boolean {
+  const hasLost = (peer: MemberSample) => countActiveLinks(peer, member.id) === 0;
+  const isOneWay = ({ id }: MemberView) =>
+    (countActiveLinks(member.sample, id) ?? 0) > 0 &&
+    (measureMemberStreak(moment, id, hasLost) ?? 0) >= timings.electionSeconds;
+  return (member.readings.uptimeSeconds.value ?? 0) >= timings.startSeconds && others.every(isOneWay);
 }
 
 /** Uses placeholders for unknown parts. If the API responds on the listed host, only the port can have changed. */
-function guessPeerUrl(
-  { peerPort, peerUrls: [listed = ''], clientUrls, endpoint }: MemberSample,
-  refuses: boolean,
-): string {
+function guessPeerUrl({ peerPort, peerUrls, clientUrls, endpoint }: MemberSample, isRefused: boolean): string {
+  const [listed = ''] = peerUrls;
   if (peerPort?.foundAt !== undefined) return peerPort.foundAt;
-  if (!refuses) return 'PEER_URL';
+  if (!isRefused) return 'PEER_URL';
   const stripPort = (url: string) => stripUrlScheme(url).replace(/:\d+\/?$/, '');
   const hosts = [...clientUrls, endpoint].map(stripPort);
   const remoteHost = hosts.find((host) => !isLoopback(parseUrlHost(`http://${host}`) ?? ''));

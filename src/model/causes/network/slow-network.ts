@@ -9,7 +9,7 @@ import { findMaxIfHealthy, getFindings } from '../evidence.ts';
 
 type Link = { readonly from: MemberView; readonly to: MemberView; readonly rtt: Reading };
 
-/** High peer RTT, as the members measure it. Fsync latency rules out the disks, and the pairs locate the member. */
+/** The members measure a high peer RTT. Normal fsync latency rules out the disks. */
 export const slowNetwork: CauseDefinition = {
   id: 'slow-network',
   title: 'slow network',
@@ -19,22 +19,19 @@ export const slowNetwork: CauseDefinition = {
   find: (context) => {
     const links = listLinks(context);
     const slow = links.filter(({ rtt }) => isBreached(rtt.level));
-    if (slow.length === 0 || getFindings(context, ['peer-rtt-p99']).length === 0) return [];
-    const { headline, ...subject } = locateSlowLinks(context, slow, links);
+    const support = getFindings(context, ['peer-rtt-p99']);
+    if (slow.length === 0 || support.length === 0) return [];
     const affected = new Set(slow.flatMap(({ from, to }) => [from.id, to.id]));
     const observations = Math.max(...slow.map(({ rtt }) => rtt.observations ?? 0));
-    const disk = findMaxIfHealthy(
-      context.view.members.filter(({ id }) => affected.has(id)),
-      'walFsyncP99',
-    );
-    const diskSlow = getFindings(context, ['wal-fsync-p99']).some(({ subject }) => affected.has(subject));
+    const members = context.view.members.filter(({ id }) => affected.has(id));
+    const disk = findMaxIfHealthy(members, 'walFsyncP99');
+    const isDiskSlow = getFindings(context, ['wal-fsync-p99']).some(({ subject }) => affected.has(subject));
     return {
-      ...subject,
-      confidence: observations < 2 ? 'low' : observations < 4 || diskSlow ? 'medium' : 'high',
-      headline,
+      ...locateSlowLinks(context, slow, links),
+      confidence: observations < 2 ? 'low' : observations < 4 || isDiskSlow ? 'medium' : 'high',
       canBeCpu: 'slow peer round trips',
       effect: 'Reads and writes work, but every write needs a round trip.',
-      support: getFindings(context, ['peer-rtt-p99']),
+      support,
       severity: slow.some(({ rtt }) => rtt.level === 'critical') ? 'critical' : 'warning',
       consequences: [...slowLeaderChecks, 'peer-disconnected', 'follower-lag', 'revision-lag'],
       evidence: slow.slice(0, 4).map(describeRtt),
@@ -56,9 +53,9 @@ export const slowNetwork: CauseDefinition = {
 
 /** Both ends must be up, because a member keeps reporting the RTT of a peer that is down. */
 function listLinks({ view }: CauseContext): Link[] {
-  const present = view.members.filter(({ access }) => access !== 'down');
-  return present.flatMap((from) =>
-    present.flatMap((to) => {
+  const reachable = view.members.filter(({ access }) => access !== 'down');
+  return reachable.flatMap((from) =>
+    reachable.flatMap((to) => {
       const rtt = view.rtt[from.id]?.[to.id];
       return rtt?.value === undefined ? [] : [{ from, to, rtt }];
     }),

@@ -1,4 +1,5 @@
 import { formatBytes, joinLabels } from '../../../util/format.ts';
+import { clamp } from '../../../util/math.ts';
 import { buildMtuPingStep } from '../../commands/endpoint.ts';
 import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
@@ -29,8 +30,7 @@ export const entriesNotStored: CauseDefinition = {
   chart: 'behind',
   namedBy: ['no-new-entry', 'nothing-committed'],
   find: (context) => {
-    const stuck = getFindings(context, ['nothing-committed']);
-    if (stuck.length > 0) return explainStalledCluster(context);
+    if (getFindings(context, ['nothing-committed']).length > 0) return explainStalledCluster(context);
     return getFindings(context, ['no-new-entry']).flatMap((finding) => {
       const member = context.view.members.find(({ id }) => id === finding.subject);
       return member === undefined ? [] : explainStalledMember(context, member);
@@ -42,13 +42,13 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
   const { quorum, members } = context.view;
   const stallSeconds = member.readings.standstillSeconds.value ?? 0;
   const reason = diagnoseStall(context, member, stallSeconds);
-  const seconds = formatObservedDuration(context.moment, stallSeconds);
+  const duration = formatObservedDuration(context.moment, stallSeconds);
   const others = listOtherVoters(members, member);
   return {
     about: member,
     confidence: reason.kind === undefined ? 'medium' : 'high',
-    headline: `${member.label} has stored no new entry for ${seconds}${headlines[reason.kind ?? 'unknown']}.`,
-    brief: `${member.label} has stored no new entry for ${seconds}`,
+    headline: `${member.label} has stored no new entry for ${duration}${headlines[reason.kind ?? 'unknown']}.`,
+    brief: `${member.label} has stored no new entry for ${duration}`,
     effect: `Reads and writes work, but not through ${member.label}.${quorum.canLose === 0 ? ' If one more voter fails, writes stop.' : ''}`,
     dont: others.length === 0 ? undefined : `take down ${joinLabels(others, 'or')}`,
     // Its clients also block if its database is on the same disk.
@@ -110,7 +110,7 @@ const minArrivedShare = 0.5;
 
 /** Compares the bytes sent by the leader with the bytes received since replication stalled. */
 function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: number): StallReason {
-  const seconds = Math.min(maxWindowSeconds, Math.max(minWindowSeconds, Math.floor(stallSeconds)));
+  const seconds = clamp(Math.floor(stallSeconds), minWindowSeconds, maxWindowSeconds);
   const leader = context.view.members.find(({ id }) => id === context.view.leader.id);
   const readRate = (source: MemberView | undefined, family: string, where?: Readonly<Record<string, string>>) => {
     if (source === undefined) return undefined;
@@ -123,22 +123,16 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
   const steps = { lost: listMtuSteps(leader, member), disk: listDiskSteps(member) };
   if (leader === undefined || !sent || arrived === undefined)
     return { kind: undefined, evidence: [], steps: [...steps.disk, ...steps.lost] };
-  const bytes = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, but only ${formatBytes(arrived)}/s arrive`;
-  if (arrived < sent * minArrivedShare)
-    return {
-      kind: 'lost',
-      text: 'small packets arrive, large ones do not (MTU)',
-      evidence: [bytes],
-      steps: steps.lost,
-    };
-  if (fsyncs === 0)
-    return {
-      kind: 'disk',
-      text: 'fdatasync hangs on its disk',
-      evidence: [`${bytes}; no fsync has completed`],
-      steps: steps.disk,
-    };
-  return { kind: undefined, evidence: [bytes], steps: [...steps.disk, ...steps.lost] };
+  const traffic = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, but only ${formatBytes(arrived)}/s arrive`;
+  if (arrived < sent * minArrivedShare) {
+    const text = 'small packets arrive, large ones do not (MTU)';
+    return { kind: 'lost', text, evidence: [traffic], steps: steps.lost };
+  }
+  if (fsyncs === 0) {
+    const text = 'fdatasync hangs on its disk';
+    return { kind: 'disk', text, evidence: [`${traffic}; no fsync has completed`], steps: steps.disk };
+  }
+  return { kind: undefined, evidence: [traffic], steps: [...steps.disk, ...steps.lost] };
 }
 
 export const listMtuSteps = (leader: MemberView | undefined, member: MemberView): readonly Optional<Step>[] => [

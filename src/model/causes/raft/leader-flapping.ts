@@ -6,7 +6,7 @@ import { createMetricContext } from '../../metrics/evaluation.ts';
 import { increase } from '../../metrics/query.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition } from '../cause-definition.ts';
-import { describeReading, findMaxIfHealthy, getFindings } from '../evidence.ts';
+import { describeReading, findLeader, findMaxIfHealthy, formatWithSubject, getFindings } from '../evidence.ts';
 
 const windowSeconds = 900;
 
@@ -32,23 +32,23 @@ export const leaderFlapping: CauseDefinition = {
     );
     const disk = findMaxIfHealthy(view.members, 'walFsyncP99');
     const withoutMetrics = view.members.filter(({ access }) => access === 'api-only').map(({ label }) => label);
-    const leader = view.members.find(({ role }) => role === 'leader');
-    const former = view.members.find(({ label }) => label === view.leader.last?.from);
+    const leader = findLeader(view);
+    const formerLeader = view.members.find(({ label }) => label === view.leader.last?.from);
     const reasons = listElectionTriggers(context);
     // An unknown heartbeat counter does not prove that no heartbeat was late.
-    const unexplained =
+    const isUnexplained =
       reasons.length === 0 && view.members.every((member) => countLateHeartbeats(context, member) !== undefined);
     return {
-      confidence: withoutMetrics.length > 0 || unexplained ? 'low' : 'medium',
-      headline: unexplained
+      confidence: withoutMetrics.length > 0 || isUnexplained ? 'low' : 'medium',
+      headline: isUnexplained
         ? `The leader changed ${formatTimes(support[0]?.value ?? 0)} for no visible reason.`
         : 'The leader keeps changing.',
       effect: 'Reads and writes work, with a short pause at each change.',
-      dont: unexplained ? undefined : 'restart the leader: that causes another election',
+      dont: isUnexplained ? undefined : 'restart the leader: that causes another election',
       support,
       consequences: ['no-leader', 'heartbeat-failures', 'proposals-failed', 'proposals-pending', 'linearizable-read'],
       evidence: [
-        unexplained && 'a person or a tool possibly moved it (etcdctl move-leader)',
+        isUnexplained && 'a person or a tool possibly moved it (etcdctl move-leader)',
         support[0]?.text,
         reasons.length > 0 && `in the same period: ${reasons.join(', ')}`,
         recentLeaders.length > 1 && `leaders: ${recentLeaders.join(', ')}`,
@@ -57,19 +57,18 @@ export const leaderFlapping: CauseDefinition = {
       ],
       against: disk ? `not the disks at present (${describeReading(disk.member, 'walFsyncP99')} at most)` : undefined,
       steps: [
-        former &&
-          unexplained &&
-          context.commands.logs(former, '"leadership transfer" means that it was moved, not elected'),
-        leader && !unexplained && context.commands.logs(leader),
+        formerLeader &&
+          isUnexplained &&
+          context.commands.logs(formerLeader, '"leadership transfer" means that it was moved, not elected'),
+        leader && !isUnexplained && context.commands.logs(leader),
         'Compare the times with restarts, leader moves and CPU steal (top, %st) on each host',
         context.commands.etcdoc('diagnose network'),
-        !unexplained && 'Set --election-timeout to at least ten times the RTT',
+        !isUnexplained && 'Set --election-timeout to at least ten times the RTT',
       ],
     };
   },
 };
 
-/** Lists the events in the window that can trigger elections. */
 function listElectionTriggers(context: CauseContext): string[] {
   const { view, moment, alerts } = context;
   const from = view.at - windowSeconds * 1000;
@@ -90,7 +89,7 @@ function listElectionTriggers(context: CauseContext): string[] {
   const slow = [...getFindings(context, electionChecks), ...resolved.map(({ finding }) => finding)].filter(
     ({ severity }) => severity !== 'info',
   );
-  return [...memberEvents, ...slow.map(({ subjectName, text }) => `${subjectName}: ${text}`)];
+  return [...memberEvents, ...slow.map(formatWithSubject)];
 }
 
 const lateHeartbeats = increase('etcd_server_heartbeat_send_failures_total', { exactly: windowSeconds });

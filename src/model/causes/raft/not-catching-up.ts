@@ -2,7 +2,6 @@ import { formatBytes, formatTimes } from '../../../util/format.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import { isHeardByPeers } from '../../checks/members/membership.ts';
 import { isSendingSnapshot } from '../../checks/storage/in-flight.ts';
-import { maxSeverity } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
 import { getPageSpan } from '../../history/page-span.ts';
 import { sumIncrease } from '../../history/streak.ts';
@@ -20,7 +19,7 @@ import {
   type PossibleCause,
   slowRequestChecks,
 } from '../cause-definition.ts';
-import { getFindings } from '../evidence.ts';
+import { findLeader, getFindings, getWorstSeverity } from '../evidence.ts';
 import { addLoggedWarning } from '../general-evidence.ts';
 import { listMtuSteps } from './entries-not-stored.ts';
 
@@ -35,7 +34,7 @@ export const notCatchingUp: CauseDefinition = {
   namedBy: ['member-down', 'member-unstarted'],
   find: (context) => {
     const { view, moment } = context;
-    const leader = view.members.find(({ role }) => role === 'leader');
+    const leader = findLeader(view);
     return view.members.flatMap((member) => {
       const isRunning =
         member.role === 'unstarted' ? isHeardByPeers(moment, member.id) : isStarting(member, 'catching-up');
@@ -43,22 +42,14 @@ export const notCatchingUp: CauseDefinition = {
       const support = getFindings(context, ['member-down', 'member-unstarted'], member.id);
       if (support.every(({ severity }) => severity === 'info')) return [];
       const asVoter = !isLearner(member.sample) && { dont: 'take another voter down', consequences: downtimeChecks };
-      return addLoggedWarning(context, {
-        about: member,
-        support,
-        ...asVoter,
-        ...explainDelay(context, member, leader),
-      });
+      const explanation = explainDelay(context, member, leader);
+      return addLoggedWarning(context, { about: member, support, ...asVoter, ...explanation });
     });
   },
 };
 
-function explainDelay(
-  { commands }: CauseContext,
-  member: MemberView,
-  leader: MemberView,
-): Omit<PossibleCause, 'support'> {
-  const logs = commands.logs(member);
+function explainDelay(context: CauseContext, member: MemberView, leader: MemberView): Omit<PossibleCause, 'support'> {
+  const logs = context.commands.logs(member);
   if (isSendingSnapshot(leader, member))
     return {
       confidence: 'high',
@@ -93,11 +84,10 @@ export const snapshotFailing: CauseDefinition = {
   states: ['no-tolerance'],
   reads: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
   find: (context) => {
-    const { members } = context.view;
-    const leader = members.find(({ role }) => role === 'leader');
+    const leader = findLeader(context.view);
     const set = leader?.sample.metrics?.set;
     if (!leader || !set || !sumSeries(set, snapshotFailures)) return [];
-    return members.flatMap((member) => {
+    return context.view.members.flatMap((member) => {
       const failures = sumSeries(set, snapshotFailures, { To: member.id }) ?? 0;
       const isBehind = member.sample.status === undefined || (member.readings.raftIndexLag.value ?? 0) > 0;
       // A member that has exited fails its transfers too, and that is the better explanation.
@@ -126,17 +116,14 @@ function explainFailures(context: CauseContext, { leader, member, failures, isRi
   const free = getFreeDiskBytes(member.sample.host);
   const hasSpace = free === undefined || size === undefined ? undefined : free > size;
   const isPortClosed = member.sample.peerPort?.state === 'refuses';
-  const support = getFindings(
-    context,
-    ['member-down', 'member-unstarted', 'learner', 'learner-stuck', ...listChecksTagged('lag')],
-    member.id,
-  );
+  const checks = ['member-down', 'member-unstarted', 'learner', 'learner-stuck', ...listChecksTagged('lag')] as const;
+  const support = getFindings(context, checks, member.id);
   const isOnlyVoterDown = listUnavailableVoters(context.view).every((voter) => voter === member);
   const guess = `something possibly cuts long transfers${hasSpace ? '' : `, or the disk of ${member.label} is full`}`;
   return {
     about: member,
     confidence: isRising ? 'high' : 'medium',
-    severity: support.map(({ severity }) => severity).reduce(maxSeverity, 'warning'),
+    severity: getWorstSeverity(support, 'warning'),
     headline: `${member.label} needs a snapshot${size === undefined ? '' : ` of ${formatBytes(size)}`}, but sending it keeps failing.`,
     brief: `Snapshots to ${member.label} keep failing`,
     dont: 'replace the member: a new one needs the same snapshot',

@@ -1,4 +1,4 @@
-import { formatInteger, joinLabels, joinNames, plural } from '../../../util/format.ts';
+import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { addRemark, isPresent, type Optional, prefixStep, type Step } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
@@ -6,6 +6,7 @@ import { formatObservedDuration } from '../../history/streak.ts';
 import { hasResponded, isLearner } from '../../sample/access.ts';
 import { compareVersions } from '../../sample/versions.ts';
 import { getCurrentState } from '../../view/member-state.ts';
+import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -32,19 +33,16 @@ export const quorumLost: CauseDefinition = {
   namedBy: ['quorum-lost', 'member-down'],
   find: (context) => {
     const support = getFindings(context, ['quorum-lost']);
-    const voters = context.view.members.filter(({ sample }) => !isLearner(sample));
+    const voters = context.view.members.filter(isVoter);
     const down = voters.filter(({ access }) => access === 'down');
     // If no missing voter has ever started, never-started and cluster-mismatch give the advice.
     if (support.length === 0 || down.every(({ role }) => role === 'unstarted')) return [];
     const { needed } = context.view.quorum;
-    const left = voters.length - down.length;
-    const missing = needed - left;
+    const remaining = voters.length - down.length;
+    const missing = needed - remaining;
     const isRefused = down.every(({ sample }) => sample.statusError?.code === 'port-closed');
-    const [names, verb] = [down.map(({ label }) => label), plural(down, 'refuses', 'refuse')];
-    const errors = down.map(
-      (member) =>
-        `${member.label}: ${member.sample.statusError?.text ?? 'no response'}${describeDowntime(context, member.id)}`,
-    );
+    const verb = plural(down, 'refuses', 'refuse');
+    const errors = down.map((member) => describeError(context, member));
     const exhaustions = describeExhaustions(context, down);
     const areDown = down.every((member) => getCurrentState(member).kind === 'down');
     const exit = explainExit(context, down);
@@ -68,8 +66,8 @@ export const quorumLost: CauseDefinition = {
       evidence: [
         failure && `${exit.member?.label}: ${exit.evidence}`,
         ...exhaustions.reasons,
-        ...(isRefused ? [`${joinNames(names)} ${verb} connections: etcd is not running`] : errors),
-        `${left} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ', but they elect no leader'}`,
+        ...(isRefused ? [`${joinLabels(down)} ${verb} connections: etcd is not running`] : errors),
+        `${remaining} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ', but they elect no leader'}`,
         ...(isRefused ? errors.map(detail) : []),
       ],
       steps: [
@@ -94,9 +92,10 @@ function adviseStart(down: readonly MemberView[], missing: number, isRefused: bo
   return isRefused ? `Start etcd on ${names} to restore quorum` : `Bring ${names} back to restore quorum`;
 }
 
-function describeDowntime(context: CauseContext, id: string): string {
-  const seconds = measureMemberStreak(context.moment, id, (member) => !hasResponded(member));
-  return seconds === undefined || seconds === 0 ? '' : `, for ${formatObservedDuration(context.moment, seconds)}`;
+function describeError({ moment }: CauseContext, { id, label, sample }: MemberView): string {
+  const seconds = measureMemberStreak(moment, id, (member) => !hasResponded(member));
+  const duration = seconds ? `, for ${formatObservedDuration(moment, seconds)}` : '';
+  return `${label}: ${sample.statusError?.text ?? 'no response'}${duration}`;
 }
 
 type RecoveryPlan = {
@@ -112,36 +111,35 @@ type RecoveryPlan = {
 function planRecovery(context: CauseContext, down: readonly MemberView[]): RecoveryPlan {
   const { commands, view } = context;
   const getRaftIndex = ({ sample }: MemberView) => sample.status?.raftIndex ?? 0n;
-  const [best, ...others] = view.members
+  const [survivor, ...others] = view.members
     .filter(({ sample }) => !isLearner(sample) && sample.status !== undefined)
     .sort((a, b) => Number(getRaftIndex(b) - getRaftIndex(a)));
-  if (best === undefined) return { save: [], newCluster: [] };
-  const { label } = best;
-  const revision = best.sample.status?.revision ?? 0n;
-  const behind = findMaxRevision(context, down) - revision;
-  const distro = commands.newCluster(best);
+  if (survivor === undefined) return { save: [], newCluster: [] };
+  const { label } = survivor;
+  const revision = survivor.sample.status?.revision ?? 0n;
+  const lostRevisions = findMaxRevision(context, down) - revision;
+  const distro = commands.newCluster(survivor);
   // Without --no-expand, the command could pick a member that is slightly behind.
-  const snapshot = commands.etcdoc(`snapshot${others.length > 0 ? ' --no-expand' : ''} backup.db`, undefined, best);
+  const snapshot = commands.etcdoc(`snapshot${others.length > 0 ? ' --no-expand' : ''} backup.db`, undefined, survivor);
   // With discovery, etcdoc uses the member on the host where it runs.
   const backup = commands.findsMember ? { ...snapshot, where: `on ${label}` } : snapshot;
-  const contents = behind > 0n ? `all but the last ${formatInteger(behind)} revisions` : 'all its data';
-  const unreachable = down
-    .filter(({ sample }) => sample.statusError?.code !== 'port-closed')
-    .map((member) => member.label);
+  const contents = lostRevisions > 0n ? `all but the last ${formatInteger(lostRevisions)} revisions` : 'all its data';
+  const unreachable = down.filter(({ sample }) => sample.statusError?.code !== 'port-closed');
+  const backupSteps = distro?.save ?? [
+    addRemark(backup, `up to revision ${formatInteger(revision)}; works without quorum`),
+  ];
   return {
     save: [
       `Back up ${label} now${distro?.save ? '' : ' with etcdoc snapshot'}: it still has ${contents}`,
-      ...(distro?.save ?? [addRemark(backup, `up to revision ${formatInteger(revision)}; works without quorum`)]).map(
-        detail,
-      ),
+      ...backupSteps.map(detail),
     ],
     newCluster: [
       unreachable.length > 0 &&
-        `Check on the hosts of ${joinNames(unreachable)} whether etcd is running: members that are unreachable from here can still form a quorum`,
+        `Check on the hosts of ${joinLabels(unreachable)} whether etcd is running: members that are unreachable from here can still form a quorum`,
       `Last resort, only if ${joinLabels(down)} cannot come back with ${plural(down, 'its', 'their')} data: create a new cluster from the data of ${label}. Do not restore an older snapshot:`,
       ...numberLastResort([
-        ...(distro?.steps ?? listRestoreSteps(context, best, others, down)),
-        commands.etcdoc('diagnose hashkv', 'final check: all members must hold the same data', best),
+        ...(distro?.steps ?? listRestoreSteps(context, survivor, others, down)),
+        commands.etcdoc('diagnose hashkv', 'final check: all members must hold the same data', survivor),
       ]),
     ],
   };
@@ -171,11 +169,11 @@ const newDirectory = 'restored.etcd';
 /** Uses etcd's own tools, which write a new directory and leave the existing data untouched. */
 function listRestoreSteps(
   { commands }: CauseContext,
-  best: MemberView,
+  survivor: MemberView,
   others: readonly MemberView[],
   down: readonly MemberView[],
 ): readonly Optional<Step>[] {
-  const { name, peerUrls, status } = best.sample;
+  const { name, peerUrls, status } = survivor.sample;
   const isAtLeast = (version: string) => compareVersions(status?.version ?? version, version) >= 0;
   // Clients can have seen revisions that this member never received.
   const canBumpRevision = isAtLeast(isAtLeast('3.5.0') ? '3.5.10' : '3.4.28');
@@ -195,13 +193,13 @@ function listRestoreSteps(
       command: `${isAtLeast('3.5.0') ? 'etcdutl' : 'etcdctl'} snapshot restore backup.db ${flags.filter(isPresent).join(' ')}`,
       remark: 'leaves the old data directory untouched',
     },
-    `Stop etcd on ${joinLabels([best, ...others])}. On ${best.label}, rename the data directory, put ${newDirectory} in its place with the same owner, start etcd and verify the data`,
+    `Stop etcd on ${joinLabels([survivor, ...others])}. On ${survivor.label}, rename the data directory, put ${newDirectory} in its place with the same owner, start etcd and verify the data`,
     !canBumpRevision && 'Restart its clients, such as kube-apiserver: their caches can be ahead of the data',
     'Add the other members again, one at a time. Do not start any with its old data: they would form the old cluster again',
     commands.addsMembers
       ? 'Join their hosts to the control plane as new nodes, which adds them to etcd'
       : addRemark(
-          commands.etcdctl(best, 'member add', next?.name || 'NAME', '--learner', urls),
+          commands.etcdctl(survivor, 'member add', next?.name || 'NAME', '--learner', urls),
           'start the member with the printed settings, including --initial-cluster-state existing; promote it once it has caught up',
         ),
   ];

@@ -7,12 +7,12 @@ import { groupTlsErrors } from '../../sample/connection-errors.ts';
 import type { TlsErrorCode } from '../../sample/peer-port-sample.ts';
 import type { EndpointSample, ErrorCode } from '../../sample/sample.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
-import { getFindings, getSoleMember } from '../evidence.ts';
+import { formatWithSubject, getFindings, getSoleMember } from '../evidence.ts';
 import { findExpiredPeerFiles, showCertificate } from './peer-certificate.ts';
 
 const daySeconds = 86_400;
-const soonSeconds = 30 * daySeconds;
-const urgentSeconds = 7 * daySeconds;
+const warningSeconds = 30 * daySeconds;
+const criticalSeconds = 7 * daySeconds;
 
 export const certificate: CauseDefinition = {
   id: 'certificate',
@@ -23,15 +23,15 @@ export const certificate: CauseDefinition = {
   find: (context) => explainTlsErrors(context) ?? explainExpiry(context) ?? [],
 };
 
-type Failure = EndpointSample & { readonly name: string };
+type TlsFailure = EndpointSample & { readonly name: string };
 
 function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
   const { view, commands } = context;
-  const refused = view.members.filter(({ sample }) => sample.statusError?.kind === 'tls');
+  const failing = view.members.filter(({ sample }) => sample.statusError?.kind === 'tls');
   const endpoints = view.endpoints.filter(({ error }) => error.kind === 'tls');
   // Without a member list, the members are metrics pages that repeat the error of an endpoint.
-  const named = view.clusterId === undefined && endpoints.length > 0 ? [] : refused;
-  const failures: readonly Failure[] = [
+  const named = view.clusterId === undefined && endpoints.length > 0 ? [] : failing;
+  const failures: readonly TlsFailure[] = [
     ...named.flatMap(({ label, sample: { endpoint, statusError } }) =>
       statusError ? { name: label, endpoint, error: statusError } : [],
     ),
@@ -44,7 +44,7 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
   if (first === undefined) return undefined;
   const isAll =
     main.length > 1 &&
-    refused.length === view.members.length &&
+    failing.length === view.members.length &&
     main.length >= Math.max(failures.length, view.endpoints.length);
   const names = main.map(({ name }) => name);
   const { headline, why, steps, dont, isGuess } = adviseOnTlsError(code, {
@@ -54,21 +54,21 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
     showServed: (fields) => showCertificate(first.endpoint, fields),
   });
   // If a member rejects our certificate but serves metrics, its findings determine the severity.
-  const isHidden = view.members.length === 0 || refused.some(({ access }) => access === 'down');
+  const isUnreachable = view.members.length === 0 || failing.some(({ access }) => access === 'down');
   return {
-    about: getSoleMember(refused),
+    about: getSoleMember(failing),
     confidence: isGuess ? 'medium' : 'high',
-    severity: isHidden ? 'critical' : undefined,
+    severity: isUnreachable ? 'critical' : undefined,
     headline: capitalize(headline, [...names, 'etcdoc', "etcdoc's"]),
     dont,
     support: [
       ...getFindings(context, ['cert-expiry']).filter(({ value = 0 }) => value <= 0),
-      ...refused.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
+      ...failing.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
       ...(endpoints.length > 0 ? getFindings(context, ['endpoint-down']) : []),
     ],
     consequences: [
       ...(['quorum-margin', 'metrics-unavailable', 'quorum-lost'] as const),
-      ...(refused.length === view.members.length ? (['endpoint-down', 'stale'] as const) : []),
+      ...(failing.length === view.members.length ? (['endpoint-down', 'stale'] as const) : []),
     ],
     evidence: [
       why,
@@ -79,8 +79,8 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
   };
 }
 
-/** The most frequent error. Only the local CA file is readable, and it confirms the guess about other members. */
-function pickMainError(failures: readonly Failure[]) {
+/** Picks the most frequent error. A CA change seen in the local file confirms the same guess about remote members. */
+function pickMainError(failures: readonly TlsFailure[]) {
   const isConfirmed = failures.some(({ error }) => error.code === 'ca-not-reloaded');
   const groups = Map.groupBy(failures, ({ error: { code } }) =>
     isConfirmed && code === 'shared-ca-unknown' ? 'ca-not-reloaded' : code,
@@ -93,18 +93,21 @@ function explainExpiry(context: CauseContext): PossibleCause | undefined {
   const peerFiles = findExpiredPeerFiles(context);
   const support = getFindings(context, ['cert-expiry']).filter((finding) => !peerFiles.includes(finding));
   const expiring = view.members.flatMap((member) => {
-    const left = ((member.sample.servingCertNotAfter ?? Number.POSITIVE_INFINITY) - view.at) / 1000;
-    return left < soonSeconds ? [{ member, left }] : [];
+    const secondsLeft = ((member.sample.servingCertNotAfter ?? Number.POSITIVE_INFINITY) - view.at) / 1000;
+    return secondsLeft < warningSeconds ? [{ member, secondsLeft }] : [];
   });
   if (support.length === 0 && expiring.length === 0) return undefined;
-  const left = Math.min(...expiring.map((entry) => entry.left), ...support.flatMap(({ value }) => value ?? []));
-  const ownSeverity = left < urgentSeconds ? 'critical' : 'warning';
-  const isExpired = left <= 0;
+  const secondsLeft = Math.min(
+    ...expiring.map((entry) => entry.secondsLeft),
+    ...support.flatMap(({ value }) => value ?? []),
+  );
+  const ownSeverity = secondsLeft < criticalSeconds ? 'critical' : 'warning';
+  const isExpired = secondsLeft <= 0;
   return {
     about: getSoleMember(expiring.map(({ member }) => member)),
     confidence: 'high',
     severity: support.length > 0 ? undefined : ownSeverity,
-    headline: `A certificate in use ${isExpired ? 'has expired' : describeExpiry(left)}.`,
+    headline: `A certificate in use ${isExpired ? 'has expired' : describeExpiry(secondsLeft)}.`,
     effect: isExpired
       ? 'New connections are rejected. Open connections keep working.'
       : 'After that, members and clients reject each other.',
@@ -112,8 +115,8 @@ function explainExpiry(context: CauseContext): PossibleCause | undefined {
     support,
     evidence:
       support.length > 0
-        ? support.map(({ subjectName, text }) => `${subjectName}: ${text}`)
-        : expiring.map((entry) => `${entry.member.label}: serving certificate ${describeExpiry(entry.left)}`),
+        ? support.map(formatWithSubject)
+        : expiring.map((entry) => `${entry.member.label}: serving certificate ${describeExpiry(entry.secondsLeft)}`),
     steps: [`Renew the certificate before ${isExpired ? 'any restart' : 'it expires'}`, commands.certificates],
   };
 }
@@ -143,16 +146,9 @@ function adviseOnTlsError(code: ErrorCode | undefined, context: TlsContext): Tls
   return ((code && advisers[code]) ?? adviseOnUnknownError)(context);
 }
 
-const discover: Step = {
-  where: 'on a node of the cluster',
-  command: 'etcdoc discover',
-  remark: 'shows the CA and the client certificate to use',
-};
-const readLog: Step = {
-  where: 'on a node of the cluster',
-  command: 'etcdoc diagnose logs',
-  remark: "shows etcd's reason",
-};
+const where = 'on a node of the cluster';
+const discover: Step = { where, command: 'etcdoc discover', remark: 'shows the CA and the client certificate to use' };
+const readLog: Step = { where, command: 'etcdoc diagnose logs', remark: "shows etcd's reason" };
 const noRestart = 'etcd loads it without a restart';
 const restartForCa = 'one at a time. etcd reads --trusted-ca-file only at startup';
 const peerCaCaution = 'If the peer CA was replaced too, a restarted member stays out until a majority has restarted';

@@ -33,12 +33,14 @@ export const peerCertificate: CauseDefinition = {
     const [fault] = first?.faults ?? [];
     if (first === undefined || fault === undefined) return [];
     const targets = listPolledTargets(view);
-    const allFaults = faulty.flatMap(({ target, faults }) => faults.map((entry) => ({ ...entry, place: target })));
+    const allFaults = faulty.flatMap(({ target, faults }) => faults.map((entry) => ({ ...entry, target })));
     const sameKind = allFaults.filter(({ kind }) => kind === fault.kind);
     const waiting = targets.filter(({ peerPort }) => servesPeersOnly(peerPort));
     const requirements = new Set(first.faults.map((entry) => entry.requirement));
     const formatNames = (group: readonly PolledTarget[]) =>
       group.length > 1 && group.length === targets.length ? `all ${group.length}` : formatTargetNames(group);
+    const isolated = targets.filter(isTargetIsolated);
+    const isolationEffects = isolated.length > 0 ? listWaitingEffects(context, isolated) : [];
     const isSingle = faulty.length === 1;
     return {
       about: isSingle ? first.target.member : undefined,
@@ -50,15 +52,10 @@ export const peerCertificate: CauseDefinition = {
       effect: describeEffect(targets, waiting),
       dont: 'restart a member that works, remove one, or delete data',
       support,
-      consequences: [
-        ...(targets.some(isTargetIsolated)
-          ? (listWaitingEffects(context, targets.filter(isTargetIsolated)) ?? [])
-          : []),
-        ...findExpiredPeerFiles(context),
-      ],
+      consequences: [...isolationEffects, ...findExpiredPeerFiles(context)],
       evidence: [
         ...[...Map.groupBy(allFaults, ({ detail }) => detail)].map(
-          ([why, group]) => `${formatNames(group.map(({ place }) => place))}: ${why}`,
+          ([text, group]) => `${formatNames(group.map(({ target }) => target))}: ${text}`,
         ),
         waiting.length > 0 && `${formatNames(waiting)}: waiting for peers, not serving clients yet`,
         allFaults.some(({ missingUsages }) => missingUsages?.includes('clientAuth')) &&
@@ -89,12 +86,12 @@ export function findExpiredPeerFiles(context: CauseContext): readonly Finding[] 
   return files.flatMap(({ what }) => getFindings(context, ['cert-expiry'], what));
 }
 
-type TargetFault = CertificateFault & { readonly place: PolledTarget };
+type TargetFault = CertificateFault & { readonly target: PolledTarget };
 
 const formatSubject = (sameKind: readonly TargetFault[], targets: readonly PolledTarget[]): string =>
   sameKind.length === targets.length
     ? `All ${sameKind.length} peer certificates`
-    : `The peer certificates of ${formatTargetNames(sameKind.map(({ place }) => place))}`;
+    : `The peer certificates of ${formatTargetNames(sameKind.map(({ target }) => target))}`;
 
 function describeSharedFault({ kind, missingUsages = [] }: CertificateFault, sameKind: readonly TargetFault[]): string {
   if (kind === 'address') return "lack their members' addresses";

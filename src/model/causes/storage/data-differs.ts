@@ -36,35 +36,33 @@ export const dataDiffers: CauseDefinition = {
   },
 };
 
-function explainDivergence(context: CauseContext): PossibleCause[] {
+function explainDivergence(context: CauseContext): PossibleCause | [] {
   const { commands, view } = context;
   const diverged = view.members.filter((member) => hasIssue(member, 'diverged'));
   if (diverged.length === 0) return [];
-  const only = getSoleMember(diverged);
+  const outlier = getSoleMember(diverged);
   const positions = view.members.flatMap(({ label, sample: { status } }) =>
     status
       ? `${label} has revision ${formatInteger(status.revision)} at index ${formatInteger(status.appliedIndex)}`
       : [],
   );
-  return [
-    {
-      about: only,
-      confidence: 'high',
-      severity: 'critical',
-      headline: only
-        ? `${only.label} holds different data than the other members.`
-        : `${joinLabels(diverged)} hold different data.`,
-      effect: 'Clients get different results depending on the member.',
-      dont: only ? 'take another voter down, or make it the leader' : 'take a voter down',
-      support: diverged.flatMap(({ id }) => getFindings(context, ['revision-lag'], id)),
-      consequences: ['revision-lag', 'quorum-margin'],
-      evidence: [positions.join(', ')],
-      steps: [
-        commands.etcdoc('diagnose hashkv', 'confirms which member differs'),
-        ...(only
-          ? listRejoinSteps(view, commands, only)
-          : ['Take a snapshot of each member before you replace any of them']),
-      ],
-    },
-  ];
+  return {
+    about: outlier,
+    confidence: 'high',
+    severity: 'critical',
+    headline: outlier
+      ? `${outlier.label} holds different data than the other members.`
+      : `${joinLabels(diverged)} hold different data.`,
+    effect: 'Clients get different results depending on the member.',
+    dont: outlier ? 'take another voter down, or make it the leader' : 'take a voter down',
+    support: diverged.flatMap(({ id }) => getFindings(context, ['revision-lag'], id)),
+    consequences: ['revision-lag', 'quorum-margin'],
+    evidence: [positions.join(', ')],
+    steps: [
+      commands.etcdoc('diagnose hashkv', 'confirms which member differs'),
+      ...(outlier
+        ? listRejoinSteps(view, commands, outlier)
+        : ['Take a snapshot of each member before you replace any of them']),
+    ],
+  };
 }

@@ -1,12 +1,4 @@
-import {
-  formatBytes,
-  formatDuration,
-  formatInteger,
-  formatRatio,
-  formatValue,
-  joinLabels,
-  plural,
-} from '../../../util/format.ts';
+import { formatBytes, formatDuration, formatInteger, formatRatio, joinLabels, plural } from '../../../util/format.ts';
 import { capitalize, quoteShellArg } from '../../../util/strings.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import { fragmentationThresholds } from '../../checks/storage/database-size.ts';
@@ -33,6 +25,7 @@ const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragm
 
 const onlyLiveData = 'there are too few old revisions for a compaction to free enough';
 const deleteOrRaise = 'Delete unneeded keys, or raise --quota-backend-bytes on all members';
+const limitAndDelete = 'Find what is growing, limit that client and delete unneeded keys';
 const stopAndDelete = 'Find what fills the database, stop the writer and delete unneeded keys';
 
 /** The database was full and etcd refuses writes. Once there is free space, only the alarm has to be disarmed. */
@@ -109,21 +102,24 @@ export const quotaSoon: CauseDefinition = {
     const isUrgent = support.some(({ check }) => check === 'quota-used');
     const smallQuota = isUrgent && explainSmallQuota(context, support);
     if (smallQuota) return smallQuota;
-    const left = member.readings.secondsToQuota.value;
+    const secondsLeft = member.readings.secondsToQuota.value;
     const mostlyFree = isMostlyFree(member);
-    const usedUp = value >= 1;
-    const fullIn = !usedUp && left !== undefined && left > 0 ? `full in about ${formatDuration(left)}` : undefined;
+    const isFull = value >= 1;
+    const fullIn =
+      !isFull && secondsLeft !== undefined && secondsLeft > 0
+        ? `full in about ${formatDuration(secondsLeft)}`
+        : undefined;
     const { commands } = context;
     const overrideSteps = adviseWithVotersDown(context, isUrgent);
     return {
       about: getSoleMember(support.length === 1 ? [member] : context.view.members),
       confidence: 'high',
-      headline: usedUp
+      headline: isFull
         ? 'The database has reached its quota.'
         : fullIn
           ? `The database will be ${fullIn}.`
           : `The database is almost full: ${formatRatio(value)} of its quota is used.`,
-      effect: usedUp
+      effect: isFull
         ? 'Reads work. etcd rejects writes now, or from the next write on.'
         : 'Reads and writes work. At the quota, etcd rejects all writes.',
       dont: mostlyFree ? 'raise the quota: most of the file is unused' : undefined,
@@ -137,16 +133,10 @@ export const quotaSoon: CauseDefinition = {
       ],
       against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
       steps: [
-        ...(mostlyFree
-          ? []
-          : [
-              'Find what is growing, limit that client and delete unneeded keys',
-              commands.keyspace(),
-              ...adviseObjectQuota(context),
-            ]),
+        ...(mostlyFree ? [] : [limitAndDelete, commands.keyspace(), ...adviseObjectQuota(context)]),
         // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
         ...(overrideSteps ?? [
-          usedUp
+          isFull
             ? commands.rescue('frees space and disarms the alarm')
             : commands.defrag('one member at a time, the leader last'),
         ]),
@@ -231,7 +221,7 @@ function describeSize(member: MemberView): string[] {
   if (dbSizeBytes.value === undefined) return [];
   const used = dbInUseBytes.value === undefined ? '' : `, ${formatBytes(dbInUseBytes.value)} in use`;
   const quota = quotaBytes.value === undefined ? '' : `, quota ${formatBytes(quotaBytes.value)}`;
-  return [`${member.label}: ${formatValue(dbSizeBytes.value, 'bytes')}${used}${quota}`];
+  return [`${member.label}: ${formatBytes(dbSizeBytes.value)}${used}${quota}`];
 }
 
 /** Any other active alarm must be resolved first. */
@@ -270,6 +260,7 @@ function explainSmallQuota({ view, commands }: CauseContext, support: readonly F
   if (!mismatch?.fitsLargestQuota) return undefined;
   const { members, text, remedy } = mismatch;
   const hasAlarm = isAlarmActive(view, 'NOSPACE');
+  const errorChecks = hasAlarm ? listChecksTagged('server-error') : [];
   const down = listUnavailableVoters(view);
   return {
     about: getSoleMember(members),
@@ -279,12 +270,7 @@ function explainSmallQuota({ view, commands }: CauseContext, support: readonly F
     effect: 'Reads and writes work. At the smallest quota, all members reject writes.',
     dont: hasAlarm ? 'delete keys or history: the data fits in the larger quota' : undefined,
     support,
-    consequences: [
-      'member-differs',
-      'quota-used',
-      'growth-forecast',
-      ...(hasAlarm ? listChecksTagged('server-error') : []),
-    ],
+    consequences: ['member-differs', 'quota-used', 'growth-forecast', ...errorChecks],
     evidence: members.map(
       (member) => `${member.label}: ${listReadingTexts(member, ['dbSizeBytes', 'quotaBytes']).join(', ')}`,
     ),

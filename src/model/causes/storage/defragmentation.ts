@@ -24,9 +24,7 @@ export const defragmentation: CauseDefinition = {
     if (first === undefined) return [];
     const seconds = measureDefragSeconds(context, first.id) ?? 0;
     const brief = `${joinLabels(members)} ${plural(members, 'is', 'are')} being defragmented`;
-    const isOnlyProblem = context.view.members.every(
-      (member) => members.includes(member) || member.state.kind === 'up',
-    );
+    const areOthersUp = context.view.members.every((member) => members.includes(member) || member.state.kind === 'up');
     return {
       about: getSoleMember(members),
       confidence: 'high',
@@ -37,7 +35,7 @@ export const defragmentation: CauseDefinition = {
       support,
       consequences: [
         ...context.findings.filter((finding) => isBlocked(finding) && members.some(({ id }) => id === finding.subject)),
-        ...(isOnlyProblem ? (['quorum-margin', 'nothing-committed'] as const) : []),
+        ...(areOthersUp ? (['quorum-margin', 'nothing-committed'] as const) : []),
       ],
       evidence: [
         `etcd reports a defragmentation${seconds > 0 ? `, running for ${formatObservedDuration(context.moment, seconds)}` : ''}`,

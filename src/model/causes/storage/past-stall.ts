@@ -39,7 +39,7 @@ export const earlierStall: CauseDefinition = {
 
 const recentSeconds = 900;
 
-function explainStalls(context: CauseContext, hasAge: (maxSeconds: number) => boolean): readonly PossibleCause[] {
+function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) => boolean): readonly PossibleCause[] {
   const { moment, view } = context;
   return view.members.flatMap((member) => {
     const support = getFindings(context, ['past-trouble'], member.id);
@@ -51,7 +51,7 @@ function explainStalls(context: CauseContext, hasAge: (maxSeconds: number) => bo
         memberId === member.id && seconds > minStallSeconds && at > (member.startedAt ?? 0),
     );
     const lastAt = findLastStall(moment, member.id, stalls) ?? logged?.at;
-    if (!hasAge((view.at - (lastAt ?? member.startedAt ?? 0)) / 1000)) return [];
+    if (!matchesAge((view.at - (lastAt ?? member.startedAt ?? 0)) / 1000)) return [];
     const when =
       lastAt === undefined
         ? ` ${describeUptime(member)}`
@@ -88,7 +88,7 @@ function explainStalls(context: CauseContext, hasAge: (maxSeconds: number) => bo
 function findLastStall(moment: Moment, id: string, { count }: Stalls): number | undefined {
   const hasFewer = (past: Moment) =>
     past.member(id)?.metrics !== undefined && (countStalls(past.member(id))?.count ?? 0) < count;
-  // Without a new stall, one look-up is enough.
+  // Skip the scan if the count has not changed in the window.
   if (countStalls(moment.since(recentSeconds).member(id))?.count === count) return undefined;
   return moment.last(hasFewer, recentSeconds)?.at;
 }

@@ -1,4 +1,4 @@
-import { formatDuration, formatInteger, joinNames } from '../../../util/format.ts';
+import { formatDuration, formatInteger, joinLabels } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
 import { describeRollback, findCurrentRollback } from '../../checks/storage/rollback.ts';
@@ -60,7 +60,7 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
   voters: (context, { before, after }) => {
     const removed = before.voters.filter(({ label }) => !after.voters.some((voter) => voter.label === label));
     const survivor = pickLeaderOrVoter(context.view);
-    const names = removed.length === 0 ? 'the others' : joinNames(removed.map(({ label }) => label));
+    const names = removed.length === 0 ? 'the others' : joinLabels(removed);
     return {
       reason: 'a new cluster was forced',
       steps: [

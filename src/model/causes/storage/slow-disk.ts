@@ -19,6 +19,7 @@ import {
 import { findMaxIfHealthy, findMaxReading, getFindings, isOverThreshold, listReadingTexts } from '../evidence.ts';
 
 export const diskChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99'];
+const diskMetrics = ['walFsyncP99', 'backendCommitP99'] as const;
 
 export const slowMemberChecks = [
   ...slowRequestChecks,
@@ -66,9 +67,10 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
   ].filter((text) => text !== undefined);
   const isLeader = member.role === 'leader';
   const successor = isLeader ? pickHealthySuccessor(context.view) : undefined;
+  const confidence = rateConfidence(member, slowFsync, slowCommit);
   return {
     about: member,
-    confidence: rateConfidence(member, slowFsync, slowCommit),
+    confidence,
     severity: hasFewWrites(member) ? 'info' : undefined,
     canBeCpu: hasFastFsync(member) && 'slow commits',
     ...(isWithinDefaults(support)
@@ -76,7 +78,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
       : {
           headline: hasFastFsync(member)
             ? `${member.label} commits slowly, although its fsync is fast.`
-            : `${member.label} ${rateConfidence(member, slowFsync, slowCommit) === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
+            : `${member.label} ${confidence === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
           effect: describeEffect(context, member),
           dont: warnAgainstDrain(context, member),
         }),
@@ -85,7 +87,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
     consequences: isLeader || wasRecentLeader(context, member) ? slowLeaderChecks : [],
     evidence: [
       describeLatency(member, others?.value),
-      ...listReadingTexts(member, ['walFsyncP99', 'backendCommitP99']).map(detail),
+      ...listReadingTexts(member, diskMetrics).map(detail),
       detail(describeFsyncCount(member)),
     ],
     against: ruledOut.length === 0 ? undefined : `not ${ruledOut.join(', not ')}`,
@@ -106,9 +108,8 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
 /** Whether the disks meet the default thresholds and exceed only custom ones. */
 const isWithinDefaults = (support: readonly Finding[]): boolean =>
   support.every(({ check, value = 0, isCustomThreshold }) => {
-    const threshold =
-      metricRegistry[check === 'wal-fsync-p99' ? 'walFsyncP99' : 'backendCommitP99'].levels?.warning ?? 0;
-    return isCustomThreshold === true && value <= threshold;
+    const { levels } = metricRegistry[check === 'wal-fsync-p99' ? 'walFsyncP99' : 'backendCommitP99'];
+    return isCustomThreshold === true && value <= (levels?.warning ?? 0);
   });
 
 const describeCustomBreach = (prefix: string) => ({
@@ -145,9 +146,7 @@ function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): Po
     support,
     consequences: [...slowMemberChecks, ...slowLeaderChecks],
     evidence: [
-      ...slow.map(
-        (member) => `${member.label}: ${listReadingTexts(member, ['walFsyncP99', 'backendCommitP99']).join(', ')}`,
-      ),
+      ...slow.map((member) => `${member.label}: ${listReadingTexts(member, diskMetrics).join(', ')}`),
       detail('likely causes: shared storage, a shared host, or too many writes'),
     ],
     steps: [

@@ -57,13 +57,13 @@ export function createMemberPeriod(id: string): MemberAggregator {
   let label = '';
   let wasQueried = false;
   let restarts = 0;
-  let page: { readonly set: MetricSet; readonly at: number } | undefined;
+  let lastScrape: { readonly set: MetricSet; readonly at: number } | undefined;
 
   /** Compares consecutive metrics pages however far apart, so that failures during a gap are counted too. */
   function countFailures(moment: Moment, member: MemberSample): void {
     if (!member.metrics) return;
-    const [before, to] = [page, member.metrics.set];
-    page = { set: to, at: getScrapeTime(moment.sample, member.metrics) };
+    const [before, to] = [lastScrape, member.metrics.set];
+    lastScrape = { set: to, at: getScrapeTime(moment.sample, member.metrics) };
     if (!before) return;
     const span = {
       pairs: [{ from: before.set, to, restarted: hasRestartedBetween(before.set, to, before.at) }],

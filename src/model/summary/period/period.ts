@@ -4,13 +4,12 @@ import { createHistory, isContinuous } from '../../history/history.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
 import { getWritesState } from '../../history/write-availability.ts';
-import { listActiveAlarms } from '../../sample/alarms.ts';
 import { findReportedLeader } from '../../sample/raft-status.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import { listLeaderChanges } from '../../view/leadership.ts';
-import { getMaxRevision } from '../../view/revision.ts';
 import type { TimelineEntry } from '../../view/timeline-entry.ts';
 import type { ClusterView } from '../../view/view.ts';
+import { createRevisionTracker, type DataVerdict } from './data-loss.ts';
 import { createMemberPeriod, getPeriodState, type MemberAggregator, type MemberPeriod } from './member-period.ts';
 import { createSpanTracker, noSpans, type SpanSummary, withSpan } from './spans.ts';
 
@@ -42,6 +41,19 @@ export type Availability = {
   readonly unavailable: SpanSummary;
   readonly unknown: SpanSummary;
   readonly wasKnown: boolean;
+};
+
+export type ArchivedEntry = Omit<TimelineEntry, 'events'>;
+
+/** The timeline of a period, oldest first, and the number of entries dropped to bound its size. */
+type ArchivedTimeline = { readonly timeline: readonly ArchivedEntry[]; readonly leftOut: number };
+
+/** One chart column: the times of its first and last sample (wall-clock ms), and the maximum of each series. */
+export type PeriodColumn = {
+  readonly at: number;
+  readonly lastAt: number;
+  readonly followsGap: boolean;
+  readonly values: ReadonlyMap<string, number>;
 };
 
 /** The series that is 1 while writes fail, and 0 while they work. */
@@ -144,23 +156,16 @@ function createAvailability() {
   };
 }
 
-export type ArchivedEntry = Omit<TimelineEntry, 'events'>;
-
-/** The timeline of a period, oldest first, and the number of entries dropped to bound its size. */
-type ArchivedTimeline = { readonly timeline: readonly ArchivedEntry[]; readonly leftOut: number };
-
-type TimelineArchive = { add(entries: readonly TimelineEntry[]): void; result(): ArchivedTimeline };
-
 const maxArchivedEntries = 500;
 
 /** Retains timeline entries after the view evicts them. Skips entries that ended before `since` (wall-clock ms). */
-function createTimelineArchive(since: number): TimelineArchive {
+function createTimelineArchive(since: number) {
   let latest: readonly TimelineEntry[] = [];
   let archived: ArchivedEntry[] = [];
-  let leftOut = 0;
+  let omittedCount = 0;
   const isInPeriod = ({ endedAt = since }: ArchivedEntry): boolean => endedAt >= since;
   return {
-    add(entries) {
+    add(entries: readonly TimelineEntry[]) {
       if (entries === latest) return;
       const ids = new Set(entries.map(({ id }) => id));
       const evicted = latest.filter((entry) => !ids.has(entry.id) && isInPeriod(entry) && !wasMerged(entry, entries));
@@ -170,11 +175,11 @@ function createTimelineArchive(since: number): TimelineArchive {
       archived = merged
         .sort((a, b) => compareSeverity(a.severity, b.severity) || b.at - a.at)
         .slice(0, maxArchivedEntries);
-      leftOut += merged.length - archived.length;
+      omittedCount += merged.length - archived.length;
     },
-    result() {
+    result(): ArchivedTimeline {
       const byId = new Map([...archived, ...latest.filter(isInPeriod).toReversed()].map((entry) => [entry.id, entry]));
-      return { timeline: [...byId.values()].sort((a, b) => a.at - b.at), leftOut };
+      return { timeline: [...byId.values()].sort((a, b) => a.at - b.at), leftOut: omittedCount };
     },
   };
 }
@@ -183,67 +188,10 @@ function createTimelineArchive(since: number): TimelineArchive {
 const wasMerged = ({ endedAt, events }: TimelineEntry, entries: readonly TimelineEntry[]): boolean =>
   endedAt === undefined || entries.some((other) => other.events.some((event) => events.includes(event)));
 
-/** Whether the revisions of a period show data loss. `untold` means too few revisions. Times are wall-clock ms. */
-type DataVerdict =
-  | { readonly kind: 'kept' | 'behind'; readonly from: bigint; readonly to: bigint }
-  | { readonly kind: 'went-back'; readonly at: number; readonly from: bigint; readonly to: bigint }
-  | { readonly kind: 'other-cluster' | 'corrupt'; readonly at: number }
-  | { readonly kind: 'untold' };
-
-type RevisionTracker = { add(sample: ClusterSample): void; result(): DataVerdict };
-
-/** Checks that the cluster retains every revision that any member has reported. */
-function createRevisionTracker(): RevisionTracker {
-  let clusterId: string | undefined;
-  let first: bigint | undefined;
-  let last: bigint | undefined;
-  let highest = 0n;
-  let suspected: DataVerdict | undefined;
-  let rollback: DataVerdict | undefined;
-  let anomaly: DataVerdict | undefined;
-  return {
-    add(sample) {
-      const { at } = sample;
-      clusterId ??= sample.clusterId;
-      if ((sample.clusterId ?? clusterId) !== clusterId) anomaly ??= { kind: 'other-cluster', at };
-      if (listActiveAlarms(sample).some(({ type }) => type === 'CORRUPT')) anomaly ??= { kind: 'corrupt', at };
-      const revision = getMaxRevision(sample);
-      last = first === undefined ? undefined : revision;
-      first ??= revision;
-      if (revision === undefined) return;
-      const isLower = revision < highest && isLeaderCaughtUp(sample);
-      // Require two samples in a row, because a new leader learns the commit index only with its first entry.
-      if (isLower) rollback ??= suspected;
-      suspected = isLower ? { kind: 'went-back', at, from: highest, to: revision } : undefined;
-      if (revision > highest) highest = revision;
-    },
-    result() {
-      const problem = rollback ?? anomaly;
-      if (problem) return problem;
-      if (first === undefined || last === undefined) return { kind: 'untold' };
-      return last < highest ? { kind: 'behind', from: highest, to: last } : { kind: 'kept', from: first, to: last };
-    },
-  };
-}
-
-/** A follower can lag, and so can a leader that is still applying entries. */
-const isLeaderCaughtUp = ({ members }: ClusterSample): boolean =>
-  members.some(({ id, status }) => status?.leaderId === id && status.appliedIndex === status.raftIndex);
-
-/** One chart column: the times of its first and last sample (wall-clock ms), and the maximum of each series. */
-export type PeriodColumn = {
-  readonly at: number;
-  readonly lastAt: number;
-  readonly followsGap: boolean;
-  readonly values: ReadonlyMap<string, number>;
-};
-
 export const maxPeriodColumns = 700;
 
-type Downsampler = { add(moment: Moment, values: PeriodColumn['values']): void; result(): readonly PeriodColumn[] };
-
 /** Downsamples to a bounded number of columns by doubling their width whenever there are too many. */
-function createDownsampler(): Downsampler {
+function createDownsampler() {
   let columns: PeriodColumn[] = [];
   let widthMs = 250;
   let followsGap = false;
@@ -254,7 +202,7 @@ function createDownsampler(): Downsampler {
     else columns.push(column);
   };
   return {
-    add({ at, before }, values) {
+    add({ at, before }: Moment, values: PeriodColumn['values']) {
       followsGap ||= before === undefined;
       // After the clock is set back, skip the time range that is already covered.
       if (at < (columns.at(-1)?.lastAt ?? at)) return;
