@@ -1,10 +1,13 @@
+import { openHostWithProc } from '../collector/host/kernel-files.ts';
+import { isPresent } from '../model/core/step.ts';
 import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatBytes, formatInteger, formatSeconds, plural } from '../util/format.ts';
+import { sumBy } from '../util/math.ts';
 import { describeClusterNow } from './cluster-notes.ts';
 import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation, type HostContext } from './diagnostic.ts';
+import { orDash } from './format.ts';
 import { type ClientConnection, listClientConnections } from './host/connections.ts';
-import { openHostWithProc } from './host/processes.ts';
 import {
   buildRejectionNotes,
   countRejections,
@@ -34,6 +37,25 @@ import {
 } from './server-log/read-summary.ts';
 import { createSlowRequestTally, parseSlowRequest, type SlowRequests } from './server-log/slow-requests.ts';
 
+type SlowGroups = ReadonlyMap<string, SlowRequests>;
+
+type ClientEvidence = {
+  readonly connections: readonly ClientConnection[] | undefined;
+  readonly byClient: SlowGroups;
+  readonly byResource: SlowGroups;
+  readonly apiServer: ApiServerSummary;
+  readonly rejections: Rejections;
+  readonly read: LogReadResult;
+  readonly isSameCluster: boolean;
+};
+
+const maxRows = 30;
+const maxResources = 8;
+const loginResource = 'logins';
+const loginAdvice =
+  'Each login runs bcrypt, which is CPU-intensive. Make the client reuse its token, or use client certificates.';
+const listAdvice = 'Paginate large lists, or replace them with a watch.';
+
 export const clientsDiagnostic: Diagnostic = {
   id: 'clients',
   title: 'Connected clients, slow and rejected requests',
@@ -58,9 +80,10 @@ export const clientsDiagnostic: Diagnostic = {
       const request = parseSlowRequest(line);
       if (request === undefined) return;
       const { from, method } = request;
-      const resource = request.resource ?? (method === 'Authenticate' ? logins : 'no key');
+      const resource = request.resource ?? (method === 'Authenticate' ? loginResource : 'no key');
       const client = from && formatClient(from.address, processes.get(`${from.address} ${from.port}`));
-      if (client !== undefined) byClient.add(client, request, resource === logins ? method : `${method} ${resource}`);
+      if (client !== undefined)
+        byClient.add(client, request, resource === loginResource ? method : `${method} ${resource}`);
       if (client === undefined) applied.add(resource, request, method);
       else served.add(resource, request, `${method} by ${client}`);
     };
@@ -94,31 +117,8 @@ const isGateway = ({ process }: ClientConnection, { pid }: EtcdLocation): boolea
 const formatClient = (address: string, process: string | undefined) =>
   process === undefined ? address : `${address} ${process}`;
 
-type SlowGroups = ReadonlyMap<string, SlowRequests>;
-
-type ClientEvidence = {
-  readonly connections: readonly ClientConnection[] | undefined;
-  readonly byClient: SlowGroups;
-  readonly byResource: SlowGroups;
-  readonly apiServer: ApiServerSummary;
-  readonly rejections: Rejections;
-  readonly read: LogReadResult;
-  /** Whether the log belongs to the monitored cluster. */
-  readonly isSameCluster: boolean;
-};
-
-const logins = 'logins';
-const loginAdvice =
-  'Each login runs bcrypt, which is CPU-intensive. Make the client reuse its token, or use client certificates.';
-const listAdvice = 'Paginate large lists, or replace them with a watch.';
-
-const maxRows = 30;
-const maxResources = 8;
-
-function conclude(
-  { connections, byClient, byResource, apiServer, rejections, read, isSameCluster }: ClientEvidence,
-  { view, location, log }: HostContext,
-): Conclusion {
+function conclude(evidence: ClientEvidence, { view, location, log }: HostContext): Conclusion {
+  const { connections, byClient, byResource, apiServer, rejections, read, isSameCluster } = evidence;
   const byName = Map.groupBy(connections ?? [], ({ from, process }) => formatClient(from.address, process?.name));
   const countConnections = (name: string) => byName.get(name)?.length ?? 0;
   const connected = [...byName.keys()].toSorted((a, b) => countConnections(b) - countConnections(a));
@@ -132,14 +132,14 @@ function conclude(
   return {
     verdict: isSlowNow ? 'warning' : read.lines === 0 || missing !== undefined ? 'unknown' : 'ok',
     summary: [
-      ...(connections === undefined && log.files !== undefined
-        ? []
-        : [describeConnections(connections, byName.size, ports)]),
-      ...[summarizeRejections(rejections, view) ?? []].flat(),
+      (connections !== undefined || log.files === undefined) && describeConnections(connections, byName.size, ports),
+      summarizeRejections(rejections, view),
       read.lines === 0 ? explainEmptyLog(read) : summarizeSlowRequests(byClient, byResource),
-      ...(missing === undefined || read.lines === 0 ? [] : [missing]),
+      read.lines > 0 && missing,
       ...apiServer.slow.slice(0, 1).map((top) => `most slow API server requests are ${formatApiRequest(top)}`),
-    ].join('; '),
+    ]
+      .filter(isPresent)
+      .join('; '),
     table: {
       columns: ['CLIENT', 'CONNECTIONS', 'SLOW', 'LONGEST', 'ANSWERS', 'MOSTLY'],
       rows: rows
@@ -148,8 +148,8 @@ function conclude(
           name,
           connections === undefined ? '-' : String(count),
           String(slow?.count ?? 0),
-          slow === undefined ? '-' : formatSeconds(slow.longestSeconds),
-          slow === undefined ? '-' : formatBytes(slow.bytes),
+          orDash(slow?.longestSeconds, formatSeconds),
+          orDash(slow?.bytes, formatBytes),
           slow?.mostly ?? '',
         ]),
     },
@@ -160,14 +160,14 @@ function conclude(
       byClient.size === 0 && byResource.size > 0 && `This log does not name the clients: ${explainNoClient(view)}.`,
       ...buildApiServerNotes(apiServer),
       isSlowNow &&
-        `Slow requests are from ${recentLogLabel}. ${byResource.keys().next().value === logins ? loginAdvice : listAdvice}`,
+        `Slow requests are from ${recentLogLabel}. ${byResource.keys().next().value === loginResource ? loginAdvice : listAdvice}`,
       ...buildRejectionNotes(rejections, view),
       ...buildLogReadNotes(read, read.members, log),
       isSameCluster && describeClusterNow(view),
     ],
     data: {
       connections: connections?.length ?? null,
-      clients: rows.map(({ name, connections: count, slow }) => ({ name, connections: count, slow: slow ?? null })),
+      clients: rows.map((row) => ({ ...row, slow: row.slow ?? null })),
       resources: [...byResource].map(([name, slow]) => ({ name, ...slow })),
       apiServer: toApiServerData(apiServer),
       refused: rejections.counted,
@@ -192,7 +192,7 @@ function describeConnections(connections: ClientEvidence['connections'], count: 
 }
 
 function summarizeSlowRequests(byClient: SlowGroups, byResource: SlowGroups): string {
-  const count = [...byResource.values()].reduce((sum, slow) => sum + slow.count, 0);
+  const count = sumBy([...byResource.values()], (slow) => slow.count);
   if (count === 0) return 'no slow requests in the log';
   const [client] = byClient.keys();
   const [resource] = byResource.keys();
@@ -203,6 +203,6 @@ function describeResource([name, slow]: readonly [string, SlowRequests]): string
   const { count, longestSeconds, longest, bytes, mostly } = slow;
   const keys = longest?.keys ? ` returning ${formatInteger(longest.keys)} keys` : '';
   const from = longest === undefined ? '' : ` from ${longest.key}${keys}`;
-  const returned = name === logins ? '' : `${formatBytes(bytes)} returned in total, `;
+  const returned = name === loginResource ? '' : `${formatBytes(bytes)} returned in total, `;
   return `${name}: ${count} slow, longest ${formatSeconds(longestSeconds)}${from}; ${returned}mostly ${mostly}`;
 }

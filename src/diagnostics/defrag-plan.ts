@@ -1,6 +1,8 @@
 import { type DefragPlan, planDefrag } from '../model/maintenance/defrag-plan.ts';
 import { formatBytes } from '../util/format.ts';
+import { sumBy } from '../util/math.ts';
 import type { Conclusion, Diagnostic } from './diagnostic.ts';
+import { orDash } from './format.ts';
 
 export const defragPlanDiagnostic: Diagnostic = {
   id: 'defrag-plan',
@@ -11,11 +13,9 @@ export const defragPlanDiagnostic: Diagnostic = {
   run: async ({ view }) => conclude(planDefrag(view)),
 };
 
-const toCell = (bytes: number | undefined) => (bytes === undefined ? '-' : formatBytes(bytes));
-
 function conclude(plan: DefragPlan): Conclusion {
   const { steps, skipped, warnings } = plan;
-  const freedBytes = steps.reduce((sum, step) => sum + step.returnsBytes, 0);
+  const freedBytes = sumBy(steps, (step) => step.returnsBytes);
   const hasMembers = steps.length + skipped.length > 0;
   return {
     verdict: !hasMembers ? 'unknown' : steps.length > 0 || warnings.length > 0 ? 'warning' : 'ok',
@@ -37,7 +37,8 @@ function conclude(plan: DefragPlan): Conclusion {
         ...skipped.map((skip) => [
           '-',
           skip.label,
-          ...[skip.sizeBytes, skip.inUseBytes].map(toCell),
+          orDash(skip.sizeBytes, formatBytes),
+          orDash(skip.inUseBytes, formatBytes),
           '-',
           skip.because,
         ]),

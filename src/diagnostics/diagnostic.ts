@@ -10,11 +10,7 @@ import { waitAtMost } from '../system/deadline.ts';
 import type { KeyspaceBaseline } from './keyspace/baseline.ts';
 
 /** The input of a member diagnostic that is available before confirmation. */
-type MembersInput = {
-  readonly view: ClusterView;
-  readonly connection: LocalConnection;
-  readonly load: LoadOptions;
-};
+type MembersInput = { readonly view: ClusterView; readonly connection: LocalConnection; readonly load: LoadOptions };
 
 export type DiagnosticContext = MembersInput & {
   /** Whether the user confirmed a prompt; false if there was none. A run must do only what was confirmed. */
@@ -30,10 +26,7 @@ export type DiagnosticContext = MembersInput & {
 };
 
 /** Only for diagnostics that write, which always require confirmation. */
-export type WritingContext = DiagnosticContext & {
-  /** Like `client`, with write access. */
-  readonly writer: (memberId: string) => WritingClient;
-};
+export type WritingContext = DiagnosticContext & { readonly writer: (memberId: string) => WritingClient };
 
 /** The input of a host diagnostic that is available before confirmation. */
 export type HostInput = {
@@ -45,11 +38,7 @@ export type HostInput = {
   readonly backups?: string | undefined;
 };
 
-export type HostContext = HostInput & {
-  /** See `DiagnosticContext`. */
-  readonly confirmed: boolean;
-  readonly signal: AbortSignal;
-};
+export type HostContext = HostInput & Pick<DiagnosticContext, 'confirmed' | 'signal'>;
 
 /** Where the local etcd has its files, ports and process. */
 export type EtcdLocation = {
@@ -68,6 +57,8 @@ export type EtcdLocation = {
   /** Why the monitored etcd was not found on this host. If set, no other local etcd must be inspected instead. */
   readonly problem?: string | undefined;
 };
+
+export type EtcdDirectories = Omit<EtcdLocation, 'root' | 'clientPorts'>;
 
 export type LoadOptions = { readonly size?: LoadSize | undefined; readonly seconds?: number | undefined };
 
@@ -89,12 +80,9 @@ export type LogStart = { readonly seconds: number } | { readonly at: number };
 
 export type Progress = Extract<DiagnosticEvent, { kind: 'progress' }>;
 
-export const createProgress = (done: number, total: number, text: string): Progress => ({
-  kind: 'progress',
-  done,
-  total,
-  text,
-});
+export function createProgress(done: number, total: number, text: string): Progress {
+  return { kind: 'progress', done, total, text };
+}
 
 /** Yields progress once per second until `work` settles, then returns its result. */
 export async function* awaitWithProgress<T>(
@@ -109,17 +97,21 @@ export async function* awaitWithProgress<T>(
   }
 }
 
+export async function runToEnd<T>(run: AsyncGenerator<unknown, T>): Promise<T> {
+  for (;;) {
+    const step = await run.next();
+    if (step.done) return step.value;
+  }
+}
+
 /** Notes can be conditional (`condition && note`); the unmet ones are dropped. */
 export type Conclusion = Omit<DiagnosticResult, 'id' | 'notes' | 'commands'> & {
   readonly notes: readonly Optional<Step>[];
 };
 
-export const concludeUnknown = (summary: string): Omit<DiagnosticResult, 'id'> => ({
-  verdict: 'unknown',
-  summary,
-  notes: [],
-  data: null,
-});
+export function concludeUnknown(summary: string): Omit<DiagnosticResult, 'id'> {
+  return { verdict: 'unknown', summary, notes: [], data: null };
+}
 
 /** Returns undefined if canceled. A quick diagnostic reports no progress and returns a plain promise. */
 export type PendingConclusion = AsyncGenerator<Progress, Conclusion | undefined> | Promise<Conclusion | undefined>;
@@ -130,8 +122,7 @@ export async function* streamEvents(
   run: PendingConclusion,
 ): AsyncGenerator<DiagnosticEvent, void> {
   const conclusion = 'then' in run ? await run : yield* run;
-  if (conclusion === undefined) return;
-  yield { kind: 'result', result: toDiagnosticResult(id, conclusion) };
+  if (conclusion !== undefined) yield { kind: 'result', result: toDiagnosticResult(id, conclusion) };
 }
 
 export function toDiagnosticResult(id: string, conclusion: Conclusion): DiagnosticResult {
@@ -148,8 +139,11 @@ type Run<Context> = (context: Context) => PendingConclusion;
  */
 type GetPrompt<Subject> = (subject: Subject) => string | undefined | Promise<string | undefined>;
 
-type ReadEffect = { readonly effect: 'read' };
-type WriteEffect = { readonly effect: 'write' };
+type ReadRun<Needs, Context> = { readonly effect: 'read'; readonly needs: Needs; readonly run: Run<Context> };
+type WriteRun<Needs, Context> = { readonly effect: 'write'; readonly needs: Needs; readonly run: Run<Context> };
+
+/** Gives a partial result if the monitored etcd was not found on this host. */
+type RunRemote = (view: ClusterView, reason: string) => Conclusion | undefined;
 
 /**
  * A check that runs on demand. A diagnostic that writes must have a prompt. A canceled run returns a conclusion only to
@@ -157,29 +151,11 @@ type WriteEffect = { readonly effect: 'write' };
  */
 export type Diagnostic = DiagnosticEntry &
   (
-    | (ReadEffect & {
-        readonly needs: 'members';
-        readonly run: Run<DiagnosticContext>;
-        readonly getPrompt?: GetPrompt<MembersInput>;
-      })
-    | (WriteEffect & {
-        readonly needs: 'members';
-        readonly run: Run<WritingContext>;
-        readonly getPrompt: GetPrompt<MembersInput>;
-      })
-    | (ReadEffect & {
-        readonly needs: 'host';
-        readonly run: Run<HostContext>;
-        readonly getPrompt?: GetPrompt<HostInput>;
-        /** Gives a partial result if the monitored etcd was not found on this host. */
-        readonly runRemote?: (view: ClusterView, reason: string) => Conclusion | undefined;
-      })
-    | (WriteEffect & {
-        readonly needs: 'host';
-        readonly run: Run<HostContext>;
-        readonly getPrompt: GetPrompt<HostInput>;
-      })
-    | (ReadEffect & { readonly needs: 'nothing'; readonly run: Run<Pick<HostContext, 'signal'>> })
+    | (ReadRun<'members', DiagnosticContext> & { readonly getPrompt?: GetPrompt<MembersInput> })
+    | (WriteRun<'members', WritingContext> & { readonly getPrompt: GetPrompt<MembersInput> })
+    | (ReadRun<'host', HostContext> & { readonly getPrompt?: GetPrompt<HostInput>; readonly runRemote?: RunRemote })
+    | (WriteRun<'host', HostContext> & { readonly getPrompt: GetPrompt<HostInput> })
+    | ReadRun<'nothing', Pick<HostContext, 'signal'>>
   );
 
 export type DiagnosticWithArgument = DiagnosticEntry & {

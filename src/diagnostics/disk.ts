@@ -15,18 +15,49 @@ import {
   readDiskCounters,
   readIoPressure,
 } from '../collector/host/disk-statistics.ts';
+import { openHostWithProc } from '../collector/host/kernel-files.ts';
+import { isPresent } from '../model/core/step.ts';
 import { withLevel } from '../model/metrics/read-metric.ts';
 import { getMetricLevels } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { findMountForPath, type MountInfo } from '../system/mount-table.ts';
-import { formatRatio, formatSeconds, formatValue, plural } from '../util/format.ts';
+import { formatCount, formatRatio, formatSeconds, formatValue, plural } from '../util/format.ts';
 import { describeClusterNow } from './cluster-notes.ts';
-import { type Conclusion, concludeUnknown, createProgress, type Diagnostic, type EtcdLocation } from './diagnostic.ts';
+import {
+  type Conclusion,
+  concludeUnknown,
+  createProgress,
+  type Diagnostic,
+  type EtcdDirectories,
+} from './diagnostic.ts';
 import { describeDataDirError, describeSeparateWal, noDataDirMessage } from './host/data-directory.ts';
 import { type DiskWriter, watchDiskWriters } from './host/disk-writers.ts';
-import { openHostWithProc } from './host/processes.ts';
+
+export type DiskEvidence = {
+  /** The WAL directory, if that is separate from the data directory. */
+  readonly dataDir: string;
+  /** Set if the data is on a different disk than the WAL. */
+  readonly dataDisk?: { readonly note: string; readonly layers: DiskEvidence['layers'] } | undefined;
+  readonly device: BlockDevice;
+  readonly seconds: number;
+  /** The device, followed by its underlying devices. */
+  readonly layers: readonly (DiskActivity & { readonly label: string })[];
+  /** Sorted by bytes written, descending. */
+  readonly writers: readonly DiskWriter[];
+  /** The number of processes whose I/O counters could not be read. */
+  readonly unread: number;
+  /** The share of time in which some or all processes were stalled on I/O. */
+  readonly waited?: IoPressure | undefined;
+  readonly view: ClusterView | undefined;
+};
+
+type DeviceLookup =
+  | { readonly dataDir: string; readonly device: BlockDevice; readonly mounts: readonly MountInfo[] }
+  | { readonly problem: string };
 
 const watchSeconds = 5;
+/** A lower rate cannot keep a disk busy. */
+const busyBytesPerSecond = 1024 * 1024;
 
 export const diskDiagnostic: Diagnostic = {
   id: 'disk',
@@ -37,7 +68,7 @@ export const diskDiagnostic: Diagnostic = {
   async *run({ location, view, signal }) {
     const host = openHostWithProc(location.root);
     const lookup = findDevice(location);
-    if ('why' in lookup) return concludeUnknown(lookup.why);
+    if ('problem' in lookup) return concludeUnknown(lookup.problem);
     const { device, dataDir, mounts } = lookup;
     const local = openHost();
     // Inside a container, the files of other processes must be resolved with the host's mounts.
@@ -60,58 +91,31 @@ export const diskDiagnostic: Diagnostic = {
       });
     const layers = measureActivity(device);
     const waited = pressure && start.pressure && computeIoPressure(start.pressure, pressure, seconds);
-    const observed = { writers: writers.writers(), unread: writers.unread(), waited };
+    const observed = { writers: writers.writers(), unread: writers.countDenied(), waited };
     const note = describeSeparateWal(location);
     const dataLookup = findDevice({ dataDir: location.dataDir });
-    const dataDisk =
-      note === undefined
-        ? undefined
-        : { note, layers: 'device' in dataLookup ? measureActivity(dataLookup.device) : [] };
+    const dataLayers = 'device' in dataLookup ? measureActivity(dataLookup.device) : [];
+    const dataDisk = note === undefined ? undefined : { note, layers: dataLayers };
     return signal.aborted ? undefined : concludeDisk({ device, dataDir, dataDisk, seconds, layers, ...observed, view });
   },
 };
 
-type DeviceLookup =
-  | { readonly dataDir: string; readonly device: BlockDevice; readonly mounts: readonly MountInfo[] }
-  | { readonly why: string };
-
 /** Finds the device of the WAL, because that is the one etcd waits for. */
-function findDevice({ dataDir: data, walDir, problem }: Omit<EtcdLocation, 'root' | 'clientPorts'>): DeviceLookup {
-  const dataDir = walDir ?? data;
-  if (dataDir === undefined) return { why: problem ?? noDataDirMessage };
+function findDevice(location: EtcdDirectories): DeviceLookup {
+  const dataDir = location.walDir ?? location.dataDir;
+  if (dataDir === undefined) return { problem: location.problem ?? noDataDirMessage };
   const local = openHost();
   const mounts = readProcessMounts(local, 'self');
   let mount: MountInfo | undefined;
   try {
     mount = findMountForPath(mounts, realpathSync(dataDir));
   } catch (error) {
-    return { why: describeDataDirError(dataDir, error) };
+    return { problem: describeDataDirError(dataDir, error) };
   }
   const device = mount && findBlockDevice(local, mounts, mount);
   if (device) return { dataDir, device, mounts };
-  return { why: `${dataDir} is not on a local disk, but on ${mount?.type ?? 'an unknown file system'}` };
+  return { problem: `${dataDir} is not on a local disk, but on ${mount?.type ?? 'an unknown file system'}` };
 }
-
-export type DiskEvidence = {
-  /** The WAL directory, if that is separate from the data directory. */
-  readonly dataDir: string;
-  /** Set if the data is on a different disk than the WAL. */
-  readonly dataDisk?: { readonly note: string; readonly layers: DiskEvidence['layers'] } | undefined;
-  readonly device: BlockDevice;
-  readonly seconds: number;
-  /** The device, followed by its underlying devices. */
-  readonly layers: readonly (DiskActivity & { readonly label: string })[];
-  /** Sorted by bytes written, descending. */
-  readonly writers: readonly DiskWriter[];
-  /** The number of processes whose I/O counters could not be read. */
-  readonly unread: number;
-  /** I/O pressure: the share of time in which some or all processes were stalled. */
-  readonly waited?: IoPressure | undefined;
-  readonly view: ClusterView | undefined;
-};
-
-/** A lower rate cannot keep a disk busy. */
-const busyBytesPerSecond = 1024 * 1024;
 
 export function concludeDisk(evidence: DiskEvidence): Conclusion {
   const { dataDir, dataDisk, device, seconds, layers, writers, unread, waited, view } = evidence;
@@ -144,9 +148,7 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
       ]),
     },
     notes: [
-      dataDisk === undefined
-        ? `etcd's data is in ${dataDir}, on ${device.label}.`
-        : `etcd's WAL is in ${dataDir}, on ${device.label}.`,
+      `etcd's ${dataDisk === undefined ? 'data' : 'WAL'} is in ${dataDir}, on ${device.label}.`,
       ...layers.map(describeLayer),
       dataDisk?.note,
       ...(dataDisk?.layers ?? []).map(describeLayer),
@@ -179,15 +181,13 @@ function computeSyncSeconds(layers: DiskEvidence['layers']): number | undefined 
 
 function describeLayer(layer: DiskEvidence['layers'][number]): string {
   const { label, writesPerSecond, bytesPerSecond, writeSeconds, flushSeconds, queue, busy } = layer;
-  const times = [
-    ...(writeSeconds === undefined ? [] : [`${formatSeconds(writeSeconds)} per write`]),
-    ...(flushSeconds === undefined ? [] : [`${formatSeconds(flushSeconds)} per flush`]),
-  ];
-  const rates = [
-    formatValue(writesPerSecond, 'perSecond').replace('/s', ' writes/s'),
+  const stats = [
+    `${formatCount(writesPerSecond)} writes/s`,
     formatValue(bytesPerSecond, 'bytesPerSecond'),
+    writeSeconds !== undefined && `${formatSeconds(writeSeconds)} per write`,
+    flushSeconds !== undefined && `${formatSeconds(flushSeconds)} per flush`,
   ];
-  return `${label}: ${[...rates, ...times, `queue ${queue.toFixed(1)}`, `busy ${formatRatio(busy)}`].join(', ')}`;
+  return `${label}: ${stats.filter(isPresent).join(', ')}, queue ${queue.toFixed(1)}, busy ${formatRatio(busy)}`;
 }
 
 const adviseOnSlowDisk = (competitor: DiskWriter | undefined): string =>

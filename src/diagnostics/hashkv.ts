@@ -2,7 +2,7 @@ import { isAlarmActive } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { joinLabels, plural } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { type CallResult, callEachMember, type MemberResult, tryCall } from './member-calls.ts';
+import { type CallResult, callEachMember, joinResultLabels, type MemberResult, tryCall } from './member-calls.ts';
 
 type Hash = { readonly hash: number; readonly hashRevision: bigint; readonly compactRevision: bigint };
 
@@ -77,12 +77,7 @@ function concludeUnreachable(results: readonly MemberResult<CallResult<bigint>>[
 }
 
 function conclude(revision: bigint, results: readonly HashResult[], { view }: DiagnosticContext): Conclusion {
-  const groups = compareHashes(
-    results.flatMap(({ member, value }) =>
-      value.error === undefined ? [{ label: member.label, ...value.value }] : [],
-    ),
-    revision,
-  );
+  const groups = compareHashes(results, revision);
   const failed = results.filter(({ value }) => value.error !== undefined);
   const mismatched = groups.filter((group) => group.length > 1);
   return {
@@ -90,16 +85,7 @@ function conclude(revision: bigint, results: readonly HashResult[], { view }: Di
     summary: summarize(revision, mismatched, groups, failed),
     table: {
       columns: ['MEMBER', 'HASH', 'REVISION', 'COMPACTED'],
-      rows: results.map(({ member, value }) =>
-        value.error === undefined
-          ? [
-              member.label,
-              toHex(value.value.hash),
-              String(value.value.hashRevision || revision),
-              value.value.compactRevision > 0n ? String(value.value.compactRevision) : 'never',
-            ]
-          : [member.label, 'failed', '-', '-'],
-      ),
+      rows: results.map((result) => toRow(result, revision)),
     },
     notes: [
       ...failed.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
@@ -125,13 +111,13 @@ function summarize(
   revision: bigint,
   mismatched: readonly HashGroup[],
   groups: readonly HashGroup[],
-  failed: readonly { readonly member: MemberView }[],
+  failed: readonly HashResult[],
 ): string {
   if (mismatched.length > 0) {
     const sides = mismatched.flatMap((group) => group.map((labels) => labels.join(', ')));
     return `members hold different data at revision ${revision}: ${sides.join(' vs ')}`;
   }
-  const missing = failed.length > 0 ? `; not compared: ${failed.map(({ member }) => member.label).join(', ')}` : '';
+  const missing = failed.length > 0 ? `; not compared: ${joinResultLabels(failed)}` : '';
   if (groups.length === 0) return `no member returned a hash at revision ${revision}${missing}`;
   if (groups.length > 1) return `hashes could not all be compared at revision ${revision}${missing}`;
   const count = groups[0]?.[0]?.length ?? 0;
@@ -145,11 +131,17 @@ function toMemberData({ member, value }: HashResult) {
   return { ...identity, hash, hashRevision: String(hashRevision), compactRevision: String(compactRevision) };
 }
 
-const toHex = (hash: number) => hash.toString(16).padStart(8, '0');
+function toRow({ member, value }: HashResult, revision: bigint): string[] {
+  if (value.error !== undefined) return [member.label, 'failed', '-', '-'];
+  const { hash, hashRevision, compactRevision } = value.value;
+  const compacted = compactRevision > 0n ? String(compactRevision) : 'never';
+  return [member.label, hash.toString(16).padStart(8, '0'), String(hashRevision || revision), compacted];
+}
 
 /** Hashes are comparable only at equal hash and compacted revisions. The former defaults to the requested one. */
-function compareHashes(results: readonly (Hash & { readonly label: string })[], requested: bigint): HashGroup[] {
-  const groups = Map.groupBy(results, (result) => `${result.hashRevision || requested}/${result.compactRevision}`);
+function compareHashes(results: readonly HashResult[], requested: bigint): HashGroup[] {
+  const hashes = results.flatMap(({ member, value }) => (value.value ? { label: member.label, ...value.value } : []));
+  const groups = Map.groupBy(hashes, (result) => `${result.hashRevision || requested}/${result.compactRevision}`);
   return [...groups.values()].map((group) =>
     [...Map.groupBy(group, ({ hash }) => hash).values()].map((matching) => matching.map(({ label }) => label)),
   );

@@ -4,7 +4,7 @@ import { formatStatusError } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { formatSeconds } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { type CallResult, callEachMember, type MemberResult, tryCall } from './member-calls.ts';
+import { type CallResult, callEachMember, joinResultLabels, type MemberResult, tryCall } from './member-calls.ts';
 
 type MemberHealth = {
   readonly status: CallResult<StatusSample>;
@@ -78,10 +78,8 @@ function conclude(results: readonly MemberResult<MemberHealth>[], { view }: Diag
 
 const formatLatency = ({ value }: CallResult<number>) => (value === undefined ? 'failed' : formatSeconds(value));
 
-function listProblems(
-  { status, serializable, linearizable, errors = [] }: MemberHealth,
-  members: readonly MemberView[] = [],
-): string[] {
+function listProblems(health: MemberHealth, members: readonly MemberView[] = []): string[] {
+  const { status, serializable, linearizable, errors = [] } = health;
   const reported = errors.map((text) => `reports ${formatStatusError(text, members)}`);
   if (status.error !== undefined && serializable.error !== undefined)
     return [`${status.refused ? 'access denied' : 'no response'}: ${status.error}`, ...reported];
@@ -112,12 +110,10 @@ function summarize(
   rejecting: readonly MemberResult<MemberHealth>[],
   unstarted: number,
 ): string {
-  const joinLabels = (results: readonly MemberResult<MemberHealth>[]) =>
-    results.map(({ member }) => member.label).join(', ');
   if (total === 0) return 'no member is known';
   if (unhealthy.length > 0)
-    return reached === 0 ? 'all members are unreachable' : `${joinLabels(unhealthy)}: not healthy`;
-  if (rejecting.length > 0) return `${joinLabels(rejecting)}: health unknown, access denied`;
+    return reached === 0 ? 'all members are unreachable' : `${joinResultLabels(unhealthy)}: not healthy`;
+  if (rejecting.length > 0) return `${joinResultLabels(rejecting)}: health unknown, access denied`;
   const others = unstarted > 0 ? `; ${unstarted} never started` : '';
   const subject = total === 1 ? 'the only member serves' : `all ${total} members serve`;
   return `${subject} serializable and linearizable reads${others}`;

@@ -6,7 +6,8 @@ import { formatSeconds } from '../util/format.ts';
 import { formatDayTime } from '../util/time.ts';
 import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
-import { buildApiServerNotes, toApiServerData, toIsoOrNull } from './server-log/api-server.ts';
+import { orDash, toIsoOrNull } from './format.ts';
+import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
 import {
   type LogEvidence,
@@ -28,6 +29,17 @@ import {
   toLogReadData,
 } from './server-log/read-summary.ts';
 
+const maxErrors = 5;
+const maxExits = 20;
+const maxMemberRows = 7;
+const maxLabelLength = 22;
+
+/** SIGKILL and power loss leave no log line. */
+const unexplained = {
+  verdict: 'unknown',
+  summary: 'etcd is unreachable, and its log does not show why: it was possibly killed',
+} as const;
+
 export const logsDiagnostic: Diagnostic = {
   id: 'logs',
   title: 'Server log analysis',
@@ -39,10 +51,6 @@ export const logsDiagnostic: Diagnostic = {
     return evidence && conclude(evidence, context);
   },
 };
-
-const maxErrors = 5;
-const maxExits = 20;
-const maxMemberRows = 7;
 
 function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
   const { kinds, errors, apiServer, read } = evidence;
@@ -62,26 +70,22 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
     .toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const isAnyDown = view === undefined || view.members.some(({ access }) => access === 'down');
   const buildRowNotes = (row: LogSummaryRow): readonly Step[] => {
-    const { pattern, severity, example, last, isRecent: isNow } = row;
+    const { pattern, severity, example, last, isRecent } = row;
     const explanation = `${pattern.title}: ${explainRow(row, view)}`;
     if (pattern === suppressedKind) return [];
     if (pattern === restartedKind || pattern === startPattern) return [explanation];
     if (pattern === slowApiServerKind) return [explanation, ...buildApiServerNotes(apiServer)];
     const nearbyEvent = severity === 'info' ? '' : describeNearbyEvent(view, last);
     const lost =
-      pattern === dataLostPattern && isNow ? members.find((member) => member.kinds.has(dataLostPattern)) : undefined;
+      pattern === dataLostPattern && isRecent ? members.find((member) => member.kinds.has(dataLostPattern)) : undefined;
     const steps = adviseRejoin(view, lost?.id, context);
     if (pattern !== otherErrorPattern)
       return [`${explanation}${nearbyEvent} Example: ${formatExampleLine(example, view)}`, ...steps];
     const examples = errors
       .slice(0, maxErrors)
       .map((error) => `error, ${formatOccurrences(error.count)}: ${formatExampleLine(error.example, view)}`);
-    return [
-      errors.length > maxErrors
-        ? `${explanation} The ${maxErrors} most frequent follow; -o json has more.`
-        : explanation,
-      ...examples,
-    ];
+    const suffix = errors.length > maxErrors ? ` The ${maxErrors} most frequent follow; -o json has more.` : '';
+    return [explanation + suffix, ...examples];
   };
   return {
     verdict,
@@ -90,7 +94,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
       rows: rows.flatMap((row) => [
         toCells(row.pattern.title, row),
-        ...row.byMember.slice(0, maxMemberRows).map((share) => toCells(`  on ${share.label}`, share)),
+        ...row.byMember.slice(0, maxMemberRows).map((stats) => toCells(`  on ${stats.label}`, stats)),
       ]),
     },
     notes: [
@@ -117,7 +121,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
         last: toIsoOrNull(last),
         longestSeconds: seconds ?? null,
         example: formatExampleLine(example, view),
-        members: byMember.map((share) => ({ name: share.label, count: share.count })),
+        members: byMember.map((stats) => ({ name: stats.label, count: stats.count })),
       })),
       otherErrors: errors.map(({ count, first, last, example }) => ({
         count,
@@ -140,12 +144,10 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
 
 function explainRow({ pattern, example, explainedBy }: LogSummaryRow, view: ClusterView | undefined): string {
   const { variant, peerAdvice } = pattern;
-  const meaning = variant?.regex.test(joinError(example)) ? variant.advice : pattern.advice;
-  if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${meaning}`;
-  return peerAdvice === undefined || view?.quorum.voters === 1 ? meaning : `${meaning} ${peerAdvice}`;
+  const advice = variant?.regex.test(joinError(example)) ? variant.advice : pattern.advice;
+  if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${advice}`;
+  return peerAdvice === undefined || view?.quorum.voters === 1 ? advice : `${advice} ${peerAdvice}`;
 }
-
-const maxLabelLength = 22;
 
 /** Prefers the member's name in the cluster to its label in the log. Long labels keep their end. */
 function formatLabel({ id, label }: MemberEvidence, view: ClusterView | undefined): string {
@@ -161,35 +163,25 @@ function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log,
   return location.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
 }
 
-/** SIGKILL and power loss leave no log line. */
-const unexplained = {
-  verdict: 'unknown',
-  summary: 'etcd is unreachable, and its log does not show why: it was possibly killed',
-} as const;
-
 /** Whether the etcd that wrote this log is unreachable and has no visible process. */
 function isDown({ id }: MemberEvidence, view: ClusterView | undefined, { log, location }: HostContext): boolean {
-  const isOfHost = log.files === undefined;
-  if (isOfHost && location.pid !== undefined) return false;
+  const isLocalLog = log.files === undefined;
+  if (isLocalLog && location.pid !== undefined) return false;
   const member = view?.members.find((other) => other.id === id);
   if (member !== undefined) return member.access === 'down';
-  return isOfHost && (view?.members.every(({ access }) => access === 'down') ?? true);
+  return isLocalLog && (view?.members.every(({ access }) => access === 'down') ?? true);
 }
 
 const toCells = (title: string, { count, first, last, seconds }: LineStats): readonly string[] => [
   title,
   String(count),
-  formatTime(first),
-  formatTime(last),
-  seconds === undefined ? '-' : formatSeconds(seconds),
+  orDash(first, formatDayTime),
+  orDash(last, formatDayTime),
+  orDash(seconds, formatSeconds),
 ];
 
 /** Applies only to a member that is down and still listed under the ID in its log. */
-function adviseRejoin(
-  view: ClusterView | undefined,
-  id: string | undefined,
-  { location }: HostContext,
-): readonly Step[] {
+function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { location }: HostContext): Step[] {
   const member = view?.members.find((other) => other.id === id && other.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
   const steps = listRejoinSteps(view, createCommands(location.distribution, {}, view), member);
@@ -204,5 +196,3 @@ function describeLastExit(exit: ServerExit | undefined): string {
   if (exit?.exitCode === undefined) return '';
   return `; the process last exited with code ${exit.exitCode}${exit.at === undefined ? '' : ` at ${formatDayTime(exit.at)}`}`;
 }
-
-const formatTime = (at: number | undefined) => (at === undefined ? '-' : formatDayTime(at));

@@ -6,7 +6,7 @@ import { errorMessage } from '../text/errors.ts';
 import { plural } from '../util/format.ts';
 import { createProgress, type DiagnosticContext, type Progress } from './diagnostic.ts';
 
-/** `refused` means that the member responded but rejected the credentials. */
+/** `isDenied` means that the member responded but rejected the credentials. */
 export type CallResult<T> =
   | { readonly value: T; readonly error?: undefined; readonly refused?: undefined }
   | { readonly value?: undefined; readonly error: string; readonly refused: boolean };
@@ -51,6 +51,9 @@ export async function* callEachMember<T>(
   return members.flatMap((member) => results.get(member.id) ?? []);
 }
 
+export const joinResultLabels = (results: readonly MemberResult<unknown>[]): string =>
+  results.map(({ member }) => member.label).join(', ');
+
 /** Followers are less busy than the leader, and learners can lag. A member that denies Status has no known role. */
 const rolePreference: readonly MemberRole[] = ['follower', 'leader', 'learner', 'unknown'];
 
@@ -60,10 +63,8 @@ export async function* callAnyMember<T>(
   call: (member: MemberView) => AsyncGenerator<Progress, T>,
 ): AsyncGenerator<Progress, T> {
   const members = view.members
-    .filter(
-      ({ access, role, sample }) =>
-        (access === 'full' || access === 'api-only' || isStatusDenied(sample)) && rolePreference.includes(role),
-    )
+    .filter(({ access, sample }) => access === 'full' || access === 'api-only' || isStatusDenied(sample))
+    .filter(({ role }) => rolePreference.includes(role))
     .toSorted((a, b) => rolePreference.indexOf(a.role) - rolePreference.indexOf(b.role));
   let lastError: unknown = new Error('all members are unreachable');
   for (const member of members) {

@@ -7,18 +7,20 @@ import { awaitWithTimeout } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
 import { formatSeconds, plural } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { callEachMember, type MemberResult } from './member-calls.ts';
+import { orDash } from './format.ts';
+import { callEachMember, joinResultLabels, type MemberResult } from './member-calls.ts';
 
 /** The durations of the Status calls, and of the fastest linearizable read (which learners reject). */
 type RoundTrips = {
   readonly seconds: readonly number[];
   readonly read?: number | undefined;
   readonly error?: string | undefined;
-  /** Whether the member rejected the credentials. */
-  readonly refused?: boolean | undefined;
+  readonly isDenied?: boolean | undefined;
 };
 
 type RttResult = MemberResult<RoundTrips>;
+type Link = { readonly from: string; readonly to: string; readonly seconds: number };
+type Enqueue = <T>(work: () => Promise<T>) => Promise<T>;
 
 const statusCalls = 5;
 const readCalls = 3;
@@ -36,8 +38,6 @@ export const networkDiagnostic: Diagnostic = {
     return results && conclude(results, context.view);
   },
 };
-
-type Enqueue = <T>(work: () => Promise<T>) => Promise<T>;
 
 /** Runs tasks one at a time, because concurrent linearizable reads would delay each other. */
 function createSerialQueue(): Enqueue {
@@ -73,25 +73,25 @@ async function measureRtt(member: MemberView, context: DiagnosticContext, enqueu
       });
     return { seconds, read };
   } catch (error) {
-    return { seconds, read, error: errorMessage(error), refused: isDenied(error) };
+    return { seconds, read, error: errorMessage(error), isDenied: isDenied(error) };
   }
 }
 
 function conclude(results: readonly RttResult[], view: ClusterView): Conclusion {
-  const voters = results.map(({ member }) => member);
+  const members = results.map(({ member }) => member);
   const links = estimateLeaderLinks(results);
-  const slowest = [...links, ...listPeerLinks(view, voters)].toSorted((a, b) => b.seconds - a.seconds)[0];
+  const slowest = [...links, ...listPeerLinks(view, members)].toSorted((a, b) => b.seconds - a.seconds)[0];
   const failed = results.filter(({ value }) => value.error !== undefined);
   return {
-    verdict: decideVerdict(results, failed.length, view, links),
+    verdict: decideVerdict(results, view, links),
     summary: summarize(results, failed, slowest),
     table: {
-      columns: ['MEMBER', 'MIN', 'MEDIAN', 'MAX', 'LEADER', ...voters.map((member) => `>${member.label}`)],
+      columns: ['MEMBER', 'MIN', 'MEDIAN', 'MAX', 'LEADER', ...members.map((member) => `>${member.label}`)],
       rows: results.map(({ member, value }) => [
         member.label,
         ...getMinMedianMax(value.seconds).map(toCell),
         toCell(links.find(({ from }) => from === member.label)?.seconds),
-        ...voters.map((peer) => (peer.id === member.id ? '' : toCell(view.rtt[member.id]?.[peer.id]?.value))),
+        ...members.map((peer) => (peer.id === member.id ? '' : toCell(view.rtt[member.id]?.[peer.id]?.value))),
       ]),
     },
     notes: [
@@ -112,14 +112,12 @@ function conclude(results: readonly RttResult[], view: ClusterView): Conclusion 
   };
 }
 
-const toCell = (seconds: number | undefined) => (seconds === undefined ? '-' : formatSeconds(seconds));
+const toCell = (seconds: number | undefined) => orDash(seconds, formatSeconds);
 
 function getMinMedianMax(seconds: readonly number[]): (number | undefined)[] {
   const sorted = seconds.toSorted((a, b) => a - b);
   return [sorted[0], sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
 }
-
-type Link = { readonly from: string; readonly to: string; readonly seconds: number };
 
 /**
  * A linearizable read takes three round trips: client to member, member to leader, and leader to quorum. Status
@@ -154,7 +152,7 @@ function listPeerLinks(view: ClusterView, members: readonly MemberView[]): Link[
 /** Uses the levels of the view, so that configured thresholds apply. */
 function decideVerdict(
   results: readonly RttResult[],
-  failed: number,
+
   view: ClusterView,
   links: readonly Link[],
 ): Level {
@@ -164,13 +162,13 @@ function decideVerdict(
     ...Object.values(view.rtt).flatMap((row) => Object.values(row).map(({ level }) => level)),
     ...links.map(({ seconds }) => withLevel({ value: seconds }, thresholds).level),
   ]);
-  if (failed > 0 || levels.has('critical')) return 'critical';
+  if (results.some(({ value }) => value.error !== undefined) || levels.has('critical')) return 'critical';
   return levels.has('warning') ? 'warning' : 'ok';
 }
 
 function summarize(results: readonly RttResult[], failed: readonly RttResult[], slowest?: Link): string {
-  const names = failed.map(({ member }) => member.label).join(', ');
-  if (failed.length > 0 && failed.every(({ value }) => value.refused)) return `${names}: unknown, access denied`;
+  const names = joinResultLabels(failed);
+  if (failed.length > 0 && failed.every(({ value }) => value.isDenied)) return `${names}: unknown, access denied`;
   if (failed.length > 0) return `${names} did not respond to every call`;
   const medians = results.map(({ value }) => getMinMedianMax(value.seconds)[1] ?? 0);
   const peers = slowest

@@ -12,37 +12,53 @@ import { countActiveLeases } from '../model/view/leases.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { getOrCreate } from '../util/collections.ts';
 import { formatDuration, formatInteger, formatPerSecond, formatTimes, joinNames, plural } from '../util/format.ts';
+import { sum, sumBy } from '../util/math.ts';
 import type { Conclusion } from './diagnostic.ts';
 import type { LogLine } from './server-log/parse/log-entry.ts';
 
 /** Rejected requests, from the metrics of all members and from the local server log. */
 export type Rejections = { readonly counted: readonly CountedRejection[]; readonly logged: readonly LoggedRejection[] };
 
+/** The calls to one method that a member has rejected with one gRPC code since it started. */
+export type CountedRejection = {
+  readonly member: string;
+  readonly method: string;
+  readonly code: string;
+  readonly count: number;
+  /** The possible error messages, most likely first. */
+  readonly messages: readonly string[];
+};
+
+/** Logged rejections with the same error, user and resource. */
+export type LoggedRejection = {
+  readonly message: string;
+  readonly user: string | undefined;
+  readonly resource: string | undefined;
+  readonly count: number;
+  /** Epoch ms. */
+  readonly last: number | undefined;
+};
+
 const maxNotes = 8;
 /** etcdoc's own first requests can account for this many rejections. */
 const maxOwnCalls = 3;
 const minReportedLeases = 500;
+/** Users and keys are untrusted input, so the number of groups is capped. */
+const maxGroups = 1000;
 
 /** For example, "465 rejected requests since the members started, 7/s now". Undefined if there were none. */
-export function summarizeRejections(
-  { counted, logged }: Rejections,
-  view: ClusterView | undefined,
-): string | undefined {
-  const sum = (groups: readonly { readonly count: number }[]) =>
-    groups.reduce((count, group) => count + group.count, 0);
-  const formatCount = (count: number) => plural(count, '# rejected request');
+export function summarizeRejections({ counted, logged }: Rejections, view?: ClusterView): string | undefined {
+  const formatTotal = (groups: readonly { readonly count: number }[]) =>
+    plural(sum(groups.map(({ count }) => count)), '# rejected request');
   if (view === undefined || counted.length === 0)
-    return logged.length === 0 ? undefined : `${formatCount(sum(logged))} in the log`;
+    return logged.length === 0 ? undefined : `${formatTotal(logged)} in the log`;
   const rates = view.members.map(({ readings }) => readings.refusedPerSecond);
-  const calls = rates.reduce((count, { value = 0, windowSeconds = 0 }) => count + value * windowSeconds, 0);
-  const perSecond = rates.reduce((rate, { value = 0 }) => rate + value, 0);
-  return `${formatCount(sum(counted))} since the members started${calls > maxOwnCalls + 0.5 ? `, ${formatPerSecond(perSecond)} now` : ''}`;
+  const calls = sumBy(rates, ({ value = 0, windowSeconds = 0 }) => value * windowSeconds);
+  const perSecond = sumBy(rates, ({ value = 0 }) => value);
+  return `${formatTotal(counted)} since the members started${calls > maxOwnCalls + 0.5 ? `, ${formatPerSecond(perSecond)} now` : ''}`;
 }
 
-export function buildRejectionNotes(
-  { counted, logged }: Rejections,
-  view: ClusterView | undefined,
-): Conclusion['notes'] {
+export function buildRejectionNotes({ counted, logged }: Rejections, view?: ClusterView): Conclusion['notes'] {
   const hasUsers = view !== undefined && evaluateConditions(view).users !== false;
   const leases = (view && countActiveLeases(view.members)) ?? 0;
   const hasMetrics = view?.members.some(({ sample }) => sample.metrics) ?? false;
@@ -74,16 +90,6 @@ function describeLogged({ message, user, resource, count, last }: LoggedRejectio
   return `In the log ${formatTimes(count)}: "${message}"${origin}${when}.`;
 }
 
-/** The calls to one method that a member has rejected with one gRPC code since it started. */
-export type CountedRejection = {
-  readonly member: string;
-  readonly method: string;
-  readonly code: string;
-  readonly count: number;
-  /** The possible error messages, most likely first. */
-  readonly messages: readonly string[];
-};
-
 export function countRejections(view: ClusterView): readonly CountedRejection[] {
   const { users } = evaluateConditions(view);
   const rejections = view.members.flatMap(({ label: member, sample: { metrics } }) =>
@@ -98,16 +104,6 @@ export function countRejections(view: ClusterView): readonly CountedRejection[] 
   );
   return rejections.toSorted((a, b) => b.count - a.count);
 }
-
-/** Logged rejections with the same error, user and resource. */
-export type LoggedRejection = {
-  readonly message: string;
-  readonly user: string | undefined;
-  readonly resource: string | undefined;
-  readonly count: number;
-  /** Epoch ms. */
-  readonly last: number | undefined;
-};
 
 /** The errors that etcd logs. For reads, it logs only an invalid token. */
 const loggedErrors: readonly (readonly [regex: RegExp, error: ClientErrorId])[] = [
@@ -124,9 +120,6 @@ const rejectionMessage = /^(?:\w+: )?(?:failed to apply request|invalid authenti
 
 const extractField = (request: string, name: string): string | undefined =>
   new RegExp(String.raw`\b${name}:\s*\\*"([^"\\]+)`).exec(request)?.[1];
-
-/** Users and keys are untrusted input, so the number of groups is capped. */
-const maxGroups = 1000;
 
 /** etcd logs the token along with some rejections. The tally never stores it. */
 export function createRejectionTally() {

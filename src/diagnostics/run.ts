@@ -33,6 +33,8 @@ export type DiagnosticInput = {
 /** A run opens and closes its own connections. */
 export type DiagnosticRun = (signal: AbortSignal) => AsyncGenerator<DiagnosticEvent>;
 
+const defaultClientPort = 2379;
+
 /** The only way to run a diagnostic, so that no prompt can be skipped. Returns undefined if the user declines. */
 export async function prepareDiagnostic(
   diagnostic: Diagnostic,
@@ -42,13 +44,11 @@ export async function prepareDiagnostic(
   return requireConsent(await planRun(diagnostic, input), confirm);
 }
 
-async function planRun(
-  diagnostic: Diagnostic,
-  { view: inputView, connection, log = {}, load = {}, backups, earlier }: DiagnosticInput,
-): Promise<GuardedRun<DiagnosticRun>> {
+async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promise<GuardedRun<DiagnosticRun>> {
+  const { connection, log = {}, load = {}, backups, earlier } = options;
   if (diagnostic.needs === 'nothing')
     return { question: undefined, run: (signal) => streamEvents(diagnostic, diagnostic.run({ signal })) };
-  const view = inputView !== undefined && inputView.members.length > 0 ? inputView : undefined;
+  const view = options.view?.members.length ? options.view : undefined;
   if (diagnostic.needs === 'host') {
     const location = await locateEtcd(connection, view?.clusterId);
     // Explicitly named files can be read even if etcd is not local.
@@ -104,5 +104,3 @@ async function locateEtcd(connection: LocalConnection, clusterId: string | undef
   }
   return { root, distribution, ...server, clientPorts, isUnverified };
 }
-
-const defaultClientPort = 2379;

@@ -31,12 +31,11 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
   return {
     connection,
     async add(sample: ClusterSample): Promise<ClusterSample> {
-      for (const watcher of watchers)
-        if (watcher.observe(sample) && !running.has(watcher))
-          running.set(
-            watcher,
-            run(watcher, sample).finally(() => running.delete(watcher)),
-          );
+      for (const watcher of watchers) {
+        if (!watcher.observe(sample) || running.has(watcher)) continue;
+        const task = run(watcher, sample).finally(() => running.delete(watcher));
+        running.set(watcher, task);
+      }
       if (waitMs > 0 && !isFirst) await waitAtMost(Promise.all(running.values()), getRemainingMs(sample.mono + waitMs));
       isFirst = false;
       const results = watchers.flatMap((watcher) => watcher.report(sample) ?? []);

@@ -31,11 +31,11 @@ export function createLocalServers(base: LocalConnection) {
   const findServers: FindServers = async ({ clusterId }) => {
     if (performance.now() >= expiresMono) await search();
     const { found, others = [] } = latest;
-    const described = [...found, ...others];
+    const discovered = [...found, ...others];
     const exited = [...seenRunning.values()].filter(
-      ({ dataDir }) => !described.some((other) => other.dataDir === dataDir),
+      ({ dataDir }) => !discovered.some((other) => other.dataDir === dataDir),
     );
-    const servers = [...described, ...exited];
+    const servers = [...discovered, ...exited];
     const owners = await Promise.all(servers.map((server) => findWalOwner(toDataLocation(server))));
     return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];

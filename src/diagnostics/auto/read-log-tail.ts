@@ -4,7 +4,7 @@ import { genericProfile, getDistributionProfile } from '../../model/commands/dis
 import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
 import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
-import type { EtcdLocation, LogTail } from '../diagnostic.ts';
+import { type EtcdLocation, type LogSelection, type LogTail, runToEnd } from '../diagnostic.ts';
 import { readLogEvidence } from '../server-log/evidence.ts';
 import { describeServerExit, exitKinds, type ServerExit } from '../server-log/exits.ts';
 import { findServerLog, getLogLocations } from '../server-log/find-logs.ts';
@@ -14,11 +14,11 @@ import { extractLoggedSeconds, fatalPattern, matchLogPattern, storageError } fro
 import { rankCrashLine } from '../server-log/parse/crash.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
 import { startPattern } from '../server-log/patterns.ts';
-import { type LogReadOptions, type LogReadResult, readServerLog, resolveLocalSince } from '../server-log/read.ts';
+import { type LogReadResult, readServerLog, resolveLocalSince } from '../server-log/read.ts';
 import { parseSlowRequest } from '../server-log/slow-requests.ts';
 import type { LocalServer } from './local-servers.ts';
 
-/** The reason can be followed by a dump of all goroutines. */
+/** The exit reason can be followed by a dump of all goroutines. */
 const exitTail: LogTail = { bytes: 2 ** 20, lines: 5000 };
 const stallTail: LogTail = { bytes: 8 * 2 ** 20, lines: 20_000 };
 /** The files and log lines of one exit are written within this time. */
@@ -37,7 +37,7 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
   if (evidence === undefined || member === undefined || !isOwnLog(server, evidence.read)) return undefined;
   const exits = member.exits.filter(isOwnExit);
   const last = exits.at(-1);
-  const at = last && (await dateExit(last, last === member.finalExit && location.logs !== undefined));
+  const at = last && (await resolveExitTime(last, last === member.finalExit && location.logs !== undefined));
   if (last === undefined || at === undefined || at > Date.now() + sameExitMs) return undefined;
   const describe = (exit: ServerExit) => (exit.line ? formatExitLine(exit.line) : shorten(describeServerExit(exit)));
   const isRepeat = (exit: ServerExit) =>
@@ -118,8 +118,7 @@ export async function readUnfinishedStart(
     const hasEnded = line.level === 'fatal' || raftRunning.test(line.message) || parseSlowRequest(line) !== undefined;
     start = at === undefined || hasEnded ? undefined : { at, last: line };
   };
-  if (!(await scanLog(server, { tail: exitTail }, signal, onLine))) return undefined;
-  if (start === undefined) return undefined;
+  if (!(await scanLog(server, { tail: exitTail }, signal, onLine)) || start === undefined) return undefined;
   const { at, last } = start;
   if ((await readWalTime(server.location)) > (last.at ?? at) + sameExitMs) return undefined;
   const pattern = matchLogPattern(last);
@@ -128,9 +127,9 @@ export async function readUnfinishedStart(
 }
 
 /** Go prints panics and flag errors without a timestamp. At the end of etcd's output file, the mtime is used. */
-async function dateExit({ at, line, reports }: ServerExit, endsOwnFile: boolean): Promise<number | undefined> {
+async function resolveExitTime({ at, line, reports }: ServerExit, isAtEndOfFile: boolean): Promise<number | undefined> {
   const file = reports[0]?.log;
-  if (!endsOwnFile || !file?.includes('/') || line === undefined || rankCrashLine(line.message) === undefined)
+  if (!isAtEndOfFile || !file?.includes('/') || line === undefined || rankCrashLine(line.message) === undefined)
     return at;
   return guardedFs.stat(file).then(
     ({ mtimeMs }) => Math.round(mtimeMs),
@@ -138,7 +137,7 @@ async function dateExit({ at, line, reports }: ServerExit, endsOwnFile: boolean)
   );
 }
 
-/** A log whose location is a guess must name the member. Any other log must not name only other members. */
+/** If the log has member IDs, one must be this server's. Otherwise, the log's location must not be a guess. */
 function isOwnLog({ location, memberId }: LocalServer, { members }: LogReadResult): boolean {
   const ids = members.flatMap(({ writers }) => writers.flatMap(({ id }) => id ?? []));
   if (memberId !== undefined && ids.length > 0) return ids.includes(memberId);
@@ -189,19 +188,7 @@ async function readWalTime({ dataDir, walDir }: EtcdLocation): Promise<number> {
 }
 
 /** Returns false if the scan was canceled, or if the log could be another server's. */
-async function scanLog(
-  server: LocalServer,
-  log: LogReadOptions['log'],
-  signal: AbortSignal,
-  onLine: (line: LogLine) => void,
-) {
+async function scanLog(server: LocalServer, log: LogSelection, signal: AbortSignal, onLine: (line: LogLine) => void) {
   const read = await runToEnd(readServerLog({ location: server.location, log, signal }, { onLine, onTrace: () => {} }));
   return read !== undefined && isOwnLog(server, read);
-}
-
-async function runToEnd<T>(run: AsyncGenerator<unknown, T>): Promise<T> {
-  for (;;) {
-    const step = await run.next();
-    if (step.done) return step.value;
-  }
 }

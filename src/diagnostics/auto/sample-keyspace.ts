@@ -5,6 +5,7 @@ import { createClientContext } from '../../collector/transport/member-clients.ts
 import type { KeyspaceSample } from '../../model/sample/auto-diagnostics.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { shorten } from '../../text/shorten.ts';
+import { sumBy } from '../../util/math.ts';
 import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups } from '../keyspace/find-groups.ts';
 import { measureGroup } from '../keyspace/measure-groups.ts';
 
@@ -44,13 +45,13 @@ export async function sampleKeyspace(unlimited: FetchKeys): Promise<KeyspaceEsti
   }
   const [largest] = measured.toSorted(bySize);
   if (largest === undefined) return undefined;
-  const totalBytes = [...measured, ...probed.slice(measured.length)].reduce((sum, { bytes }) => sum + bytes, 0);
+  const totalBytes = sumBy([...measured, ...probed.slice(measured.length)], ({ bytes }) => bytes);
   return {
     resource: shorten(largest.resource),
     keys: largest.count,
     bytes: Math.round(largest.bytes),
     totalBytes: listed.length < maxGroups.listed ? Math.round(totalBytes) : undefined,
-    secrets: secrets.reduce((sum, { count }) => sum + count, 0),
+    secrets: sumBy(secrets, ({ count }) => count),
   };
 }
 

@@ -48,7 +48,6 @@ function isNearlyFull(member: MemberSample): boolean {
   return quota > 0 && dbSizeBytes >= nearlyFullRatio * quota && dbInUseBytes >= dbSizeBytes / 2;
 }
 
-/** Prefers a follower. */
 function pickMember({ members }: ClusterSample): MemberSample | undefined {
   const voters = members.filter((member) => member.status && !isLearner(member) && seesLeader(member));
   return voters.find(({ id, status }) => status?.leaderId !== id) ?? voters[0];

@@ -8,9 +8,9 @@ import type { Watcher } from './watcher.ts';
 /** While etcd stays down, its log is read again if it has changed: fixing one error often reveals the next. */
 const recheckMs = { first: 2000, max: 30_000 };
 /** An exit explains a crash loop for this long after etcd has started again. */
-const keepMs = 120_000;
+const exitRetentionMs = 120_000;
 
-type MemberRun = { readonly answeredAt: number; readonly startedAt: number | undefined };
+type MemberUptime = { readonly answeredAt: number; readonly startedAt: number | undefined };
 type LogTailResult = {
   readonly fingerprint: string | undefined;
   readonly exit: LoggedExit | undefined;
@@ -20,7 +20,7 @@ type LogTailResult = {
 
 /** Reads the end of the log of a local etcd that is down, does not serve clients, or has restarted. */
 export function watchExits(findServers: FindServers): Watcher {
-  const runs = new Map<string, MemberRun>();
+  const uptimes = new Map<string, MemberUptime>();
   const reads = new Map<LocalServer, LogTailResult>();
   const restarted = new Set<string>();
   let down: readonly string[] = [];
@@ -29,20 +29,20 @@ export function watchExits(findServers: FindServers): Watcher {
   let isNewIncident = false;
   let [lastRunMono, delayMs] = [Number.NEGATIVE_INFINITY, recheckMs.first];
 
-  const trackRuns = ({ members, at }: ClusterSample) => {
-    for (const id of runs.keys()) if (!members.some((member) => member.id === id)) runs.delete(id);
+  const trackRestarts = ({ members, at }: ClusterSample) => {
+    for (const id of uptimes.keys()) if (!members.some((member) => member.id === id)) uptimes.delete(id);
     for (const { id, status, metrics } of members) {
       if (status === undefined) continue;
-      const before = runs.get(id)?.startedAt;
+      const before = uptimes.get(id)?.startedAt;
       const now = (metrics && getStartTime(metrics.set)) ?? before;
       if (before !== undefined && now !== before) restarted.add(id);
-      runs.set(id, { answeredAt: at, startedAt: now });
+      uptimes.set(id, { answeredAt: at, startedAt: now });
     }
   };
 
   return {
     observe(sample) {
-      trackRuns(sample);
+      trackRestarts(sample);
       const before = down;
       down = listDown(sample);
       isNewIncident ||= restarted.size > 0 || down.some((id) => !before.includes(id));
@@ -61,15 +61,13 @@ export function watchExits(findServers: FindServers): Watcher {
       }
       servers = servers.filter((server) => isAffected(server, sample, affected));
       for (const server of servers) {
-        const { fingerprintLog, readLastExit, readRepeatedWarning, readUnfinishedStart } = await import(
-          './read-log-tail.ts'
-        );
-        const fingerprint = await fingerprintLog(server);
+        const logTail = await import('./read-log-tail.ts');
+        const fingerprint = await logTail.fingerprintLog(server);
         if (fingerprint !== undefined && fingerprint === reads.get(server)?.fingerprint) continue;
-        const exit = await readLastExit(server, signal);
+        const exit = await logTail.readLastExit(server, signal);
         const isRunning = hasTimedOut(server, sample);
-        const warning = isRunning ? await readRepeatedWarning(server, signal) : undefined;
-        const start = isRunning ? await readUnfinishedStart(server, signal) : undefined;
+        const warning = isRunning ? await logTail.readRepeatedWarning(server, signal) : undefined;
+        const start = isRunning ? await logTail.readUnfinishedStart(server, signal) : undefined;
         reads.set(server, { fingerprint, exit, warning, start });
       }
       exits = [...reads.values()].flatMap(({ exit }) => exit ?? []);
@@ -81,16 +79,18 @@ export function watchExits(findServers: FindServers): Watcher {
       const current = exits.flatMap((exit) => {
         // Without a WAL, only the name identifies the member.
         const memberId = exit.memberId ?? members.find(({ name }) => name === exit.name)?.id;
-        const answeredAt = runs.get(memberId ?? '')?.answeredAt ?? 0;
-        const hasRestarted = exit.hasRestarted || answeredAt > exit.at + 1000;
-        return (hasRestarted || down.length === 0) && at > exit.at + keepMs ? [] : { ...exit, memberId, hasRestarted };
+        const respondedAt = uptimes.get(memberId ?? '')?.answeredAt ?? 0;
+        const hasRestarted = exit.hasRestarted || respondedAt > exit.at + 1000;
+        return (hasRestarted || down.length === 0) && at > exit.at + exitRetentionMs
+          ? []
+          : { ...exit, memberId, hasRestarted };
       });
       if (current.length === 0) exits = [];
       const downReads = down.length === 0 ? [] : [...reads.values()];
       const warnings = downReads.flatMap(({ warning }) => warning ?? []);
       const starts = downReads
         .flatMap(({ start }) => start ?? [])
-        .filter(({ memberId = '', at }) => at > (runs.get(memberId)?.answeredAt ?? 0));
+        .filter(({ memberId = '', at }) => at > (uptimes.get(memberId)?.answeredAt ?? 0));
       if (current.length + warnings.length + starts.length === 0) return undefined;
       return {
         ...(current.length > 0 && { exits: current }),
@@ -114,11 +114,7 @@ function listDown({ clusterId, members, endpoints }: ClusterSample): readonly st
 const canBeExit = (error: SampleError | undefined): boolean =>
   error !== undefined && !['auth', 'dns', 'local', 'address', 'unstarted'].includes(error.kind);
 
-function isAffected(
-  { memberId }: LocalServer,
-  { clusterId, members }: ClusterSample,
-  affected: readonly string[],
-): boolean {
+function isAffected({ memberId }: LocalServer, { clusterId, members }: ClusterSample, affected: readonly string[]) {
   const member = clusterId === undefined ? undefined : members.find(({ id }) => id === memberId);
   return member === undefined || affected.includes(member.id);
 }

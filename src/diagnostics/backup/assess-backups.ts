@@ -12,7 +12,6 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   readonly nonSnapshots: readonly NonSnapshot[];
   /** The value of --backups. */
   readonly explicitDir: string | undefined;
-  /** The number of older snapshots that were not checked. */
   readonly more: number;
   readonly directories: readonly string[];
   /** Where the distribution stores its backups, if not on this host. */
@@ -42,24 +41,16 @@ export function assessBackups(evidence: BackupEvidence): readonly BackupProblem[
     .toSorted((a, b) => levelRank[b.level] - levelRank[a.level]);
 }
 
-function explainNoneIntact({
-  checked,
-  more,
-  denied,
-  unfinished,
-  explicitDir,
-  elsewhere,
-  settings,
-}: BackupEvidence): BackupProblem {
+function explainNoneIntact(evidence: BackupEvidence): BackupProblem {
+  const { checked, more, denied, unfinished, explicitDir, elsewhere, settings } = evidence;
   const unverified = checked.find(({ state }) => state === 'unread');
-  const [first] = checked;
   if (unverified !== undefined)
     return unknown(`it is unknown whether an intact snapshot exists: ${unverified.path} was not verified`);
   const [unsearched] = unfinished;
   if (unsearched !== undefined)
     return unknown(`no intact snapshot was found, but ${unsearched} was only partly searched`);
   if (denied.length > 0) return unknown(`permission denied for ${summarizeNames(denied)}: run as root`);
-  if (first !== undefined)
+  if (checked.length > 0)
     return critical(more > 0 ? `the newest ${checked.length} snapshots are all damaged` : 'no snapshot is intact');
   const where = explicitDir === undefined ? 'on this host' : `in ${explicitDir}`;
   if (settings?.bucket !== undefined) return unknown(`no snapshot was found ${where}; S3 was not checked`);
@@ -84,12 +75,8 @@ const rules: readonly Rule[] = [
     const planned = gap === undefined ? '' : `, and one is due every ${formatDuration(gap)}`;
     return warning(`the newest intact snapshot is ${formatDuration(age)} old${planned}`);
   },
-  ({ checked }) => {
-    const [first] = checked;
-    return first?.state === 'damaged'
-      ? warning('the newest snapshot is damaged; only an older one is intact')
-      : undefined;
-  },
+  ({ checked: [first] }) =>
+    first?.state === 'damaged' ? warning('the newest snapshot is damaged; only an older one is intact') : undefined,
   ({ nonSnapshots }, { changedAt }) => {
     const newer = nonSnapshots.find((file) => file.changedAt > changedAt && hasSnapshotName(file.path));
     return newer && warning(`${newer.path} is not a snapshot; only an older file is an intact one`);
@@ -102,11 +89,10 @@ const rules: readonly Rule[] = [
         `the newest intact snapshot is from another cluster: none of its members (${database.members.map(({ name, id }) => name || id).join(', ')}) is in this one`,
       );
     const isAhead = view.revision !== undefined && changedAt < view.at && database.revision > Number(view.revision);
-    return isAhead
-      ? warning(
-          'the newest intact snapshot is ahead of this cluster: the cluster was restored since, or the snapshot is from another one',
-        )
-      : undefined;
+    if (!isAhead) return undefined;
+    return warning(
+      'the newest intact snapshot is ahead of this cluster: the cluster was restored since, or the snapshot is from another one',
+    );
   },
   ({ dataDevice, settings, view }, { device }) => {
     // Every K3s and RKE2 server takes its own snapshots.

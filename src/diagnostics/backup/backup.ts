@@ -8,6 +8,7 @@ import { summarizeNames } from '../../model/files/archive.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import {
   type Conclusion,
   createProgress,
@@ -15,12 +16,14 @@ import {
   type EtcdLocation,
   type HostContext,
 } from '../diagnostic.ts';
+import { orDash } from '../format.ts';
 import { assessBackups, type BackupEvidence } from './assess-backups.ts';
 import { findSnapshots } from './find-snapshots.ts';
 import { type BackupSettings, readBackupSettings } from './settings.ts';
 import { type CheckedSnapshot, type NonSnapshot, verifyBackup } from './verify-backup.ts';
 
 const maxChecked = 5;
+const maxListedFiles = 5;
 /** The time limit for finding one intact snapshot, and the extra time for verifying others after that. */
 const maxVerifySeconds = 60;
 const extraVerifySeconds = 5;
@@ -49,7 +52,7 @@ export const backupDiagnostic: Diagnostic = {
       const hadIntact = checked.some(({ state }) => state === 'whole');
       const result = await verifyBackup(snapshot, deadline - performance.now(), signal);
       if (signal.aborted) return undefined;
-      if (result.state === 'other') nonSnapshots.push({ ...snapshot, why: result.why });
+      if (result.state === 'other') nonSnapshots.push({ ...snapshot, reason: result.reason });
       else checked.push({ ...snapshot, ...result });
       if (!hadIntact && result.state === 'whole')
         deadline = Math.min(deadline, performance.now() + extraVerifySeconds * 1000);
@@ -92,31 +95,23 @@ const getDataDir = ({ root, dataDir, distribution }: EtcdLocation): string =>
 function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Conclusion {
   const { checked, more, directories, settings, view, at } = evidence;
   const [first, ...others] = assessBackups(evidence);
-  const best = checked.find(({ state }) => state === 'whole');
+  const intact = checked.find(({ state }) => state === 'whole');
   return {
     verdict: first?.level ?? 'ok',
     summary:
       first?.text ??
-      `the newest snapshot${best === checked[0] ? '' : ' that was verified'} is intact and ${formatAge(best, at)} old${formatKeyCount(best)}`,
+      `the newest snapshot${intact === checked[0] ? '' : ' that was verified'} is intact and ${formatAge(intact, at)} old${formatKeyCount(intact)}`,
     table: {
       columns: ['AGE', 'SIZE', 'STATE', 'CHECKSUM', 'REVISION', 'KEYS', 'FILE'],
-      rows: checked.map((snapshot) => [
-        formatAge(snapshot, at),
-        formatBytes(snapshot.bytes),
-        snapshot.state === 'unread' ? 'not verified' : snapshot.state === 'whole' ? 'intact' : snapshot.state,
-        snapshot.checksum ?? '-',
-        snapshot.state === 'whole' && snapshot.database ? formatInteger(snapshot.database.revision) : '-',
-        snapshot.state === 'whole' && snapshot.database?.keys !== undefined
-          ? formatInteger(snapshot.database.keys)
-          : '-',
-        snapshot.path,
-      ]),
+      rows: checked.map((snapshot) => toRow(snapshot, at)),
     },
     notes: [
       ...others.map(({ text }) => `${capitalize(text)}.`),
-      ...checked.map(({ path, why, fix }) => (fix ? prefixStep(path, fix) : why !== undefined && `${path}: ${why}`)),
+      ...checked.map(({ path, reason, fix }) =>
+        fix ? prefixStep(path, fix) : reason !== undefined && `${path}: ${reason}`,
+      ),
       ...describeSkipped(evidence),
-      describeLag(best, view),
+      describeLag(intact, view),
       settings && describeSettings(settings),
       `Searched: ${directories.join(', ') || 'nothing on this host'}${more > 0 ? `; not shown: ${more} older` : ''}.`,
       ...buildNextSteps(location, view),
@@ -132,19 +127,26 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
   };
 }
 
+const stateLabels = { whole: 'intact', damaged: 'damaged', unread: 'not verified' };
+
+function toRow(snapshot: CheckedSnapshot, at: number): string[] {
+  const { bytes, state, checksum, path } = snapshot;
+  const database = state === 'whole' ? snapshot.database : undefined;
+  const counts = [database?.revision, database?.keys].map((count) => orDash(count, formatInteger));
+  return [formatAge(snapshot, at), formatBytes(bytes), stateLabels[state], checksum ?? '-', ...counts, path];
+}
+
 const formatAge = (snapshot: CheckedSnapshot | undefined, at: number): string =>
   snapshot === undefined ? '-' : formatDuration(Math.max(0, at - snapshot.changedAt) / 1000);
 
 const formatKeyCount = (snapshot: CheckedSnapshot | undefined): string =>
   snapshot?.database?.keys === undefined ? '' : `: ${formatInteger(snapshot.database.keys)} keys`;
 
-const maxListedFiles = 5;
-
 /** Lists the files that are not snapshots, and the directories that were not fully searched. */
 function describeSkipped({ checked, nonSnapshots, others, denied, unfinished }: BackupEvidence): (string | false)[] {
   const rest = [...nonSnapshots.slice(maxListedFiles).map(({ path }) => path), ...(checked.length === 0 ? others : [])];
   return [
-    ...nonSnapshots.slice(0, maxListedFiles).map(({ path, why }) => `${path}: ${why}`),
+    ...nonSnapshots.slice(0, maxListedFiles).map(({ path, reason }) => `${path}: ${reason}`),
     rest.length > 0 && `Ignored, because they are not snapshots: ${summarizeNames(rest)}.`,
     denied.length > 0 && `Not searched (permission denied): ${summarizeNames(denied)}.`,
     unfinished.length > 0 &&
@@ -158,7 +160,7 @@ function describeLag(snapshot: CheckedSnapshot | undefined, view: ClusterView | 
   return `The cluster has advanced ${formatInteger(Number(current) - saved)} revisions since that snapshot. A restore would lose them.`;
 }
 
-function describeSettings({ schedule, kept, bucket }: NonNullable<BackupEvidence['settings']>): string {
+function describeSettings({ schedule, kept, bucket }: BackupSettings): string {
   const copies = bucket === undefined ? 'not copied to S3' : `copied to S3${bucket && `, bucket ${bucket}`}`;
   return schedule === undefined
     ? `Scheduled snapshots are disabled. Manual snapshots are ${copies}.`
@@ -177,7 +179,7 @@ function buildNextSteps({ distribution, dataDir }: EtcdLocation, view: ClusterVi
 }
 
 function toSnapshotData(snapshot: CheckedSnapshot, at: number) {
-  const { path, kind, bytes, changedAt, state, why, checksum, database } = snapshot;
+  const { path, kind, bytes, changedAt, state, reason, checksum, database } = snapshot;
   const content = database && {
     revision: database.revision,
     keys: database.keys ?? null,
@@ -188,10 +190,10 @@ function toSnapshotData(snapshot: CheckedSnapshot, at: number) {
     path,
     kind,
     bytes,
-    at: new Date(changedAt).toISOString(),
+    at: formatIsoTime(changedAt),
     ageSeconds: Math.max(0, at - changedAt) / 1000,
     state,
-    why: why ?? null,
+    why: reason ?? null,
     checksum: checksum ?? null,
     database: content ?? null,
   };

@@ -6,10 +6,12 @@ import { detectFileKind } from '../../system/input/file-kinds.ts';
 import { isText } from '../../system/input/text.ts';
 import { runInSlices } from '../../system/slices.ts';
 
+type CandidateKind = 'database' | 'compressed' | 'encrypted' | 'unknown';
+
 /** A file that appears to be a snapshot or to contain one. */
 export type SnapshotCandidate = {
   readonly path: string;
-  readonly kind: 'database' | 'compressed' | 'encrypted' | 'unknown';
+  readonly kind: CandidateKind;
   readonly bytes: number;
   readonly changedAt: number;
   /** The device ID of the file system. */
@@ -37,10 +39,8 @@ type SearchOptions = {
 export const findSnapshots = (directories: readonly string[], options: SearchOptions): Promise<SnapshotSearch> =>
   runInSlices(searchAll(directories, options), () => options.signal.throwIfAborted());
 
-function* searchAll(
-  directories: readonly string[],
-  { isDedicated, dataDir }: SearchOptions,
-): Generator<void, SnapshotSearch> {
+function* searchAll(directories: readonly string[], options: SearchOptions): Generator<void, SnapshotSearch> {
+  const { isDedicated, dataDir } = options;
   const found = new Map<string, SnapshotCandidate>();
   const [others, denied, unfinished]: [string[], string[], string[]] = [[], [], []];
   const memberDir = dataDir === undefined ? undefined : tryStatPath(join(dataDir, 'member'));
@@ -52,9 +52,9 @@ function* searchAll(
       const isInUse = (name === 'member' && depth === 1) || (stat.ino === memberDir?.ino && stat.dev === memberDir.dev);
       // A general backup directory can contain whole file systems.
       const isRelevant = depth === 1 || isForEtcd(path) || /^\d/.test(name);
-      if (isInUse || !isRelevant || name === '.metadata') others.push(`${path}/`);
-      else return true;
-      return false;
+      const isSkipped = isInUse || !isRelevant || name === '.metadata';
+      if (isSkipped) others.push(`${path}/`);
+      return !isSkipped;
     };
     const steps = walkDirectory(directory, shouldEnter);
     let step = steps.next();
@@ -86,11 +86,7 @@ const auxiliaryName = /\.(?:wal|snap|tmp|broken)$|^\./;
 export const hasSnapshotName = (path: string): boolean => databaseName.test(path) && backupName.test(basename(path));
 
 /** Goes by content, since a script can be named etcd-backup. The name decides only in cases like an empty file. */
-function detectKind(
-  { name, path }: WalkEntry,
-  isForEtcd: boolean,
-  isDedicated: boolean,
-): SnapshotCandidate['kind'] | undefined {
+function detectKind({ name, path }: WalkEntry, isForEtcd: boolean, isDedicated: boolean): CandidateKind | undefined {
   if (ignoredName.test(name)) return undefined;
   const bytes = readFirstPages(path);
   if (bytes !== undefined && hasBoltPages(bytes)) return name === 'db' && findFileLock(path) ? undefined : 'database';

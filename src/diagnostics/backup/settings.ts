@@ -1,6 +1,7 @@
 import { readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { shorten } from '../../text/shorten.ts';
+import { hourMs } from '../../util/time.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 
 /** The snapshot settings of K3s or RKE2. S3 credentials are never read. */
@@ -13,6 +14,10 @@ export type BackupSettings = {
   /** Undefined if S3 is disabled, and '' if the config names no bucket. */
   readonly bucket?: string | undefined;
 };
+
+const defaultSchedule = '0 */12 * * *';
+/** Long enough to contain consecutive runs of a monthly schedule. */
+const searchedHours = 24 * 70;
 
 /** Returns undefined for other distributions, or if the config is unreadable. */
 export function readBackupSettings({ root, distribution }: EtcdLocation): BackupSettings | undefined {
@@ -28,12 +33,6 @@ export function readBackupSettings({ root, distribution }: EtcdLocation): Backup
     bucket: get('etcd-s3') === 'true' ? (get('etcd-s3-bucket') ?? '') : undefined,
   };
 }
-
-const defaultSchedule = '0 */12 * * *';
-
-const hourMs = 3_600_000;
-/** Long enough to contain consecutive runs of a monthly schedule. */
-const searchedHours = 24 * 70;
 
 const cronMacros: Readonly<Record<string, string>> = {
   '@hourly': '0 * * * *',

@@ -14,7 +14,7 @@ import type { SnapshotCandidate } from './find-snapshots.ts';
 type SnapshotStatus = {
   readonly state: 'whole' | 'damaged' | 'unread';
   /** Why the snapshot is damaged or unverified, or which entries of its archive were skipped. */
-  readonly why?: string | undefined;
+  readonly reason?: string | undefined;
   /** The reason as a step, with the command that opens the file. */
   readonly fix?: CommandStep | undefined;
   readonly checksum?: Checksum | undefined;
@@ -22,11 +22,11 @@ type SnapshotStatus = {
   readonly database?: DatabaseSummary | undefined;
 };
 
-type Verification = SnapshotStatus | { readonly state: 'other'; readonly why: string };
+type Verification = SnapshotStatus | { readonly state: 'other'; readonly reason: string };
 
 export type CheckedSnapshot = SnapshotCandidate & SnapshotStatus;
 
-export type NonSnapshot = SnapshotCandidate & { readonly why: string };
+export type NonSnapshot = SnapshotCandidate & { readonly reason: string };
 
 /** Reads the whole snapshot. Checks only for truncation if time runs out. */
 export async function verifyBackup(
@@ -41,9 +41,8 @@ export async function verifyBackup(
   try {
     return assessFile(snapshot.path, await readSnapshot(snapshot.path, { signal }));
   } catch (error) {
-    return signal.aborted
-      ? checkTruncation(snapshot)
-      : { state: 'unread', why: `not verified: ${describeFileError(error)}` };
+    if (signal.aborted) return checkTruncation(snapshot);
+    return { state: 'unread', reason: `not verified: ${describeFileError(error)}` };
   } finally {
     clearTimeout(timer);
   }
@@ -53,8 +52,8 @@ function checkTruncation({ path, bytes }: SnapshotCandidate): SnapshotStatus {
   const [meta] = readMetas(readFirstPages(path) ?? Buffer.alloc(0));
   const needed = meta === undefined ? 0 : meta.pages * meta.pageBytes;
   return bytes < needed
-    ? { state: 'damaged', why: `it is truncated: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
-    : { state: 'unread', why: 'skipped to save time' };
+    ? { state: 'damaged', reason: `it is truncated: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
+    : { state: 'unread', reason: 'skipped to save time' };
 }
 
 function assessFile(path: string, snapshot: SnapshotResult): Verification {
@@ -62,28 +61,26 @@ function assessFile(path: string, snapshot: SnapshotResult): Verification {
   const { entry, others = [], closed = [] } = snapshot.packed ?? {};
   const rest = [...others, ...closed];
   if (result.state !== 'damaged' || rest.length === 0) return result;
-  return { state: 'unread', why: `${entry} in it is damaged; not verified: ${summarizeNames(rest)}` };
+  return { state: 'unread', reason: `${entry} in it is damaged; not verified: ${summarizeNames(rest)}` };
 }
 
 function assessSnapshot(path: string, snapshot: SnapshotResult): Verification {
   if (snapshot.kind === 'none') {
     const { state, text } = snapshot.failure;
-    if (state !== 'closed') return { state, why: text };
+    if (state !== 'closed') return { state, reason: text };
     const [step] = snapshot.failure.steps;
     const fix = typeof step === 'object' ? prefixStep(text, step) : undefined;
-    return { state: 'unread', why: formatSnapshotFailure(snapshot.failure), fix };
+    return { state: 'unread', reason: formatSnapshotFailure(snapshot.failure), fix };
   }
   const { level, headline, notes } = assessInspection({ path, ...snapshot });
   const [outline, database] =
     snapshot.kind === 'database' ? [snapshot.database, snapshot.database] : [snapshot.outline];
   const { checksum } = outline;
-  if (level === 'critical') return { state: 'damaged', why: notes[0]?.text, checksum, database };
-  if (level === 'unknown')
-    return {
-      state: 'unread',
-      why: database?.changed ? 'it changed while it was read' : `${headline} ${notes.at(-1)?.text}`,
-      checksum,
-    };
+  if (level === 'critical') return { state: 'damaged', reason: notes[0]?.text, checksum, database };
+  if (level === 'unknown') {
+    const reason = database?.changed ? 'it changed while it was read' : `${headline} ${notes.at(-1)?.text}`;
+    return { state: 'unread', reason, checksum };
+  }
   const remarks = listArchiveNotes(snapshot.packed, outline).map(({ text }) => text);
-  return { state: 'whole', why: remarks.join(' ') || undefined, checksum, database };
+  return { state: 'whole', reason: remarks.join(' ') || undefined, checksum, database };
 }

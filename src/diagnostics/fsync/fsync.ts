@@ -5,6 +5,7 @@ import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatBytes, formatSeconds } from '../../util/format.ts';
 import { awaitWithProgress, type Conclusion, concludeUnknown, createProgress, type Diagnostic } from '../diagnostic.ts';
+import { orDash } from '../format.ts';
 import { describeSeparateWal } from '../host/data-directory.ts';
 import { pickQuantile } from '../quantile.ts';
 import { findProbeTarget, maxProbeRate, maxProbeWrites, probeDisk, probeSeconds, probeWriteBytes } from './probe.ts';
@@ -19,12 +20,12 @@ export const fsyncDiagnostic: Diagnostic = {
   help: `Writes up to ${maxSize} to a file on the WAL disk of this host for ${probeSeconds} s, the way etcd writes its WAL, and removes the file. Asks first, because it competes with etcd for the disk.`,
   getPrompt({ location }) {
     const target = findProbeTarget(location);
-    if ('why' in target) return undefined;
+    if ('problem' in target) return undefined;
     return `Writes ${probeWriteBytes} bytes up to ${maxProbeRate} times per second for ${probeSeconds} s to a file in ${target.directory} (${maxSize} at most), with an fdatasync after each write, and removes the file. It competes with etcd for the disk, so a slow disk slows etcd down meanwhile.`;
   },
   async *run({ confirmed, location, view, signal }) {
     const target = findProbeTarget(location);
-    if ('why' in target) return concludeUnknown(target.why);
+    if ('problem' in target) return concludeUnknown(target.problem);
     if (!confirmed) return concludeUnknown('not confirmed');
     const { directory } = target;
     const stop = new AbortController();
@@ -61,7 +62,7 @@ export function concludeFsync(latencies: Float64Array, { directory, view, member
   const thresholds = getMetricLevels(view ?? {}, 'walFsyncP99');
   const { level } = withLevel({ value: p99 }, thresholds);
   const etcdP99 = member?.readings.walFsyncP99.value;
-  const format = (seconds: number | undefined) => (seconds === undefined ? '-' : formatSeconds(seconds));
+  const format = (seconds: number | undefined) => orDash(seconds, formatSeconds);
   const threshold = formatSeconds(thresholds?.warning ?? 0);
   return {
     verdict: level,

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { etcdReserveBytes } from '../../collector/etcd-files/wal-file.ts';
 import { isWritable } from '../../system/regular-file.ts';
 import { formatBytes } from '../../util/format.ts';
-import type { EtcdLocation } from '../diagnostic.ts';
+import type { EtcdDirectories } from '../diagnostic.ts';
 import { describeDataDirError, noDataDirMessage } from '../host/data-directory.ts';
 
 /** The size of a small WAL write. */
@@ -56,24 +56,17 @@ async function writeAndSync(file: FileHandle, signal: AbortSignal, onSync: (coun
   return latencies.subarray(0, count).sort();
 }
 
-export type ProbeTarget = { readonly directory: string } | { readonly why: string };
+export type ProbeTarget = { readonly directory: string } | { readonly problem: string };
 
 /**
  * Finds a writable directory on the WAL's file system. Tries the parent of the data directory, the data directory, and
  * the parent of a separate WAL directory. Uses the WAL directory itself only if it is a mount point; etcd ignores
  * unknown files there.
  */
-export function findProbeTarget({
-  dataDir,
-  walDir,
-  isUnverified,
-  problem,
-}: Omit<EtcdLocation, 'root' | 'clientPorts'>): ProbeTarget {
-  if (dataDir === undefined) return { why: problem ?? noDataDirMessage };
+export function findProbeTarget({ dataDir, walDir, isUnverified, problem }: EtcdDirectories): ProbeTarget {
+  if (dataDir === undefined) return { problem: problem ?? noDataDirMessage };
   if (isUnverified)
-    return {
-      why: `cannot verify that ${dataDir} belongs to this etcd: run as root, or pass --data-dir`,
-    };
+    return { problem: `cannot verify that ${dataDir} belongs to this etcd: run as root, or pass --data-dir` };
   try {
     const real = realpathSync(dataDir);
     const wal = walDir === undefined ? resolveWalDir(real) : realpathSync(walDir);
@@ -88,13 +81,13 @@ export function findProbeTarget({
     if (directory !== undefined) {
       const { bavail, bsize } = statfsSync(directory);
       if (bavail * bsize >= etcdReserveBytes) return { directory };
-      return { why: `${directory} has only ${formatBytes(bavail * bsize)} free, which etcd needs` };
+      return { problem: `${directory} has only ${formatBytes(bavail * bsize)} free, which etcd needs` };
     }
     return {
-      why: `cannot write next to ${walDir ?? dataDir}: run as root, or mount the directory read-write in the container`,
+      problem: `cannot write next to ${walDir ?? dataDir}: run as root, or mount the directory read-write in the container`,
     };
   } catch (error) {
-    return { why: describeDataDirError((error as NodeJS.ErrnoException).path ?? dataDir, error) };
+    return { problem: describeDataDirError((error as NodeJS.ErrnoException).path ?? dataDir, error) };
   }
 }
 

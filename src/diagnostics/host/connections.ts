@@ -50,11 +50,7 @@ export async function listClientConnections(
 const closedInode = '0';
 
 /** Lists the sockets of the first network namespace that listens on the ports: etcd's, the host's or etcdoc's. */
-function listSockets(
-  host: HostFiles,
-  ports: readonly number[],
-  pid: number | undefined,
-): readonly TcpSocket[] | undefined {
+function listSockets(host: HostFiles, ports: readonly number[], pid: number | undefined): TcpSocket[] | undefined {
   const pids = pid === undefined ? findProcesses(host, 'etcd').map((etcd) => etcd.pid) : [pid];
   const procDirs = [...pids, 1].map((id) => host.path(`/proc/${id}`));
   for (const procDir of [...procDirs, '/proc/self']) {

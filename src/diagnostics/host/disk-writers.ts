@@ -8,6 +8,7 @@ import {
 import type { MountInfo } from '../../system/mount-table.ts';
 import { readProcessName, visitProcesses } from './processes.ts';
 
+export type ProcessWrites = { readonly pid: number; readonly name: string; readonly bytes: number };
 export type DiskWriter = ProcessWrites & DiskUse;
 
 type DiskUse = {
@@ -18,7 +19,19 @@ type DiskUse = {
   readonly file?: string | undefined;
 };
 
+type WatchedProcess = {
+  readonly name: string;
+  readonly parent: number;
+  /** The `write_bytes` counter at the first, the previous and the latest scan. */
+  first: number;
+  previous: number;
+  last: number;
+  /** The number of the last scan that saw this process. */
+  scan: number;
+};
+
 const maxWriters = 10;
+const maxAncestors = 20;
 
 /** Tracks the top writers and their disks. `mounts` are the host's, and `device` is etcd's. */
 export function watchDiskWriters(
@@ -28,24 +41,24 @@ export function watchDiskWriters(
   signal: AbortSignal,
 ) {
   const writes = watchProcessWrites(host, signal);
-  const uses = new Map<number, DiskUse>();
+  const useByPid = new Map<number, DiskUse>();
   const listTopWriters = () => writes.writers().slice(0, maxWriters);
   return {
     async read(): Promise<void> {
       await writes.read();
       for (const writer of listTopWriters()) {
-        const previous = uses.get(writer.pid);
+        const previous = useByPid.get(writer.pid);
         const use = previous?.onSameDisk === true ? previous : inspectOpenFiles(host, mounts, device, writer);
         // Keep the earlier result for a process that has exited and so has no open files.
-        uses.set(writer.pid, use.onSameDisk === undefined ? (previous ?? use) : use);
+        useByPid.set(writer.pid, use.onSameDisk === undefined ? (previous ?? use) : use);
       }
     },
     writers: (): readonly DiskWriter[] =>
       listTopWriters().map((writer) => ({
         ...writer,
-        ...(uses.get(writer.pid) ?? { isEtcd: false, onSameDisk: undefined }),
+        ...(useByPid.get(writer.pid) ?? { isEtcd: false, onSameDisk: undefined }),
       })),
-    unread: writes.unread,
+    countDenied: writes.countDenied,
   };
 }
 
@@ -72,25 +85,10 @@ function inspectOpenFiles(
   };
 }
 
-export type ProcessWrites = { readonly pid: number; readonly name: string; readonly bytes: number };
-
-type WatchedProcess = {
-  readonly name: string;
-  readonly parent: number;
-  /** The `write_bytes` counter at the first, the previous and the latest scan. */
-  first: number;
-  previous: number;
-  last: number;
-  /** The number of the last scan that saw this process. */
-  scan: number;
-};
-
-const maxAncestors = 20;
-
 export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
   const watched = new Map<number, WatchedProcess>();
   let scan = 0;
-  let unread = 0;
+  let denied = 0;
   const record = (pid: number, bytes: number) => {
     const existing = watched.get(pid);
     if (existing !== undefined) {
@@ -115,11 +113,11 @@ export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
     /** Bytes that a process writes between its last scan and its exit are attributed to its parent. */
     async read(): Promise<void> {
       scan += 1;
-      unread = 0;
+      denied = 0;
       await visitProcesses(host, signal, (pid) => {
         if (pid === process.pid) return undefined;
         const read = host.read(`/proc/${pid}/io`);
-        if (read.state === 'denied') unread += 1;
+        if (read.state === 'denied') denied += 1;
         const bytes = /^write_bytes: (\d+)/m.exec(read.state === 'text' ? read.text : '')?.[1];
         if (bytes !== undefined) record(pid, Number(bytes));
         return undefined;
@@ -137,8 +135,7 @@ export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
         .map(([pid, { name, first, last }]) => ({ pid, name, bytes: last - first }))
         .filter(({ bytes }) => bytes > 0)
         .toSorted((a, b) => b.bytes - a.bytes),
-    /** The number of processes whose I/O counters could not be read. */
-    unread: () => unread,
+    countDenied: () => denied,
   };
 }
 

@@ -2,8 +2,6 @@ import { setImmediate as yieldToLoop } from 'node:timers/promises';
 import type { HostFiles } from '../../collector/discovery/host-files.ts';
 import { listPids } from '../../collector/discovery/processes.ts';
 
-export { openHostWithProc } from '../../collector/host/kernel-files.ts';
-
 /** The kernel truncates the name to 15 characters. Returns undefined if the process has exited. */
 export const readProcessName = (host: HostFiles, pid: number): string | undefined =>
   host.text(`/proc/${pid}/comm`)?.trim();

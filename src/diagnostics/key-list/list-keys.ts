@@ -1,4 +1,4 @@
-import { setTimeout as wait } from 'node:timers/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import type { EtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
 import { getPrefixEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
@@ -10,7 +10,7 @@ import type { KeyList, ListedKey } from '../../model/files/key-list.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { joinNames } from '../../util/format.ts';
-import { createProgress } from '../diagnostic.ts';
+import { createProgress, runToEnd } from '../diagnostic.ts';
 import { callAnyMember } from '../member-calls.ts';
 import { type FetchPage, walkRange } from './walk-range.ts';
 
@@ -28,16 +28,12 @@ type OnCount = (keys: number | undefined) => void;
 
 /** Lists the keys at the latest revision from one member, preferably a follower. */
 export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount: OnCount): Promise<KeyList> {
-  const attempts = callAnyMember(
-    { view: cluster.view, signal: new AbortController().signal },
-    async function* (member) {
-      yield createProgress(0, 1, member.label);
-      return { member, ...(await startListing(cluster, member, query.prefixes)) };
-    },
-  );
-  let step = await attempts.next();
-  while (step.done !== true) step = await attempts.next();
-  const { member, revision, prefixes, notes } = step.value;
+  const context = { view: cluster.view, signal: new AbortController().signal };
+  const attempts = callAnyMember(context, async function* (member) {
+    yield createProgress(0, 1, member.label);
+    return { member, ...(await startListing(cluster, member, query.prefixes)) };
+  });
+  const { member, revision, prefixes, notes } = await runToEnd(attempts);
 
   const throttle = createThrottle();
   const want = query.withSizes ? 'sizes' : 'keys';
@@ -127,7 +123,7 @@ function createThrottle(): <T>(call: () => Promise<T>) => Promise<T> {
   let owedMs = 0;
   return async (call) => {
     if (owedMs >= pauseMs.min) {
-      await wait(Math.min(owedMs, pauseMs.max));
+      await pause(Math.min(owedMs, pauseMs.max));
       owedMs = 0;
     }
     const start = performance.now();

@@ -1,6 +1,7 @@
 import { EtcdError } from '../../collector/transport/etcd-error.ts';
 import { getPrefixEnd, isSameRangeEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
+import { clamp, sumBy } from '../../util/math.ts';
 
 type KeyValuePair = { readonly key: Uint8Array; readonly value: Uint8Array };
 
@@ -61,8 +62,8 @@ const isTooLarge = (error: unknown): boolean => error instanceof EtcdError && /l
 
 function adaptLimit(limit: number, kvs: readonly KeyValuePair[]): number {
   if (kvs.length === 0) return limit;
-  const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-  return Math.max(1, Math.min(2 * limit, pageSize.max, Math.floor((pageSize.bytes * kvs.length) / bytes)));
+  const bytes = sumBy(kvs, ({ key, value }) => key.length + value.length);
+  return clamp(Math.floor((pageSize.bytes * kvs.length) / bytes), 1, Math.min(2 * limit, pageSize.max));
 }
 
 /** Returns the stride that spans a page with these first and last keys. */

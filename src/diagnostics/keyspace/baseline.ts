@@ -15,30 +15,24 @@ export type KeyspaceBaseline = {
   | { readonly kind: 'recorded'; readonly seconds: number; readonly written: ReadonlyMap<string, ResourceWrites> }
 );
 
-type BaselineGroup = {
-  readonly count: number;
-  readonly bytes?: number | undefined;
-  readonly error?: number | undefined;
-};
+/** `error` is the margin of error of `bytes`. */
+type BaselineGroup = { readonly count: number; readonly bytes?: number; readonly error?: number };
 export type ResourceWrites = { readonly puts: number; readonly deletes: number };
 
 const amount = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
 
-/** The fields of a `keyspace` result that a comparison needs. */
+const groupSchema = z.object({
+  resource: z.string().overwrite(shorten),
+  count: amount,
+  size: z.object({ bytes: amount, error: amount }).optional(),
+});
+
 const resultSchema = z.object({
   at: z.iso.datetime(),
   cluster: z.string().nullish(),
   keys: amount,
   databaseBytes: amount.nullish(),
-  resources: z
-    .array(
-      z.object({
-        resource: z.string().overwrite(shorten),
-        count: amount,
-        size: z.object({ bytes: amount, error: amount }).optional(),
-      }),
-    )
-    .max(1000),
+  resources: z.array(groupSchema).max(1000),
 });
 
 /** Returns undefined unless `data` comes from a `keyspace` result. */

@@ -12,16 +12,13 @@ export type GroupChange = {
 };
 
 /** Includes resources that have disappeared. Sorted by growth, descending. */
-export function diffKeyGroups(
-  groups: readonly CountedGroup[],
-  earlier: KeyspaceBaseline | undefined,
-): readonly GroupChange[] {
-  if (earlier?.kind !== 'counted') return [];
-  const removed = [...earlier.resources.keys()].filter((name) => !groups.some(({ resource }) => resource === name));
+export function diffKeyGroups(groups: readonly CountedGroup[], baseline?: KeyspaceBaseline): readonly GroupChange[] {
+  if (baseline?.kind !== 'counted') return [];
+  const removed = [...baseline.resources.keys()].filter((name) => !groups.some(({ resource }) => resource === name));
   const combined: readonly CountedGroup[] = [...groups, ...removed.map((resource) => ({ resource, count: 0 }))];
   return combined
     .map(({ resource, count, size }) => {
-      const before = earlier.resources.get(resource) ?? { count: 0, bytes: 0, error: 0 };
+      const before = baseline.resources.get(resource) ?? { count: 0, bytes: 0, error: 0 };
       const keys = count - before.count;
       const bytesPerKey =
         count > 0 && size ? size.bytes / count : before.count > 0 ? (before.bytes ?? 0) / before.count : 0;
@@ -38,13 +35,13 @@ export const formatSignedChange = (value: number, format: (size: number) => stri
 export function describeKeyChanges(
   keys: number,
   changes: readonly GroupChange[],
-  earlier: KeyspaceBaseline,
+  baseline: KeyspaceBaseline,
   now: { readonly at: number; readonly databaseBytes: number | undefined },
 ): string {
-  const seconds = Math.max(0, now.at - earlier.at) / 1000;
-  const since = `in the ${formatDuration(seconds)} since ${earlier.kind === 'recorded' ? 'the recording ended' : 'the earlier count'}`;
-  const keyChange = earlier.keys === undefined ? [] : [`${formatSignedChange(keys - earlier.keys)} keys`];
-  const [before, after] = [earlier.databaseBytes, now.databaseBytes];
+  const seconds = Math.max(0, now.at - baseline.at) / 1000;
+  const since = `in the ${formatDuration(seconds)} since ${baseline.kind === 'recorded' ? 'the recording ended' : 'the earlier count'}`;
+  const keyChange = baseline.keys === undefined ? [] : [`${formatSignedChange(keys - baseline.keys)} keys`];
+  const [before, after] = [baseline.databaseBytes, now.databaseBytes];
   const size =
     before === undefined || after === undefined ? [] : [`${formatSignedChange(after - before, formatBytes)} on disk`];
   const [first] = changes;

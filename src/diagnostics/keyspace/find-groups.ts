@@ -9,6 +9,7 @@ import {
   unboundedKey,
 } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
+import { sumBy } from '../../util/math.ts';
 
 /** A Kubernetes resource, or other keys with a common prefix. */
 export type KeyGroup = {
@@ -83,7 +84,7 @@ export function mergeKeyGroups(groups: readonly KeyGroup[]): readonly KeyGroup[]
   return [...byName].map(([resource, parts]) => ({
     resource,
     prefix: parts[0]?.prefix,
-    count: parts.reduce((sum, { count }) => sum + count, 0),
+    count: sumBy(parts, ({ count }) => count),
     ranges: parts.flatMap(({ ranges }) => ranges),
   }));
 }

@@ -4,6 +4,8 @@ import { countActiveLeases } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
 import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import {
   type Conclusion,
   createProgress,
@@ -11,12 +13,19 @@ import {
   type DiagnosticContext,
   type Progress,
 } from '../diagnostic.ts';
+import { orDash } from '../format.ts';
 import { callAnyMember } from '../member-calls.ts';
 import type { KeyspaceBaseline, ResourceWrites } from './baseline.ts';
 import { describeKeyChanges, diffKeyGroups, formatSignedChange, type GroupChange } from './changes.ts';
 import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups, registryKeyPrefix } from './find-groups.ts';
 import { type GroupSize, type LargeObject, measureGroup, type NamespaceCount } from './measure-groups.ts';
 
+type MeasuredGroup = KeyGroup & {
+  readonly size?: GroupSize | undefined;
+  readonly namespaces: readonly NamespaceCount[];
+};
+
+const maxRows = 20;
 /** Groups are ranked by key count. The top ones are measured, and the very top ones also counted by namespace. */
 const maxMeasured = 80;
 const maxByNamespace = 12;
@@ -54,24 +63,18 @@ async function* scanKeyspace(member: MemberView, context: DiagnosticContext): As
       rank < maxByNamespace && group.prefix !== undefined && group.count >= minKeysForBreakdown
         ? await countByNamespace(fetchKeys, group, names)
         : [];
-    measured.push({
-      ...group,
-      namespaces,
-      size: await measureGroup(fetchKeys, group, namespaces, rank < maxByNamespace ? points.many : points.few),
-    });
+    const size = await measureGroup(fetchKeys, group, namespaces, rank < maxByNamespace ? points.many : points.few);
+    measured.push({ ...group, namespaces, size });
     yield createProgress(measured.length, Math.min(maxMeasured, sorted.length), group.resource);
   }
   const rest = sorted.slice(maxMeasured).map((group): MeasuredGroup => ({ ...group, namespaces: [] }));
-  return concludeKeyspace([...measured, ...rest], member, context);
+  return conclude([...measured, ...rest], member, context);
 }
 
 async function listNamespaces(fetchKeys: FetchKeys): Promise<readonly string[]> {
-  const { keys } = await fetchKeys({
-    ...toPrefixRange(`${registryKeyPrefix}namespaces/`),
-    limit: maxNamespaces,
-    want: 'keys',
-  });
-  return keys.map(({ key }) => decodeUtf8(key).slice(`${registryKeyPrefix}namespaces/`.length));
+  const prefix = `${registryKeyPrefix}namespaces/`;
+  const { keys } = await fetchKeys({ ...toPrefixRange(prefix), limit: maxNamespaces, want: 'keys' });
+  return keys.map(({ key }) => decodeUtf8(key).slice(prefix.length));
 }
 
 async function countByNamespace(fetchKeys: FetchKeys, { prefix = '' }: KeyGroup, names: readonly string[]) {
@@ -86,51 +89,41 @@ async function countByNamespace(fetchKeys: FetchKeys, { prefix = '' }: KeyGroup,
   return counts.filter(({ count }) => count > 0).toSorted((a, b) => b.count - a.count);
 }
 
-type MeasuredGroup = KeyGroup & {
-  readonly size?: GroupSize | undefined;
-  readonly namespaces: readonly NamespaceCount[];
-};
-
-const maxRows = 20;
-
-function concludeKeyspace(
-  groups: readonly MeasuredGroup[],
-  member: MemberView,
-  { view, earlier: baseline }: Pick<DiagnosticContext, 'view' | 'earlier'>,
-): Conclusion {
-  const count = groups.reduce((sum, group) => sum + group.count, 0);
-  const bytes = groups.reduce((sum, { size }) => sum + (size?.bytes ?? 0), 0);
+function conclude(groups: readonly MeasuredGroup[], member: MemberView, context: DiagnosticContext): Conclusion {
+  const { view } = context;
+  const count = sumBy(groups, (group) => group.count);
+  const bytes = sumBy(groups, ({ size }) => size?.bytes ?? 0);
   const byBytes = groups.toSorted((a, b) => (b.size?.bytes ?? 0) - (a.size?.bytes ?? 0));
   const [first] = byBytes;
   const inUse = member.readings.dbInUseBytes.value;
   const databaseBytes = member.readings.dbSizeBytes.value;
   const share = first?.size === undefined || bytes === 0 ? undefined : first.size.bytes / bytes;
-  const isOtherCluster =
-    baseline?.clusterId !== undefined && view.clusterId !== undefined && baseline.clusterId !== view.clusterId;
-  const earlier = isOtherCluster ? undefined : baseline;
-  const changes = diffKeyGroups(groups, earlier);
+  const comparedId = context.earlier?.clusterId;
+  const isOtherCluster = comparedId !== undefined && view.clusterId !== undefined && comparedId !== view.clusterId;
+  const baseline = isOtherCluster ? undefined : context.earlier;
+  const changes = diffKeyGroups(groups, baseline);
   const content =
     first === undefined || share === undefined
       ? 'the database holds no keys'
       : `${formatInteger(count)} keys, about ${formatBytes(bytes)}; the largest resource is ${first.resource}: ${formatInteger(first.count)} keys, ${formatRatio(share)} of the bytes`;
-  const summary = earlier
-    ? `${describeKeyChanges(count, changes, earlier, { at: view.at, databaseBytes })}. Now ${content}`
+  const summary = baseline
+    ? `${describeKeyChanges(count, changes, baseline, { at: view.at, databaseBytes })}. Now ${content}`
     : content;
   const leases = countActiveLeases(view.members);
   const largest = assessLargest(groups.flatMap(({ size }) => size?.largest ?? []));
   return {
     verdict: largest.warning === undefined ? 'ok' : 'warning',
     summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
-    table: toTable(byBytes, changes, earlier),
+    table: toTable(byBytes, changes, baseline),
     notes: [
       isOtherCluster && 'Not compared: the given file is from another cluster.',
-      earlier?.kind === 'recorded' && describeRecording(earlier),
+      baseline?.kind === 'recorded' && describeRecording(baseline),
       ...largest.notes,
       inUse !== undefined && inUse > 2 * bytes && explainOverhead(inUse, bytes, leases),
-      `Read from ${member.label}. Bytes are estimated from ${groups.reduce((sum, { size }) => sum + (size?.read ?? 0), 0)} objects and are usually within the +- margin.`,
+      `Read from ${member.label}. Bytes are estimated from ${sumBy(groups, ({ size }) => size?.read ?? 0)} objects and are usually within the +- margin.`,
     ],
     data: {
-      at: new Date(view.at).toISOString(),
+      at: formatIsoTime(view.at),
       cluster: view.clusterId ?? null,
       member: member.id,
       revision: view.revision?.toString() ?? null,
@@ -139,19 +132,15 @@ function concludeKeyspace(
       databaseBytes: databaseBytes ?? null,
       resources: groups.map(({ resource, count, size, namespaces }) => ({ resource, count, size, namespaces })),
       nearRequestLimit: largest.near,
-      since: earlier === undefined ? null : { at: new Date(earlier.at).toISOString(), changes },
+      since: baseline === undefined ? null : { at: formatIsoTime(baseline.at), changes },
     },
   };
 }
 
 /** With a baseline, the largest change comes first. */
-function toTable(
-  groups: readonly MeasuredGroup[],
-  changes: readonly GroupChange[],
-  earlier: KeyspaceBaseline | undefined,
-) {
+function toTable(groups: readonly MeasuredGroup[], changes: readonly GroupChange[], baseline?: KeyspaceBaseline) {
   const changesByResource = new Map(changes.map((change) => [change.resource, change]));
-  const written = earlier?.kind === 'recorded' ? earlier.written : new Map<string, ResourceWrites>();
+  const written = baseline?.kind === 'recorded' ? baseline.written : new Map<string, ResourceWrites>();
   const weighChange = (resource: string) => {
     const { puts, deletes } = written.get(resource) ?? { puts: 0, deletes: 0 };
     return Math.abs(changesByResource.get(resource)?.bytes ?? 0) + puts + deletes;
@@ -162,21 +151,21 @@ function toTable(
   const combined = [...groups, ...removed.map((resource) => ({ resource, count: 0, size: undefined, namespaces: [] }))];
   const toChangeCells = (resource: string): readonly string[] => {
     const change = changesByResource.get(resource);
-    if (earlier?.kind === 'counted')
+    if (baseline?.kind === 'counted')
       return change ? [formatSignedChange(change.keys), formatSignedChange(change.bytes, formatBytes)] : ['-', '-'];
     const { puts, deletes } = written.get(resource) ?? { puts: 0, deletes: 0 };
-    return earlier === undefined ? [] : [formatInteger(puts), formatInteger(deletes)];
+    return baseline === undefined ? [] : [formatInteger(puts), formatInteger(deletes)];
   };
   const headers = { counted: ['KEYS SINCE', 'BYTES SINCE'], recorded: ['PUTS', 'DELETES'] };
   return {
-    columns: ['RESOURCE', 'KEYS', 'BYTES', '+-', 'EACH', ...(earlier ? headers[earlier.kind] : []), 'MOST IN'],
+    columns: ['RESOURCE', 'KEYS', 'BYTES', '+-', 'EACH', ...(baseline ? headers[baseline.kind] : []), 'MOST IN'],
     rows: combined
       .toSorted((a, b) => weighChange(b.resource) - weighChange(a.resource))
       .slice(0, maxRows)
       .map(({ resource, count, size, namespaces }) => [
         resource,
         formatInteger(count),
-        size === undefined ? '-' : formatBytes(size.bytes),
+        orDash(size?.bytes, formatBytes),
         size === undefined ? '-' : size.error === 0 ? '0' : formatBytes(size.error),
         size === undefined || count === 0 ? '-' : formatBytes(size.bytes / count),
         ...toChangeCells(resource),

@@ -2,23 +2,42 @@ import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import { getPrefixEnd, toPrefixRange, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { shorten } from '../../text/shorten.ts';
+import { sum, sumBy } from '../../util/math.ts';
 import type { FetchKeys, KeyGroup } from './find-groups.ts';
 
 export type NamespaceCount = { readonly namespace: string; readonly count: number };
+export type LargeObject = { readonly key: string; readonly bytes: number };
 
 /** The size of a group's current keys and values. It is an estimate unless all objects were read. */
 export type GroupSize = {
   readonly bytes: number;
   /** The 95% margin of error. It is too small if a few objects differ greatly and have distinct names. */
   readonly error: number;
+  /** The number of sampled objects. */
   readonly read: number;
   readonly largest: LargeObject | undefined;
 };
+
+/** A range with `count` objects. `batches` has the sampled sizes, one array per read. */
+export type RangeSample = {
+  readonly count: number;
+  readonly parts: readonly (readonly number[])[];
+  /** A range that was chosen for its size does not represent the unsampled ranges. */
+  readonly isLarge: boolean;
+};
+
+type SampledSizes = Pick<RangeSample, 'count' | 'parts'> & { readonly largest: LargeObject | undefined };
 
 const maxRanges = 12;
 /** The member must send these values, so it is better to read few objects at many points. */
 const objectsPerPoint = 2;
 const minPointsPerRange = 4;
+
+/** The alphabets of object names, from which sampling points are built. */
+const digits = '0123456789';
+const characters = `${digits}abcdefghijklmnopqrstuvwxyz`;
+const afterDigits = Buffer.from(':');
+const slash = '/'.charCodeAt(0);
 
 /** Estimates a group's size from about `points` sampling points across several namespaces. */
 export async function measureGroup(
@@ -35,11 +54,8 @@ export async function measureGroup(
     samples.push({ ...sizes, isLarge: seed < maxRanges / 2 });
   }
   const largest = samples.flatMap((sample) => sample.largest ?? []).toSorted((a, b) => b.bytes - a.bytes)[0];
-  return {
-    ...estimateGroupSize(samples, group.count),
-    read: samples.flatMap(({ parts }) => parts.flat()).length,
-    largest,
-  };
+  const read = samples.flatMap(({ parts }) => parts.flat()).length;
+  return { ...estimateGroupSize(samples, group.count), read, largest };
 }
 
 /** Picks the largest namespaces and an even selection of the rest. Without namespaces, uses the group's ranges. */
@@ -50,15 +66,6 @@ function pickRanges({ prefix, ranges }: KeyGroup, namespaces: readonly Namespace
   const chosen = sorted.filter((_, index) => index < maxRanges / 2 || (index - maxRanges / 2) % step === 0);
   return chosen.slice(0, maxRanges).map(({ namespace }) => toPrefixRange(`${prefix}${namespace}/`));
 }
-
-export type LargeObject = { readonly key: string; readonly bytes: number };
-
-/** The alphabets of object names, from which sampling points are built. */
-const digits = '0123456789';
-const characters = `${digits}abcdefghijklmnopqrstuvwxyz`;
-const afterDigits = Buffer.from(':');
-
-type SampledSizes = Pick<RangeSample, 'count' | 'parts'> & { readonly largest: LargeObject | undefined };
 
 /**
  * Reads `limit` sizes at the start of a range and at `jumps` other points, because objects with adjacent names are
@@ -98,8 +105,6 @@ async function readSizes(
   return { count, parts: parts.length > 2 && parts.length < 6 ? parts.slice(1) : parts, largest };
 }
 
-const slash = '/'.charCodeAt(0);
-
 /** Returns the first prefix that most keys share, such as `web-` for `web-1` and `web-2`. */
 async function findDominantPrefix(fetchKeys: FetchKeys, count: number, prefixes: readonly Uint8Array[]) {
   for (const prefix of prefixes.filter(({ length }) => length > 0)) {
@@ -132,59 +137,49 @@ function toPrefix(end: Uint8Array): Uint8Array {
   return prefix;
 }
 
-/** A range with `count` objects. `parts` has the sampled sizes, one array per read. */
-export type RangeSample = {
-  readonly count: number;
-  readonly parts: readonly (readonly number[])[];
-  /** A range that was chosen for its size does not represent the unsampled ranges. */
-  readonly isLarge: boolean;
-};
-
 /**
  * Estimates the total size with a 95% margin of error. Sizes differ between namespaces, so each range uses its own
  * mean. Objects outside the sampled ranges use the mean of the representative ranges. Adjacent objects tend to be
  * similar, so each read counts as one observation.
  */
-export function estimateGroupSize(
-  sampled: readonly RangeSample[],
-  count: number,
-): { readonly bytes: number; readonly error: number } {
+export function estimateGroupSize(sampled: readonly RangeSample[], count: number): Pick<GroupSize, 'bytes' | 'error'> {
   const ranges = sampled.filter(({ parts }) => parts.length > 0);
   if (ranges.length === 0) return { bytes: 0, error: 0 };
-  const { spread, freedom } = poolVariance(ranges);
+  const { pooledVariance, freedom } = poolVariance(ranges);
   let [bytes, variance, covered] = [0, 0, 0];
   for (const { parts, count: inRange } of ranges) {
     const sizes = parts.flat();
     bytes += average(sizes) * inRange;
     covered += inRange;
-    if (sizes.length < inRange) variance += (inRange ** 2 * spread * (1 - sizes.length / inRange)) / parts.length;
+    if (sizes.length < inRange)
+      variance += (inRange ** 2 * pooledVariance * (1 - sizes.length / inRange)) / parts.length;
   }
   const rest = count - covered;
   const error = approximateT(freedom) * Math.sqrt(variance);
   if (rest <= 0) return { bytes, error };
   const typical = ranges.filter(({ isLarge }) => !isLarge);
   const means = (typical.length > 0 ? typical : ranges).map(({ parts }) => average(parts.flat()));
-  const between = (means.length > 1 ? sumSquaredDeviations(means) / (means.length - 1) : spread) / means.length;
-  const restError = approximateT(means.length - 1) * rest * Math.sqrt(between);
+  const varianceOfMean =
+    (means.length > 1 ? sumSquaredDeviations(means) / (means.length - 1) : pooledVariance) / means.length;
+  const restError = approximateT(means.length - 1) * rest * Math.sqrt(varianceOfMean);
   return { bytes: bytes + rest * average(means), error: Math.hypot(error, restError) };
 }
 
 /** The 95% critical value of Student's t-distribution, accurate to 3% from two degrees of freedom. */
 const approximateT = (freedom: number): number => 1.96 + 2.4 / Math.max(2, freedom) + 4.2 / Math.max(2, freedom) ** 2;
 
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 const average = (values: readonly number[]): number => sum(values) / values.length;
 
 const sumSquaredDeviations = (values: readonly number[]): number => {
   const mean = average(values);
-  return sum(values.map((value) => (value - mean) ** 2));
+  return sumBy(values, (value) => (value - mean) ** 2);
 };
 
 /** Each range has only a few reads, so the variance is pooled over all ranges. */
-function poolVariance(ranges: readonly RangeSample[]): { readonly spread: number; readonly freedom: number } {
-  const hasParts = ranges.some(({ parts }) => parts.length > 1);
+function poolVariance(ranges: readonly RangeSample[]): { readonly pooledVariance: number; readonly freedom: number } {
+  const hasSeveralReads = ranges.some(({ parts }) => parts.length > 1);
   // With only one read per range, the individual objects have to serve as observations.
-  const observations = ranges.map(({ parts }) => (hasParts ? parts.map(average) : parts.flat()));
-  const freedom = sum(observations.map(({ length }) => length - 1));
-  return { spread: sum(observations.map(sumSquaredDeviations)) / Math.max(1, freedom), freedom };
+  const observations = ranges.map(({ parts }) => (hasSeveralReads ? parts.map(average) : parts.flat()));
+  const freedom = sumBy(observations, ({ length }) => length - 1);
+  return { pooledVariance: sumBy(observations, sumSquaredDeviations) / Math.max(1, freedom), freedom };
 }

@@ -9,6 +9,9 @@ import { errorMessage, UsageError } from '../../text/errors.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { type KeyspaceBaseline, parseKeyspaceBaseline } from './baseline.ts';
 
+const maxResources = 1000;
+const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
+
 const reportSchema = z.object({
   schema: z.literal('etcdoc.diagnose/v1'),
   results: z.array(z.object({ id: z.string(), data: z.unknown() })),
@@ -16,20 +19,15 @@ const reportSchema = z.object({
 
 /** Reads the file for --compare, which is a `keyspace` result as JSON or a recording. */
 export async function readKeyspaceBaseline(path: string): Promise<KeyspaceBaseline> {
-  const counted = await readReport(path);
-  if (counted !== undefined) return counted;
+  const fromReport = await readReport(path);
+  if (fromReport !== undefined) return fromReport;
   try {
     return await readRecording(path);
   } catch (error) {
-    throw new UsageError(
-      '--compare',
-      error instanceof NotRecordingError ? `${path} is neither a keyspace result nor a recording` : errorMessage(error),
-      advice,
-    );
+    if (!(error instanceof NotRecordingError)) throw new UsageError('--compare', errorMessage(error), advice);
+    throw new UsageError('--compare', `${path} is neither a keyspace result nor a recording`, advice);
   }
 }
-
-const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
 
 /** Returns undefined if the file is not a `diagnose` report. */
 async function readReport(path: string): Promise<KeyspaceBaseline | undefined> {
@@ -46,8 +44,6 @@ async function readReport(path: string): Promise<KeyspaceBaseline | undefined> {
   return baseline;
 }
 
-const maxResources = 1000;
-
 async function readRecording(path: string): Promise<KeyspaceBaseline> {
   const written = new Map<string, { puts: number; deletes: number }>();
   let last: ClusterSample | undefined;
@@ -57,9 +53,9 @@ async function readRecording(path: string): Promise<KeyspaceBaseline> {
     seconds += sample.writes?.seconds ?? 0;
     for (const { resource, puts, deletes } of sample.writes?.writers ?? []) {
       if (!written.has(resource) && written.size >= maxResources) continue;
-      const sum = getOrCreate(written, resource, () => ({ puts: 0, deletes: 0 }));
-      sum.puts += puts;
-      sum.deletes += deletes;
+      const totals = getOrCreate(written, resource, () => ({ puts: 0, deletes: 0 }));
+      totals.puts += puts;
+      totals.deletes += deletes;
     }
   }
   if (last === undefined) throw new UsageError('--compare', `${path} has no sample`, advice);

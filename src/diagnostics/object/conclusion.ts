@@ -7,6 +7,7 @@ import {
 import { readBytesField } from '../../collector/etcd-files/protobuf-fields.ts';
 import { formatBytes, formatInteger } from '../../util/format.ts';
 import { isRecord } from '../../util/json.ts';
+import { sumBy } from '../../util/math.ts';
 import type { Conclusion } from '../diagnostic.ts';
 import type { StoredKey } from './etcdctl-output.ts';
 import { newestKubernetesMinor } from './protobuf/definitions.ts';
@@ -32,6 +33,29 @@ export type ObjectReport = {
   readonly document: string;
 };
 
+/** The fields are in display order. */
+export type ObjectDescription = {
+  readonly key: string | undefined;
+  readonly apiVersion?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly createRevision: string | undefined;
+  readonly modRevision: string | undefined;
+  readonly version: string | undefined;
+  /** In hex, as in etcdctl. */
+  readonly lease: string | undefined;
+  readonly bytes: number;
+  readonly encoding: StoredValue['encoding'];
+  readonly encryptedBy?: { readonly provider: string; readonly key: string } | undefined;
+  readonly metadata?: ObjectMetadata | undefined;
+  /** An object without its type and metadata, or the text of any other value. */
+  readonly body?: unknown;
+  /** The whole object, as kubectl shows it. */
+  readonly object?: KubernetesObject | undefined;
+  readonly storedAs?: StorageFormat | undefined;
+  /** The reason why `body` is omitted. */
+  readonly bodyNotShown?: string | undefined;
+};
+
 export function reportObject(stored: StoredKey, showValue: boolean): ObjectReport {
   const description = describeObject(stored, showValue);
   return { description, notes: buildNotes(description, stored.value), document: formatDocument(description) };
@@ -44,7 +68,7 @@ export function concludeObjects(reports: readonly ObjectReport[]): Conclusion {
     const { description, notes, document } = first;
     return { verdict: 'ok', summary: summarize(description), notes, document, data: wrapBigInts(description) };
   }
-  const bytes = reports.reduce((sum, { description }) => sum + description.bytes, 0);
+  const bytes = sumBy(reports, ({ description }) => description.bytes);
   return {
     verdict: 'ok',
     summary: `${formatInteger(reports.length)} values, ${formatBytes(bytes)}`,
@@ -60,8 +84,8 @@ export function concludeObjects(reports: readonly ObjectReport[]): Conclusion {
 function formatDocument({ object, storedAs, bodyNotShown: _, ...description }: ObjectDescription): string {
   if (object === undefined || storedAs === undefined) return formatObjectYaml(description);
   const { key, createRevision, modRevision, version, lease } = description;
-  const facts = Object.entries({ key, createRevision, modRevision, version, lease }).filter(([, fact]) => fact);
-  const comments = facts.length === 0 ? '' : formatObjectYaml(Object.fromEntries(facts)).replace(/^(?=.)/gm, '# ');
+  const fields = Object.entries({ key, createRevision, modRevision, version, lease }).filter(([, value]) => value);
+  const comments = fields.length === 0 ? '' : formatObjectYaml(Object.fromEntries(fields)).replace(/^(?=.)/gm, '# ');
   return comments + writeFormatComment(storedAs) + formatObjectYaml(object);
 }
 
@@ -98,29 +122,6 @@ function summarize({ kind, metadata, encryptedBy, bytes, encoding }: ObjectDescr
   const name = [metadata?.namespace, metadata?.name].filter((part) => part !== undefined).join('/');
   return `${`${kind} ${name}`.trim()}, ${size} as ${encodingNames[encoding]}`;
 }
-
-/** The fields are in display order. */
-export type ObjectDescription = {
-  readonly key: string | undefined;
-  readonly apiVersion?: string | undefined;
-  readonly kind?: string | undefined;
-  readonly createRevision: string | undefined;
-  readonly modRevision: string | undefined;
-  readonly version: string | undefined;
-  /** In hex, as in etcdctl. */
-  readonly lease: string | undefined;
-  readonly bytes: number;
-  readonly encoding: StoredValue['encoding'];
-  readonly encryptedBy?: { readonly provider: string; readonly key: string } | undefined;
-  readonly metadata?: ObjectMetadata | undefined;
-  /** An object without its type and metadata, or the text of any other value. */
-  readonly body?: unknown;
-  /** The whole object, as kubectl shows it. */
-  readonly object?: KubernetesObject | undefined;
-  readonly storedAs?: StorageFormat | undefined;
-  /** Why there is no body. */
-  readonly bodyNotShown?: string | undefined;
-};
 
 /** Includes the body only with `showValue`, and never for a Secret. */
 export function describeObject(stored: StoredKey, showValue: boolean): ObjectDescription {

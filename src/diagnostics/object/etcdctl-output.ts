@@ -6,6 +6,9 @@ import { isRecord } from '../../util/json.ts';
 import { isCbor, readCbor } from './cbor.ts';
 import { decodePrintable, parseGoJson } from './values.ts';
 
+/** `key` is undefined for a bare value. Revisions and the lease are set only if the source has them. */
+export type StoredKey = Pick<KeyWithValue, 'value'> & Partial<KeyWithValue> & { readonly key: string | undefined };
+
 const newline = 0x0a;
 const slash = 0x2f;
 const maxKeyBytes = 4096;
@@ -34,7 +37,7 @@ function parseJsonOutput(output: Buffer): readonly StoredKey[] | undefined {
   // `jq -S` puts the count first.
   const header = /^\s*\{\s*(?:"count"\s*:\s*"?\d+"?,\s*)?"header"\s*:\s*\{\s*"cluster_id"/;
   if (!header.test(output.toString('latin1', 0, 100))) return undefined;
-  const response = tryParseJson(output);
+  const response = tryParseGoJson(output);
   if (!isRecord(response)) throw new Error('the etcdctl JSON is truncated or damaged');
   const toBigInt = (value: unknown) => (/^-?\d+$/.test(String(value)) ? BigInt(String(value)) : 0n);
   const fromBase64 = (value: unknown) => Buffer.from(String(value ?? ''), 'base64');
@@ -51,7 +54,7 @@ function parseJsonOutput(output: Buffer): readonly StoredKey[] | undefined {
     }));
 }
 
-function tryParseJson(bytes: Buffer): unknown {
+function tryParseGoJson(bytes: Buffer): unknown {
   try {
     return parseGoJson(bytes.toString());
   } catch {
@@ -99,7 +102,7 @@ function measureEnvelope(bytes: Buffer): number {
 /** The API server stores JSON as one line plus a newline. Without that newline, the value might continue. */
 function measureJson(bytes: Buffer, hasKeys: boolean): number | undefined {
   const [line, rest] = [takeLine(bytes), skipLine(bytes)];
-  if (!isObjectStart(bytes) || Object(tryParseJson(line)).kind === undefined) return undefined;
+  if (!isObjectStart(bytes) || Object(tryParseGoJson(line)).kind === undefined) return undefined;
   if (rest[0] === newline) return line.length + 1;
   return !hasKeys || isKeyStart(rest) ? line.length : undefined;
 }
@@ -160,10 +163,3 @@ function decodeBase64Object(output: Buffer): Buffer | undefined {
   const isOtherJson = value[0] === 0x7b && !value.includes('"apiVersion"');
   return isObjectStart(value) && !isOtherJson ? value : undefined;
 }
-
-/** Revisions and the lease are set only if the source has them. */
-export type StoredKey = Pick<KeyWithValue, 'value'> &
-  Partial<KeyWithValue> & {
-    /** Undefined for a bare value. */
-    readonly key: string | undefined;
-  };

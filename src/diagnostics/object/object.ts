@@ -25,9 +25,8 @@ export const objectDiagnostic: DiagnosticWithArgument = {
   ...entry,
   create: (key, { showValue, file }) => {
     if (key === '-') return diagnoseOfflineObject(createEtcdctlSource(file), key, showValue);
-    return file === undefined
-      ? diagnoseLiveObject(key, showValue)
-      : diagnoseOfflineObject(createDatabaseSource(file, key), key, showValue);
+    if (file === undefined) return diagnoseLiveObject(key, showValue);
+    return diagnoseOfflineObject(createDatabaseSource(file, key), key, showValue);
   },
 };
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../../util/json.ts';
-import { parseGoJson, stringifyGoJson } from './values.ts';
+import { type FieldMap, parseGoJson, stringifyGoJson } from './values.ts';
 
 // Redacts objects for display. Only the metadata of a Secret is ever printed, regardless of flags.
 
@@ -80,7 +80,7 @@ function redactBytes(bytes: Uint8Array): unknown {
 const referenceField =
   /^(kind|name|namespace|uid|apiVersion|apiGroup|group|resourceVersion|fieldPath|controller|blockOwnerDeletion)$/;
 
-const isReference = (record: Readonly<Record<string, unknown>>): boolean =>
+const isReference = (record: FieldMap): boolean =>
   Object.entries(record).every(
     ([name, value]) => referenceField.test(name) && (value === null || typeof value !== 'object'),
   );

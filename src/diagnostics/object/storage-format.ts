@@ -46,10 +46,8 @@ export function decodeStoredObject(
 }
 
 /** Returns the bytes that the API server would store. Errors name the path of the invalid field. */
-export function encodeStoredObject(
-  input: KubernetesObject,
-  { encoding, release = newestKubernetesMinor }: StorageFormat,
-): Uint8Array {
+export function encodeStoredObject(input: KubernetesObject, format: StorageFormat): Uint8Array {
+  const { encoding, release = newestKubernetesMinor } = format;
   const object = omitResourceVersion(input);
   if (encoding === 'protobuf') return encodeProtobufObject(object, release);
   return encoding === 'cbor' ? writeCbor(object) : Buffer.from(`${stringifyGoJson(object)}\n`);
@@ -62,11 +60,7 @@ function omitResourceVersion(object: KubernetesObject): KubernetesObject {
   return { ...object, metadata };
 }
 
-export const encodingNames: Readonly<Record<ObjectEncoding, string>> = {
-  protobuf: 'protobuf',
-  json: 'JSON',
-  cbor: 'CBOR',
-};
+export const encodingNames = { protobuf: 'protobuf', json: 'JSON', cbor: 'CBOR' } as const;
 
 /** This YAML comment lets --encode restore the original format. */
 export const writeFormatComment = ({ encoding, release }: StorageFormat): string =>
@@ -76,8 +70,6 @@ export function parseFormatComment(text: string): StorageFormat | undefined {
   const [, name, release] =
     /^# stored as (protobuf|JSON|CBOR)(?:, with the empty fields of Kubernetes 1\.(\d+))?\r?$/m.exec(text) ?? [];
   if (name === undefined) return undefined;
-  return {
-    encoding: name.toLowerCase() as ObjectEncoding,
-    release: release === undefined ? undefined : Number(release),
-  };
+  const encoding = name.toLowerCase() as ObjectEncoding;
+  return { encoding, release: release === undefined ? undefined : Number(release) };
 }

@@ -2,6 +2,8 @@ import { isRecord } from '../../util/json.ts';
 
 // Go-compatible JSON. Integers have 64 bits, and become a bigint if a number cannot hold them.
 
+export type FieldMap = Readonly<Record<string, unknown>>;
+
 /** Node.js and Bun support both features, but the ES2024 types lack them. */
 const losslessJson = JSON as unknown as {
   parse(text: string, revive: (key: string, value: unknown, context: { source?: string }) => unknown): unknown;

@@ -17,12 +17,15 @@ import {
   type Progress,
   type WritingContext,
 } from '../diagnostic.ts';
-import { bytesPerPut, createPerfKeys, type LoadOutcome, perfKeyPrefix, perfLoads, runLoad } from './load.ts';
+import { bytesPerPut, createPerfKeys, perfKeyPrefix } from './keys.ts';
+import { type LoadOutcome, perfLoads, runLoad } from './load.ts';
 import { concludePerf } from './result.ts';
 
 const defaultSeconds = 60;
 /** How long the members are measured before the load starts. */
 const baselineSeconds = 5;
+/** The load must not fill the database beyond this share of its quota. */
+const maxQuotaRatio = 0.7;
 
 export const perfDiagnostic: Diagnostic = {
   id: 'perf',
@@ -75,7 +78,7 @@ async function* runBenchmark(
   const [started, cpuBefore] = [performance.now(), process.cpuUsage()];
   const elapsed = () => (performance.now() - started) / 1000;
   let isRunning = true;
-  const running = runLoad(perfLoads[size], seconds, (number) => keys.put(number, stop), stop).finally(() => {
+  const running = runLoad(perfLoads[size], seconds, (index) => keys.put(index, stop), stop).finally(() => {
     isRunning = false;
   });
   let during = before;
@@ -108,9 +111,6 @@ async function* runBenchmark(
 
 const concludeNotRun = (blocker: string) => concludeUnknown(`no load was written: ${blocker}`);
 
-/** The load must not fill the database beyond this share of its quota. */
-const maxQuotaRatio = 0.7;
-
 /** Returns why a load of this size must not run, or undefined if it is safe. */
 export function findLoadBlocker(view: ClusterView, bytes: number): string | undefined {
   const { verdict } = assessCluster(view);
@@ -122,8 +122,8 @@ export function findLoadBlocker(view: ClusterView, bytes: number): string | unde
 
 /** The blockers that do not depend on findings. These also stop a running load. */
 function findStopReason({ alarms, quorum, members }: ClusterView, bytes: number): string | undefined {
-  const refusal = findAlarmDenial({ members });
-  if (refusal !== undefined) return formatDenial(refusal.reason);
+  const denial = findAlarmDenial({ members });
+  if (denial !== undefined) return formatDenial(denial.reason);
   const [alarm] = alarms;
   if (alarm !== undefined) return `${formatAlarm(alarm)} is active`;
   if (quorum.state !== 'ok') return 'quorum is not confirmed';
@@ -132,15 +132,14 @@ function findStopReason({ alarms, quorum, members }: ClusterView, bytes: number)
     ({ access, role }) => access === 'down' || access === 'metrics-only' || role === 'unknown',
   );
   if (missing !== undefined) return `${missing.label} is unreachable`;
-  const listValues = (id: 'dbSizeBytes' | 'quotaBytes') =>
-    voters.flatMap(({ readings }) => (readings[id].value === undefined ? [] : [readings[id].value]));
+  const listValues = (id: 'dbSizeBytes' | 'quotaBytes') => voters.flatMap(({ readings }) => readings[id].value ?? []);
   const [size, quota] = [Math.max(...listValues('dbSizeBytes')), Math.min(...listValues('quotaBytes'))];
   if (voters.every(({ readings }) => hasNoQuota(readings.quotaBytes))) return undefined;
   if (!Number.isFinite(size) || !Number.isFinite(quota)) return 'the database quota is unknown';
-  const percent = formatRatio(maxQuotaRatio);
+  const limit = formatRatio(maxQuotaRatio);
   if (size > quota * maxQuotaRatio)
-    return `the database uses ${formatRatio(size / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${percent}`;
+    return `the database uses ${formatRatio(size / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${limit}`;
   if (size + bytes > quota * maxQuotaRatio)
-    return `with ${formatBytes(bytes)} more, the database would use ${formatRatio((size + bytes) / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${percent}`;
+    return `with ${formatBytes(bytes)} more, the database would use ${formatRatio((size + bytes) / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${limit}`;
   return undefined;
 }

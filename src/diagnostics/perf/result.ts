@@ -3,7 +3,9 @@ import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatCount, formatSeconds, formatValue, plural } from '../../util/format.ts';
+import { sum } from '../../util/math.ts';
 import type { Conclusion } from '../diagnostic.ts';
+import { orDash } from '../format.ts';
 import { pickQuantile } from '../quantile.ts';
 import { type LoadOutcome, perfLoads } from './load.ts';
 
@@ -14,7 +16,6 @@ export type PerfEvidence = {
   readonly during: ClusterView;
   /** The cores that etcdoc itself used. */
   readonly clientCores: number;
-  /** Why the load was stopped early. */
   readonly stopped: string | undefined;
   /** A message about keys that could not be deleted. */
   readonly left: string | undefined;
@@ -25,7 +26,12 @@ const minThroughputRatio = 0.9;
 const maxLatencySeconds = 0.5;
 const maxStdDevSeconds = 0.1;
 
-const compared = ['walFsyncP99', 'backendCommitP99', 'peerRttP99', 'cpuCores'] as const satisfies readonly MetricId[];
+const comparedMetrics = [
+  'walFsyncP99',
+  'backendCommitP99',
+  'peerRttP99',
+  'cpuCores',
+] as const satisfies readonly MetricId[];
 
 export function concludePerf(evidence: PerfEvidence): Conclusion {
   const { size, outcome, before, during, clientCores, stopped, left } = evidence;
@@ -36,17 +42,16 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
   const failures = listFailures(evidence, perSecond, slowest);
   const passes = failures.length === 0;
   const bottleneck = passes ? undefined : findBottleneck(during, clientCores);
-  const formatLatency = (value: number | undefined) => (value === undefined ? '-' : formatSeconds(value));
-  const reached = `${formatCount(Math.round(perSecond))} of ${formatCount(target)} writes/s, p50 ${formatLatency(p50)}, p99 ${formatLatency(p99)}`;
+  const measured = `${formatCount(Math.round(perSecond))} of ${formatCount(target)} writes/s, p50 ${orDash(p50, formatSeconds)}, p99 ${orDash(p99, formatSeconds)}`;
   return {
     verdict: passes ? (left === undefined ? 'ok' : 'warning') : 'critical',
-    summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[reached, ...failures].join('; ')}`,
+    summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[measured, ...failures].join('; ')}`,
     table: {
       columns: ['MEMBER', 'FSYNC P99', 'COMMIT P99', 'PEER RTT', 'CPU CORES'],
       rows: during.members.map(({ id, label, readings }) => {
         const earlier = before.members.find((member) => member.id === id)?.readings;
         const toCell = (metric: MetricId) => formatChange(metric, earlier?.[metric].value, readings[metric].value);
-        return [label, ...compared.map(toCell)];
+        return [label, ...comparedMetrics.map(toCell)];
       }),
     },
     notes: [
@@ -74,7 +79,7 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
 }
 
 function listFailures({ size, outcome, stopped }: PerfEvidence, perSecond: number, slowest = 0): string[] {
-  const failed = [...outcome.errors.values()].reduce((sum, count) => sum + count, 0);
+  const failed = sum([...outcome.errors.values()]);
   return [
     stopped === undefined ? undefined : `stopped early, ${stopped}`,
     failed === 0 ? undefined : `${formatCount(failed)} ${plural(failed, 'put')} failed`,
@@ -85,8 +90,8 @@ function listFailures({ size, outcome, stopped }: PerfEvidence, perSecond: numbe
 }
 
 function computeStdDev(values: Float64Array): number {
-  const mean = values.reduce((sum, value) => sum + value, 0) / (values.length || 1);
-  return Math.sqrt(values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (values.length || 1));
+  const mean = values.reduce((total, value) => total + value, 0) / (values.length || 1);
+  return Math.sqrt(values.reduce((total, value) => total + (value - mean) ** 2, 0) / (values.length || 1));
 }
 
 function formatChange(metric: MetricId, before: number | undefined, during: number | undefined): string {
@@ -95,13 +100,13 @@ function formatChange(metric: MetricId, before: number | undefined, during: numb
   return before === undefined ? format(during) : `${format(during)} (${format(before)})`;
 }
 
-const causes = {
+const bottleneckLabels = {
   walFsyncP99: 'the disk',
   backendCommitP99: 'the backend commits',
   peerRttP99: 'the peer network',
 } as const;
 
-type BottleneckId = keyof typeof causes | 'client' | 'cpu';
+type BottleneckId = keyof typeof bottleneckLabels | 'client' | 'cpu';
 
 export type Bottleneck = { readonly id: BottleneckId; readonly member?: string | undefined; readonly text: string };
 
@@ -114,21 +119,18 @@ export function findBottleneck(during: ClusterView, clientCores: number): Bottle
   if (clientCores >= busyClientCores)
     return { id: 'client', text: 'the host that runs etcdoc, which could not send faster' };
   const slow = during.members.flatMap(({ label, readings }) =>
-    (Object.keys(causes) as (keyof typeof causes)[]).flatMap((id) => {
+    (Object.keys(bottleneckLabels) as (keyof typeof bottleneckLabels)[]).flatMap((id) => {
       const { value } = readings[id];
       const threshold = getMetricLevels(during, id)?.warning;
       if (value === undefined || threshold === undefined || value < threshold) return [];
-      return [{ id, label, value, times: value / threshold }];
+      return [{ id, label, value, ratio: value / threshold }];
     }),
   );
-  const [worst] = slow.toSorted((a, b) => b.times - a.times);
+  const [worst] = slow.toSorted((a, b) => b.ratio - a.ratio);
   if (worst !== undefined) {
     const { id, label, value } = worst;
-    return {
-      id,
-      member: label,
-      text: `${causes[id]} of ${label} (p99 ${formatValue(value, metricRegistry[id].unit)})`,
-    };
+    const p99 = formatValue(value, metricRegistry[id].unit);
+    return { id, member: label, text: `${bottleneckLabels[id]} of ${label} (p99 ${p99})` };
   }
   const [busiest] = during.members.toSorted((a, b) => getCores(b) - getCores(a));
   if (busiest === undefined || getCores(busiest) < busyMemberCores) return undefined;

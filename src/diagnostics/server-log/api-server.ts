@@ -3,10 +3,25 @@ import { parseDuration } from '../../util/duration.ts';
 import { formatSeconds } from '../../util/format.ts';
 import { formatDayTime } from '../../util/time.ts';
 import type { Progress } from '../diagnostic.ts';
+import { toIsoOrNull } from '../format.ts';
 import type { OtherLine } from './exits.ts';
+import { copyString } from './parse/line-meta.ts';
 import { parseLogTime } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
 import { type LogReadOptions, type OtherLogRead, readOtherLog } from './read.ts';
+
+/** A slow operation from the kube-apiserver log. Never contains an object name. */
+export type ApiTrace = {
+  readonly at: number | undefined;
+  /** Older releases log the etcd call of a request as a separate `storage` trace. */
+  readonly kind: 'request' | 'storage';
+  /** For example, `List` or `Update`. */
+  readonly verb: string;
+  readonly resource: string;
+  /** From the user agent, which releases before 2019 do not log. */
+  readonly client: string | undefined;
+  readonly seconds: number;
+};
 
 /** Slow requests with the same client, verb and resource. */
 type SlowApiRequests = Pick<ApiTrace, 'verb' | 'resource' | 'client'> & {
@@ -19,16 +34,18 @@ type SlowApiRequests = Pick<ApiTrace, 'verb' | 'resource' | 'client'> & {
 /** `slow` is sorted by count, descending. */
 export type ApiServerSummary = OtherLogRead & { readonly slow: readonly SlowApiRequests[] };
 
+const maxListed = 8;
+/** Names are untrusted input, so the number of groups is capped. */
+const maxGroups = 1000;
+const overflowGroup = { verb: 'other', resource: 'requests', client: undefined };
+const unknownResource = 'unknown';
+
 /** K3s and k0s are not listed, because their API server shares etcd's log. */
 const logFiles = [
   '/var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log*',
   '/var/log/pods/openshift-kube-apiserver_kube-apiserver-*/kube-apiserver/*.log*',
   '/var/log/kube-apiserver.log',
 ];
-
-/** Names are untrusted input, so the number of groups is capped. */
-const maxGroups = 1000;
-const overflowGroup = { verb: 'other', resource: 'requests', client: undefined };
 
 /** Aggregates API server traces. Unless log files were passed, `finish` also reads the local API server log. */
 export function createApiServerLog(options: LogReadOptions) {
@@ -52,11 +69,8 @@ export function createApiServerLog(options: LogReadOptions) {
   return {
     addLine,
     async *finish(): AsyncGenerator<Progress, ApiServerSummary> {
-      const isLocal = options.log.files === undefined;
-      const read =
-        isLocal && options.log.tail === undefined
-          ? yield* readOtherLog(logFiles, options, addLine)
-          : { names: [], notes: [] };
+      const readsLocalLog = options.log.files === undefined && options.log.tail === undefined;
+      const read = readsLocalLog ? yield* readOtherLog(logFiles, options, addLine) : { names: [], notes: [] };
       // A request and its storage call must not be counted twice.
       const slow = [...(groups.request.size > 0 ? groups.request : groups.storage).values()];
       return { ...read, slow: slow.toSorted((a, b) => b.count - a.count || b.longestSeconds - a.longestSeconds) };
@@ -67,8 +81,6 @@ export function createApiServerLog(options: LogReadOptions) {
 /** For example, `List pods by kubectl`. */
 export const formatApiRequest = ({ verb, resource, client }: Pick<ApiTrace, 'verb' | 'resource' | 'client'>): string =>
   `${verb} ${resource}${client === undefined ? '' : ` by ${client}`}`;
-
-const maxListed = 8;
 
 export function buildApiServerNotes({ slow, names, notes }: ApiServerSummary): readonly string[] {
   const lines = slow.slice(0, maxListed).map((group) => {
@@ -88,22 +100,6 @@ export const toApiServerData = ({ slow }: ApiServerSummary) =>
     first: toIsoOrNull(first),
     last: toIsoOrNull(last),
   }));
-
-export const toIsoOrNull = (at: number | undefined): string | null =>
-  at === undefined ? null : new Date(at).toISOString();
-
-/** A slow operation from the kube-apiserver log. Never contains an object name. */
-export type ApiTrace = {
-  readonly at: number | undefined;
-  /** Older releases log the etcd call of a request as a separate `storage` trace. */
-  readonly kind: 'request' | 'storage';
-  /** For example, `List` or `Update`. */
-  readonly verb: string;
-  readonly resource: string;
-  /** From the user agent, which releases before 2019 do not log. */
-  readonly client: string | undefined;
-  readonly seconds: number;
-};
 
 /** Captures the name, fields, start and duration of a trace. The quotes are escaped if the line is inside JSON. */
 const traceHeader =
@@ -151,13 +147,11 @@ function parseUrlResource(url: string): string {
 /** Accepts a key without its /registry prefix, or a Go type name. */
 function parseStorageResource(target: string | undefined): string {
   if (!target) return unknownResource;
-  return (
-    (target.startsWith('/') ? parseKeyScope(`/registry${target}`).resource : target.replace(/^.*[.*]/, '')) ||
-    unknownResource
-  );
+  const resource = target.startsWith('/')
+    ? parseKeyScope(`/registry${target}`).resource
+    : target.replace(/^.*[.*]/, '');
+  return resource || unknownResource;
 }
-
-const unknownResource = 'unknown';
 
 /** Drops the version and platform, but keeps the controller name that kube-controller-manager appends. */
 function parseUserAgent(agent: string | undefined): string | undefined {
@@ -167,5 +161,5 @@ function parseUserAgent(agent: string | undefined): string | undefined {
   return truncate(controller === undefined ? program : `${program} (${controller})`);
 }
 
-/** User agents are untrusted. Copying prevents the slice from retaining the whole line. */
-const truncate = (text: string): string => Buffer.from(text.slice(0, 80)).toString();
+/** User agents are untrusted input. */
+const truncate = (text: string): string => copyString(text.slice(0, 80));

@@ -1,5 +1,6 @@
 import { compareSeverity, type Level, type Severity } from '../../model/core/severity.ts';
-import { formatDuration, formatSeconds, joinNames } from '../../util/format.ts';
+import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
 import { formatDayTime } from '../../util/time.ts';
 import type { Conclusion } from '../diagnostic.ts';
 import { type LogEvidence, type MemberEvidence, minBurstStarts, restartedKind } from './evidence.ts';
@@ -27,17 +28,14 @@ export type LogSummaryRow = LineStats & {
 export const formatOccurrences = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 /** Sorted by importance. `end` is the end of the log, and `down` lists the members whose log ends with an exit. */
-export function buildLogRows(
-  { kinds, members, read }: LogEvidence,
-  end: number,
-  down: readonly MemberEvidence[],
-): readonly LogSummaryRow[] {
+export function buildLogRows(evidence: LogEvidence, end: number, down: readonly MemberEvidence[]): LogSummaryRow[] {
+  const { kinds, members, read } = evidence;
   const isPerMember = members.length > 1 && !read.isMixed;
-  const formatWhere = (list: readonly { readonly label: string }[]) => (isPerMember ? formatMembers(list) : '');
+  const formatScope = (list: readonly { readonly label: string }[]) => (isPerMember ? formatMembers(list) : '');
   const rows = [...kinds].map(([pattern, stats]): LogSummaryRow => {
-    const shares = members.flatMap(({ label, kinds: memberKinds }) => {
-      const share = isPerMember ? memberKinds.get(pattern) : undefined;
-      return share === undefined ? [] : { ...share, label };
+    const byMember = members.flatMap(({ label, kinds: memberKinds }) => {
+      const memberStats = isPerMember ? memberKinds.get(pattern) : undefined;
+      return memberStats === undefined ? [] : { ...memberStats, label };
     });
     const longest = stats.seconds === undefined ? '' : `, longest ${formatSeconds(stats.seconds)}`;
     const title = [pattern.title, pattern.subject?.(joinError(stats.example))].filter(Boolean).join(' ');
@@ -47,26 +45,26 @@ export function buildLogRows(
       pattern,
       severity: pattern.severity,
       isRecent: isNearLogEnd(stats.last, end) || down.some(({ finalExit }) => finalExit?.kind === pattern),
-      byMember: shares.toSorted((a, b) => b.count - a.count),
-      description: `${title} ${formatOccurrences(stats.count)}${formatWhere(shares)}${longest}${reason}`,
+      byMember: byMember.toSorted((a, b) => b.count - a.count),
+      description: `${title} ${formatOccurrences(stats.count)}${formatScope(byMember)}${longest}${reason}`,
       name: title,
     };
     const [looping] = members.toSorted((a, b) => (b.burst?.to ?? 0) - (a.burst?.to ?? 0));
     if (pattern === startPattern && looping?.burst !== undefined) {
       const { count, from, to } = looping.burst;
-      const description = `etcd started ${count} times within ${formatDuration((to - from) / 1000)}${formatWhere([looping])}`;
+      const description = `etcd started ${count} times within ${formatDuration((to - from) / 1000)}${formatScope([looping])}`;
       const name = isNearLogEnd(to, end) ? description : `${description}, until ${formatDayTime(to)}`;
       return { ...row, severity: 'warning', isRecent: isNearLogEnd(to, end), description, name };
     }
     const counter = Math.max(0, ...members.map(({ restartCounter = 0 }) => restartCounter));
     if (pattern !== restartedKind || counter + 1 < minBurstStarts) return row;
-    const description = `systemd's restart counter is at ${counter}${formatWhere(members.filter((member) => member.restartCounter === counter))}`;
+    const description = `systemd's restart counter is at ${counter}${formatScope(members.filter((member) => member.restartCounter === counter))}`;
     return { ...row, severity: 'warning', description, name: description };
   });
   return rankRows(rows);
 }
 
-function rankRows(unranked: readonly LogSummaryRow[]): readonly LogSummaryRow[] {
+function rankRows(unranked: readonly LogSummaryRow[]): LogSummaryRow[] {
   const listEffects = (cause: LogSummaryRow) => unranked.filter((row) => canExplain(cause, row));
   const rows = unranked.map(
     (row): LogSummaryRow => ({
@@ -76,7 +74,7 @@ function rankRows(unranked: readonly LogSummaryRow[]): readonly LogSummaryRow[] 
       explainedBy: unranked.find((cause) => canExplain(cause, row))?.pattern,
     }),
   );
-  const weigh = (row: LogSummaryRow) => listEffects(row).reduce((sum, { count }) => sum + count, row.count);
+  const weigh = (row: LogSummaryRow) => row.count + sumBy(listEffects(row), ({ count }) => count);
   // Restarts and the start limit are only consequences of the exit reason.
   const rankConsequence = ({ pattern }: LogSummaryRow) =>
     Number(pattern === restartedKind || pattern === exitKinds.startLimit);
@@ -95,8 +93,7 @@ const effectDelayMs = 30_000;
 /** Whether the worst or latest line of `effect` coincides with the first, worst or last line of the cause. */
 function canExplain({ pattern, first, last, seconds, example }: LogSummaryRow, effect: LogSummaryRow): boolean {
   const { at } = effect.example;
-  if (!pattern.explains?.includes(effect.pattern.id)) return false;
-  if (at === undefined) return false;
+  if (at === undefined || !pattern.explains?.includes(effect.pattern.id)) return false;
   if (pattern.duration !== undefined && (seconds ?? 0) < 1) return false;
   return [first, example.at, last].some(
     (end) => end !== undefined && at >= end - (seconds ?? 0) * 1000 - effectDelayMs && at <= end + effectDelayMs,
@@ -105,7 +102,7 @@ function canExplain({ pattern, first, last, seconds, example }: LogSummaryRow, e
 
 function formatMembers(members: readonly { readonly label: string }[]): string {
   if (members.length === 0) return '';
-  return ` on ${members.length > 3 ? `${members.length} members` : joinNames(members.map(({ label }) => label))}`;
+  return ` on ${members.length > 3 ? `${members.length} members` : joinLabels(members)}`;
 }
 
 /** Recent problems keep their severity, and older ones are at most warnings. An incomplete read is never ok. */
@@ -143,7 +140,7 @@ const isStopped = ({ finalExit }: MemberEvidence): boolean => finalExit?.kind ==
 
 function decideLevel(rows: readonly LogSummaryRow[], down: readonly MemberEvidence[]): Level {
   if (!down.every(isStopped) || rows.some((row) => row.severity === 'critical' && row.isRecent)) return 'critical';
-  const isWarning = ({ severity, isRecent: isNow, pattern }: LogSummaryRow) =>
-    severity === 'critical' || (severity === 'warning' && (isNow || pattern === startPattern));
+  const isWarning = ({ severity, isRecent, pattern }: LogSummaryRow) =>
+    severity === 'critical' || (severity === 'warning' && (isRecent || pattern === startPattern));
   return down.length > 0 || rows.some(isWarning) ? 'warning' : 'ok';
 }

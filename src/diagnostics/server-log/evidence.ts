@@ -18,8 +18,6 @@ import type { LogLine } from './parse/log-entry.ts';
 import { startPattern } from './patterns.ts';
 import { type LogReadOptions, type LogReadResult, readServerLog, type ServerLogListener } from './read.ts';
 
-export type MemberEvidence = Pick<LogMember, 'label' | 'id'> & MemberLogSummary;
-
 /** Combines etcd's log with what systemd, the container runtime, the kernel and the API server report. */
 export type LogEvidence = {
   /** Totals over all members. */
@@ -30,6 +28,41 @@ export type LogEvidence = {
   readonly apiServer: ApiServerSummary;
   readonly read: LogReadResult;
 };
+
+export type MemberEvidence = Pick<LogMember, 'label' | 'id'> & MemberLogSummary;
+
+type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
+  readonly kinds: ReadonlyMap<LogKind, LineStats>;
+  /** The most recent exits, oldest first. */
+  readonly exits: readonly ServerExit[];
+  readonly burst: StartBurst | undefined;
+  /** The last exit, unless the log shows etcd running after it. */
+  readonly finalExit: ServerExit | undefined;
+};
+
+/** Many starts in quick succession. Times are in epoch ms. */
+type StartBurst = { readonly count: number; readonly from: number; readonly to: number };
+
+/** Accumulates one member's lines while the log is read. */
+type MemberTally = {
+  readonly kinds: Map<LogKind, LineStats>;
+  reports: ExitReport[];
+  starts: number[];
+  lastStart?: Position | undefined;
+  /** The time of the member's last line. */
+  lastAt?: number | undefined;
+  /** The highest value that systemd logged. */
+  restartCounter?: number | undefined;
+};
+
+/** `order` breaks ties between equal timestamps. */
+type Position = Pick<ExitReport, 'at' | 'order'>;
+
+const maxErrorGroups = 200;
+/** These limits bound the memory for a long crash loop. */
+const maxReports = 2000;
+const maxStarts = 100_000;
+const maxExits = 20;
 
 export const slowApiServerKind: LogKind = {
   id: 'api-server-slow',
@@ -52,8 +85,6 @@ export const suppressedKind: LogKind = {
   severity: 'info',
   advice: 'journald rate-limits the lines of a service.',
 };
-
-const maxErrorGroups = 200;
 
 /** Reads the specified files, or else all local logs. Returns undefined if canceled. */
 export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<Progress, LogEvidence | undefined> {
@@ -118,21 +149,6 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
 /** Masks numbers, addresses and IDs, so that similar errors are grouped. */
 const normalizeError = (line: LogLine): string => joinError(line).replace(/[0-9a-f]{8,}|\d+/g, '0');
 
-/** `order` breaks ties between equal timestamps. */
-type Position = Pick<ExitReport, 'at' | 'order'>;
-
-/** Accumulates one member's lines while the log is read. */
-type MemberTally = {
-  readonly kinds: Map<LogKind, LineStats>;
-  reports: ExitReport[];
-  starts: number[];
-  lastStart?: Position | undefined;
-  /** The time of the member's last line. */
-  lastAt?: number | undefined;
-  /** The highest value that systemd logged. */
-  restartCounter?: number | undefined;
-};
-
 const createMemberTally = (): MemberTally => ({ kinds: new Map(), reports: [], starts: [] });
 
 const addStats = ({ kinds }: Pick<MemberTally, 'kinds'>, kind: LogKind, stats: LineStats): void =>
@@ -144,11 +160,6 @@ const comparePositions = (a: Position, b: Position): number =>
   (a.at ?? 0) - (b.at ?? 0) || (a.order ?? 0) - (b.order ?? 0);
 const pickLater = (a: Position | undefined, b: Position): Position =>
   a !== undefined && comparePositions(a, b) > 0 ? a : b;
-
-/** These limits bound the memory for a long crash loop. */
-const maxReports = 2000;
-const maxStarts = 100_000;
-const maxExits = 20;
 
 const countExit = (tally: Pick<MemberTally, 'kinds'>, exit: ServerExit) =>
   addStats(tally, exit.kind, toLineStats(exit.line ?? toLogLine(describeServerExit(exit), exit.at)));
@@ -167,19 +178,6 @@ function addExitReport(tally: MemberTally, report: ExitReport): void {
 function addStart(tally: MemberTally, at: number): void {
   if (tally.starts.push(at) > maxStarts) tally.starts = tally.starts.toSorted((a, b) => a - b).slice(-maxStarts / 2);
 }
-
-/** Many starts in quick succession. Times are in epoch ms. */
-type StartBurst = { readonly count: number; readonly from: number; readonly to: number };
-
-type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
-  readonly kinds: ReadonlyMap<LogKind, LineStats>;
-  /** The most recent exits, oldest first. */
-  readonly exits: readonly ServerExit[];
-  /** The most recent burst. */
-  readonly burst: StartBurst | undefined;
-  /** The last exit, unless the log shows etcd running after it. */
-  readonly finalExit: ServerExit | undefined;
-};
 
 function summarizeTallies(parts: readonly MemberTally[]): MemberLogSummary {
   const total = { kinds: new Map<LogKind, LineStats>() };

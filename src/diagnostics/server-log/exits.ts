@@ -23,9 +23,21 @@ export type ExitReport = {
   readonly order?: number | undefined;
 };
 
-/** One exit, combined from all reports of it. */
 export type ServerExit = Pick<ExitReport, 'at' | 'exitCode' | 'kind' | 'line'> & {
   readonly reports: readonly ExitReport[];
+};
+
+/** An event of etcd's service, as logged by systemd, journald or the kernel. */
+export type ServiceEvent =
+  | { readonly type: 'end'; readonly report: ExitReport }
+  | { readonly type: 'start' }
+  | { readonly type: 'restart' | 'dropped'; readonly count: number };
+
+/** A line from a program other than etcd. */
+export type OtherLine = {
+  readonly text: string;
+  readonly program?: string | undefined;
+  readonly at?: number | undefined;
 };
 
 /** Exit reasons other than etcd's own fatal messages, most specific first. */
@@ -87,13 +99,13 @@ export const exitKinds = {
   },
 } as const satisfies Readonly<Record<string, LogKind>>;
 
-const { stopped, timedOut, startLimit, failed } = exitKinds;
+const { outOfMemory, execFailed, timedOut, watchdog, killed, startLimit, failed, stopped } = exitKinds;
 
 const toSignalExitCode = (signal: number): number => 128 + signal;
 const [sigint, sigkill, sigterm] = [toSignalExitCode(2), toSignalExitCode(9), toSignalExitCode(15)];
 
 export function classifyExitCode(exitCode: number): LogKind {
-  if (exitCode === sigkill) return exitKinds.killed;
+  if (exitCode === sigkill) return killed;
   return [0, sigint, sigterm].includes(exitCode) ? stopped : failed;
 }
 
@@ -129,71 +141,47 @@ export function groupExitReports(reports: readonly ExitReport[]): readonly Serve
     if (group === undefined) groups.push([report]);
     else group.push(report);
   }
-  return groups.map((group) => {
-    const withLine = group.filter(({ line }) => line !== undefined);
-    const primary =
-      withLine.find(({ kind }) => kind !== fatalPattern) ??
-      withLine.find(({ role }) => role === 'logged') ??
-      withLine[0];
-    return {
-      at: primary?.at ?? group[0]?.at,
-      exitCode: group.find(({ exitCode }) => exitCode !== undefined)?.exitCode,
-      kind:
-        primary?.kind ??
-        Object.values(exitKinds).find((kind) => group.some((report) => report.kind === kind)) ??
-        failed,
-      line: primary?.line,
-      reports: group,
-    };
-  });
+  return groups.map(mergeReports);
+}
+
+function mergeReports(reports: readonly ExitReport[]): ServerExit {
+  const withLine = reports.filter(({ line }) => line !== undefined);
+  const primary =
+    withLine.find(({ kind }) => kind !== fatalPattern) ?? withLine.find(({ role }) => role === 'logged') ?? withLine[0];
+  const exitCode = reports.find((report) => report.exitCode !== undefined)?.exitCode;
+  const isReported = (kind: LogKind) => reports.some((report) => report.kind === kind);
+  const kind = primary?.kind ?? Object.values(exitKinds).find(isReported) ?? failed;
+  return { at: primary?.at ?? reports[0]?.at, exitCode, kind, line: primary?.line, reports };
 }
 
 export function describeServerExit({ reports, line }: ServerExit): string {
   const others = reports.filter((report) => report.line === undefined);
   const bySource = [...Map.groupBy(others, ({ source }) => source)].map(
-    ([by, group]) => `${by}: ${[...new Set(group.map(({ text }) => text))].join(', ')}`,
+    ([source, group]) => `${source}: ${[...new Set(group.map(({ text }) => text))].join(', ')}`,
   );
   const isKernelOnly = reports.every(({ source }) => source === 'the kernel');
   const parts = line === undefined ? bySource : [`etcd: ${formatExampleLine(line, undefined)}`, ...bySource];
-  return (
-    parts.join('; ') +
-    (isKernelOnly ? '; if the host runs several processes with that name, it could be another one' : '')
-  );
+  const caveat = isKernelOnly ? '; if the host runs several processes with that name, it could be another one' : '';
+  return parts.join('; ') + caveat;
 }
-
-/** An event of etcd's service, as logged by systemd, journald or the kernel. */
-export type ServiceEvent =
-  | { readonly type: 'end'; readonly report: ExitReport }
-  | { readonly type: 'start' }
-  | { readonly type: 'restart' | 'dropped'; readonly count: number };
-
-/** A line from a program other than etcd. */
-export type OtherLine = {
-  readonly text: string;
-  readonly program?: string | undefined;
-  readonly at?: number | undefined;
-};
 
 /** Units whose main process is etcd or embeds it. Excludes units such as `etcd-backup` and `etcdoc`. */
 const etcdUnit =
   /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
 const unitName = /(?<![\w@.-])([\w@.-]{1,120})\.(?:service|scope)\b/;
 
-const kindsByResult: Readonly<Record<string, LogKind>> = {
-  'oom-kill': exitKinds.outOfMemory,
-  timeout: exitKinds.timedOut,
-  watchdog: exitKinds.watchdog,
-  'start-limit-hit': exitKinds.startLimit,
-};
+const kindsByResult = new Map<string, LogKind>([
+  ['oom-kill', outOfMemory],
+  ['timeout', timedOut],
+  ['watchdog', watchdog],
+  ['start-limit-hit', startLimit],
+]);
 
-type SystemdRule = readonly [
-  regex: RegExp,
-  toEvent: (match: readonly string[], at: number | undefined) => ServiceEvent,
-];
+type SystemdRule = readonly [regex: RegExp, toEvent: (match: readonly string[], at?: number) => ServiceEvent];
 
-const toExitEvent = (report: Omit<ExitReport, 'source'>): ServiceEvent => ({
+const toExitEvent = (report: Omit<ExitReport, 'source'>, source: ExitReport['source'] = 'systemd'): ServiceEvent => ({
   type: 'end',
-  report: { ...report, source: 'systemd' },
+  report: { ...report, source },
 });
 const createExitRule = (regex: RegExp, role: ExitReport['role'], kind: LogKind): SystemdRule => [
   regex,
@@ -207,33 +195,23 @@ const systemdRules: readonly SystemdRule[] = [
     ([text = '', code, status], at) => {
       const exitCode = code === 'exited' ? Number(status) : toSignalExitCode(Number(status));
       // systemd reserves these codes for its own setup failures.
-      const kind =
-        code === 'exited' && exitCode >= 200 && exitCode < 246 ? exitKinds.execFailed : classifyExitCode(exitCode);
+      const kind = code === 'exited' && exitCode >= 200 && exitCode < 246 ? execFailed : classifyExitCode(exitCode);
       return toExitEvent({ role: 'exit', at, exitCode, kind, text });
     },
   ],
   [
     /Failed with result '([\w-]{1,30})'/,
     ([text = '', result = ''], at) =>
-      toExitEvent({
-        role: 'result',
-        at,
-        text,
-        kind: Object.hasOwn(kindsByResult, result) ? (kindsByResult[result] as LogKind) : exitKinds.failed,
-      }),
+      toExitEvent({ role: 'result', at, text, kind: kindsByResult.get(result) ?? failed }),
   ],
-  createExitRule(/Failed at step \w{1,30} spawning .{1,200}/, 'cause', exitKinds.execFailed),
-  createExitRule(/Failed to load environment files.{0,200}/, 'cause', exitKinds.execFailed),
-  createExitRule(/(?:start operation|State '[\w-]{1,20}'|stop[\w-]{0,12}) timed out/i, 'cause', exitKinds.timedOut),
-  createExitRule(/watchdog timeout(?: \(limit \w{1,20}\))?/i, 'cause', exitKinds.watchdog),
+  createExitRule(/Failed at step \w{1,30} spawning .{1,200}/, 'cause', execFailed),
+  createExitRule(/Failed to load environment files.{0,200}/, 'cause', execFailed),
+  createExitRule(/(?:start operation|State '[\w-]{1,20}'|stop[\w-]{0,12}) timed out/i, 'cause', timedOut),
+  createExitRule(/watchdog timeout(?: \(limit \w{1,20}\))?/i, 'cause', watchdog),
   // In a K3s or k0s unit, the victim could be another process.
-  createExitRule(
-    /(?<=^\S{0,40}etcd\S{0,99} ).{0,60}(?:OOM killer|systemd-oomd killed)/,
-    'cause',
-    exitKinds.outOfMemory,
-  ),
-  createExitRule(/start request repeated too quickly/i, 'cause', exitKinds.startLimit),
-  createExitRule(/Deactivated successfully|(?<=: )Succeeded(?=\.)/, 'result', exitKinds.stopped),
+  createExitRule(/(?<=^\S{0,40}etcd\S{0,99} ).{0,60}(?:OOM killer|systemd-oomd killed)/, 'cause', outOfMemory),
+  createExitRule(/start request repeated too quickly/i, 'cause', startLimit),
+  createExitRule(/Deactivated successfully|(?<=: )Succeeded(?=\.)/, 'result', stopped),
   [/restart counter is at (\d{1,9})/, ([, count]) => ({ type: 'restart', count: Number(count) })],
   [/Suppressed (\d{1,12}) messages from/, ([, count]) => ({ type: 'dropped', count: Number(count) })],
   [/^Started /, () => ({ type: 'start' })],
@@ -242,18 +220,14 @@ const systemdRules: readonly SystemdRule[] = [
 const killedByKernel = /\bKilled process (\d{1,9}) \((etcd|k3s-server)\)(?:.{0,99}?anon-rss:(\d{1,15})kB)?/;
 
 /** `units` are known to run etcd, regardless of their names. */
-export function parseServiceEvent(
-  { text, program, at }: OtherLine,
-  units: readonly string[] = [],
-): ServiceEvent | undefined {
+export function parseServiceEvent(line: OtherLine, units: readonly string[] = []): ServiceEvent | undefined {
+  const { text, program, at } = line;
   if ((program ?? 'kernel') === 'kernel' && text.includes('Killed process ')) return parseOomKill(text, at);
   const [exited, code] = (text.startsWith('exited ') && /^exited with code (\d{1,3})/.exec(text)) || [];
   if (exited !== undefined && program !== undefined && classifyProgram(program).kind === 'etcd') {
-    const [exitCode, source] = [Number(code), 'the container runtime'] as const;
-    return {
-      type: 'end',
-      report: { source, role: 'exit', at, exitCode, kind: classifyExitCode(exitCode), text: exited },
-    };
+    const exitCode = Number(code);
+    const kind = classifyExitCode(exitCode);
+    return toExitEvent({ role: 'exit', at, exitCode, kind, text: exited }, 'the container runtime');
   }
   // Between fork and exec, systemd logs as `(etcd)`.
   if (program !== undefined && !/^(?:systemd(?:-journald?)?$|\()/.test(program)) return undefined;
@@ -273,8 +247,7 @@ function parseOomKill(line: string, at: number | undefined): ServiceEvent | unde
   if (pid === undefined) return undefined;
   const memory = kibibytes === undefined ? '' : `, which held ${formatBytes(Number(kibibytes) * 1024)}`;
   const text = `out of memory, killed process ${pid} (${name})${memory}`;
-  const { outOfMemory: kind } = exitKinds;
-  return { type: 'end', report: { source: 'the kernel', role: 'kill', at, exitCode: toSignalExitCode(9), kind, text } };
+  return toExitEvent({ role: 'kill', at, exitCode: sigkill, kind: outOfMemory, text }, 'the kernel');
 }
 
 const stopSignal = /^received signal; shutting down|^(?:pkg\/)?osutil: received \w+ signal, shutting down/;
@@ -285,7 +258,7 @@ const fatalWarning = /^(?:failed to verify flags|failed to start etcd|server err
 export function toExitReport(line: LogLine, kind: LogKind | undefined): ExitReport | undefined {
   const { at, level, message } = line;
   if (stopSignal.test(message))
-    return { source: 'etcd', role: 'logged', at, kind: exitKinds.stopped, text: 'received a signal to stop' };
+    return { source: 'etcd', role: 'logged', at, kind: stopped, text: 'received a signal to stop' };
   if (level !== 'fatal' && !fatalWarning.test(message)) return undefined;
   const role = level !== 'fatal' ? 'warned' : /^(?:panic|fatal error): /.test(message) ? 'printed' : 'logged';
   const copy = structuredClone(line);

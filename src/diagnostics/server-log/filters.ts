@@ -1,4 +1,5 @@
-import type { ServerLogEntry } from './parse/log-entry.ts';
+import { sumBy } from '../../util/math.ts';
+import type { LogEntryHandler, ServerLogEntry } from './parse/log-entry.ts';
 import { hasEtcdFields, hasEtcdPackage, isEtcdStackOrUsage } from './parse/programs.ts';
 
 const etcdMessages = /^(?:slow fdatasync|apply request took too long|starting an etcd server|raft\.node: )/;
@@ -26,9 +27,9 @@ const maxPending = 200;
  */
 export function createEtcdFilter(
   name: string,
-  emit: (entry: ServerLogEntry) => void,
+  emit: LogEntryHandler,
   onPending: (isPending: boolean) => void,
-): (entry: ServerLogEntry) => void {
+): LogEntryHandler {
   let pending: ServerLogEntry[] | undefined = isNamedAfterEtcd(name) ? undefined : [];
   return (entry) => {
     if (pending !== undefined && isProofOfEtcd(entry)) {
@@ -57,7 +58,7 @@ export function createTailWindow<T>(spanMs: number, canReadAgain: boolean, emit:
   const shrinkTo = (capacity: number) => {
     const entries = buffer;
     buffer = [];
-    size = entries.reduce((sum, { at, text }) => sum + (at < end - spanMs ? 0 : text.length), 0);
+    size = sumBy(entries, ({ at, text }) => (at < end - spanMs ? 0 : text.length));
     needsReread = canReadAgain && capacity > 0 && size > capacity;
     if (needsReread) return;
     for (const entry of entries)

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
@@ -8,10 +7,19 @@ import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { openInputFiles } from '../../system/input/input-files.ts';
 import { type OpenOptions, standardInput, streamRawBytes } from '../../system/input/open-file.ts';
-import { formatBytes, formatInteger } from '../../util/format.ts';
+import { formatBytes } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { EtcdLocation, LogTail } from '../diagnostic.ts';
+import { createJournalSource } from './journal.ts';
 import { createFileSource, type FoundLogs, type LogSource } from './log-source.ts';
+
+/** More than kubelet retains, but little enough not to burden the disk that etcd might be waiting for. */
+const defaultMaxBytes = 64 * 1024 * 1024;
+/** These limits apply to directories, because the user could pass `/`. */
+const maxDirEntries = 20_000;
+const maxDepth = 12;
+
+let isStdinConsumed = false;
 
 export const getLogLocations = (location: EtcdLocation): readonly ServerLogLocation[] =>
   location.logs ?? getDistributionProfile(location.distribution).logs;
@@ -40,9 +48,6 @@ export function describeMissingLog(locations: readonly ServerLogLocation[]): str
       : 'etcd writes neither to a known file nor to the journal of a service';
   return `No log was found. ${searched}${process.geteuid?.() === 0 ? '' : '; most hosts let only root read it'}.`;
 }
-
-/** More than kubelet retains, but little enough not to burden the disk that etcd might be waiting for. */
-const defaultMaxBytes = 64 * 1024 * 1024;
 
 function findLogFiles(pattern: string, root: string, since: number, maxBytes = defaultMaxBytes): FoundLogs {
   const host = openHost(root);
@@ -99,88 +104,6 @@ async function* skipPartialLine(bytes: AsyncIterable<Buffer>): AsyncGenerator<Bu
   }
 }
 
-/** Reads the journal of a unit, or the kernel log if `unit` is undefined. `since` is in epoch ms. */
-export function createJournalSource(
-  unit: string | undefined,
-  root: string,
-  since: number,
-  maxLines = defaultMaxLines,
-): LogSource {
-  const name = unit === undefined ? 'the kernel log' : `the journal of ${unit}`;
-  // -k would be limited to the current boot.
-  const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
-  const filter = [...match, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
-  return { name, isLocal: true, open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }] };
-}
-
-/** Keeps the read to a few seconds, even if other programs log to the same journal. */
-const defaultMaxLines = 200_000;
-const journalTimeoutMs = 20_000;
-
-export const journalAccessHint = 'only root and members of the systemd-journal group can read service logs';
-
-/** Yields the newest line first. Throws at the end if the read was incomplete. */
-async function* readJournal(
-  filter: readonly string[],
-  root: string,
-  maxLines: number,
-  signal?: AbortSignal,
-): AsyncGenerator<Buffer, void> {
-  const chroot = root === '/' ? [] : ['chroot', root];
-  // Up to 3.3, etcd's journal lines have no timestamp of their own. -q would hide the warning about permissions.
-  const format = ['-r', '-n', String(maxLines), '-o', 'short-unix'];
-  const [program = '', ...args] = [...chroot, 'journalctl', ...filter, ...format];
-  const manualCommand = `journalctl ${filter.join(' ')} -o short-iso | etcdoc diagnose logs --log-file -`;
-  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
-  const exited = new Promise<number | null | 'missing'>((resolve) => {
-    child.once('error', () => resolve('missing')).once('close', resolve);
-  });
-  const missing = new Error(`${program} cannot be run here; on a host that has it, run: ${manualCommand}`);
-  if (child.pid === undefined) throw missing;
-  let [stderr, lines, hasTimedOut] = ['', 0, false];
-  child.stderr.on('data', (text: Buffer) => {
-    stderr = (stderr + text.toString()).slice(0, 1000);
-  });
-  const stop = () => {
-    child.kill('SIGKILL');
-    child.stdout.destroy();
-    child.stderr.destroy();
-  };
-  const timer = setTimeout(() => {
-    hasTimedOut = true;
-    stop();
-  }, journalTimeoutMs);
-  signal?.addEventListener('abort', stop, { once: true });
-  try {
-    for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
-      for (let index = chunk.indexOf(10); index >= 0; index = chunk.indexOf(10, index + 1)) lines += 1;
-      yield chunk;
-    }
-    const code = await exited;
-    if (code === 'missing') throw missing;
-    if (/not seeing messages from|insufficient permissions/.test(stderr)) throw new Error(journalAccessHint);
-    if (code !== 0) throw new Error(stderr.trim().split('\n', 1)[0] || `journalctl exited with code ${code}`);
-    if (lines >= maxLines)
-      throw new Error(
-        `only its newest ${formatInteger(maxLines)} lines were read. Use a shorter --since, or read all of it: ${manualCommand}`,
-      );
-  } catch (error) {
-    throw hasTimedOut
-      ? new Error(
-          `its oldest part was not read within ${journalTimeoutMs / 1000} s. To read all of it: ${manualCommand}`,
-        )
-      : error;
-  } finally {
-    clearTimeout(timer);
-    signal?.removeEventListener('abort', stop);
-    stop();
-  }
-}
-
-/** The user could pass `/`. */
-const maxDirEntries = 20_000;
-const maxDepth = 12;
-
 /** Expands directories recursively, and deduplicates files by inode. */
 export function expandLogPaths(paths: readonly string[]): FoundLogs {
   const sources: LogSource[] = [];
@@ -216,5 +139,3 @@ export function expandLogPaths(paths: readonly string[]): FoundLogs {
     }
   return { sources, gaps: [...gaps] };
 }
-
-let isStdinConsumed = false;

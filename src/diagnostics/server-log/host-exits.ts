@@ -4,9 +4,17 @@ import type { ServerLogLocation } from '../../model/commands/distribution.ts';
 import { tryParseJson } from '../../util/json.ts';
 import type { Progress } from '../diagnostic.ts';
 import { classifyExitCode, type ExitReport, exitKinds, type OtherLine, parseServiceEvent } from './exits.ts';
-import { createJournalSource, getLogLocations } from './find-logs.ts';
+import { getLogLocations } from './find-logs.ts';
+import { createJournalSource } from './journal.ts';
 import { parseLogTime } from './parse/log-entry.ts';
 import { type LogReadOptions, readOtherLog, resolveLocalSince } from './read.ts';
+
+type ContainerStatus = { readonly at: unknown; readonly exitCode: unknown; readonly reason: unknown };
+
+const kernelFiles = ['/var/log/kern.log*', '/var/log/kernel.log*'];
+const journalDirs = ['/var/log/journal', '/run/log/journal'];
+const podLogs = /^\/var\/log\/pods\/([^/_]+)_([^/_]+)\/([^/]+)\//;
+const maxDateMs = 8.64e15;
 
 /** Reads etcd's exits from the local container runtime and kernel log. Returns notes on unreadable sources. */
 export async function* readHostExits(
@@ -31,9 +39,6 @@ export async function* readHostExits(
   return [...denied, ...notes];
 }
 
-const kernelFiles = ['/var/log/kern.log*', '/var/log/kernel.log*'];
-const journalDirs = ['/var/log/journal', '/run/log/journal'];
-
 /** Kubelet keeps a log symlink with the ID of each container, including the last one that exited. */
 function listContainerIds(host: HostFiles, location: ServerLogLocation): readonly string[] {
   const [, namespace, pod, name] = ('files' in location && podLogs.exec(location.files)) || [];
@@ -41,10 +46,6 @@ function listContainerIds(host: HostFiles, location: ServerLogLocation): readonl
   const links = globHostFiles(host, `/var/log/containers/${pod}_${namespace}_${name}-${'?'.repeat(64)}.log`);
   return links.flatMap((link) => /([0-9a-f]{64})\.log$/.exec(link)?.[1] ?? []);
 }
-
-const podLogs = /^\/var\/log\/pods\/([^/_]+)_([^/_]+)\/([^/]+)\//;
-
-type ContainerStatus = { readonly at: unknown; readonly exitCode: unknown; readonly reason: unknown };
 
 const defineContainerd = (root: string) => ({
   file: (id: string) => `${root}/io.containerd.grpc.v1.cri/containers/${id}/status`,
@@ -66,9 +67,7 @@ const createStatusReader =
 
 /** Where each runtime stores a container's state as JSON. */
 const runtimes = [
-  ...['', '/rancher/rke2/agent', '/rancher/k3s/agent'].map((subdir) =>
-    defineContainerd(`/var/lib${subdir}/containerd`),
-  ),
+  ...['', '/rancher/rke2/agent', '/rancher/k3s/agent'].map((dir) => defineContainerd(`/var/lib${dir}/containerd`)),
   {
     file: (id: string) => `/var/lib/containers/storage/overlay-containers/${id}/userdata/state.json`,
     read: createStatusReader('finished', 'exitCode', 'oomKilled'),
@@ -96,5 +95,3 @@ function statusToReport({ at, exitCode, reason }: ContainerStatus, id: string): 
   const text = `container ${id.slice(0, 13)} exited with code ${exitCode}${suffix}`;
   return { source: 'the container runtime', role: 'status', at, exitCode, kind, text };
 }
-
-const maxDateMs = 8.64e15;

@@ -7,19 +7,14 @@ export type LineStats = {
   readonly count: number;
   readonly first?: number | undefined;
   readonly last?: number | undefined;
-  /** The longest logged duration. */
   readonly seconds?: number | undefined;
-  /** The line with that duration, or the newest. */
+  /** The line with the longest duration, or else the newest. */
   readonly example: LogLine;
 };
 
-export const toLineStats = (line: LogLine, seconds?: number): LineStats => ({
-  count: 1,
-  first: line.at,
-  last: line.at,
-  seconds,
-  example: line,
-});
+export function toLineStats(line: LogLine, seconds?: number): LineStats {
+  return { count: 1, first: line.at, last: line.at, seconds, example: line };
+}
 
 export function mergeLineStats(current: LineStats | undefined, added: LineStats): LineStats {
   if (current === undefined) return added;
@@ -65,10 +60,8 @@ export function formatExitLine({ message, fields }: LogLine): string {
     fields['environment-variable']?.split('=', 1)[0],
   ].filter((value) => value && !reason.includes(value));
   const text = redactUrls(names.length === 0 ? reason : `${reason} (${names.join(', ')})`).replace(/\.$/, '');
-  return text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
+  return truncate(text);
 }
-
-const maxLength = 240;
 
 /** Formats the message and its key details, and replaces member IDs with names where known. */
 export function formatExampleLine({ message, fields }: LogLine, view: ClusterView | undefined): string {
@@ -80,5 +73,8 @@ export function formatExampleLine({ message, fields }: LogLine, view: ClusterVie
     /\b[0-9a-f]{12,16}\b/g,
     (id) => view?.members.find((member) => member.id === id)?.label ?? id,
   );
-  return text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
+  return truncate(text);
 }
+
+const maxLength = 240;
+const truncate = (text: string) => (text.length > maxLength ? `${text.slice(0, maxLength)}...` : text);

@@ -4,9 +4,10 @@ import { describeFileError, InputError } from '../../system/input/input-error.ts
 import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import type { OpenOptions } from '../../system/input/open-file.ts';
 import { decodeTextStream, isText } from '../../system/input/text.ts';
+import { sumBy } from '../../util/math.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { awaitWithProgress, createProgress, type Progress } from '../diagnostic.ts';
-import type { ServerLogEntry } from './parse/log-entry.ts';
+import type { LogEntryHandler, ServerLogEntry } from './parse/log-entry.ts';
 import { readLogEntries } from './parse/read-entries.ts';
 
 /** A file, pipe or journal. */
@@ -22,7 +23,7 @@ export type FoundLogs = {
   readonly sources: readonly LogSource[];
   /** Messages about logs that are known to be missing. */
   readonly gaps?: readonly string[] | undefined;
-  /** A message, if the oldest part is skipped. */
+  /** Set if the size limit cut off the oldest part. */
   readonly limit?: string | undefined;
 };
 
@@ -42,20 +43,17 @@ export type SourcesRead = {
   /** The sources that were not read completely, as `NAME: reason`. */
   readonly failures: readonly Step[];
   /** The files that are not logs, and what they are instead. */
-  readonly nonLogs: readonly { readonly name: string; readonly why: string }[];
+  readonly nonLogs: readonly { readonly name: string; readonly reason: string }[];
   /** Notes on assumed years and time zones, without duplicates. */
   readonly assumptions: readonly string[];
 };
-
-/** Creates the entry handler for one log. */
-export type CreateEntryHandler = (content: LogContent) => (entry: ServerLogEntry) => void;
 
 const mebibyte = 1 << 20;
 
 export async function* readLogSources(
   sources: readonly LogSource[],
   signal: AbortSignal,
-  createHandler: CreateEntryHandler,
+  createHandler: (content: LogContent) => LogEntryHandler,
 ): AsyncGenerator<Progress, SourcesRead> {
   const [names, failures, assumptions] = [[] as string[], [] as Step[], new Set<string>()];
   let lastError: unknown;
@@ -65,13 +63,13 @@ export async function* readLogSources(
     currentBytes = bytes;
   };
   const readContent = async (content: LogContent, isLocal: boolean) => {
-    const why = explainNonLog(content);
-    if (why !== undefined) return void nonLogs.push({ name: content.name, why });
-    const { sentences, failure } = await readLog(content, isLocal, signal, createHandler(content));
+    const reason = explainNonLog(content);
+    if (reason !== undefined) return void nonLogs.push({ name: content.name, reason });
+    const { timeNotes, failure } = await readLog(content, isLocal, signal, createHandler(content));
     if (content.head?.length === 0 && failure === undefined && !isLocal)
-      return void nonLogs.push({ name: content.name, why: 'it is empty' });
+      return void nonLogs.push({ name: content.name, reason: 'it is empty' });
     names.push(content.name);
-    for (const note of sentences) assumptions.add(note);
+    for (const note of timeNotes) assumptions.add(note);
     if (failure !== undefined) failures.push(describeFailure(content.name, failure));
     lastError = failure;
   };
@@ -89,7 +87,7 @@ export async function* readLogSources(
       [finishedBytes, currentBytes] = [finishedBytes + (bytes ?? currentBytes), 0];
     }
   };
-  const total = Math.ceil(sources.reduce((sum, { bytes }) => sum + (bytes ?? Number.NaN), 0) / mebibyte);
+  const total = Math.ceil(sumBy(sources, ({ bytes }) => bytes ?? Number.NaN) / mebibyte);
   const label = sources.length === 1 ? sources[0]?.name : `${sources.length} files`;
   const getProgress = (second: number): Progress => {
     const done = Math.floor((finishedBytes + currentBytes) / mebibyte);
@@ -115,12 +113,7 @@ function describeFailure(name: string, error: unknown): Step {
 const recentWriteMs = 60_000;
 
 /** Entries before a read error are still emitted. */
-async function readLog(
-  content: LogContent,
-  isLocal: boolean,
-  signal: AbortSignal,
-  emit: (entry: ServerLogEntry) => void,
-) {
+async function readLog(content: LogContent, isLocal: boolean, signal: AbortSignal, emit: LogEntryHandler) {
   const { changedAt, packing = [] } = content;
   let failure: unknown;
   let endsWithNewline = true;
@@ -142,22 +135,23 @@ async function readLog(
   }
   // Hold back a truncated line until the next entry shows that it was not the last one.
   let truncated: ServerLogEntry | undefined;
-  const sentences = await readLogEntries(decodeChunks(), { changedAt, isLocal }, (entry) => {
+  const timeNotes = await readLogEntries(decodeChunks(), { changedAt, isLocal }, (entry) => {
     if (truncated !== undefined) emit(truncated);
     truncated = entry.kind === 'unread' && entry.why === 'cut' ? entry : undefined;
     if (truncated === undefined) emit(entry);
   });
   const isBeingWritten = !endsWithNewline && packing.length === 0 && Date.now() - (changedAt ?? 0) < recentWriteMs;
   if (truncated !== undefined && !isBeingWritten) emit(truncated);
-  return { sentences, failure };
+  return { timeNotes, failure };
 }
 
 /** Returns undefined for text, and for formats that can contain a log, whose read then fails with advice. */
-function explainNonLog({ name, entry, kind, head: beginning }: LogContent): string | undefined {
+function explainNonLog(content: LogContent): string | undefined {
+  const { name, entry, kind } = content;
   if (kind !== undefined)
     return kind.isContainer || ['journal', 'utf-32'].includes(kind.id) ? undefined : createFileKindError(kind).message;
-  if (beginning === undefined) return undefined;
-  const head = beginning.subarray(0, signatureBytes);
+  const head = content.head?.subarray(0, signatureBytes);
+  if (head === undefined) return undefined;
   const path = entry === undefined && name !== 'standard input' ? quoteShellArg(name) : 'FILE';
   if (head.toString('hex', 16, 20) === 'edda0ced') return `it is a database or a snapshot: etcdoc inspect ${path}`;
   if (head.includes('"etcdoc/recording/')) return `it is a recording: etcdoc top --replay ${path}`;

@@ -7,7 +7,6 @@ import { parseSlowRequest } from './slow-requests.ts';
 
 export const storageError = /\b(?:wal|walpb|snap:|snapshot|backend|database|b?bolt|mvcc)(?![\w/-])/i;
 
-/** The fallback for fatal messages. */
 export const fatalPattern: LogPattern = {
   id: 'fatal',
   title: 'etcd exited',
@@ -21,7 +20,6 @@ export const fatalPattern: LogPattern = {
   },
 };
 
-/** The fallback for error messages. */
 export const otherErrorPattern: LogPattern = {
   id: 'other-error',
   title: 'other error',

@@ -63,7 +63,6 @@ export function createMemberTracker() {
       return writer;
     },
     members: (): readonly LogMember[] => groupWriters(writers),
-    /** Whether the lines of several members are interleaved and cannot be attributed. */
     isMixed: (): boolean => [...switches.values()].some((count) => count > maxSwitches),
   };
 }
@@ -134,8 +133,6 @@ function shortenPaths(members: readonly LogMember[]): readonly LogMember[] {
 /** Maps the rotated files of a log to one origin. For kubelet's `0.log`, that is the pod name. */
 export function getFileOrigin(name: string): string {
   const pod = /(?:^|\/)[^/_]+_([^/_]+)_[^/_]+\/[^/]+\/\d+\.log[^/]*$/.exec(name.slice(-500))?.[1];
-  return (
-    pod ??
-    name.replace(/(?:[.-]\d{8}[\d-]{0,9}|\.\d{1,3})?(?:\.(?:gz|zst|xz|bz2|lz4))?$/, '').replace(/\/\d+\.log$/, '')
-  );
+  if (pod !== undefined) return pod;
+  return name.replace(/(?:[.-]\d{8}[\d-]{0,9}|\.\d{1,3})?(?:\.(?:gz|zst|xz|bz2|lz4))?$/, '').replace(/\/\d+\.log$/, '');
 }

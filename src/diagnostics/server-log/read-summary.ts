@@ -1,9 +1,11 @@
 import { formatStep } from '../../model/core/step.ts';
 import { plural } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
+import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';
 import type { Conclusion, HostContext, LogSelection } from '../diagnostic.ts';
-import { toIsoOrNull } from './api-server.ts';
-import { journalAccessHint } from './find-logs.ts';
+import { toIsoOrNull } from '../format.ts';
+import { journalAccessHint } from './journal.ts';
 import type { UnparsedReason } from './parse/log-entry.ts';
 import type { LogReadResult } from './read.ts';
 
@@ -16,7 +18,7 @@ const unparsedAdvice: Readonly<Record<UnparsedReason, string>> = {
 
 /** Returns undefined if the whole log was read. Otherwise the verdict cannot be ok, as a gap could hide a problem. */
 export function summarizeLogGaps({ unread, dropped, failures }: LogReadResult): string | undefined {
-  const count = unread.reduce((sum, group) => sum + group.count, 0);
+  const count = sumBy(unread, (group) => group.count);
   const parts = [
     count > 0 && `${plural(count, '# line')} could not be read`,
     dropped > 0 && `journald dropped ${plural(dropped, '# line')}`,
@@ -26,8 +28,7 @@ export function summarizeLogGaps({ unread, dropped, failures }: LogReadResult): 
 }
 
 const maxListed = 5;
-const formatList = (names: readonly string[]): string =>
-  names.slice(0, maxListed).join(', ') + (names.length > maxListed ? ` and ${names.length - maxListed} more` : '');
+const formatList = (names: readonly string[]): string => joinFirstFew(names, maxListed);
 
 export const buildLogGapNotes = ({ unread, dropped, failures }: LogReadResult): Conclusion['notes'] => [
   ...unread.map(
@@ -43,17 +44,13 @@ export const buildLogGapNotes = ({ unread, dropped, failures }: LogReadResult): 
 export function explainEmptyLog(read: LogReadResult): string {
   const { names, nonLogs, unread, window } = read;
   const [only] = names.length === 0 && nonLogs.length === 1 ? nonLogs : [];
-  if (only !== undefined) return `${only.name} is not a log: ${only.why}`;
+  if (only !== undefined) return `${only.name} is not a log: ${only.reason}`;
   if (unread.length > 0) return 'no etcd log line could be read';
   return `no etcd log line was found${window.older > 0 ? ` since ${formatDayTime(window.since)}` : ''}`;
 }
 
 /** Describes which logs were read, and what was skipped. */
-export function buildLogReadNotes(
-  read: LogReadResult,
-  members: readonly { readonly label: string }[],
-  log: LogSelection,
-) {
+export function buildLogReadNotes(read: LogReadResult, members: readonly { label: string }[], log: LogSelection) {
   const { names, withLines, nonLogs, lines, cut, failures } = read;
   const shown = withLines.length > 0 ? withLines : names;
   const skipped = names.length - shown.length + (names.length > 0 || nonLogs.length > 1 ? nonLogs.length : 0);
@@ -110,11 +107,9 @@ const recentMs = 900_000;
 export const recentLogLabel = `the last ${recentMs / 60_000} minutes of the log`;
 
 /** In epoch ms. Without etcd lines, a local log ends now, and a file ends at the latest of `times`. */
-export const findLogEnd = (
-  { to }: LogReadResult,
-  { files }: LogSelection,
-  times: readonly (number | undefined)[],
-): number => to ?? (files === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0)));
+export function findLogEnd({ to }: LogReadResult, log: LogSelection, times: readonly (number | undefined)[]): number {
+  return to ?? (log.files === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0)));
+}
 
 export const isNearLogEnd = (at: number | undefined, end: number): boolean => (at ?? end) >= end - recentMs;
 

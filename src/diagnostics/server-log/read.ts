@@ -84,9 +84,9 @@ export async function* readServerLog(
   };
   const addIfInWindow = (located: LocatedEntry) => ((located.at ?? since) < since ? drop() : tally.add(located));
   const readAll = (emit: (located: LocatedEntry) => void) =>
-    readLogSources(sources, signal, ({ name, entry: inArchive }) => {
+    readLogSources(sources, signal, ({ name, entry: archivePath }) => {
       const fileOrigin = getFileOrigin(
-        inArchive === undefined ? name : `${name.slice(`${inArchive} in `.length)}/${inArchive}`,
+        archivePath === undefined ? name : `${name.slice(`${archivePath} in `.length)}/${archivePath}`,
       );
       let previousAt: number | undefined;
       const forward = (entry: ServerLogEntry) => {
@@ -97,9 +97,9 @@ export async function* readServerLog(
         withLines.add(name);
         emit({ entry, log: name, origin: files === undefined ? '' : (entry.source ?? fileOrigin), at });
       };
-      const isOneOfMany = files !== undefined && (sources.length > 1 || inArchive !== undefined);
+      const isOneOfMany = files !== undefined && (sources.length > 1 || archivePath !== undefined);
       const onPending = (isPending: boolean) => (isPending ? unconfirmed.add(name) : unconfirmed.delete(name));
-      return isOneOfMany ? createEtcdFilter(inArchive ?? name, forward, onPending) : forward;
+      return isOneOfMany ? createEtcdFilter(archivePath ?? name, forward, onPending) : forward;
     });
   let read: SourcesRead;
   let end: number | undefined;

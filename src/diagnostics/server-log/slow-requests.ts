@@ -20,8 +20,28 @@ export type LoggedRequest = {
   readonly bytes: number;
 };
 
+/** The slow requests of one client or resource. */
+export type SlowRequests = {
+  readonly count: number;
+  readonly longestSeconds: number;
+  /** The first key of the slowest request, and the number of keys that it returned. */
+  readonly longest?: { readonly key: string; readonly keys: number } | undefined;
+  /** The total size of the responses. */
+  readonly bytes: number;
+  readonly last: number | undefined;
+  /** The most frequent kind of request. */
+  readonly mostly: string;
+};
+
+type Group = { -readonly [Name in keyof Omit<SlowRequests, 'mostly'>]: SlowRequests[Name] } & {
+  readonly kinds: Map<string, number>;
+};
+
 /** etcd's own threshold for a slow request. */
 const slowSeconds = 0.3;
+/** Clients and keys are untrusted input, so the number of groups is capped. */
+const maxGroups = 1000;
+const overflowGroup = '(others)';
 
 /** Keeps nothing of the request body but its first key. */
 export function parseSlowRequest(line: LogLine): LoggedRequest | undefined {
@@ -79,35 +99,9 @@ function extractKey(request: string): Pick<LoggedRequest, 'key' | 'resource'> {
 
 const toSeconds = (text: string | undefined) => (parseDuration(text ?? '') ?? 0) / 1000;
 
-/** The slow requests of one client or resource. */
-export type SlowRequests = {
-  readonly count: number;
-  readonly longestSeconds: number;
-  /** The first key of the slowest request, and the number of keys that it returned. */
-  readonly longest?: { readonly key: string; readonly keys: number } | undefined;
-  /** The total size of the responses. */
-  readonly bytes: number;
-  readonly last: number | undefined;
-  /** The most frequent kind of request. */
-  readonly mostly: string;
-};
-
-type Group = { -readonly [Name in keyof Omit<SlowRequests, 'mostly'>]: SlowRequests[Name] } & {
-  readonly kinds: Map<string, number>;
-};
-
-/** Clients and keys are untrusted input, so the number of groups is capped. */
-const maxGroups = 1000;
-const overflowGroup = '(others)';
-
-const createGroup = (): Group => ({
-  count: 0,
-  longestSeconds: 0,
-  longest: undefined,
-  bytes: 0,
-  last: undefined,
-  kinds: new Map(),
-});
+function createGroup(): Group {
+  return { count: 0, longestSeconds: 0, longest: undefined, bytes: 0, last: undefined, kinds: new Map() };
+}
 
 export function createSlowRequestTally() {
   const groups = new Map<string, Group>();

@@ -1,7 +1,5 @@
 import { isRecord } from '../../../util/json.ts';
-import { parseGoJson, stringifyGoJson } from '../values.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
+import { type FieldMap, parseGoJson, stringifyGoJson } from '../values.ts';
 
 /** Converts a message with a custom JSON format. For example, a time is two numbers but a string in JSON. */
 export type MessageCodec = {
@@ -10,11 +8,11 @@ export type MessageCodec = {
   /** Describes valid input, for error messages. */
   readonly expected: string;
   /** Returns undefined or throws if the fields are invalid. */
-  readonly decode: (fields: Fields) => unknown;
+  readonly decode: (fields: FieldMap) => unknown;
   /** Returns undefined if the value is invalid. */
-  readonly encode: (value: unknown) => Fields | undefined;
+  readonly encode: (value: unknown) => FieldMap | undefined;
   /** The fields to store for null. */
-  readonly empty?: Fields;
+  readonly empty?: FieldMap;
 };
 
 /** Shows `digits` fractional digits, or all nine if the stored value is more precise than that. */

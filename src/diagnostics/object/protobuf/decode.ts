@@ -1,7 +1,7 @@
 import { WireType } from '@bufbuild/protobuf/wire';
-import { type ProtobufObject } from '../../../collector/etcd-files/object-envelope.ts';
+import type { ProtobufObject } from '../../../collector/etcd-files/object-envelope.ts';
 import { isRecord } from '../../../util/json.ts';
-import { narrowBigInt, strictUtf8 } from '../values.ts';
+import { type FieldMap, narrowBigInt, strictUtf8 } from '../values.ts';
 import { messageCodecs } from './codecs.ts';
 import {
   type FieldDefinition,
@@ -22,7 +22,7 @@ import {
 
 export type DecodedObject = {
   /** As kubectl shows it, except that bytes are not yet base64. */
-  readonly object: Readonly<Record<string, unknown>>;
+  readonly object: FieldMap;
   /** The newest Kubernetes minor version that stores the same empty fields as this object has. */
   readonly release: number;
 };
@@ -61,11 +61,7 @@ function narrowReleases(field: FieldDefinition, isStored: boolean, guess: Releas
 }
 
 /** Returns the properties that a field adds to its message. */
-function decodeField(
-  field: FieldDefinition,
-  values: readonly WireValue[],
-  guess: ReleaseGuess,
-): Readonly<Record<string, unknown>> {
+function decodeField(field: FieldDefinition, values: readonly WireValue[], guess: ReleaseGuess): FieldMap {
   const { name, type, shape, whenEmpty } = field;
   if (values.length === 0)
     return whenEmpty === 'shown' && (shape !== 'value' || type === 'bytes') ? { [name]: null } : {};
@@ -79,10 +75,7 @@ function decodeField(
 }
 
 /** Unknown fields of an inlined message stay nested, or their numbers would be read as the outer message's. */
-function inlineFields(
-  { number }: FieldDefinition,
-  record: Readonly<Record<string, unknown>>,
-): Readonly<Record<string, unknown>> {
+function inlineFields({ number }: FieldDefinition, record: FieldMap): FieldMap {
   const entries = Object.entries(record);
   const unknown = entries.filter(([name]) => parseFieldNumber(name));
   const known = Object.fromEntries(entries.filter(([name]) => !parseFieldNumber(name)));
@@ -96,11 +89,9 @@ function decodeMap(type: string, values: readonly WireValue[], guess: ReleaseGue
   const entries = values.map((item) => {
     const pair = readWireFields(expectBytes(item));
     if ([...pair.keys()].some((number) => number > 2)) throw new Error('no entry of a map');
+    const key = decodeValue('string', expectOne(pair.get(1)), guess);
     const value = pair.get(2);
-    return [
-      decodeValue('string', expectOne(pair.get(1)), guess),
-      value ? decodeValue(type, expectOne(value), guess) : null,
-    ];
+    return [key, value ? decodeValue(type, expectOne(value), guess) : null];
   });
   const map = Object.fromEntries(entries);
   if (Object.keys(map).length < entries.length) throw new Error('duplicate key');
@@ -145,7 +136,7 @@ function expectBytes({ wire, value }: WireValue): Uint8Array {
 }
 
 /** Alphabetical, as in kubectl, with numbered fields last. */
-function sortKeys(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+function sortKeys(record: FieldMap): FieldMap {
   const rank = (name: string) => parseFieldNumber(name) ?? 0;
   return Object.fromEntries(Object.entries(record).sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1)));
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../util/collections.ts';
 import { messageCodecs } from './codecs.ts';
 import file from './definitions.json' with { type: 'json' };
 
@@ -43,12 +44,10 @@ const fieldCache = new Map<string, readonly FieldDefinition[]>();
 
 /** Sorted by field number. */
 export function getMessageFields(message: string): readonly FieldDefinition[] {
-  const cached = fieldCache.get(message);
-  if (cached !== undefined) return cached;
-  const line = messageCodecs[message]?.fields ?? messages[message] ?? '';
-  const fields = line === '' ? [] : line.split(', ').map((text) => parseField(text, message));
-  fieldCache.set(message, fields);
-  return fields;
+  return getOrCreate(fieldCache, message, () => {
+    const line = messageCodecs[message]?.fields ?? messages[message] ?? '';
+    return line === '' ? [] : line.split(', ').map((text) => parseField(text, message));
+  });
 }
 
 const shapes: Readonly<Record<string, FieldDefinition['shape']>> = { '*': 'pointer', '[]': 'list', '{}': 'map' };

@@ -1,7 +1,7 @@
 import { WireType } from '@bufbuild/protobuf/wire';
 import { isRecord } from '../../../util/json.ts';
 import { findClosestMatch } from '../../../util/strings.ts';
-import { compareUtf8 } from '../values.ts';
+import { compareUtf8, type FieldMap } from '../values.ts';
 import { messageCodecs } from './codecs.ts';
 import {
   type FieldDefinition,
@@ -23,15 +23,13 @@ import {
   writeWireFields,
 } from './wire-format.ts';
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /** The path in the document, and the Kubernetes minor version whose empty fields are written. */
 type Scope = { readonly path: string; readonly release: number };
 
 const descend = ({ path, release }: Scope, segment: string): Scope => ({ path: path + segment, release });
 
 /** Encodes as the API server of that minor version would. Errors name the path of the invalid field. */
-export function encodeProtobufObject(object: Fields, release: number): Uint8Array {
+export function encodeProtobufObject(object: FieldMap, release: number): Uint8Array {
   const [apiVersion, kind] = [String(object.apiVersion), String(object.kind)];
   const raw = encodeMessage(getMessageName(apiVersion, kind), object, { path: '', release });
   return Buffer.concat([Buffer.from('k8s\0'), encodeTuple(encodeTuple(apiVersion, kind), raw, '', '')]);
@@ -58,7 +56,7 @@ function encodeMessage(message: string, value: unknown, scope: Scope): Uint8Arra
 const listJsonNames = (message: string): readonly string[] =>
   getMessageFields(message).flatMap(({ name, type }) => (name === '...' ? listJsonNames(type) : [name]));
 
-function rejectUnknownFields(message: string, record: Fields, { path }: Scope): void {
+function rejectUnknownFields(message: string, record: FieldMap, { path }: Scope): void {
   const defined = listJsonNames(message);
   // Protobuf has no fields for apiVersion and kind, so they are accepted and dropped.
   const names = defined.includes('metadata') ? [...defined, 'apiVersion', 'kind'] : defined;
@@ -72,7 +70,7 @@ function rejectUnknownFields(message: string, record: Fields, { path }: Scope): 
   );
 }
 
-function encodeRecord(message: string, record: Fields, scope: Scope): Uint8Array {
+function encodeRecord(message: string, record: FieldMap, scope: Scope): Uint8Array {
   const stored = encodeNumbered(record, scope.path);
   for (const field of getMessageFields(message)) {
     const { number, name } = field;
@@ -86,7 +84,7 @@ function encodeRecord(message: string, record: Fields, scope: Scope): Uint8Array
 }
 
 /** Collects the fields of an inlined message from its parent. Returns null if there are none. */
-function extractInlined(record: Fields, { number, type }: FieldDefinition): Fields | null {
+function extractInlined(record: FieldMap, { number, type }: FieldDefinition): FieldMap | null {
   const named = listJsonNames(type).flatMap((name) => (name in record ? [[name, record[name]]] : []));
   const unknown = record[formatFieldNumber(number)];
   return named.length === 0 && !isNumberedMessage(unknown)

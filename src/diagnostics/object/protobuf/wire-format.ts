@@ -1,7 +1,7 @@
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { isProtobufObject } from '../../../collector/etcd-files/object-envelope.ts';
 import { isRecord } from '../../../util/json.ts';
-import { decodePrintable, narrowBigInt } from '../values.ts';
+import { decodePrintable, type FieldMap, narrowBigInt } from '../values.ts';
 
 // The protobuf wire format. A field without a definition is shown by number (`field 7`) and can be re-encoded.
 
@@ -44,13 +44,12 @@ export const toWireBytes = (value: Uint8Array): WireValue => ({ wire: WireType.L
 
 export const formatFieldNumber = (number: number): string => `field ${number}`;
 
-/** Returns undefined for a named field. */
 export function parseFieldNumber(name: string): number | undefined {
   const number = Number(/^field ([1-9]\d*)$/.exec(name)?.[1]);
   return number < 2 ** 29 ? number : undefined;
 }
 
-export const isNumberedMessage = (value: unknown): value is Readonly<Record<string, unknown>> =>
+export const isNumberedMessage = (value: unknown): value is FieldMap =>
   isRecord(value) && Object.keys(value).length > 0 && Object.keys(value).every(parseFieldNumber);
 
 export const hasNumberedField = (value: unknown): boolean =>
@@ -61,7 +60,7 @@ export const hasNumberedField = (value: unknown): boolean =>
 
 const maxDepth = 16;
 
-export const decodeNumbered = (fields: WireFields, depth = 0): Readonly<Record<string, unknown>> =>
+export const decodeNumbered = (fields: WireFields, depth = 0): FieldMap =>
   Object.fromEntries([...fields].map(([number, values]) => [formatFieldNumber(number), decodeUntyped(values, depth)]));
 
 /** Recognizes integers, strings and messages. Other bytes become `base64`, `fixed32` or `fixed64`. */
@@ -90,7 +89,7 @@ function tryDecodeMessage(bytes: Uint8Array, depth: number): unknown {
 }
 
 /** Skips the named fields of the record. */
-export const encodeNumbered = (record: Readonly<Record<string, unknown>>, path: string): Map<number, WireValue[]> =>
+export const encodeNumbered = (record: FieldMap, path: string): Map<number, WireValue[]> =>
   new Map(
     Object.entries(record).flatMap(([name, value]) => {
       const number = parseFieldNumber(name);
@@ -122,7 +121,6 @@ export function throwExpected(path: string, expected: string): never {
   throw new Error(`${path.slice(1)}: expected ${expected}`);
 }
 
-/** Accepts bytes or a base64 string. */
 export function parseBytesField(value: unknown, path: string): Uint8Array {
   if (value instanceof Uint8Array) return value;
   const text = typeof value === 'string' ? value.replace(/[\r\n]/g, '') : '?';

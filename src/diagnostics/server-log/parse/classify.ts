@@ -1,7 +1,7 @@
 import { loggedCrashRank, standaloneCrashRank } from './crash.ts';
 import type { ParsedLogLine } from './formats.ts';
 import { copyString, type LineMeta } from './line-meta.ts';
-import type { ServerLogEntry } from './log-entry.ts';
+import type { LogEntryHandler } from './log-entry.ts';
 import { isEtcdStackOrUsage, isSharedLogger, type LogProgram } from './programs.ts';
 import type { LineTimestamps, TimeResolver } from './resolve-time.ts';
 import { parseKlogTimestamp } from './timestamp.ts';
@@ -31,7 +31,7 @@ const sameCrashMs = 5000;
 export function createLineClassifier(
   times: TimeResolver,
   names: { readonly getProgram: (name: string) => LogProgram; readonly internSource: (name: string) => string },
-  emit: (entry: ServerLogEntry) => void,
+  emit: LogEntryHandler,
 ) {
   let pending: PendingLine[] = [];
   let size = 0;

@@ -15,7 +15,6 @@ export type ParsedLogLine = {
   readonly reason?: UnparsedReason | undefined;
   /** `etcd` if only etcd writes such a line, and `other` if etcd does not write this format by default. */
   readonly author?: 'etcd' | 'other' | undefined;
-  /** See `rankCrashLine`. */
   readonly crash?: number | undefined;
 };
 
@@ -112,11 +111,7 @@ export const classifyTruncation = (text: string): UnparsedReason =>
   /(?:[>$]|\.\.\.)\s{0,9}$|\u2026/.test(text.slice(-60)) ? 'pager' : 'cut';
 
 /** Parses a zap line (3.4 and later). `reason` is set if it is truncated, and `isEtcd` if its envelope names etcd. */
-export function parseZapLine(
-  object: LogObject,
-  reason: UnparsedReason | undefined,
-  isEtcd = false,
-): ParsedLogLine | undefined {
+export function parseZapLine(object: LogObject, reason?: UnparsedReason, isEtcd = false): ParsedLogLine | undefined {
   const { level, ts, msg, logger } = object;
   const fields = collectFields(object);
   // The etcd client of an embedded kube-apiserver logs in the same format.

@@ -37,7 +37,7 @@ export type LeadingObject = {
   readonly partial?: readonly [key: string, text: string] | undefined;
 };
 
-/** Of a truncated object, only the complete values are kept, because a number could have lost digits. */
+/** A truncated object keeps only its complete values, because a number could have lost digits. */
 export function parseLeadingObject(text: string): LeadingObject | undefined {
   const complete = text.endsWith('}') ? tryParseJson(text) : undefined;
   if (isRecord(complete)) return { object: complete, rest: '' };

@@ -11,7 +11,6 @@ export type LineMeta = {
   source: string | undefined;
   /** Whether the line comes from syslog or the journal, where old releases write only the bare message. */
   isSyslog: boolean;
-  /** Why the line is truncated, if it is. */
   truncation: UnparsedReason | undefined;
   /** For a long line that was split, the stream of this part and whether more parts follow. */
   stream: string | undefined;

@@ -4,6 +4,8 @@ import { findTimestamp, getLocalOffset, inferYear } from './timestamp.ts';
 /** A classified log line, without its envelopes. */
 export type ServerLogEntry = EtcdEntry | OtherEntry | UnparsedEntry;
 
+export type LogEntryHandler = (entry: ServerLogEntry) => void;
+
 type BaseEntry = {
   /** The pod, container or host, if an envelope names it. */
   readonly source?: string | undefined;
@@ -42,7 +44,6 @@ type UnparsedEntry = BaseEntry & {
  */
 export type UnparsedReason = 'pager' | 'cut' | 'too-long' | 'form';
 
-/** One line of etcd's server log. */
 export type LogLine = {
   /** Epoch ms. Undefined if neither the line nor its envelope has a timestamp. */
   readonly at?: number | undefined;

@@ -2,7 +2,7 @@
 type ProgramKind = 'etcd' | 'embedding' | 'other' | 'unknown';
 
 /** Matches program, unit, container and pod names. The first match wins. */
-const kinds: readonly (readonly [name: RegExp, kind: ProgramKind])[] = [
+const programKinds: readonly (readonly [name: RegExp, kind: ProgramKind])[] = [
   [/^(?:systemd(?:-\w+)?|kernel|kubelet|kube-(?:apiserver|scheduler|proxy|controller-manager))$/, 'other'],
   [/etcd(?:oc|ctl|utl|adm|brctl)/, 'other'],
 
@@ -24,7 +24,7 @@ export function classifyProgram(rawName: string): LogProgram {
   const baseName = rawName.slice(rawName.lastIndexOf('/') + 1, 300).replace(/\.service$/, '');
   // systemd puts a program's name in parentheses while starting it.
   const name = baseName === 'init.scope' || baseName.startsWith('(') ? 'systemd' : baseName;
-  return { name, kind: kinds.find(([regex]) => regex.test(name.toLowerCase()))?.[1] ?? 'unknown' };
+  return { name, kind: programKinds.find(([regex]) => regex.test(name.toLowerCase()))?.[1] ?? 'unknown' };
 }
 
 /** Whether many containers log under this name. */

@@ -1,9 +1,9 @@
 import { createLineClassifier } from './classify.ts';
 import { copyString } from './line-meta.ts';
-import type { ServerLogEntry } from './log-entry.ts';
+import type { LogEntryHandler } from './log-entry.ts';
 import { classifyProgram } from './programs.ts';
 import { createTimeResolver, type LogOrigin } from './resolve-time.ts';
-import { type ChunkSink, createRecordSplitter } from './split-records.ts';
+import { createRecordSplitter } from './split-records.ts';
 import { createUnwrapper } from './unwrap.ts';
 
 export type { LogOrigin };
@@ -12,7 +12,7 @@ export type { LogOrigin };
 export async function readLogEntries(
   text: AsyncIterable<string>,
   origin: LogOrigin,
-  emit: (entry: ServerLogEntry) => void,
+  emit: LogEntryHandler,
 ): Promise<readonly string[]> {
   const reader = createEntryReader(origin, emit);
   try {
@@ -24,10 +24,7 @@ export async function readLogEntries(
 }
 
 /** The synchronous pipeline, which splits text into records, strips their envelopes and classifies the lines. */
-export function createEntryReader(
-  origin: LogOrigin,
-  emit: (entry: ServerLogEntry) => void,
-): ChunkSink & { readonly notes: () => readonly string[] } {
+export function createEntryReader(origin: LogOrigin, emit: LogEntryHandler) {
   const times = createTimeResolver(origin);
   const names = { getProgram: memoize(classifyProgram), internSource: memoize((name) => name) };
   const classifier = createLineClassifier(times, names, emit);

@@ -1,5 +1,5 @@
 import { isRecord, tryParseJson } from '../../../util/json.ts';
-import { type LogObject } from './json-text.ts';
+import type { LogObject } from './json-text.ts';
 import { applyWriterNames, copyString, type LineMeta, type WriterNames } from './line-meta.ts';
 import { findTimestamp } from './timestamp.ts';
 

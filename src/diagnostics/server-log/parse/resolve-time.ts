@@ -15,7 +15,6 @@ export type LineTimestamps = { readonly inner: LogTimestamp | undefined; readonl
 export type TimeResolver = {
   /** Learns from a line that is still buffered. */
   readonly lookAhead: (timestamps: LineTimestamps) => void;
-  /** Learns from journalctl's header line. */
   readonly readHeader: (text: string) => void;
   /** Returns epoch ms, and must be called in line order. Assumptions are noted only for relevant lines. */
   readonly resolve: (timestamps: LineTimestamps, isRelevant: boolean) => number | undefined;

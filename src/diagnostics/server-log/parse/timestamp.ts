@@ -4,7 +4,7 @@ export type LogTimestamp = {
   /** The wall clock reading, in ms as if it were UTC. A missing year is replaced by a leap year. */
   readonly clockMs: number;
   readonly hasYear: boolean;
-  /** Milliseconds ahead of UTC. */
+  /** Positive east of UTC. */
   readonly offset: number | undefined;
 };
 

@@ -21,7 +21,6 @@ import { isBareZapObject, unwrapRecord } from './record.ts';
 
 /** Strips all envelopes from lines. */
 export type Unwrapper = {
-  /** Accepts a raw line of the log. */
   readonly line: LogTextHandler;
   /** Accepts text from a record, which can have several lines. */
   readonly text: LogTextHandler;
@@ -30,6 +29,7 @@ export type Unwrapper = {
 };
 
 const maxEnvelopes = 12;
+const maxStreams = 16;
 /** Per line, for logs that have lost their newlines. */
 const maxObjects = 1000;
 
@@ -132,8 +132,6 @@ export function createUnwrapper(
 
 const findEtcdLine = (object: LogObject): string | undefined =>
   Object.values(object).find((value): value is string => typeof value === 'string' && isEtcdLineStart(value));
-
-const maxStreams = 16;
 
 const isEtcdLineStart = (text: string): boolean =>
   /^(?:\{"level":|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [A-Z] \| |panic: |fatal error: )/.test(text);

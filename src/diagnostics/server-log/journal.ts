@@ -1,0 +1,74 @@
+import { spawn } from 'node:child_process';
+import { formatInteger } from '../../util/format.ts';
+import type { LogSource } from './log-source.ts';
+
+/** Keeps the read to a few seconds, even if other programs log to the same journal. */
+const defaultMaxLines = 200_000;
+const journalTimeoutMs = 20_000;
+
+export const journalAccessHint = 'only root and members of the systemd-journal group can read service logs';
+
+/** Reads the journal of a unit, or the kernel log if `unit` is undefined. `since` is in epoch ms. */
+export function createJournalSource(
+  unit: string | undefined,
+  root: string,
+  since: number,
+  maxLines = defaultMaxLines,
+): LogSource {
+  const name = unit === undefined ? 'the kernel log' : `the journal of ${unit}`;
+  // -k would be limited to the current boot.
+  const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
+  const filter = [...match, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
+  return { name, isLocal: true, open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }] };
+}
+
+/** Yields the newest line first. Throws at the end if the read was incomplete. */
+async function* readJournal(filter: readonly string[], root: string, maxLines: number, signal?: AbortSignal) {
+  const chroot = root === '/' ? [] : ['chroot', root];
+  // Up to 3.3, etcd's journal lines have no timestamp of their own. -q would hide the warning about permissions.
+  const format = ['-r', '-n', String(maxLines), '-o', 'short-unix'];
+  const [program = '', ...args] = [...chroot, 'journalctl', ...filter, ...format];
+  const manualCommand = `journalctl ${filter.join(' ')} -o short-iso | etcdoc diagnose logs --log-file -`;
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const exited = new Promise<number | null | 'missing'>((resolve) => {
+    child.once('error', () => resolve('missing')).once('close', resolve);
+  });
+  const missing = new Error(`${program} cannot be run here; on a host that has it, run: ${manualCommand}`);
+  if (child.pid === undefined) throw missing;
+  let [stderr, lines, hasTimedOut] = ['', 0, false];
+  child.stderr.on('data', (text: Buffer) => {
+    stderr = (stderr + text.toString()).slice(0, 1000);
+  });
+  const stop = () => {
+    child.kill('SIGKILL');
+    child.stdout.destroy();
+    child.stderr.destroy();
+  };
+  const timer = setTimeout(() => {
+    hasTimedOut = true;
+    stop();
+  }, journalTimeoutMs);
+  signal?.addEventListener('abort', stop, { once: true });
+  try {
+    for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
+      for (let index = chunk.indexOf(10); index >= 0; index = chunk.indexOf(10, index + 1)) lines += 1;
+      yield chunk;
+    }
+    const code = await exited;
+    if (code === 'missing') throw missing;
+    if (/not seeing messages from|insufficient permissions/.test(stderr)) throw new Error(journalAccessHint);
+    if (code !== 0) throw new Error(stderr.trim().split('\n', 1)[0] || `journalctl exited with code ${code}`);
+    if (lines >= maxLines)
+      throw new Error(
+        `only its newest ${formatInteger(maxLines)} lines were read. Use a shorter --since, or read all of it: ${manualCommand}`,
+      );
+  } catch (error) {
+    if (!hasTimedOut) throw error;
+    const seconds = journalTimeoutMs / 1000;
+    throw new Error(`its oldest part was not read within ${seconds} s. To read all of it: ${manualCommand}`);
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', stop);
+    stop();
+  }
+}
