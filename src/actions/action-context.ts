@@ -4,6 +4,7 @@ import type { LocalConnection } from '../collector/wal/local-connection.ts';
 import type { ActionEvent, StepOutcome } from '../model/actions/outcome.ts';
 import type { PlanStep } from '../model/actions/plan.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { dayMs } from '../util/time.ts';
 import type { Lock } from './lock.ts';
 import type { SnapshotOutput } from './snapshot-transfer.ts';
 
@@ -44,10 +45,13 @@ export class FatalStepError extends Error {}
 /** The user canceled a change before it took effect. The message reports how far the change got. */
 export class StepCanceledError extends Error {}
 
+/** `startedMono` is a value of `performance.now()`. */
+export const getElapsedSeconds = (startedMono: number): number => (performance.now() - startedMono) / 1000;
+
 export const toProgress = (text: string): ActionEvent => ({ kind: 'progress', text });
 
 /** Effectively no timeout. Keepalive pings detect a dead member much sooner. */
-export const noTimeoutMs = 24 * 3_600_000;
+export const noTimeoutMs = dayMs;
 
 /** Pings that check that a member is still alive during a defragmentation or compaction. */
 export const defaultKeepAlive: KeepAlive = { everyMs: 10_000, timeoutMs: 6000 };

@@ -33,11 +33,7 @@ export async function readLocalDisk({ dataDir }: LocalConnection): Promise<Local
 }
 
 async function isOnEtcdDisk(directory: string, etcd: DataLocation): Promise<boolean> {
-  const readDevice = (path: string) =>
-    guardedFs.stat(path).then(
-      ({ dev }) => dev,
-      () => undefined,
-    );
+  const readDevice = async (path: string) => (await guardedFs.stat(path).catch(() => undefined))?.dev;
   const targetDevice = await readDevice(directory);
   return (await Promise.all([etcd.dataDir, await resolveWalDirectory(etcd)].map(readDevice))).includes(targetDevice);
 }

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { KeyWithValue } from '../collector/transport/grpc/etcd-client.ts';
 import { isAlarmRefusal, isDenied } from '../collector/transport/grpc/rpc-errors.ts';
 import { decodeLock, encodeLock, lockKey } from '../collector/transport/lock-key.ts';
@@ -17,7 +17,6 @@ import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
 
 export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
-  /** Returns the latest view. */
   readonly view: () => ClusterView;
   /** Takes a new sample. */
   readonly refresh: () => Promise<ClusterView>;
@@ -31,14 +30,14 @@ export type Lock = ReturnType<typeof createLock>;
 export class LockDeniedError extends Error {}
 
 const defaultWaitSeconds = 30 * 60;
-/** More failures in a row than this are not explained by an election. */
+/** An election cannot explain more consecutive failures than this. */
 const maxFailures = 3;
-/** Long compared with the time in which a sample shows another run's defragmentation. */
+/** Much longer than it takes for another run's defragmentation to appear in a sample. */
 const maxJitterMs = 8000;
 
 /**
- * The maintenance lock, as one run uses it. A run only ever revokes leases that it has granted for its own duration.
- * A prepared lock therefore survives timeouts, signals and other runs for the same member.
+ * Creates one run's handle on the maintenance lock. On exit, a run revokes only its own short leases, so the lock that
+ * `prepare` writes survives timeouts, signals and other runs for the same member.
  */
 export function createLock(plan: ActionPlan, context: LockContext) {
   const { view, refresh, cancelled, deadlineMs } = context;
@@ -52,7 +51,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
   };
   const leaseSeconds = Math.max(...plan.steps.map(estimateLeaseSeconds));
   const ownLeases = new Set<bigint>();
-  let renewal: NodeJS.Timeout | undefined;
+  let renewalTimer: NodeJS.Timeout | undefined;
   let queue: Promise<unknown> = Promise.resolve();
 
   /** Runs one change of the key at a time, so that a renewal cannot overtake `prepare` or `close`. */
@@ -64,47 +63,50 @@ export function createLock(plan: ActionPlan, context: LockContext) {
 
   const read = () => callVoter(context, async (id) => (await context.client(id).getLatest(lockKey, deadlineMs)).found);
 
-  function findConflict(found: KeyWithValue | undefined): MaintenanceLock | undefined {
-    if (found === undefined || ownLeases.has(found.lease)) return undefined;
-    const existing = decodeLock(found);
+  function findConflict(stored: KeyWithValue | undefined): MaintenanceLock | undefined {
+    if (stored === undefined || ownLeases.has(stored.lease)) return undefined;
+    const existing = decodeLock(stored);
     const isSameMember = ownLock.memberId !== undefined && existing.memberId === ownLock.memberId;
     return isSameMember || isLockObsolete(existing, view()) ? undefined : existing;
   }
 
-  /** Replaces `found`, unless the key has changed since it was read. */
-  const write = (lock: MaintenanceLock, seconds: number, found: KeyWithValue | undefined) =>
+  /** Replaces `stored`, unless the key has changed since it was read. */
+  const write = (lock: MaintenanceLock, seconds: number, stored: KeyWithValue | undefined) =>
     callVoter(context, async (id) => {
       const lease = await context.writer(id).grantLease(seconds, deadlineMs);
       if (lock.phase === 'running') ownLeases.add(lease);
       return context
         .writer(id)
-        .putIf({ key: lockKey, value: encodeLock(lock), lease }, found?.modRevision ?? 0n, deadlineMs);
+        .putIf({ key: lockKey, value: encodeLock(lock), lease }, stored?.modRevision ?? 0n, deadlineMs);
     });
 
-  /** Takes or renews the lock. Returns the lock of another run if that is in the way. */
-  async function hold(): Promise<MaintenanceLock | undefined> {
+  /** Acquires or renews the lock. Returns the conflicting lock if another run holds it. */
+  async function acquireOrRenew(): Promise<MaintenanceLock | undefined> {
     for (let attempt = 0; attempt < maxFailures; attempt += 1) {
-      const found = await read();
-      const conflict = findConflict(found);
+      const stored = await read();
+      const conflict = findConflict(stored);
       if (conflict !== undefined) return conflict;
-      if (found !== undefined && ownLeases.has(found.lease)) {
-        if (await callVoter(context, (id) => context.writer(id).renewLease(found.lease, deadlineMs))) return undefined;
-      } else if (found !== undefined && !isLockObsolete(decodeLock(found), view())) {
+      if (stored !== undefined && ownLeases.has(stored.lease)) {
+        if (await callVoter(context, (id) => context.writer(id).renewLease(stored.lease, deadlineMs))) return undefined;
+      } else if (stored !== undefined && !isLockObsolete(decodeLock(stored), view())) {
         // Another run holds the lock for the same member, and that protects this run too.
         return undefined;
-      } else if (await write(ownLock, leaseSeconds, found)) return undefined;
+      } else if (await write(ownLock, leaseSeconds, stored)) return undefined;
     }
     throw new Error('the lock keeps changing');
   }
 
   function startRenewal(): void {
-    renewal ??= setInterval(() => void serialize(hold).catch(() => undefined), (leaseSeconds * 1000) / 4);
+    renewalTimer ??= setInterval(
+      () => void serialize(acquireOrRenew).catch(() => undefined),
+      (leaseSeconds * 1000) / 4,
+    );
   }
 
-  /** Makes one attempt. Returns why the run has to wait, or undefined if it can go on. */
+  /** Returns why the run has to wait, or undefined if it can proceed. */
   async function tryAcquire(step: PlanStep): Promise<{ readonly text: string; readonly isError: boolean } | undefined> {
     try {
-      const conflict = await serialize(hold);
+      const conflict = await serialize(acquireOrRenew);
       if (conflict === undefined) return void startRenewal();
       const { reason, release } = describeLock(conflict, view());
       return { text: `${reason}; ${formatStep(release)}`, isError: false };
@@ -116,8 +118,8 @@ export function createLock(plan: ActionPlan, context: LockContext) {
           text: `cannot check whether another run is changing the cluster: ${errorMessage(error)}`,
           isError: true,
         };
-      // A rescue has to work although no key can be written. Jitter keeps runs that start together apart.
-      if (isDisruptive(step)) await pause(Math.random() * maxJitterMs);
+      // Recovery must work even if no key can be written. Jitter separates runs that start at the same time.
+      if (isDisruptive(step)) await sleep(Math.random() * maxJitterMs);
       return undefined;
     }
   }
@@ -129,12 +131,12 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       if (step.kind === 'back') return void (await tryAcquire(step).finally(startRenewal));
       if (!plan.steps.some(isDisruptive)) return undefined;
       const giveUpAt = performance.now() + (drainStep?.seconds ?? defaultWaitSeconds) * 1000;
-      for (let failures = 0; ; await pause(1000).then(refresh)) {
+      for (let failures = 0; ; await sleep(1000).then(refresh)) {
         const blocker = await tryAcquire(step);
         if (blocker === undefined) return undefined;
         failures = blocker.isError ? failures + 1 : 0;
         // If another run has taken over the lock in mid-plan, the rest of the plan may be outdated.
-        const wasTakenOver = renewal !== undefined && !blocker.isError;
+        const wasTakenOver = renewalTimer !== undefined && !blocker.isError;
         const shouldGiveUp = wasTakenOver || (failures >= maxFailures && !isLeaderBusy(view()));
         if (cancelled.aborted || shouldGiveUp || performance.now() > giveUpAt) return blocker.text;
         yield { kind: 'progress', text: `waiting: ${blocker.text}`, waitsFor: blocker.text };
@@ -144,9 +146,9 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     /** Writes the lock that outlives this run. Returns true only if etcd has confirmed the write. */
     prepare: (member: MemberView): Promise<boolean> =>
       serialize(async () => {
-        const found = await read();
-        if (findConflict(found) !== undefined) return false;
-        return write(toPreparedLock(ownLock, member, Date.now()), timings.drainLockSeconds, found);
+        const stored = await read();
+        if (findConflict(stored) !== undefined) return false;
+        return write(toPreparedLock(ownLock, member, Date.now()), timings.drainLockSeconds, stored);
       }).catch((error: unknown) => {
         if (isDenied(error)) throw new LockDeniedError(errorMessage(error), { cause: error });
         throw new Error(`the lock could not be written: ${errorMessage(error)}`, { cause: error });
@@ -154,11 +156,11 @@ export function createLock(plan: ActionPlan, context: LockContext) {
 
     /** Reads the lock if it is held for this member by anyone but this run. */
     async readFor(memberId: string): Promise<KeyWithValue | undefined> {
-      const found = await read();
-      return found && !ownLeases.has(found.lease) && decodeLock(found).memberId === memberId ? found : undefined;
+      const stored = await read();
+      return stored && !ownLeases.has(stored.lease) && decodeLock(stored).memberId === memberId ? stored : undefined;
     },
 
-    /** Removes a lock that `readFor` has returned. A newer lock has another lease, and stays. */
+    /** Removes a lock that `readForMember` returned. A newer lock has a different lease and is unaffected. */
     release: ({ lease }: KeyWithValue): Promise<void> =>
       callVoter(context, (id) =>
         // Unlike a transaction, both calls work while the database is full.
@@ -168,7 +170,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       ),
 
     close(): Promise<unknown> {
-      clearInterval(renewal);
+      clearInterval(renewalTimer);
       const revoke = (lease: bigint) => callVoter(context, (id) => context.writer(id).revokeLease(lease, deadlineMs));
       // A lease that cannot be revoked expires.
       return serialize(() => Promise.allSettled([...ownLeases].map(revoke)));

@@ -42,11 +42,11 @@ function toMemberHealth(
 ): MemberHealth {
   const reported = (status?.errors ?? []).map((text) => formatStatusError(text, view.members));
   const problems = read.error === undefined ? reported : [read.error, ...reported];
-  const isOnlyRefused = read.refused === true && reported.length === 0;
+  const isOnlyDenied = read.refused === true && reported.length === 0;
   return {
     id,
     label,
-    health: problems.length === 0 ? 'healthy' : isOnlyRefused ? 'unknown' : 'unhealthy',
+    health: problems.length === 0 ? 'healthy' : isOnlyDenied ? 'unknown' : 'unhealthy',
     problem: problems.join('; ') || undefined,
     seconds: read.value,
     status,
@@ -68,12 +68,12 @@ export async function identifyMembers(connection: Connection): Promise<ChosenMem
       }
     }),
   );
-  const cluster = responses.find(({ from }) => from !== undefined)?.from?.clusterId;
+  const clusterId = responses.find(({ from }) => from !== undefined)?.from?.clusterId;
   return {
     ids: responses.flatMap(({ from }) => from?.memberId ?? []),
     problems: responses.flatMap(({ endpoint, from, problem }) => {
-      if (from === undefined || from.clusterId === cluster) return problem ?? [];
-      return `${endpoint} belongs to another cluster (${from.clusterId}, the first one is ${cluster})`;
+      if (from === undefined || from.clusterId === clusterId) return problem ?? [];
+      return `${endpoint} belongs to another cluster (${from.clusterId}, the first one is ${clusterId})`;
     }),
   };
 }

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberWatch } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import { isDenied } from '../collector/transport/grpc/rpc-errors.ts';
@@ -33,7 +33,6 @@ import {
   type RunStep,
   StepCanceledError,
   type StepContext,
-  type StepResult,
   toProgress,
 } from './action-context.ts';
 import { readLocalDisk } from './disk-space.ts';
@@ -53,7 +52,7 @@ import { sampleUntil, watchCluster } from './watch-cluster.ts';
 
 export type MakePlan = (view: ClusterView, disk?: LocalDiskSpace) => ActionPlan | NoPlan;
 
-/** A plan that can only be run by passing its confirmation prompt. */
+/** A plan that can only be run after the user has confirmed it. */
 export type PreparedAction = {
   readonly plan: ActionPlan;
   /** Resolves to undefined if the user declines. */
@@ -114,22 +113,23 @@ export const runPlan = (
     const outcomes: StepOutcome[] = [];
     const deadlineMs = connection.commandTimeoutMs;
     const clients = createMemberClients({ members: [], clusterId }, connection);
-    const { watch, latest, look } = followCluster(watchCluster(connection, watchAbort.signal, plan.without), clients);
-    const lock = createLock(plan, { ...clients, view: latest, refresh: () => look(0), cancelled, deadlineMs });
+    const members = watchCluster(connection, watchAbort.signal, plan.without);
+    const { watch, getView, refresh } = followCluster(members, clients);
+    const lock = createLock(plan, { ...clients, view: getView, refresh: () => refresh(0), cancelled, deadlineMs });
     const shared = { ...clients, lock, connection, options, cancelled, deadlineMs };
     let remaining = plan.steps;
 
     /** Returns whether the run continues. */
     async function* runNextStep(first: PlanStep): AsyncGenerator<ActionEvent, boolean> {
       yield toProgress('checking the cluster');
-      const blocker = yield* guardStep(first, { ...shared, watch, refresh: () => look(0), clusterId });
+      const blocker = yield* guardStep(first, { ...shared, watch, refresh: () => refresh(0), clusterId });
       const { view, value: next } = await sampleUntil(
         watch,
         createStepPicker(plan, remaining, clusterId),
         ({ verdict }) => verdict.go !== 'stop' || blocker !== undefined,
       );
       if (cancelled.aborted) return false;
-      const context = { ...shared, refresh: look, view };
+      const context = { ...shared, refresh, view };
       const outcome = yield* runStep(next.step, blocker === undefined ? next.verdict : stopRun(blocker), context);
       outcomes.push(outcome);
       yield { kind: 'step', outcome };
@@ -142,18 +142,14 @@ export const runPlan = (
 
     try {
       while (remaining[0] !== undefined && !cancelled.aborted) if (!(yield* runNextStep(remaining[0]))) break;
-      const now = await sampleFinalView(plan, watch, outcomes);
-      yield {
-        kind: 'result',
-        result: concludeAction(plan, { outcomes, remaining, cancelled: cancelled.aborted, now }),
-      };
+      const finalView = await sampleFinalView(plan, watch, outcomes);
+      const result = concludeAction(plan, { outcomes, remaining, cancelled: cancelled.aborted, now: finalView });
+      yield { kind: 'result', result };
     } catch (error) {
       if (!(error instanceof LockDeniedError)) throw error;
       const summary = `cannot lock the cluster, because this user lacks ${lockPermission} (${error.message})`;
-      yield {
-        kind: 'result',
-        result: { plan, status: 'unknown', summary, next: grantLockPermission, outcomes, remaining },
-      };
+      const result = { plan, status: 'unknown', summary, next: grantLockPermission, outcomes, remaining } as const;
+      yield { kind: 'result', result };
     } finally {
       await lock.close();
       watchAbort.abort();
@@ -183,27 +179,21 @@ async function sampleFinalView(
   outcomes: readonly StepOutcome[],
 ): Promise<ClusterView | undefined> {
   if (!plan.steps.some(canLoseEffect)) return undefined;
-  const { view } = await sampleUntil(
-    watch,
-    (latest) => findLostEffects(outcomes, latest),
-    ({ size }) => size === 0,
-  );
-  return view;
+  const countLost = (view: ClusterView) => findLostEffects(outcomes, view).size;
+  return (await sampleUntil(watch, countLost, (count) => count === 0)).view;
 }
 
-async function* pauseBetweenSteps({
-  options: { pauseMs = 0 },
-  cancelled,
-}: StepContext): AsyncGenerator<ActionEvent, void> {
+async function* pauseBetweenSteps({ options, cancelled }: StepContext): AsyncGenerator<ActionEvent, void> {
+  const { pauseMs = 0 } = options;
   if (pauseMs === 0) return;
   yield toProgress(`waiting ${formatDuration(pauseMs / 1000)} as requested`);
-  await pause(pauseMs, undefined, { signal: cancelled }).catch(() => undefined);
+  await sleep(pauseMs, undefined, { signal: cancelled }).catch(() => undefined);
 }
 
 /** Samples the cluster on demand. The clients and the lock always see the latest view. */
 function followCluster(members: MemberWatch, clients: MemberClients) {
   let last: { readonly view: ClusterView; readonly mono: number } | undefined;
-  const latest = (): ClusterView => {
+  const getView = (): ClusterView => {
     if (last === undefined) throw new Error('the cluster has not been sampled');
     return last.view;
   };
@@ -216,10 +206,10 @@ function followCluster(members: MemberWatch, clients: MemberClients) {
   };
   const refresh: StepContext['refresh'] = async (afterMs = 250) => {
     const waitMs = (last?.mono ?? Number.NEGATIVE_INFINITY) + afterMs - performance.now();
-    if (waitMs > 0) await pause(waitMs);
+    if (waitMs > 0) await sleep(waitMs);
     return now();
   };
-  return { watch: { now }, latest, look: refresh };
+  return { watch: { now }, getView, refresh };
 }
 
 async function* runStep(
@@ -231,7 +221,7 @@ async function* runStep(
   if (verdict.go === 'stop') return { step, status: 'stopped', text: verdict.reason };
   const run = stepRunners[step.kind] as RunStep<PlanStep>;
   try {
-    const result: StepResult = yield* run(step, context);
+    const result = yield* run(step, context);
     return { step, status: 'done', ...result };
   } catch (error) {
     if (error instanceof LockDeniedError) throw error;

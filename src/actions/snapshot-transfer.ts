@@ -25,6 +25,8 @@ export type TransferOptions = {
 
 const defaultTimeouts = { silenceMs: 30_000, writeMs: 60_000 } as const;
 
+const retryAdvice = 'try again, or use another member';
+
 type SnapshotReceiver = Pick<TransferOptions, 'signal' | 'onProgress'> & {
   /** Called once, before the first write. A rejection aborts the snapshot, as with `write`. */
   readonly ensureSpace: (totalBytes: number) => Promise<void>;
@@ -97,8 +99,8 @@ export async function saveSnapshot(
 }
 
 /** The `key` bucket is sorted by revision. Returns undefined if it is empty. */
-async function readLastRevision(handle: number, bytes: number): Promise<number | undefined> {
-  const bolt = readBoltFile(handle, bytes);
+async function readLastRevision(fd: number, bytes: number): Promise<number | undefined> {
+  const bolt = readBoltFile(fd, bytes);
   const last = bolt && (await runInSlices(bolt.lastKey('key')));
   return last && readRevision(last)?.revision;
 }
@@ -124,13 +126,8 @@ export async function sendSnapshot(
     if (problem !== undefined) throw new EtcdError('local', `cannot write to standard output: ${problem}`);
   };
   try {
-    const received = await receiveSnapshot(client, {
-      ensureSpace: async () => undefined,
-      write,
-      onProgress,
-      silenceMs,
-      signal,
-    });
+    const ensureSpace = async () => undefined;
+    const received = await receiveSnapshot(client, { ensureSpace, write, onProgress, silenceMs, signal });
     if (signal.aborted) throw new Error('stopped');
     return { ...received, seconds: (performance.now() - started) / 1000 };
   } catch (error) {
@@ -192,5 +189,3 @@ async function receiveSnapshot(client: EtcdClient, receiver: SnapshotReceiver): 
   if (!isValid) throw new EtcdError('rpc', `the snapshot of ${host} does not match its checksum: ${retryAdvice}`);
   return { bytes, sha256, memberId };
 }
-
-const retryAdvice = 'try again, or use another member';

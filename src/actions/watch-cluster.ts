@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import type { NamedMember } from '../model/actions/plan.ts';
@@ -24,9 +24,9 @@ const maxWaitMs = 5000;
 const retryDelayMs = 300;
 
 /**
- * Samples until the result of `evaluate` is acceptable, or returns the last result after a short timeout. A member that
- * has just failed a request forces one more sample, because it can freeze between its two responses and look healthy by
- * the first.
+ * Samples until the result of `evaluate` is acceptable, or returns the last result after a short timeout. A newly
+ * failed request forces one more sample, because a member that freezes between its status and metrics responses still
+ * looks healthy.
  */
 export async function sampleUntil<T>(
   watch: Pick<MemberWatch, 'now'>,
@@ -43,7 +43,7 @@ export async function sampleUntil<T>(
     const isSettled = failing.every((id) => failingBefore.includes(id));
     if ((isAcceptable(value) && isSettled) || performance.now() > giveUpAt) return { view, value };
     failingBefore = failing;
-    await pause(retryDelayMs);
+    await sleep(retryDelayMs);
   }
 }
 

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberClients } from '../collector/transport/member-clients.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -10,7 +10,7 @@ export type WriteProbe = { readonly storedBy: ReadonlySet<string>; readonly erro
 type ProbeContext = Pick<MemberClients, 'client' | 'writer'> & { readonly deadlineMs: number };
 
 /** A voter that takes longer than this shows as stalled in the next samples. */
-const replicationMs = 3000;
+const replicationTimeoutMs = 3000;
 const pollMs = 50;
 
 /**
@@ -21,19 +21,19 @@ export async function probeWrites(
   view: ClusterView,
   { client, writer, deadlineMs }: ProbeContext,
 ): Promise<WriteProbe> {
-  const readIndex = async (id: string, withinMs: number) => (await client(id).status(withinMs)).status.raftIndex;
-  const reachesIndex = async (id: string, index: bigint) => {
-    for (const giveUpAt = performance.now() + replicationMs; performance.now() < giveUpAt; await pause(pollMs))
-      if ((await readIndex(id, replicationMs).catch(() => 0n)) >= index) return true;
+  const readIndex = async (id: string, timeoutMs: number) => (await client(id).status(timeoutMs)).status.raftIndex;
+  const waitForIndex = async (id: string, index: bigint) => {
+    for (const giveUpAt = performance.now() + replicationTimeoutMs; performance.now() < giveUpAt; await sleep(pollMs))
+      if ((await readIndex(id, replicationTimeoutMs).catch(() => 0n)) >= index) return true;
     return false;
   };
   let voters = view.members.filter((member) => isVoter(member) && member.sample.status).map(({ id }) => id);
-  const leader = voters.find((id) => id === view.leader.id) ?? voters[0] ?? '';
+  const leaderId = voters.find((id) => id === view.leader.id) ?? voters[0] ?? '';
   try {
     for (let entries = 0; entries < 2; entries += 1) {
-      await writer(leader).commitNoop(deadlineMs);
-      const index = await readIndex(leader, deadlineMs);
-      const hasEntry = await Promise.all(voters.map((id) => reachesIndex(id, index)));
+      await writer(leaderId).commitNoop(deadlineMs);
+      const index = await readIndex(leaderId, deadlineMs);
+      const hasEntry = await Promise.all(voters.map((id) => waitForIndex(id, index)));
       voters = voters.filter((_, i) => hasEntry[i]);
     }
     return { storedBy: new Set(voters) };

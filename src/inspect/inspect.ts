@@ -6,6 +6,7 @@ import { bytesField, decodeMessage, uint32 } from '../collector/transport/grpc/r
 import type { DatabaseSummary } from '../model/files/database.ts';
 import type { DataDirSummary, Inspection, RaftSnapshot, UnreadableFile } from '../model/files/inspection.ts';
 import type { WalSummary } from '../model/files/wal.ts';
+import { getErrnoCode } from '../system/errno.ts';
 import { standardInput } from '../system/input/open-file.ts';
 import { fileErrorMessages, readRegularFile } from '../system/regular-file.ts';
 import { errorMessage } from '../text/errors.ts';
@@ -23,13 +24,13 @@ export type InspectOptions = {
 
 /** Returns read errors as a result instead of throwing. Returns undefined for a directory without etcd files. */
 export async function inspectPath(path: string, options: InspectOptions = {}): Promise<Inspection | undefined> {
-  const { progress } = options;
+  const { progress: onProgress } = options;
   try {
-    if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, progress);
+    if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, onProgress);
     const directory = [join(path, 'member'), path].find(isMemberDirectory);
     if (directory !== undefined) return { path, kind: 'member', member: await inspectMember(directory, options) };
     const files = listWalFiles(path);
-    return files.length === 0 ? undefined : { path, kind: 'log', log: await readWal(path, files, progress) };
+    return files.length === 0 ? undefined : { path, kind: 'log', log: await readWal(path, files, onProgress) };
   } catch (error) {
     return { path, kind: 'unread', why: describeReadError(error, 'It') };
   }
@@ -40,21 +41,19 @@ function isMemberDirectory(directory: string): boolean {
   try {
     return readdirSync(directory).some((name) => name === 'snap' || name === 'wal');
   } catch (error) {
-    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
+    if (['ENOENT', 'ENOTDIR'].includes(getErrnoCode(error))) return false;
     throw error;
   }
 }
 
-async function inspectFile(path: string, progress: OnProgress | undefined): Promise<Inspection> {
+async function inspectFile(path: string, onProgress: OnProgress | undefined): Promise<Inspection> {
   const name = basename(path);
-  if (isWalFile(name)) return { path, kind: 'log', log: await readWal(dirname(path), [name], progress) };
-  if (raftSnapshotName.test(name))
-    return {
-      path,
-      kind: 'unread',
-      why: { broken: false, text: 'This is a raft snapshot, which has no keys. Pass its data directory instead.' },
-    };
-  const snapshot = await readSnapshot(path, { progress });
+  if (isWalFile(name)) return { path, kind: 'log', log: await readWal(dirname(path), [name], onProgress) };
+  if (raftSnapshotName.test(name)) {
+    const text = 'This is a raft snapshot, which has no keys. Pass its data directory instead.';
+    return { path, kind: 'unread', why: { broken: false, text } };
+  }
+  const snapshot = await readSnapshot(path, { progress: onProgress });
   if (snapshot.kind !== 'none') return { path, ...snapshot };
   const { state, text, steps } = snapshot.failure;
   const failure = { broken: state === 'damaged', text: `${capitalize(text)}.`, steps };
@@ -62,7 +61,10 @@ async function inspectFile(path: string, progress: OnProgress | undefined): Prom
 }
 
 /** Reads each part of `<data directory>/member` separately, so that a corrupt part does not hide the others. */
-async function inspectMember(directory: string, { walDir, progress }: InspectOptions): Promise<DataDirSummary> {
+async function inspectMember(
+  directory: string,
+  { walDir, progress: onProgress }: InspectOptions,
+): Promise<DataDirSummary> {
   const [snap, wal] = [join(directory, 'snap'), walDir ?? join(directory, 'wal')];
   const data = resolve(directory, basename(resolve(directory)) === 'member' ? '..' : '.');
   return {
@@ -71,11 +73,11 @@ async function inspectMember(directory: string, { walDir, progress }: InspectOpt
       // etcd does not decompress this file, so anything but a plain database prevents it from starting.
       const foreign = await detectForeignFile(path);
       if (foreign !== undefined) return { broken: true, text: `snap/db is not an etcd database: ${foreign.text}.` };
-      return (await readDatabase(path, progress)) ?? describeInvalidDatabase(path);
+      return (await readDatabase(path, onProgress)) ?? describeInvalidDatabase(path);
     }),
     log: await tryRead<WalSummary>(wal, 'The WAL', async (path) => {
       const files = listWalFiles(path);
-      return files.length === 0 ? undefined : readWal(path, files, progress);
+      return files.length === 0 ? undefined : readWal(path, files, onProgress);
     }),
     snapshots: existsSync(snap) ? readRaftSnapshots(snap) : [],
     received: existsSync(snap) ? listReceivedDatabases(snap) : [],
@@ -90,24 +92,22 @@ async function tryRead<T>(
   try {
     return await read(path);
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : describeReadError(error, subject);
+    return getErrnoCode(error) === 'ENOENT' ? undefined : describeReadError(error, subject);
   }
 }
 
 function describeInvalidDatabase(path: string): UnreadableFile {
   const name = join(basename(dirname(path)), basename(path));
-  return statSync(path).size === 0
-    ? { broken: true, text: `The file is empty: ${name}.` }
-    : { broken: true, text: `This is not an etcd database, or its header is corrupt: ${name}.` };
+  const isEmpty = statSync(path).size === 0;
+  const reason = isEmpty ? 'The file is empty' : 'This is not an etcd database, or its header is corrupt';
+  return { broken: true, text: `${reason}: ${name}.` };
 }
 
 function describeReadError(error: unknown, subject: string): UnreadableFile {
-  const { code = '' } = error as NodeJS.ErrnoException;
+  const code = getErrnoCode(error);
+  const reason = fileErrorMessages[code] ?? errorMessage(error);
   const advice = code === 'EACCES' ? ' Run as a user with read access (root on most hosts).' : '';
-  return {
-    broken: false,
-    text: `${subject} cannot be read: ${fileErrorMessages[code] ?? errorMessage(error)}.${advice}`,
-  };
+  return { broken: false, text: `${subject} cannot be read: ${reason}.${advice}` };
 }
 
 /** `<term>-<index>.snap`, 16 hex digits each. */
@@ -117,12 +117,8 @@ function readRaftSnapshots(directory: string): RaftSnapshot[] {
   return readdirSync(directory).flatMap((name) => {
     const [, term = '', index = ''] = raftSnapshotName.exec(name) ?? [];
     if (index === '') return [];
-    return {
-      name,
-      term: Number.parseInt(term, 16),
-      index: Number.parseInt(index, 16),
-      whole: isSnapshotIntact(join(directory, name)),
-    };
+    const isIntact = isSnapshotIntact(join(directory, name));
+    return { name, term: Number.parseInt(term, 16), index: Number.parseInt(index, 16), whole: isIntact };
   });
 }
 

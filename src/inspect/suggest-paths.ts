@@ -6,17 +6,13 @@ import { quoteShellArg } from '../util/strings.ts';
 import { readFirstPages, tryStatPath, type WalkEntry, walkDirectory } from './walk.ts';
 
 /** Whether the command accepts several paths, and whether it accepts snapshots. */
-type AcceptedInput = { readonly several?: boolean; readonly snapshots?: boolean };
+type PathSupport = { readonly several?: boolean; readonly snapshots?: boolean };
 
 const maxSuggestionDepth = 4;
 const maxSuggestedPaths = 7;
 
 /** Suggests a corrected command for the etcd data in or around a directory. Returns undefined if there is none. */
-export function suggestNearbyPaths(
-  directory: string,
-  command: string,
-  accepts: AcceptedInput = {},
-): string | undefined {
+export function suggestNearbyPaths(directory: string, command: string, accepts: PathSupport = {}): string | undefined {
   const { several = false, snapshots = true } = accepts;
   const formatCommand = (paths: readonly string[]) => [command, ...paths.map(quoteShellArg)].join(' ');
   const parent = resolve(directory, '..');
@@ -24,10 +20,8 @@ export function suggestNearbyPaths(
     return `it is part of a data directory: ${formatCommand([join(directory, '../..')])}`;
   const members: string[] = [];
   const files: WalkEntry[] = [];
-  for (const entry of walkDirectory(
-    directory,
-    (folder) => folder.depth < maxSuggestionDepth && !isMemberDirectory(folder),
-  )) {
+  const shouldEnter = (folder: WalkEntry) => folder.depth < maxSuggestionDepth && !isMemberDirectory(folder);
+  for (const entry of walkDirectory(directory, shouldEnter)) {
     if (isMemberDirectory(entry)) members.unshift(dirname(entry.path));
     else if (snapshots && entry.stat.isFile() && isPossibleSnapshot(entry)) files.push(entry);
   }

@@ -11,6 +11,7 @@ import type { ActionId } from '../model/core/option-values.ts';
 import { formatStep, isPresent, type Step } from '../model/core/step.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
 import { formatBytes, formatSeconds } from '../util/format.ts';
+import { formatIsoTime } from '../util/time.ts';
 import { formatRfc3339 } from './table.ts';
 import { wrapParagraph, wrapStep } from './text-layout.ts';
 
@@ -83,43 +84,33 @@ type ActionReport = {
   readonly note?: string | undefined;
 };
 
-export function formatActionJson({
-  action,
-  at,
-  how,
-  exitCode,
-  planned,
-  result,
-  members,
-  note,
-}: ActionReport): PrintableText {
+export function formatActionJson(report: ActionReport): PrintableText {
+  const { action, at, exitCode, planned, result, members, note } = report;
   const plan = isPlan(planned) ? planned : undefined;
-  return formatJson(
-    {
-      schema: 'etcdoc.action/v1',
-      at: new Date(at).toISOString(),
-      action,
-      result: how,
-      exitCode,
-      summary: (result && formatActionSummary(result)) ?? (isPlan(planned) ? planned.title : planned.reason),
-      next: isPlan(planned) ? null : planned.advice === undefined ? null : formatStep(planned.advice),
-      plan: (plan?.steps ?? []).map(toStepJson),
-      cautions: plan?.cautions ?? [],
-      skipped: plan?.skipped ?? [],
-      steps: (result?.outcomes ?? []).map(({ step, status, text, seconds, bytes }) => ({
-        ...toStepJson(step),
-        result: status,
-        text,
-        seconds: seconds ?? null,
-        bytesBefore: bytes?.before ?? null,
-        bytesAfter: bytes?.after ?? null,
-      })),
-      notDone: (result?.remaining ?? []).map(toStepJson),
-      ...(note !== undefined && { note }),
-      ...(members && { members: toMemberStatesJson(members) }),
-    },
-    2,
-  );
+  const json = {
+    schema: 'etcdoc.action/v1',
+    at: formatIsoTime(at),
+    action,
+    result: report.how,
+    exitCode,
+    summary: (result && formatActionSummary(result)) ?? (isPlan(planned) ? planned.title : planned.reason),
+    next: isPlan(planned) || planned.advice === undefined ? null : formatStep(planned.advice),
+    plan: (plan?.steps ?? []).map(toStepJson),
+    cautions: plan?.cautions ?? [],
+    skipped: plan?.skipped ?? [],
+    steps: (result?.outcomes ?? []).map(({ step, status, text, seconds, bytes }) => ({
+      ...toStepJson(step),
+      result: status,
+      text,
+      seconds: seconds ?? null,
+      bytesBefore: bytes?.before ?? null,
+      bytesAfter: bytes?.after ?? null,
+    })),
+    notDone: (result?.remaining ?? []).map(toStepJson),
+    ...(note !== undefined && { note }),
+    ...(members && { members: toMemberStatesJson(members) }),
+  };
+  return formatJson(json, 2);
 }
 
 const toStepJson = (step: PlanStep) => ({

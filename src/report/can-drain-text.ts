@@ -1,3 +1,4 @@
+import type { Step } from '../model/core/step.ts';
 import type { DrainAnswer, DrainAssessment } from '../model/maintenance/can-drain.ts';
 import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
 import { formatCause } from '../model/view/cause.ts';
@@ -16,42 +17,32 @@ const answerLabels: Readonly<Record<DrainAnswer, string>> = {
 
 /** The result of `--can-drain` if no member was found. */
 export function formatNoMember(view: ClusterView): PrintableText {
-  const [refused] = listAuthErrors(view);
-  if (refused !== undefined) {
-    const { reason, remedy } = explainDenial(refused);
-    return cleanLines([wrapParagraph(reason, 'UNKNOWN: '), wrapStep(remedy, '  first: ')].join(''));
+  const [denial] = listAuthErrors(view);
+  if (denial !== undefined) {
+    const { reason, remedy } = explainDenial(denial);
+    return cleanLines(wrapParagraph(reason, 'UNKNOWN: ') + formatPrerequisite(remedy));
   }
   const [worst] = view.causes;
   const detail = worst === undefined ? '' : `. ${formatCause(worst)}`;
   const [first] = worst?.next ?? [];
-  return cleanLines(
-    [
-      wrapParagraph(`no member was found${detail}`, 'UNKNOWN: '),
-      first === undefined ? '' : wrapStep(first, '  first: '),
-    ].join(''),
-  );
+  const advice = first === undefined ? '' : formatPrerequisite(first);
+  return cleanLines(wrapParagraph(`no member was found${detail}`, 'UNKNOWN: ') + advice);
 }
 
 export function formatDrainAnswers(drains: readonly DrainAssessment[]): PrintableText {
   const answers = drains.flatMap(({ label, leader, answer, reasons, first }) => [
     wrapParagraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
-    ...first.map((text) => wrapStep(text, '  first: ')),
+    ...first.map(formatPrerequisite),
   ]);
   return cleanLines(answers.join(''));
 }
 
 /** Progress output while waiting for a member to become safe to stop. */
-export function formatDrainProgress({
-  label,
-  answer,
-  brief,
-  secondsLeft,
-  isTransient,
-  first,
-}: DrainAssessment): PrintableText {
+export function formatDrainProgress(drain: DrainAssessment): PrintableText {
+  const { label, answer, brief, secondsLeft, isTransient, first } = drain;
   const remaining = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
-  const steps = first
-    .filter((step) => !isTransient || typeof step === 'object')
-    .map((step) => wrapStep(step, '  first: '));
+  const steps = first.filter((step) => !isTransient || typeof step === 'object').map(formatPrerequisite);
   return cleanLines([clean(`${label}: ${answerLabels[answer]}, ${brief}${remaining}`), '\n', ...steps].join(''));
 }
+
+const formatPrerequisite = (step: Step): string => wrapStep(step, '  first: ');

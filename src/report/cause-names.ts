@@ -1,6 +1,6 @@
 import { type Cause, type CauseId, formerCauseNames } from '../model/view/cause.ts';
 
-type NamedCause = { readonly cause: Cause; readonly name: string; readonly formerNameOf?: CauseId | undefined };
+export type NamedCause = { readonly cause: Cause; readonly name: string; readonly formerNameOf?: CauseId | undefined };
 
 /** Lists every cause, then repeats renamed causes under their former names for backward compatibility. */
 export function addCauseAliases(causes: readonly Cause[]): readonly NamedCause[] {

@@ -13,7 +13,8 @@ import { isQuorumHidden } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import type { WritesView } from '../model/view/writes-view.ts';
 import { formatJson, redactUrls } from '../text/clean.ts';
-import { addCauseAliases } from './cause-names.ts';
+import { formatIsoTime } from '../util/time.ts';
+import { addCauseAliases, type NamedCause } from './cause-names.ts';
 import { listCheckResults } from './check-results.ts';
 import { toControlPlaneJson } from './control-plane-report.ts';
 import { adjustExitCode, type ReportOptions, type ViewFormatter } from './report-options.ts';
@@ -28,7 +29,7 @@ export function buildCheckReport(view: ClusterView, options: ReportOptions): Che
   return {
     schema: checkSchema,
     ...(from && { from }),
-    at: new Date(view.at).toISOString(),
+    at: formatIsoTime(view.at),
     windowSeconds: view.windowSeconds,
     verdict,
     exitCode: adjustExitCode(exitCode, options),
@@ -84,6 +85,7 @@ function toClusterJson(view: ClusterView): CheckV1['cluster'] {
 }
 
 function toMemberJson(member: MemberView, view: ClusterView): CheckV1['members'][number] {
+  const ids = [...metricIds, ...listCustomMetricIds(view)];
   return {
     id: member.id,
     name: getMemberLabel(member.sample),
@@ -98,27 +100,15 @@ function toMemberJson(member: MemberView, view: ClusterView): CheckV1['members']
     error: member.problem ?? null,
     version: member.version ?? null,
     ...toNodeJson(member),
-    readings: Object.fromEntries(
-      [...metricIds, ...listCustomMetricIds(view)].map((id) => [
-        id,
-        toReadingJson(getReading(member, id), getMetric(view, id)),
-      ]),
-    ),
+    readings: Object.fromEntries(ids.map((id) => [id, toReadingJson(getReading(member, id), getMetric(view, id))])),
   };
 }
 
-function toNodeJson({
-  sample: { node, nodeProblem },
-}: MemberView): Pick<CheckV1['members'][number], 'node' | 'nodeProblem'> {
+function toNodeJson({ sample }: MemberView): Pick<CheckV1['members'][number], 'node' | 'nodeProblem'> {
+  const { node, nodeProblem } = sample;
   if (node === undefined) return nodeProblem === undefined ? {} : { nodeProblem };
-  return {
-    node: {
-      name: node.name,
-      cordoned: node.cordoned,
-      ready: node.ready ?? null,
-      podsLeft: node.podsLeft || (node.hasAllPods ? 0 : null),
-    },
-  };
+  const podsLeft = node.podsLeft || (node.hasAllPods ? 0 : null);
+  return { node: { name: node.name, cordoned: node.cordoned, ready: node.ready ?? null, podsLeft } };
 }
 
 function toReadingJson({ value, level, unknown }: Reading, { unit }: MetricEntry) {
@@ -171,11 +161,7 @@ function toFindingJson(finding: Finding) {
   };
 }
 
-function toCauseJson({
-  cause,
-  name,
-  formerNameOf,
-}: ReturnType<typeof addCauseAliases>[number]): CheckV1['causes'][number] {
+function toCauseJson({ cause, name, formerNameOf }: NamedCause): CheckV1['causes'][number] {
   const { subjectName, confidence, severity, headline, because, evidence, next, since } = cause;
   return {
     cause: name,
@@ -191,7 +177,7 @@ function toCauseJson({
     against: cause.against ?? null,
     next: next.map(formatStep),
     dont: cause.dont ?? null,
-    since: since === undefined ? null : new Date(since).toISOString(),
+    since: since === undefined ? null : formatIsoTime(since),
   };
 }
 

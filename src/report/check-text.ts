@@ -16,9 +16,11 @@ import { describeWriteTarget, type WritesView } from '../model/view/writes-view.
 import { clean, cleanLines, redactUrls } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../util/format.ts';
+import { sumBy } from '../util/math.ts';
 import { joinFirstFew } from '../util/strings.ts';
-import { explainMissingData, formatCheckList, listCheckResults } from './check-results.ts';
+import { formatCheckList, listCheckResults } from './check-results.ts';
 import { formatControlPlane } from './control-plane-report.ts';
+import { explainMissingData } from './missing-data.ts';
 import { formatReportOrigin, type ReportOptions, type ViewFormatter } from './report-options.ts';
 import {
   formatClusterSummary,
@@ -28,16 +30,14 @@ import {
   formatMemberUrls,
   statusColumns,
 } from './table.ts';
-import { wrapParagraph, wrapStep } from './text-layout.ts';
+import { wrapParagraph, wrapParagraphs, wrapStep } from './text-layout.ts';
 
 /** The full text report of `check`. */
 export const formatCheckReport: ViewFormatter = (view, { failOn, from, disabled, verbose }) => {
   const isCompact = !verbose && getBadge(view).word === 'HEALTHY' && view.rules === undefined;
   const results = listCheckResults(view, disabled);
-  const findings = formatFindings(
-    { ...view, findings: view.findings.filter((finding) => !isAdvisory(finding)) },
-    verbose,
-  );
+  const problems = view.findings.filter((finding) => !isAdvisory(finding));
+  const findings = formatFindings({ ...view, findings: problems }, verbose);
   const table = view.members.length === 0 ? '' : formatMemberTable(view);
   const causes = formatSection('CAUSES', view.causes.map(formatCauseBlock).join(''));
   const summary = [wrapParagraph(formatVerdict(view, failOn)), formatDiagnosis(view), formatNotConfirmed(view)];
@@ -62,10 +62,7 @@ export const formatCheckReport: ViewFormatter = (view, { failOn, from, disabled,
         formatSection('WRITERS', formatTopWriters(view.writes)),
         formatSection(
           'NOT MEASURED',
-          formatEndpointErrors(omitReportedEndpoints(view), '  ') +
-            explainMissingData(view, results, from?.samples, verbose)
-              .map((text) => wrapParagraph(text, '  '))
-              .join(''),
+          formatNotMeasured(view, explainMissingData(view, results, from?.samples, verbose)),
         ),
         formatSection('ADVISORIES', formatFindings({ ...view, findings: view.findings.filter(isAdvisory) }, verbose)),
         formatSection('CHECKS', verbose ? formatCheckList(view, results) : ''),
@@ -134,9 +131,10 @@ function formatCauseBlock(cause: Cause, index: number): string {
 }
 
 /** Omits the endpoints that a finding already reports. */
-function omitReportedEndpoints(view: ClusterView): ClusterView {
+function formatNotMeasured(view: ClusterView, reasons: readonly string[]): string {
   const isListed = view.members.length === 0 && view.findings.some(({ check }) => check === 'endpoint-down');
-  return isListed ? { ...view, endpoints: view.endpoints.slice(maxNamedEndpoints) } : view;
+  const endpoints = isListed ? view.endpoints.slice(maxNamedEndpoints) : view.endpoints;
+  return formatEndpointErrors({ ...view, endpoints }, '  ') + wrapParagraphs(reasons, '  ');
 }
 
 /** Findings that differ only in the member share their lines; findings of one check share their remedy. */
@@ -151,26 +149,21 @@ function formatFindings(view: ClusterView, verbose = false): string {
       const names = [first, ...others].map(({ subjectName }) => subjectName).join(', ');
       const seconds = getAlertDelay(first, view);
       const text = seconds ? `${first.text}; ${describeAlertDelay(seconds)}` : first.text;
-      return formatFindingBlock(
-        { ...first, text },
-        names,
-        sharesRemedy || isExplained(first, causes),
-        sharesRemedy || !verbose,
-      );
+      const isRemedyShown = sharesRemedy || isExplained(first, causes);
+      return formatFindingBlock({ ...first, text }, names, isRemedyShown, sharesRemedy || !verbose);
     })
     .join('');
 }
 
-/** `hasRemedy` and `hasSource` mean that another line of the report already shows them. */
-function formatFindingBlock(finding: Finding, names: string, hasRemedy: boolean, hasSource: boolean): string {
+function formatFindingBlock(finding: Finding, names: string, omitRemedy: boolean, omitSource: boolean): string {
   const prefix = `  ${severityLabels[finding.severity].padEnd(4)} `;
   const indent = ' '.repeat(prefix.length);
   return [
     wrapParagraph(`${names}: ${finding.text} [${finding.check}]`, prefix),
     finding.unexplained ? wrapParagraph(finding.unexplained.evidence.join('; '), `${indent}why: `) : '',
-    finding.unexplained && !hasRemedy ? wrapStep(finding.unexplained.step, `${indent}do: `) : '',
-    finding.remedy === '' || hasRemedy ? '' : wrapStep(finding.remedy, `${indent}do: `),
-    finding.source === '' || hasSource ? '' : wrapParagraph(finding.source, `${indent}source: `),
+    finding.unexplained && !omitRemedy ? wrapStep(finding.unexplained.step, `${indent}do: `) : '',
+    finding.remedy === '' || omitRemedy ? '' : wrapStep(finding.remedy, `${indent}do: `),
+    finding.source === '' || omitSource ? '' : wrapParagraph(finding.source, `${indent}source: `),
   ].join('');
 }
 
@@ -183,9 +176,10 @@ const formatNotConfirmed = (view: ClusterView): string =>
     .join('');
 
 /** One line for all checks that could not run. */
-function formatNotChecked(view: ClusterView, off: ReportOptions['disabled']): string {
+function formatNotChecked(view: ClusterView, disabled: ReportOptions['disabled']): string {
   if (view.members.every(({ access }) => access === 'down')) return '';
-  const unknown = listCheckResults(view, off).flatMap(({ check, state }) => (state === 'unknown' ? check.title : []));
+  const results = listCheckResults(view, disabled);
+  const unknown = results.flatMap(({ check, state }) => (state === 'unknown' ? check.title : []));
   const titles = [...new Set([...listPendingChecks(view), ...unknown])];
   const lines = [3, 2, 1].map((maxTitles) => `Not checked: ${joinFirstFew(titles, maxTitles)}.`);
   const line = lines.find(({ length }) => length <= getReportWidth()) ?? lines.at(-1) ?? '';
@@ -259,11 +253,9 @@ export const formatBriefReport: ViewFormatter = (view, { disabled }) => {
 };
 
 const countLines = (parts: readonly ReportPart[]): number =>
-  parts.reduce((sum, { text }) => sum + text.split('\n').length - 1, 0) +
-  new Set(parts.map(({ group }) => group)).size -
-  1;
+  sumBy(parts, ({ text }) => text.split('\n').length - 1) + new Set(parts.map(({ group }) => group)).size - 1;
 
-function buildParts(view: ClusterView, diagnosis: Diagnosis, off: ReportOptions['disabled']): readonly ReportPart[] {
+function buildParts(view: ClusterView, diagnosis: Diagnosis, disabled: ReportOptions['disabled']): ReportPart[] {
   const { badge, headline, effect, why, do: advice, exports, dont, others, notes, goOn } = diagnosis;
   const { steps } = insertExportsStep(advice, exports);
   const writes = formatMainWriter(view.writes);
@@ -289,7 +281,7 @@ function buildParts(view: ClusterView, diagnosis: Diagnosis, off: ReportOptions[
       rank: 5.1 + i / 100,
       text: formatLabeled(i === 0 ? 'also' : '', other.headline),
     })),
-    { group: 4, rank: 5.05, text: formatNotChecked(view, off) },
+    { group: 4, rank: 5.05, text: formatNotChecked(view, disabled) },
     { group: 4, rank: 9, text: formatAdvisories(view) },
     { group: 4, rank: 1.5, text: formatDetailsHint() },
   ];

@@ -1,5 +1,6 @@
 import { describeControlPlane } from '../model/view/control-plane.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { formatIsoTime } from '../util/time.ts';
 import { wrapParagraph } from './text-layout.ts';
 
 /** One line each for the API servers, scheduler and controller manager. Returns '' if etcd has no such leases. */
@@ -14,17 +15,15 @@ export function toControlPlaneJson({ controlPlane }: ClusterView) {
   if (controlPlane === undefined) return null;
   const { readAt, components, problem, roleNodes } = controlPlane;
   return {
-    readAt: toIsoTime(readAt),
+    readAt: formatIsoTime(readAt),
     components: components.map(({ kind, host, lives, since, renewedAt }) => ({
       kind,
       host: host ?? null,
       lives,
-      leadsSince: lives && since !== undefined ? toIsoTime(since) : null,
-      renewedAt: toIsoTime(renewedAt),
+      leadsSince: lives && since !== undefined ? formatIsoTime(since) : null,
+      renewedAt: formatIsoTime(renewedAt),
     })),
     problem: problem ?? null,
     roleNodes: roleNodes ?? null,
   };
 }
-
-const toIsoTime = (at: number): string => new Date(at).toISOString();

@@ -4,6 +4,7 @@ import { metricIds } from '../model/metrics/registry.ts';
 import { getMemberLabel } from '../model/sample/access.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
+import { formatIsoTime } from '../util/time.ts';
 import { csvColumns } from './csv-columns.ts';
 import type { ViewFormatter } from './report-options.ts';
 
@@ -23,7 +24,7 @@ function toCsvRow(view: ClusterView, member: MemberView): (string | number | und
   // A removed metric keeps its column, which is empty.
   const readings: Readonly<Record<string, Reading | undefined>> = member.readings;
   return [
-    new Date(view.at).toISOString(),
+    formatIsoTime(view.at),
     view.clusterId,
     member.id,
     getMemberLabel(member.sample),

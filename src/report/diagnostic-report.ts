@@ -3,6 +3,7 @@ import { severityLabels } from '../model/core/severity.ts';
 import { formatStep } from '../model/core/step.ts';
 import type { ExitCode } from '../model/summary/verdict.ts';
 import { cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
+import { formatIsoTime } from '../util/time.ts';
 import { formatAlignedTable, wrapParagraph, wrapStep } from './text-layout.ts';
 
 export function formatDiagnosticResult(result: DiagnosticResult): PrintableText {
@@ -19,13 +20,9 @@ export function formatDiagnosticResult(result: DiagnosticResult): PrintableText 
 
 export function formatDiagnosticList(entries: readonly DiagnosticEntry[]): PrintableText {
   const usageWidth = Math.max(...entries.map((entry) => formatDiagnosticUsage(entry).length));
-  return cleanLines(
-    entries
-      .map((entry) =>
-        wrapParagraph(`${entry.title}. ${entry.help}`, `${formatDiagnosticUsage(entry).padEnd(usageWidth)}  `),
-      )
-      .join(''),
-  );
+  const formatEntry = (entry: DiagnosticEntry) =>
+    wrapParagraph(`${entry.title}. ${entry.help}`, `${formatDiagnosticUsage(entry).padEnd(usageWidth)}  `);
+  return cleanLines(entries.map(formatEntry).join(''));
 }
 
 /** Each result has its evidence both as numbers under `data` and as a table. */
@@ -37,17 +34,12 @@ export function formatDiagnosticJson(
   const schema = 'etcdoc.diagnose/v1';
   // `document` duplicates the data, and the commands are already in the notes.
   const deduplicated = results.map(({ document: _, commands: __, ...result }) => result);
-  return formatJson({ schema, at: new Date(at).toISOString(), exitCode, results: deduplicated }, 2);
+  return formatJson({ schema, at: formatIsoTime(at), exitCode, results: deduplicated }, 2);
 }
 
 export function formatDiagnosticListJson(entries: readonly DiagnosticEntry[]): PrintableText {
-  const diagnostics = entries.map(({ id, argument, title, effect, needs, help }) => ({
-    id,
-    argument,
-    title,
-    effect,
-    needs,
-    help,
-  }));
+  const diagnostics = entries.map(({ id, argument, title, effect, needs, help }) => {
+    return { id, argument, title, effect, needs, help };
+  });
   return formatJson({ schema: 'etcdoc.diagnostics/v1', diagnostics }, 2);
 }

@@ -9,8 +9,10 @@ import { clean, cleanLines } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
 import { fitText } from '../text/width.ts';
 import { formatValue, plural } from '../util/format.ts';
+import { sumBy } from '../util/math.ts';
+import { formatIsoTime } from '../util/time.ts';
 import type { ViewFormatter } from './report-options.ts';
-import { wrapFacts, wrapParagraph } from './text-layout.ts';
+import { wrapFacts, wrapParagraph, wrapParagraphs } from './text-layout.ts';
 
 /** One block of plain text per sample, at most 80 columns wide and without escape sequences. */
 export const formatViewTable: ViewFormatter = (view) =>
@@ -21,7 +23,7 @@ export const formatViewTable: ViewFormatter = (view) =>
 /** Lists the configured endpoints that belong to no member, followed by the collector's notices. */
 export function formatEndpointErrors(view: ClusterView, prefix = '?    '): string {
   const endpoints = view.endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`);
-  return [...endpoints, ...(view.notices ?? [])].map((text) => wrapParagraph(text, prefix)).join('');
+  return wrapParagraphs([...endpoints, ...(view.notices ?? [])], prefix);
 }
 
 export function formatFindingLines(view: ClusterView): string {
@@ -49,9 +51,9 @@ export function formatClusterSummary(view: ClusterView): string {
   return wrapFacts(facts, `${formatRfc3339(view.at)}  `);
 }
 
-/** RFC 3339, whole seconds. */
+/** Omits fractions of a second. */
 export function formatRfc3339(at: number): string {
-  return new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
+  return formatIsoTime(at).replace(/\.\d+Z$/, 'Z');
 }
 
 function describeQuorum(view: ClusterView): string[] {
@@ -102,12 +104,7 @@ const defaultColumns: readonly Column[] = [
 export const statusColumns: readonly Column[] = [
   name,
   role,
-  {
-    header: 'STATE',
-    width: 9,
-    align: 'left',
-    text: ({ health }) => (health === 'NOMETRICS' ? 'up' : health),
-  },
+  { header: 'STATE', width: 9, align: 'left', text: ({ health }) => (health === 'NOMETRICS' ? 'up' : health) },
   version,
   ...sizes,
   lag,
@@ -126,7 +123,7 @@ export function formatMemberTable(view: ClusterView, requested = defaultColumns)
 function dropToFit(requested: readonly Column[]): readonly Column[] {
   let columns = requested;
   for (const expendable of [version, ...sizes, lag, commit, fsync]) {
-    if (columns.reduce((sum, { width }) => sum + width + 1, -1) <= getReportWidth()) break;
+    if (sumBy(columns, ({ width }) => width + 1) - 1 <= getReportWidth()) break;
     columns = columns.filter((column) => column !== expendable);
   }
   return columns;

@@ -3,10 +3,14 @@ import { mapStep, type Step } from '../model/core/step.ts';
 import { clean } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
 import { fillLines, fitText, measureWidth, type TextPiece, toWordPieces } from '../text/width.ts';
+import { sum } from '../util/math.ts';
 
 /** Sanitizes and wraps text to the report width, with a hanging indent as wide as `prefix`. */
 export const wrapParagraph = (text: string, prefix = ''): string =>
   wrapPieces(toWordPieces(clean(text)), clean(prefix));
+
+export const wrapParagraphs = (texts: readonly string[], prefix = ''): string =>
+  texts.map((text) => wrapParagraph(text, prefix)).join('');
 
 /** Wraps a step so that its command can still be pasted. */
 export const wrapStep = (step: Step, prefix = ''): string =>
@@ -38,7 +42,7 @@ export function formatAlignedTable({ columns, cut, ...table }: TextTable): strin
   const rows = table.rows.map((row) => row.map(clean));
   const allRows = [columns, ...rows];
   const widths = columns.map((_, column) => Math.max(...allRows.map((row) => measureWidth(row[column] ?? ''))));
-  const overflow = widths.reduce((sum, columnWidth) => sum + columnWidth + 2, -2) - getReportWidth();
+  const overflow = sum(widths) + 2 * (widths.length - 1) - getReportWidth();
   const numeric = columns.map(
     (_, column) =>
       rows.some((row) => numericPattern.test(row[column] ?? '')) &&

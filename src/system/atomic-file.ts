@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { constants, readFileSync, readlinkSync } from 'node:fs';
 import { access, type FileHandle, link, lstat, open, readdir, rename, rm, unlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { createErrnoError, getErrnoCode } from './errno.ts';
 
 /** Small writes cost time, and on Bun also memory, because it collects their buffers late. */
 const bufferBytes = 1024 * 1024;
@@ -34,7 +35,6 @@ export async function createAtomicFile(path: string, { replace }: { readonly rep
     await file.datasync();
   };
   return {
-    /** The file descriptor, for reading the data back. */
     handle: file.fd,
     /** Temporary files of other runs that could still be writing. Those of dead processes have been removed. */
     leftovers,
@@ -82,8 +82,7 @@ async function assertPathAvailable(path: string, replace: boolean): Promise<void
   if (!existing.isFile()) throw createPathError('EFTYPE', path);
 }
 
-const createPathError = (code: string, path: string): NodeJS.ErrnoException =>
-  Object.assign(new Error(`${code}: ${path}`), { code });
+const createPathError = (code: string, path: string) => createErrnoError(code, `${code}: ${path}`);
 
 /** Removes the temporary files of processes that have exited, and returns the remaining ones. */
 async function removeLeftovers(directory: string, prefix: string): Promise<readonly string[]> {
@@ -110,7 +109,7 @@ async function linkExclusive(tempPath: string, path: string): Promise<void> {
   try {
     await link(tempPath, path);
   } catch (error) {
-    if (!noHardLinkCodes.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    if (!noHardLinkCodes.has(getErrnoCode(error))) throw error;
     // Claim the name with an empty file, which is then safe to replace.
     await (await open(path, 'wx', 0o600)).close();
     await rename(tempPath, path).catch(async (failure) => {
@@ -147,7 +146,7 @@ export function hasProcessExited(tag: string): boolean {
     process.kill(Number(pid), 0);
     return false;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+    return getErrnoCode(error) === 'ESRCH';
   }
 }
 

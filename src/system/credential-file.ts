@@ -31,12 +31,9 @@ export function readCredentialFile(file: CredentialFile): Buffer {
   const { where: instruction, command } = remedy;
   // The output can be a secret. Archives set their own file modes, so extract them into a private directory.
   const outputPath = findUnusedPath(file, 'plain', '');
+  const fillPlaceholder = (name: string) => (name === 'FILE' ? quotePathArgument(file.path) : outputPath);
   const fixCommand = command.includes('PLAIN')
-    ? addPrivateUmask(
-        command.replace(/FILE|PLAIN/g, (placeholder) =>
-          placeholder === 'FILE' ? quotePathArgument(file.path) : outputPath,
-        ),
-      )
+    ? addPrivateUmask(command.replace(/FILE|PLAIN/g, fillPlaceholder))
     : `mkdir -m 700 ${outputPath} && (cd ${outputPath} && ${command.replace('FILE', () => quoteShellArg(resolve(file.path)))})`;
   throw createFileError(file, `is ${kind.name}`, `${instruction}: ${fixCommand}`);
 }
@@ -58,10 +55,8 @@ export const addPrivateUmask = (command: string): string => `(umask 077; ${comma
 /** Returns an unused, shell-quoted path next to the file, or in the working directory if that is not writable. */
 export function findUnusedPath({ path }: CredentialFile, suffix: string, extension: string): string {
   const { name } = parse(path);
-  const stem = join(
-    isWritable(dirname(path)) ? dirname(path) : '.',
-    name.endsWith(suffix) ? name : `${name}-${suffix}`,
-  );
+  const directory = isWritable(dirname(path)) ? dirname(path) : '.';
+  const stem = join(directory, name.endsWith(suffix) ? name : `${name}-${suffix}`);
   let candidate = stem + extension;
   for (let count = 2; existsSync(candidate); count += 1) candidate = `${stem}-${count}${extension}`;
   return quotePathArgument(candidate);

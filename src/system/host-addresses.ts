@@ -3,6 +3,9 @@ import { Resolver, lookup as systemLookup } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { isIP, type LookupFunction } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
+import { getOrCreate } from '../util/collections.ts';
+import { createErrnoError } from './errno.ts';
+import { tryOr } from './try-or.ts';
 
 type NameSources = {
   readonly hostsFile: string;
@@ -20,8 +23,8 @@ const defaultTimeoutMs = 4000;
 export function createDnsLookup(timeoutMs = defaultTimeoutMs, sources?: NameSources): LookupFunction {
   return (name, { all, family }, callback) => {
     resolveHostName(name, timeoutMs, sources).then(
-      (found) => {
-        const matching = found.filter((entry) => (family !== 4 && family !== 6) || entry.family === family);
+      (addresses) => {
+        const matching = addresses.filter((entry) => (family !== 4 && family !== 6) || entry.family === family);
         const [first] = matching;
         if (first === undefined) callback(createDnsError('ENOTFOUND', name), '');
         else if (all) callback(null, matching);
@@ -46,8 +49,8 @@ export async function resolveHostName(
   if (local.length > 0) return local;
   if (/^(?:.*\.)?localhost\.?$/i.test(name)) return [toIpv4('127.0.0.1'), toIpv6('::1')];
   try {
-    const found = await resolveWithDns(name, timeoutMs, sources);
-    return found.length > 0 ? found : await resolveWithSystem(name);
+    const addresses = await resolveWithDns(name, timeoutMs, sources);
+    return addresses.length > 0 ? addresses : await resolveWithSystem(name);
   } catch (error) {
     const interfaces = name.toLowerCase() === hostname().toLowerCase() ? listLocalAddresses() : [];
     const usable = interfaces.filter(({ address }) => !address.startsWith('fe80:'));
@@ -70,12 +73,8 @@ function searchHostsFile(name: string, file: string): LookupAddress[] {
 
 /** Splits each line into fields and strips comments. Returns no lines if the file is unreadable. */
 function readConfigLines(file: string): string[][] {
-  try {
-    const lines = readFileSync(file, 'utf8').split('\n');
-    return lines.map((line) => (line.split('#', 1)[0] ?? '').split(/\s+/).filter(Boolean));
-  } catch {
-    return [];
-  }
+  const lines = tryOr(() => readFileSync(file, 'utf8').split('\n'), []);
+  return lines.map((line) => (line.split('#', 1)[0] ?? '').split(/\s+/).filter(Boolean));
 }
 
 /** Returns no addresses for an unknown name. Throws if the servers do not respond. */
@@ -87,8 +86,8 @@ async function resolveWithDns(name: string, timeoutMs: number, sources: NameSour
   const timer = setTimeout(() => resolver.cancel(), timeoutMs * 0.8);
   try {
     for (const fullName of expandSearchDomains(name, readConfigLines(sources.resolvFile))) {
-      const found = await queryAddresses(resolver, fullName);
-      if (found.length > 0) return found;
+      const addresses = await queryAddresses(resolver, fullName);
+      if (addresses.length > 0) return addresses;
     }
     return [];
   } finally {
@@ -111,8 +110,8 @@ const graceMs = 50;
 
 async function queryAddresses(resolver: Resolver, name: string): Promise<LookupAddress[]> {
   const queries = [
-    resolver.resolve4(name).then((found) => found.map(toIpv4)),
-    resolver.resolve6(name).then((found) => found.map(toIpv6)),
+    resolver.resolve4(name).then((addresses) => addresses.map(toIpv4)),
+    resolver.resolve6(name).then((addresses) => addresses.map(toIpv6)),
   ];
   try {
     await Promise.any(queries);
@@ -135,11 +134,7 @@ function resolveWithSystem(name: string): Promise<LookupAddress[]> {
     await previous?.catch(() => undefined);
     return systemLookup(name, { all: true });
   };
-  const pending = pendingLookups.get(name);
-  if (pending) return pending;
-  const result = lookUp().finally(() => pendingLookups.delete(name));
-  pendingLookups.set(name, result);
-  return result;
+  return getOrCreate(pendingLookups, name, () => lookUp().finally(() => pendingLookups.delete(name)));
 }
 
 /** Lists loopback last. Returns none if a sandbox forbids the netlink socket that this needs. */
@@ -154,6 +149,4 @@ export function listLocalAddresses(): LookupAddress[] {
   }
 }
 
-function createDnsError(code: string, name: string): NodeJS.ErrnoException {
-  return Object.assign(new Error(`${name}: ${code}`), { code });
-}
+const createDnsError = (code: string, name: string) => createErrnoError(code, `${name}: ${code}`);

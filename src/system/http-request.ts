@@ -11,7 +11,7 @@ type HttpRequest = {
   readonly ca?: string | undefined;
   /** Whether to verify the server's certificate and host name. Defaults to true. */
   readonly checkCertificate?: boolean | undefined;
-  /** The maximum number of response body bytes to read. With 0, the request ends after the headers. */
+  /** Limits the response body. With 0, the request ends after the headers. */
   readonly bodyBytes: number;
   readonly signal: AbortSignal;
 };

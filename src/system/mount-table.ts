@@ -15,23 +15,23 @@ export type MountInfo = {
 };
 
 export const parseMounts = (text: string): readonly MountInfo[] =>
-  text.split('\n').flatMap((line) => readMount(line) ?? []);
+  text.split('\n').flatMap((line) => parseMount(line) ?? []);
 
-function readMount(line: string): MountInfo | undefined {
+function parseMount(line: string): MountInfo | undefined {
   // A variable number of optional fields precedes the dash.
   const [before = '', after] = line.split(' - ', 2);
   if (after === undefined) return undefined;
-  const [id = '', , device = '', root = '', point = ''] = before.split(' ');
+  const [id = '', , device = '', root = '', mountPoint = ''] = before.split(' ');
   const [type = '', source = '', options = ''] = after.split(' ');
-  const upper = /(?:^|,)upperdir=([^,]+)/.exec(options)?.[1];
+  const upperDir = /(?:^|,)upperdir=([^,]+)/.exec(options)?.[1];
   return {
     id,
     device,
     root,
-    point: unescapeOctal(point),
+    point: unescapeOctal(mountPoint),
     type,
     source: unescapeOctal(source),
-    upper: upper && unescapeOctal(upper),
+    upper: upperDir && unescapeOctal(upperDir),
   };
 }
 
@@ -41,7 +41,8 @@ const unescapeOctal = (text: string) =>
 
 /** Finds the mount that contains a path. A later mount hides an earlier one at the same mount point. */
 export function findMountForPath(mounts: readonly MountInfo[], path: string): MountInfo | undefined {
-  const containsPath = ({ point }: MountInfo) => point === '/' || path === point || path.startsWith(`${point}/`);
+  const containsPath = ({ point: mountPoint }: MountInfo) =>
+    mountPoint === '/' || path === mountPoint || path.startsWith(`${mountPoint}/`);
   return mounts
     .filter(containsPath)
     .toSorted((a, b) => a.point.length - b.point.length)

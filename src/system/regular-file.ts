@@ -1,5 +1,7 @@
 import { accessSync, closeSync, constants, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
 import { devNull } from 'node:os';
+import { createErrnoError } from './errno.ts';
+import { tryOr } from './try-or.ts';
 
 const maxFileBytes = 16 << 20;
 
@@ -16,17 +18,13 @@ export function readRegularFile(path: string): Buffer {
 /** Throws EISDIR for a directory, and EFTYPE for a pipe or device. */
 export function openRegularFile(path: string): Disposable & { readonly handle: number; readonly bytes: number } {
   // Without O_NONBLOCK, opening a pipe would wait for its writer.
-  const handle = openSync(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
-  const stat = fstatSync(handle);
-  if (stat.isFile() || path === devNull) return { handle, bytes: stat.size, [Symbol.dispose]: () => closeSync(handle) };
-  closeSync(handle);
+  const fd = openSync(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
+  const stat = fstatSync(fd);
+  if (stat.isFile() || path === devNull) return { handle: fd, bytes: stat.size, [Symbol.dispose]: () => closeSync(fd) };
+  closeSync(fd);
   throw stat.isDirectory()
     ? createErrnoError('EISDIR', `${path} is a directory`)
     : createErrnoError('EFTYPE', `${path} is not a regular file`);
-}
-
-function createErrnoError(code: string, message: string): NodeJS.ErrnoException {
-  return Object.assign(new Error(message), { code });
 }
 
 /** Messages for the error codes of `readRegularFile`. */
@@ -49,11 +47,7 @@ export function isWritable(path: string): boolean {
   }
 }
 
-/** A pipe can be read only once. This is also false for a path with an error, which its reader reports. */
+/** Returns false for a pipe, which can be read only once, and for an inaccessible path. */
 export function canReadTwice(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
+  return tryOr(() => statSync(path).isFile(), false);
 }

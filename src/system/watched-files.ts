@@ -9,7 +9,9 @@ export type WatchedFiles<T> = {
   readonly problem: () => string | undefined;
 };
 
-/** Throws if the first load fails. On a reload (`isFirst` is false), a file's config line may have moved. */
+/**
+ * Throws if the first load fails. `isFirst` lets errors omit a config line number, which can be outdated on a reload.
+ */
 export function watchFiles<T>(paths: Paths, load: (isFirst: boolean) => T): WatchedFiles<T> {
   let lastFingerprint = fingerprintFiles(paths);
   let value = load(true);

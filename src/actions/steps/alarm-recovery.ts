@@ -9,7 +9,14 @@ import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { formatDuration, formatSeconds, plural } from '../../util/format.ts';
-import { FatalStepError, type RunStep, StepCanceledError, type StepContext, toProgress } from '../action-context.ts';
+import {
+  FatalStepError,
+  getElapsedSeconds,
+  type RunStep,
+  StepCanceledError,
+  type StepContext,
+  toProgress,
+} from '../action-context.ts';
 
 /** Runs `etcdoc diagnose hashkv`. A voter that cannot be compared counts as a mismatch. */
 export const runCompareStep: RunStep<CompareStep> = async function* (_, context) {
@@ -23,7 +30,7 @@ export const runCompareStep: RunStep<CompareStep> = async function* (_, context)
     if (event.kind === 'progress') yield toProgress(`comparing the data: ${event.text}`);
     else if (event.result.verdict !== 'ok')
       throw new FatalStepError(`${event.result.summary} (see etcdoc diagnose hashkv)`);
-    else return { text: event.result.summary, seconds: (performance.now() - started) / 1000 };
+    else return { text: event.result.summary, seconds: getElapsedSeconds(started) };
   }
   throw new FatalStepError('the data was not compared');
 };
@@ -31,10 +38,8 @@ export const runCompareStep: RunStep<CompareStep> = async function* (_, context)
 const disarmTimeoutMs = 15_000;
 
 /** Disarms the alarms until no member reports them. The members' state decides success, not the call's result. */
-export const runDisarmStep: RunStep<DisarmStep> = async function* (
-  { alarms },
-  { writer, view, refresh, deadlineMs, cancelled },
-) {
+export const runDisarmStep: RunStep<DisarmStep> = async function* ({ alarms }, context) {
+  const { writer, view, refresh, deadlineMs, cancelled } = context;
   const started = performance.now();
   yield toProgress(`disarming ${formatAlarmTypes(alarms)}`);
   let latest = view;
@@ -59,7 +64,7 @@ export const runDisarmStep: RunStep<DisarmStep> = async function* (
       throw new Error(problem ?? `the ${first} alarm is back${first === 'NOSPACE' ? ': a member is still full' : ''}`);
   }
   const text = `${formatAlarmTypes(alarms)} ${plural(alarms, 'is', 'are')} disarmed`;
-  return { text, seconds: (performance.now() - started) / 1000 };
+  return { text, seconds: getElapsedSeconds(started) };
 };
 
 /** The key has a lease, so it expires even if etcdoc is killed. */
@@ -86,7 +91,7 @@ export const runContentsStep: RunStep<CountKeysStep> = async function* (_, conte
   if (keyspaceDiagnostic.needs !== 'members' || keyspaceDiagnostic.effect !== 'read')
     throw new Error('it reads members');
   for await (const event of streamEvents(keyspaceDiagnostic, keyspaceDiagnostic.run(runContext))) {
-    if (event.kind === 'result') return { text: event.result.summary, seconds: (performance.now() - started) / 1000 };
+    if (event.kind === 'result') return { text: event.result.summary, seconds: getElapsedSeconds(started) };
     yield toProgress(`counting keys: ${event.text}`);
   }
   throw new Error('the keys were not counted');
@@ -98,17 +103,17 @@ export const runGrowthStep: RunStep<GrowthStep> = async function* ({ seconds }, 
   const writerSearch = findTopWriter({ ...context, view: { ...first, windowSeconds: seconds } });
   const until = first.at + seconds * 1000;
   let last = first;
-  let full = isFull(first) ? first : undefined;
+  let firstFull = isFull(first) ? first : undefined;
   while (last.at < until && !context.cancelled.aborted) {
     yield toProgress(`watching writes, ${Math.ceil((until - last.at) / 1000)} s left`);
     last = await context.refresh(1000);
-    full ??= isFull(last) ? last : undefined;
+    firstFull ??= isFull(last) ? last : undefined;
   }
   const { writer, text } = await writerSearch;
   if (context.cancelled.aborted) throw new Error('watching the writes was interrupted');
-  if (full === undefined)
+  if (firstFull === undefined)
     return { text: `${describeDataGrowth(first, last)}; ${text}`, seconds: (last.at - first.at) / 1000 };
-  const after = full === first ? 'already' : `after ${formatDuration((full.at - first.at) / 1000)}`;
+  const after = firstFull === first ? 'already' : `after ${formatDuration((firstFull.at - first.at) / 1000)}`;
   const detail = writer === undefined ? 'writers cannot be identified while all writes are rejected' : text;
   throw new FatalStepError(
     `the database is full again ${after}: stop ${writer ?? 'the writer'} first, then try again; ${detail}`,

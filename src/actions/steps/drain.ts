@@ -9,7 +9,7 @@ import { explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-
 import { getLinkDetectionSeconds } from '../../model/metrics/silent-links.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
-import { type RunStep, type StepContext, toProgress } from '../action-context.ts';
+import { getElapsedSeconds, type RunStep, type StepContext, toProgress } from '../action-context.ts';
 import { applyProbe, assumeProbePasses, probeWrites } from '../write-probe.ts';
 
 /** Allows for the delay between scrapes. */
@@ -20,20 +20,20 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
   const { member, seconds: timeout } = step;
   const { refresh, cancelled } = context;
   const started = performance.now();
-  const elapsed = () => (performance.now() - started) / 1000;
+  const elapsed = () => getElapsedSeconds(started);
   const isGraceOver = (since?: number) => since !== undefined && elapsed() - since > timings.drainBlockerGraceSeconds;
   let blockedSince: number | undefined;
   for (let view = context.view; ; view = await refresh(1000)) {
     const expected = assessMemberDrain(assumeProbePasses(view), step);
-    // Links between followers show only in their heartbeats, which takes a while.
-    const isListening =
+    // A broken link between followers shows only in their heartbeat metrics, which take a while to change.
+    const isCheckingLinks =
       expected.answer === 'after' && elapsed() <= getLinkDetectionSeconds(view.members.length) + marginSeconds;
-    const shouldVerify = isClear(expected, step) && !isListening;
+    const shouldVerify = isSafeToStop(expected, step) && !isCheckingLinks;
     const { drain, isApproved, text } = shouldVerify ? await verifyDrain(view, step, context) : toRefusal(expected);
     if (isApproved) return { text, seconds: elapsed() };
-    blockedSince = drain.isTransient || isClear(drain, step) ? undefined : (blockedSince ?? elapsed());
+    blockedSince = drain.isTransient || isSafeToStop(drain, step) ? undefined : (blockedSince ?? elapsed());
     if (cancelled.aborted || isGraceOver(blockedSince)) throw new Error(text);
-    if (isClear(drain, step) && isListening)
+    if (isSafeToStop(drain, step) && isCheckingLinks)
       yield toProgress(`checking that the others can reach each other without ${member.label}`);
     else if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${text}`);
     else yield toProgress(`${member.label} is not safe to take down yet: ${text}`);
@@ -43,7 +43,7 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
 const assessMemberDrain = (view: ClusterView, { member }: WaitUntilSafeStep) =>
   assessDrain(view, findMember(view, member));
 
-const isClear = ({ answer }: DrainAssessment, { allowsLeader }: WaitUntilSafeStep) =>
+const isSafeToStop = ({ answer }: DrainAssessment, { allowsLeader }: WaitUntilSafeStep) =>
   answer === 'yes' || (allowsLeader && answer === 'after');
 
 /** Approval must immediately follow a write probe, a new sample and a write of the lock, in that order. */
@@ -52,7 +52,7 @@ async function verifyDrain(view: ClusterView, step: WaitUntilSafeStep, context: 
   const probe = await probeWrites(view, context);
   const fresh = applyProbe(await context.refresh(0), probe);
   const drain = assessMemberDrain(fresh, step);
-  if (!isClear(drain, step)) return toRefusal(drain, probe.error);
+  if (!isSafeToStop(drain, step)) return toRefusal(drain, probe.error);
   if (step.allowsLeader) return { drain, isApproved: true, text: `the other members keep quorum without ${label}` };
   if (!context.cancelled.aborted && (await context.lock.prepare(findMember(fresh, step.member))))
     return { drain, isApproved: true, text: `${label} is safe to take down now: ${drain.reasons.join('; ')}` };
@@ -70,7 +70,7 @@ function describeRefusal({ reasons, blockers }: DrainAssessment): string {
 export const runBackStep: RunStep<WaitForRestartStep> = async function* ({ member, seconds: timeout, since }, context) {
   const { refresh, lock, cancelled } = context;
   const started = performance.now();
-  const elapsed = () => (performance.now() - started) / 1000;
+  const elapsed = () => getElapsedSeconds(started);
   const prepared = await lock.readFor(member.id).catch(() => undefined);
   for (let view = context.view; ; view = await refresh(1000)) {
     const current = findMember(view, member);
@@ -99,7 +99,7 @@ function describeNoRestart(label: string, { sample }: MemberView): string {
   return `${label} did not go down within ${formatDuration(timings.rebootSeconds)}: it has not been restarted${caveat}`;
 }
 
-/** Releases the lock of a member that stays up after all. */
+/** Releases the lock of a member whose maintenance was called off. */
 export const runReleaseStep: RunStep<ReleaseStep> = async function* ({ member }, { lock }) {
   yield toProgress('reading the lock');
   const existing = await lock.readFor(member.id);

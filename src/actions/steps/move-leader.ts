@@ -2,7 +2,7 @@ import type { MoveLeaderStep } from '../../model/actions/plan.ts';
 import { pickSuccessor } from '../../model/maintenance/successor.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { type RunStep, StepCanceledError, toProgress } from '../action-context.ts';
+import { getElapsedSeconds, type RunStep, StepCanceledError, toProgress } from '../action-context.ts';
 
 const transferTimeoutMs = 15_000;
 /** After a failed call, the transfer can still complete within the time of an election. */
@@ -32,7 +32,7 @@ export const runMoveLeaderStep: RunStep<MoveLeaderStep> = async function* ({ fro
       );
     latest = await refresh();
   }
-  const seconds = (performance.now() - started) / 1000;
+  const seconds = getElapsedSeconds(started);
   const leader = latest.members.find(({ id }) => id === latest.leader.id) ?? target;
   return { text: `the leader moved from ${from.label} to ${leader.label}`, seconds };
 };

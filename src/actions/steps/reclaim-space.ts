@@ -10,6 +10,7 @@ import { formatBytes, formatDuration, formatInteger, formatSeconds, joinLabels }
 import {
   defaultKeepAlive,
   FatalStepError,
+  getElapsedSeconds,
   noTimeoutMs,
   type RunStep,
   StepCanceledError,
@@ -43,7 +44,7 @@ export const runCompactStep: RunStep<CompactStep> = async function* (step, conte
     if (isFirst && !isDone) await waitForCompaction(revision, call, context);
     if (!isDone) unconfirmed.push(member);
   }
-  const seconds = (performance.now() - started) / 1000;
+  const seconds = getElapsedSeconds(started);
   const text = `compacted to revision ${formatInteger(revision)} in ${formatSeconds(seconds)}`;
   const caveat = unconfirmed.length === 0 ? '' : `; ${joinLabels(unconfirmed)} could still be removing old revisions`;
   return { text: text + caveat, seconds, isInterrupted: cancelled.aborted && unconfirmed.length > 0 };
@@ -76,10 +77,9 @@ async function waitForCompaction(
   }
 }
 
-/** Maximum time for which a member's lag can fail to shrink. */
+/** The wait for a member to catch up fails if its lag does not shrink for this long. */
 const maxStallMs = 60_000;
 
-/** Defragments a member and waits for it to catch up. */
 export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step, context) {
   const { client, writer, view, options, deadlineMs, cancelled } = context;
   const { id, label } = step.member;
@@ -87,7 +87,7 @@ export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step,
   await assertFreeSpace(step, context);
   const before = await readSize();
   const started = performance.now();
-  const elapsed = () => (performance.now() - started) / 1000;
+  const elapsed = () => getElapsedSeconds(started);
   // The call ignores cancellation, because etcd would continue anyway.
   const call = writer(id).defragment(options.timeoutMs ?? noTimeoutMs, options.keepAlive ?? defaultKeepAlive);
   const estimate = step.seconds === undefined ? '' : ` of about ${formatDuration(Math.max(1, step.seconds))}`;

@@ -8,21 +8,21 @@ import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from
 export const runSnapshotStep: RunStep<SnapshotStep> = async function* (step, context) {
   const { member } = step;
   const destination = step.file ?? 'standard output';
-  let state = `requesting it from ${member.label}`;
-  const notes: string[] = [];
+  let progress = `requesting it from ${member.label}`;
+  const warnings: string[] = [];
   const saving = transferSnapshot(step, context, {
     onProgress: (done, total) => {
-      state = `${formatBytes(done)} of ${formatBytes(total)} (${formatRatio(done / Math.max(1, total))})`;
+      progress = `${formatBytes(done)} of ${formatBytes(total)} (${formatRatio(done / Math.max(1, total))})`;
     },
-    onNote: (text) => notes.push(text),
+    onNote: (text) => warnings.push(text),
   });
-  do yield toProgress(`writing ${destination}: ${state}`);
+  do yield toProgress(`writing ${destination}: ${progress}`);
   while (!(await waitAtMost(saving, 300)));
   const { bytes, revision, sha256, seconds } = await saving;
   const upTo = revision === undefined ? '' : `, up to revision ${revision}`;
   const subject = step.file === undefined ? 'standard output received' : `${step.file} is`;
   const saved = `${subject} a snapshot of ${member.label}: ${formatBytes(bytes)}${upTo}, in ${formatSeconds(seconds)}; sha256 ${sha256}`;
-  return { text: [saved, ...notes].join('; '), seconds };
+  return { text: [saved, ...warnings].join('; '), seconds };
 };
 
 function transferSnapshot(

@@ -11,6 +11,16 @@ import {
   readStringField,
 } from './protobuf-fields.ts';
 
+/** The owner and last writer of an object. Nothing else of the object is retained. */
+export type Authorship = {
+  /** The field manager of the last change, such as `kubelet` or `kubectl-edit`. */
+  readonly manager?: string | undefined;
+  /** The controller's kind and name, such as `ReplicaSet web-5d9c7`. */
+  readonly owner?: string | undefined;
+  /** Epoch seconds. A write that changes no managed field keeps the previous time. */
+  readonly changedAt?: number | undefined;
+};
+
 export type Author = Omit<Authorship, 'manager'> & {
   /** The Kubernetes field manager, or the etcd user for other keys. */
   readonly writer?: string | undefined;
@@ -23,8 +33,8 @@ export function findAuthor(write: KeyWrite, { kubernetes }: KeyScope, user: stri
   return { writer: manager ?? (kubernetes ? undefined : user), ...rest };
 }
 
-/** Managed fields have whole seconds, and the clocks of API servers differ a little. */
-const staleSeconds = 5;
+/** Times in managedFields have one-second resolution, and the clocks of API servers differ a little. */
+const toleranceSeconds = 5;
 
 /**
  * Wraps `findAuthor` for writes in WAL order. Some writes, such as scaling, leave no time in managedFields. If an
@@ -38,20 +48,10 @@ export function createAuthorFinder(): typeof findAuthor {
     const { changedAt } = author;
     if (!changedAt) return author;
     // One timestamp from a wrong clock must not make all later ones look stale.
-    if (changedAt > newestAt && changedAt <= Date.now() / 1000 + staleSeconds) newestAt = changedAt;
-    return changedAt < newestAt - staleSeconds ? { ...author, writer: undefined } : author;
+    if (changedAt > newestAt && changedAt <= Date.now() / 1000 + toleranceSeconds) newestAt = changedAt;
+    return changedAt < newestAt - toleranceSeconds ? { ...author, writer: undefined } : author;
   };
 }
-
-/** The owner and last writer of an object. Nothing else of the object is retained. */
-export type Authorship = {
-  /** The field manager of the last change, such as `kubelet` or `kubectl-edit`. */
-  readonly manager?: string | undefined;
-  /** The controller's kind and name, such as `ReplicaSet web-5d9c7`. */
-  readonly owner?: string | undefined;
-  /** Epoch seconds. A write that changes no managed field keeps the previous time. */
-  readonly changedAt?: number | undefined;
-};
 
 const openBrace = 0x7b;
 /** JSON has to be parsed in full, which is too slow for a large custom resource. */
@@ -76,7 +76,7 @@ function readProtobufAuthorship({ kind, raw }: ProtobufObject): Authorship {
   if (kind === 'Secret') return noAuthor;
   const metadata = readFirstField(raw);
   if (metadata === undefined) return noAuthor;
-  let manager: Change | undefined;
+  let last: Change | undefined;
   let owner: string | undefined;
   let [deletesAt, graceSeconds] = [0, 0];
   const entries: FieldValue[] = [];
@@ -86,11 +86,11 @@ function readProtobufAuthorship({ kind, raw }: ProtobufObject): Authorship {
     else if (number === 10 && typeof value === 'number') graceSeconds = value;
     else if (number === 17) {
       entries.push(value);
-      manager = pickLater(manager, readChange(value));
+      last = pickLater(last, readChange(value));
     }
   });
-  const isUnrecorded = isDeletion(manager, deletesAt - graceSeconds) || (kind === 'Pod' && isBinding(raw, entries));
-  return { manager: isUnrecorded ? undefined : manager?.by, owner, changedAt: manager?.at };
+  const isUnrecorded = isDeletion(last, deletesAt - graceSeconds) || (kind === 'Pod' && isBinding(raw, entries));
+  return { manager: isUnrecorded ? undefined : last?.by, owner, changedAt: last?.at };
 }
 
 /** Marking an object for deletion leaves no entry in managedFields, so the newest entry belongs to an earlier write. */
@@ -147,9 +147,6 @@ function readJsonAuthorship({ kind, metadata }: JsonObject): Authorship {
       last = pickLater(last, { by: manager, at: (Date.parse(String(time)) || 0) / 1000 });
   const [owner] = metadata?.ownerReferences ?? [];
   const isUnrecorded = isDeletion(last, (Date.parse(String(metadata?.deletionTimestamp)) || 0) / 1000);
-  return {
-    manager: isUnrecorded ? undefined : last?.by,
-    owner: formatOwner(owner?.kind, owner?.name),
-    changedAt: last?.at,
-  };
+  const manager = isUnrecorded ? undefined : last?.by;
+  return { manager, owner: formatOwner(owner?.kind, owner?.name), changedAt: last?.at };
 }

@@ -7,6 +7,12 @@ import { decodeUtf8, type FieldValue, forEachField, readNumberField } from './pr
 // Field numbers come from generated.proto in k8s.io/api (core/v1, coordination/v1) and k8s.io/apimachinery (meta/v1).
 // Every parser returns undefined for a value that it cannot read.
 
+/** A value inside a Kubernetes object, either protobuf bytes or parsed JSON. The accessors below handle both. */
+export type ObjectPart = unknown;
+
+/** A field's JSON name and protobuf number. */
+type FieldName = readonly [name: string, number: number];
+
 export type NodeState = Pick<MemberNode, 'cordoned' | 'cordonedAt' | 'ready' | 'kubeletVersion'>;
 
 export const parseNodeState = (value: Uint8Array): NodeState | undefined =>
@@ -49,10 +55,8 @@ export const parsePodState = (value: Uint8Array, node: string): PodState | 'othe
   parseObjectAs(value, 'Pod', (pod) => {
     if (getStringField(getSpec(pod), 'nodeName', 10) !== node) return 'other';
     const metadata = getMetadata(pod);
-    if (
-      getListField(metadata, 'ownerReferences', 13).some((item) => unevictedOwners.has(getStringField(item, 'kind', 1)))
-    )
-      return 'other';
+    const owners = getListField(metadata, 'ownerReferences', 13);
+    if (owners.some((owner) => unevictedOwners.has(getStringField(owner, 'kind', 1)))) return 'other';
     return {
       node,
       uid: shorten(getStringField(metadata, 'uid', 5)),
@@ -61,31 +65,6 @@ export const parsePodState = (value: Uint8Array, node: string): PodState | 'othe
       isUpgradeJob: getObjectLabels(pod).has('upgrade.cattle.io/plan') && !hasEnded(pod),
     };
   });
-
-const hasEnded = (pod: ObjectPart): boolean =>
-  ['Succeeded', 'Failed'].includes(getStringField(getStatus(pod), 'phase', 1));
-
-const getMetadata = (object: ObjectPart): ObjectPart => getField(object, 'metadata', 1);
-const getSpec = (object: ObjectPart): ObjectPart => getField(object, 'spec', 2);
-const getStatus = (object: ObjectPart): ObjectPart => getField(object, 'status', 3);
-
-/** Uses the time of the last change by the field manager that owns `unschedulable`. */
-function findCordonTime(node: ObjectPart): number | undefined {
-  const entries = getListField(getMetadata(node), 'managedFields', 17);
-  const entry = entries.findLast((item) => getStringField(item, 'fieldsV1', 7).includes('"f:unschedulable"'));
-  return getTimeField(entry, 'time', 4);
-}
-
-const notReadyTaints: ReadonlySet<string> = new Set(['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']);
-
-function isReady(node: ObjectPart): boolean | undefined {
-  if (getListField(getSpec(node), 'taints', 5).some((item) => notReadyTaints.has(getStringField(item, 'key', 1))))
-    return false;
-  const ready = getListField(getStatus(node), 'conditions', 4).find(
-    (item) => getStringField(item, 'type', 1) === 'Ready',
-  );
-  return ready === undefined ? undefined : getStringField(ready, 'status', 2) === 'True';
-}
 
 /** The retained fields of a Lease. Times are epoch ms by the holder's clock. */
 export type LeaseState = {
@@ -101,7 +80,7 @@ export type LeaseState = {
 
 export const parseLeaseState = (value: Uint8Array): LeaseState | undefined =>
   parseObjectAs(value, 'Lease', (lease) => {
-    const [spec, labels] = [getField(lease, 'spec', 2), getObjectLabels(lease)];
+    const [spec, labels] = [getSpec(lease), getObjectLabels(lease)];
     const seconds = Number(getField(spec, 'leaseDurationSeconds', 2));
     return {
       holder: shorten(getStringField(spec, 'holderIdentity', 1)),
@@ -123,11 +102,29 @@ export const parseNodeRoles = (value: Uint8Array): readonly string[] | undefined
     ),
   );
 
-/** A value inside a Kubernetes object, either protobuf bytes or parsed JSON. The accessors below handle both. */
-export type ObjectPart = unknown;
+const hasEnded = (pod: ObjectPart): boolean =>
+  ['Succeeded', 'Failed'].includes(getStringField(getStatus(pod), 'phase', 1));
 
-/** A field's JSON name and protobuf number. */
-type FieldName = readonly [name: string, number: number];
+const getMetadata = (object: ObjectPart): ObjectPart => getField(object, 'metadata', 1);
+const getSpec = (object: ObjectPart): ObjectPart => getField(object, 'spec', 2);
+const getStatus = (object: ObjectPart): ObjectPart => getField(object, 'status', 3);
+
+/** Uses the time of the last change by the field manager that owns `unschedulable`. */
+function findCordonTime(node: ObjectPart): number | undefined {
+  const entries = getListField(getMetadata(node), 'managedFields', 17);
+  const entry = entries.findLast((item) => getStringField(item, 'fieldsV1', 7).includes('"f:unschedulable"'));
+  return getTimeField(entry, 'time', 4);
+}
+
+const notReadyTaints: ReadonlySet<string> = new Set(['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']);
+
+function isReady(node: ObjectPart): boolean | undefined {
+  const taints = getListField(getSpec(node), 'taints', 5);
+  if (taints.some((taint) => notReadyTaints.has(getStringField(taint, 'key', 1)))) return false;
+  const conditions = getListField(getStatus(node), 'conditions', 4);
+  const ready = conditions.find((condition) => getStringField(condition, 'type', 1) === 'Ready');
+  return ready === undefined ? undefined : getStringField(ready, 'status', 2) === 'True';
+}
 
 /** Returns undefined if the object is of another kind, encrypted or corrupt. */
 function parseObjectAs<T>(value: Uint8Array, kind: string, read: (object: ObjectPart) => T): T | undefined {
@@ -178,7 +175,7 @@ function getTimeField(part: ObjectPart, ...field: FieldName): number | undefined
 
 /** In protobuf a map is a list of entries with key=1 and value=2. */
 function getObjectLabels(object: ObjectPart): ReadonlyMap<string, string> {
-  const entries = getListField(getField(object, 'metadata', 1), 'labels', 11).flatMap((part): [string, unknown][] => {
+  const entries = getListField(getMetadata(object), 'labels', 11).flatMap((part): [string, unknown][] => {
     if (part instanceof Uint8Array) return [[getStringField(part, 'key', 1), getStringField(part, 'value', 2)]];
     return isRecord(part) ? Object.entries(part) : [];
   });

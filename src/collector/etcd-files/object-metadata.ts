@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../util/collections.ts';
 import { decodeUtf8, type FieldValue, forEachField, readNumberField, readStringField } from './protobuf-fields.ts';
 
 /** An ObjectMeta with its JSON field names. Unset fields are omitted. */
@@ -69,23 +70,23 @@ export function readJsonMetadata(json: Readonly<Record<string, unknown>>): Objec
   const names = Object.values(managedFieldsSchema).map(({ name }) => name);
   const { managedFields, ...others } = Object.fromEntries(knownFields);
   if (!Array.isArray(managedFields)) return others;
-  const withoutLists = managedFields.map((entry: unknown) =>
+  const trimmed = managedFields.map((entry: unknown) =>
     Object.fromEntries(Object.entries(Object(entry)).filter(([name]) => names.includes(name))),
   );
-  return { ...others, managedFields: withoutLists };
+  return { ...others, managedFields: trimmed };
 }
 
 function readFields(bytes: Uint8Array, fields: MessageSchema): Record<string, unknown> {
-  const found = new Map<string, unknown[]>();
+  const valuesByName = new Map<string, unknown[]>();
   forEachField(bytes, (number, value) => {
     const field = fields[number];
     const decoded = field?.read(value);
     if (field === undefined || decoded === undefined) return;
-    found.set(field.name, [...(found.get(field.name) ?? []), decoded]);
+    getOrCreate(valuesByName, field.name, () => []).push(decoded);
   });
   return Object.fromEntries(
     Object.values(fields).flatMap(({ name, as }) => {
-      const values = found.get(name);
+      const values = valuesByName.get(name);
       if (values === undefined) return [];
       if (as === 'map') return [[name, Object.fromEntries(values as [string, string][])]];
       return [[name, as === 'list' ? values : values.at(-1)]];

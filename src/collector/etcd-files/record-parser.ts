@@ -14,15 +14,15 @@ export const walChunkBytes = 256 * 1024;
 const maxRecordBytes = 256 * 1024 * 1024;
 
 /**
- * Parses the records of one WAL file without doing I/O. The caller reads the file at `offset()` into `reserve()`, and
- * then calls `setFilled()`.
+ * Parses the records of one WAL file without doing I/O. The caller reads the file at `getOffset()` into `reserve()`,
+ * and then calls `setFilled()`.
  */
 export function createRecordParser() {
   let buffer = Buffer.alloc(walChunkBytes);
   /** The file offset of the buffer, the number of valid bytes in it, and the offset of the next record. */
   let [bufferStart, buffered, offset] = [0, 0, 0];
   /** How much of the buffer has been written since it was last erased. */
-  let used = 0;
+  let dirtyBytes = 0;
   let crc = 0;
   let partial = false;
   let needed = 0;
@@ -33,8 +33,8 @@ export function createRecordParser() {
   };
 
   const erase = () => {
-    buffer.fill(0, 0, used);
-    [buffered, used] = [0, 0];
+    buffer.fill(0, 0, dirtyBytes);
+    [buffered, dirtyBytes] = [0, 0];
   };
 
   return {
@@ -62,7 +62,7 @@ export function createRecordParser() {
     at: () => offset,
     /** Whether `next` stopped at an incomplete record: one that is being written, or a damaged one. */
     isPartial: () => partial,
-    /** The bytes needed from `offset()` if `next` stopped at the end of the buffer, otherwise 0. */
+    /** The bytes needed from `getOffset()` if `next` stopped at the end of the buffer, otherwise 0. */
     needed: () => needed,
     /** Discards the buffered bytes and returns space for `length` new ones. */
     reserve: (length: number): Buffer => {
@@ -70,7 +70,7 @@ export function createRecordParser() {
         erase();
         buffer = Buffer.alloc(length);
       }
-      [bufferStart, buffered, used] = [offset, 0, Math.max(used, length)];
+      [bufferStart, buffered, dirtyBytes] = [offset, 0, Math.max(dirtyBytes, length)];
       return buffer.subarray(0, length);
     },
     setFilled: (count: number): void => {

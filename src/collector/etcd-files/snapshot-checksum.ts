@@ -6,13 +6,6 @@ const checksumBytes = 32;
 /** A database consists of whole sectors, so the file size reveals a trailing checksum. */
 export const hasChecksum = (fileBytes: number): boolean => fileBytes % 512 === checksumBytes;
 
-type ChecksumResult = {
-  /** Whether the trailing checksum matches the content. */
-  readonly isValid: boolean;
-  /** The SHA-256 of all bytes, in hex. */
-  readonly sha256: string;
-};
-
 /** Verifies a snapshot's trailing checksum while it is streamed. */
 export function createTrailingChecksum() {
   const content = createHash('sha256');
@@ -27,7 +20,8 @@ export function createTrailingChecksum() {
       content.update(bytes.subarray(0, tailStart));
       tail = pending.subarray(contentBytes);
     },
-    verify: (): ChecksumResult => ({
+    /** `sha256` covers all bytes, including the trailing checksum. */
+    verify: () => ({
       isValid: content.copy().digest().equals(tail),
       sha256: content.copy().update(tail).digest('hex'),
     }),

@@ -14,7 +14,7 @@ export const isWalFile = (name: string): boolean => /^[0-9a-f]{16}-[0-9a-f]{16}\
 
 export const parseFirstIndex = (name: string): number => Number.parseInt(name.slice(17, 33), 16);
 
-/** Opens a WAL file for blocking reads, which only offline commands can afford. Throws when it cannot be opened. */
+/** Opens a WAL file for blocking reads, which only offline commands can afford. */
 export function openWalFile(path: string) {
   const { handle } = openRegularFile(path);
   const parser = createRecordParser();

@@ -22,12 +22,14 @@ export const hasKeyFilter = ({ key, prefixes }: EntryFilter): boolean => key !==
 export function applyEntryFilter(entry: DetailedEntry, filter: EntryFilter): DetailedEntry | undefined {
   const { kinds, writer, fromIndex = 0, toIndex = Number.POSITIVE_INFINITY } = filter;
   if (entry.index < fromIndex || entry.index > toIndex) return undefined;
-  const isKind = kinds === undefined || kinds.includes(entry.kind);
-  const isWriter = writer === undefined || writer === entry.user;
-  if (isKind && isWriter && !hasKeyFilter(filter)) return entry;
+  const matchesKind = kinds === undefined || kinds.includes(entry.kind);
+  const matchesWriter = writer === undefined || writer === entry.user;
+  if (matchesKind && matchesWriter && !hasKeyFilter(filter)) return entry;
   const writes = entry.writes.filter(
     (write) =>
-      (isKind || kinds.includes(write.kind)) && (isWriter || write.writer === writer) && isKeySelected(write, filter),
+      (matchesKind || kinds.includes(write.kind)) &&
+      (matchesWriter || write.writer === writer) &&
+      isKeySelected(write, filter),
   );
   return writes.length === 0 ? undefined : { ...entry, writes };
 }
@@ -51,6 +53,6 @@ export function isKeySelected(write: Pick<DetailedWrite, 'key' | 'end'>, filter:
 export function createRangeMatcher({ key, end }: Pick<DetailedWrite, 'key' | 'end'>): (key: Uint8Array) => boolean {
   if (end === undefined) return () => false;
   const [start, rangeEnd] = [unescapeKey(key), unescapeKey(end)];
-  const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
-  return (candidate) => start.compare(candidate) <= 0 && (isOpen || rangeEnd.compare(candidate) > 0);
+  const isUnbounded = rangeEnd.length === 1 && rangeEnd[0] === 0;
+  return (candidate) => start.compare(candidate) <= 0 && (isUnbounded || rangeEnd.compare(candidate) > 0);
 }

@@ -1,25 +1,16 @@
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createAuthorFinder } from '../../collector/etcd-files/authorship.ts';
-import { parseKeyScope, unescapeKey } from '../../collector/etcd-files/keys.ts';
 import { listWalFiles, parseFirstIndex, readHardState, readRaftEntry } from '../../collector/etcd-files/wal-file.ts';
 import { createWalFollower } from '../../collector/wal/wal-follower.ts';
-import type { DetailedEntry, DetailedWrite, WalCoverage } from '../../model/files/wal.ts';
+import type { DetailedEntry, WalCoverage } from '../../model/files/wal.ts';
 import { toDisposable } from '../../system/disposable.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { findFileLock } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
-import { describeWrite } from '../wal/describe-entry.ts';
 import { readWalFiles, type WalVisitor } from '../wal/read-wal.ts';
 import { decodeWalEntry } from './decode-entry.ts';
-import {
-  applyEntryFilter,
-  canBeInTimeRange,
-  createRangeMatcher,
-  type EntryFilter,
-  hasKeyFilter,
-  isKeySelected,
-} from './entry-filter.ts';
+import { applyEntryFilter, canBeInTimeRange, type EntryFilter, hasKeyFilter } from './entry-filter.ts';
+import { createLeaseTracker } from './lease-tracker.ts';
 import { createEntryClock, readWalMtime, timeResolutionMs, type WalFiles } from './wal-time.ts';
 
 const pollIntervalMs = 200;
@@ -32,7 +23,7 @@ const batchSize = { bytes: 1024 * 1024, entries: 500 };
 type OnGap = () => void;
 
 /** A single-use search of existing or new WAL entries. Yields matches in batches, which can be empty. */
-export function createWalSearch(wal: WalFiles, filter: EntryFilter, progress: OnProgress) {
+export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: OnProgress) {
   const { directory } = wal;
   const leases = hasKeyFilter(filter) || filter.kinds?.includes('delete') ? createLeaseTracker(filter) : undefined;
   const clock = createEntryClock(readWalMtime(wal));
@@ -46,7 +37,7 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, progress: On
     for (const entry of timed) if (canBeInTimeRange(entry, filter)) matches.push(entry);
   };
 
-  const entries = createCommitBuffer((entry) => {
+  const commitBuffer = createCommitBuffer((entry) => {
     const latest = clock.add(entry);
     if (latest !== undefined || untimed.length >= maxUntimed) flushUntimed(latest);
     const match = matchEntry(entry);
@@ -56,13 +47,13 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, progress: On
   function* readPast(files: readonly string[] = wal.files): Generator<readonly DetailedEntry[]> {
     const isLive = findFileLock(join(directory, files.at(-1) ?? '')) !== undefined;
     let reportedBytes = 0;
-    for (const bytes of readWalFiles(directory, files, isLive, entries.reader)) {
+    for (const bytes of readWalFiles(directory, files, isLive, commitBuffer.reader)) {
       if (bytes - reportedBytes < batchSize.bytes) continue;
       reportedBytes = bytes;
-      progress(bytes);
+      onProgress(bytes);
       yield matches.splice(0);
     }
-    entries.flush();
+    commitBuffer.flush();
     flushUntimed(Math.max(readWalMtime({ directory, files }), (clock.now() ?? 0) + timeResolutionMs));
     yield matches.splice(0);
   }
@@ -82,19 +73,19 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, progress: On
     using follower = toDisposable(createWalFollower(directory));
     const startedAt = Date.now();
     await follower.openAtEnd();
-    const withPast = filter.from !== undefined || filter.fromIndex !== undefined;
+    const includePast = filter.from !== undefined || filter.fromIndex !== undefined;
     const files = listWalFiles(directory);
     // The newest file may have no entry yet.
     const start = follower.index() || parseFirstIndex(files.at(-1) ?? '') - 1;
     // Past entries also show which keys have leases. Entries written during this scan reach the follower too.
-    if (withPast || leases !== undefined)
-      for (const batch of readPast(files)) yield batch.filter(({ index }) => withPast || index > start);
+    if (includePast || leases !== undefined)
+      for (const batch of readPast(files)) yield batch.filter(({ index }) => includePast || index > start);
     yield* pollEntries(follower, startedAt, onGap);
   }
 
   async function* pollEntries(follower: ReturnType<typeof createWalFollower>, startedAt: number, onGap: OnGap) {
     let earliest = startedAt;
-    let lastIndex = entries.getCoverage().last ?? 0;
+    let lastIndex = commitBuffer.getCoverage().last ?? 0;
     for (let gaps = follower.gaps(); ; gaps = follower.gaps()) {
       const polledAt = Date.now();
       for await (const _ of follower.loadNew()) yield* collectLoaded(follower, lastIndex, earliest);
@@ -104,7 +95,7 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, progress: On
       if (polledAt > (filter.to ?? polledAt) || follower.index() >= (filter.toIndex ?? Number.POSITIVE_INFINITY))
         return;
       earliest = polledAt;
-      await wait(pollIntervalMs);
+      await sleep(pollIntervalMs);
     }
   }
 
@@ -115,7 +106,7 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, progress: On
     getCoverage: (): WalCoverage => ({
       olderLeases: 0,
       tooManyLeased: false,
-      ...entries.getCoverage(),
+      ...commitBuffer.getCoverage(),
       ...clock.getCoverage(),
       ...leases?.getCoverage(),
     }),
@@ -153,7 +144,7 @@ function createCommitBuffer(emit: (entry: DetailedEntry) => void) {
     if (uncommitted.length > maxUncommitted) emitUpTo(index - maxUncommitted / 2);
   };
 
-  const reader: WalVisitor = {
+  const visitor: WalVisitor = {
     add: ({ type, data }) => {
       try {
         if (type === 'entry') append(decodeWalEntry(readRaftEntry(data), findAuthor));
@@ -166,84 +157,16 @@ function createCommitBuffer(emit: (entry: DetailedEntry) => void) {
       else if (type === 'state') committed = 0;
       return true;
     },
-    onCorrupt: (_file, _at, kind) => {
+    onCorrupt: (_file, _offset, kind) => {
       // A torn record was never acknowledged.
       if (kind !== 'torn') broken += 1;
     },
   };
 
   return {
-    reader,
+    reader: visitor,
     /** Emits the remaining entries at the end of the WAL. */
     flush: (): void => emitUpTo(Number.POSITIVE_INFINITY),
     getCoverage: (): Pick<WalCoverage, 'first' | 'last' | 'missing' | 'broken'> => ({ first, last, missing, broken }),
-  };
-}
-
-/** About 40 MB. Every Kubernetes event is attached to a lease for an hour. */
-const maxLeasedKeys = 100_000;
-
-/** Tracks which selected keys are attached to which lease, because a revocation does not list its keys. */
-function createLeaseTracker(filter: EntryFilter) {
-  /** A key can have several candidate leases, because a conditional put may have failed. */
-  const leasesByKey = new Map<string, readonly string[]>();
-  const keysByLease = new Map<string, Map<string, DetailedWrite['branch']>>();
-  const granted = new Set<string>();
-  let olderLeases = 0;
-  let tooManyLeased = false;
-
-  const detach = (key: string): void => {
-    for (const lease of leasesByKey.get(key) ?? []) keysByLease.get(lease)?.delete(key);
-    leasesByKey.delete(key);
-  };
-
-  /** After a conditional write, it is unknown whether the key is still attached to its earlier leases. */
-  const markUncertain = (key: string): void => {
-    for (const lease of leasesByKey.get(key) ?? []) keysByLease.get(lease)?.set(key, 'then');
-  };
-
-  const trackWrite = (write: DetailedWrite): void => {
-    const { key, end, lease, branch, keepsLease } = write;
-    if (keepsLease || (lease === undefined && leasesByKey.size === 0) || !isKeySelected(write, filter)) return;
-    const isInRange = createRangeMatcher(write);
-    const keys = end === undefined ? [key] : [...leasesByKey.keys()].filter((name) => isInRange(unescapeKey(name)));
-    // An API server retries a write until its comparison succeeds.
-    const isCertain = branch === undefined || parseKeyScope(key).kubernetes;
-    for (const name of keys) (isCertain ? detach : markUncertain)(name);
-    if (lease !== undefined) attach(write, lease);
-  };
-
-  const attach = ({ key, branch }: DetailedWrite, lease: string): void => {
-    const leases = leasesByKey.get(key);
-    if (leases === undefined && leasesByKey.size >= maxLeasedKeys) tooManyLeased = true;
-    else {
-      if (!leases?.includes(lease)) leasesByKey.set(key, [...(leases ?? []), lease]);
-      getOrCreate(keysByLease, lease, () => new Map()).set(key, branch && 'then');
-    }
-  };
-
-  const revoke = (lease: string, user: string | undefined): DetailedWrite[] => {
-    if (!granted.delete(lease)) olderLeases += 1;
-    const keys = [...(keysByLease.get(lease) ?? [])];
-    keysByLease.delete(lease);
-    return keys.map(([key, branch]) => {
-      const others = leasesByKey.get(key)?.filter((name) => name !== lease) ?? [];
-      if (others.length === 0) leasesByKey.delete(key);
-      else leasesByKey.set(key, others);
-      return { ...describeWrite({ kind: 'delete', key: unescapeKey(key), bytes: 0 }, user), key, lease, branch };
-    });
-  };
-
-  return {
-    /** Call in WAL order. Adds a delete to a revocation for each key that was attached to the lease. */
-    addDeletes: (entry: DetailedEntry): DetailedEntry => {
-      const { kind, lease, user, writes } = entry;
-      for (const write of writes) trackWrite(write);
-      if (lease === undefined) return entry;
-      if (kind === 'lease revoke') return { ...entry, writes: revoke(lease, user) };
-      granted.add(lease);
-      return entry;
-    },
-    getCoverage: (): Pick<WalCoverage, 'olderLeases' | 'tooManyLeased'> => ({ olderLeases, tooManyLeased }),
   };
 }

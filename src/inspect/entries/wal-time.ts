@@ -67,7 +67,7 @@ const maxSkewMs = 300_000;
 export function createEntryClock(lastWritten: number) {
   let now: number | undefined;
   let first: number | undefined;
-  /** The first time that another follows closely. Earlier objects can be much older than their entries. */
+  /** The first timestamp that is closely followed by another. Earlier objects can be much older than their entries. */
   let firstSteady: number | undefined;
 
   return {

@@ -2,6 +2,14 @@ import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import type { KeyOrder } from '../../model/core/option-values.ts';
 import type { ListedKey } from '../../model/files/key-list.ts';
 
+export type KeyListQuery = {
+  /** Sorted and non-overlapping. */
+  readonly prefixes: readonly Uint8Array[];
+  /** Lists only the keys that sort after this one. */
+  readonly after?: Uint8Array | undefined;
+  readonly order: KeyOrder;
+};
+
 type KeyStat = Exclude<KeyOrder, 'key'>;
 
 /** A sortable table of keys and their stats. */
@@ -84,11 +92,3 @@ export function createKeyTable() {
     },
   };
 }
-
-export type KeyListQuery = {
-  /** Sorted and non-overlapping. */
-  readonly prefixes: readonly Uint8Array[];
-  /** Lists only the keys that sort after this one. */
-  readonly after?: Uint8Array | undefined;
-  readonly order: KeyOrder;
-};

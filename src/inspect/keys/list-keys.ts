@@ -17,9 +17,9 @@ const stats = ['size', 'writes', 'revision', 'versions', 'total'] as const;
 export async function listKeysInFile(
   path: string,
   { prefixes, after, order, withDeleted }: KeyListQuery & { readonly withDeleted: boolean },
-  progress: OnProgress = () => undefined,
+  onProgress: OnProgress = () => undefined,
 ): Promise<KeyList> {
-  using database = await openDatabase(path, { progress });
+  using database = await openDatabase(path, { progress: onProgress });
   const table = createKeyTable();
   const findRow = createRowLookup(table);
   let [revision, unreadable] = [0, 0];
@@ -39,7 +39,7 @@ export async function listKeysInFile(
   };
 
   const steps = database.bolt.read((bucket) => (bucket === 'key' ? add : () => undefined));
-  await runInSlices(steps, () => progress(database.bolt.usedBytes()));
+  await runInSlices(steps, () => onProgress(database.bolt.usedBytes()));
   const problem =
     database.problem() ?? (unreadable > 0 ? `${path} is damaged: ${unreadable} revisions cannot be read` : undefined);
   return { source: path, revision, pages: table.sorted(order, stats, withDeleted), notes: [], problem };
@@ -86,11 +86,11 @@ const entriesPerPage = 1000;
 export async function listBuckets(bolt: BoltFile): Promise<readonly BucketSummary[]> {
   const buckets: BucketSummary[] = [];
   const steps = bolt.read((name) => {
-    const sum = { name, entries: 0, bytes: 0 };
-    buckets.push(sum);
+    const bucket = { name, entries: 0, bytes: 0 };
+    buckets.push(bucket);
     return (key, value) => {
-      sum.entries += 1;
-      sum.bytes += key.length + value.length;
+      bucket.entries += 1;
+      bucket.bytes += key.length + value.length;
     };
   });
   await runInSlices(steps);

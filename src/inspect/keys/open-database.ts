@@ -52,9 +52,9 @@ function createFixableError(reason: string, fix: FileFix): UsageError {
 }
 
 async function openCompressed(path: string, options: UnpackOptions): Promise<OpenedDatabase> {
-  const onLarge = (bytes: number, unpack: string): never => {
+  const onLarge = (bytes: number, command: string): never => {
     const reason = `the snapshot in it is ${formatBytes(bytes)}, too large to hold in memory`;
-    throw createFixableError(`${path}: ${reason}`, { where: 'unpack it first', command: unpack });
+    throw createFixableError(`${path}: ${reason}`, { where: 'unpack it first', command });
   };
   const { found, packed } = await unpackSnapshot(path, { ...options, onLarge });
   if (packed !== undefined && packed.others.length > 0) {

@@ -15,14 +15,14 @@ export type SnapshotResult = { readonly packed?: ArchiveInfo | undefined } & (
 
 /** Reads a plain or compressed snapshot as far as possible without writing to disk. Throws on I/O errors and abort. */
 export async function readSnapshot(path: string, options: UnpackOptions): Promise<SnapshotResult> {
-  const progress = (bytes: number): void => {
+  const onProgress = (bytes: number): void => {
     options.signal?.throwIfAborted();
     options.progress?.(bytes);
   };
   if (path !== standardInput) {
     const foreign = await detectForeignFile(path);
     if (foreign !== undefined) return { kind: 'none', failure: foreign };
-    const database = await readDatabase(path, progress);
+    const database = await readDatabase(path, onProgress);
     if (database !== undefined) return { kind: 'database', database };
   }
   const { found, packed } = await unpackSnapshot(path, options);

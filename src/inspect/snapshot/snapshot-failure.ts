@@ -22,26 +22,20 @@ export type SnapshotFailure = {
 export const formatSnapshotFailure = ({ text, steps }: SnapshotFailure): string =>
   [text, ...steps.slice(0, 1).map(formatStep)].join(': ');
 
-export const failAsDamaged = (text: string): SnapshotFailure => ({
-  state: 'damaged',
-  text,
-  steps: damagedSnapshotSteps,
-});
+export function failAsDamaged(text: string): SnapshotFailure {
+  return { state: 'damaged', text, steps: damagedSnapshotSteps };
+}
 
 const defaultAdvice = 'pass a snapshot, a database or a data directory';
 
-export const failAsOtherFile = (fileType: string, step: Step = defaultAdvice): SnapshotFailure => ({
-  state: 'other',
-  text: `it is ${fileType}, not an etcd snapshot`,
-  steps: [step],
-});
+export function failAsOtherFile(fileType: string, step: Step = defaultAdvice): SnapshotFailure {
+  return { state: 'other', text: `it is ${fileType}, not an etcd snapshot`, steps: [step] };
+}
 
-/** For a file that cannot be opened. The fix becomes a step, so that it can be pasted. */
-export const failAsUnopenable = (reason: string, fix?: Step): SnapshotFailure => ({
-  state: 'closed',
-  text: `not verified: ${reason}`,
-  steps: fix ? [fix] : [],
-});
+/** The fix becomes a step, so that it can be pasted. */
+export function failAsUnopenable(reason: string, fix?: Step): SnapshotFailure {
+  return { state: 'closed', text: `not verified: ${reason}`, steps: fix ? [fix] : [] };
+}
 
 type TextKind = { readonly pattern: RegExp; readonly name: string; readonly step?: (file: string) => Step };
 
@@ -75,11 +69,10 @@ export function classifyUnknownFile(head: Buffer, path: string): SnapshotFailure
   if (head.every((byte) => byte === 0))
     return failAsDamaged('the file has only zeros where the database header should be');
   if (!isText(head))
-    return {
-      state: 'closed',
-      text: 'not verified: it is neither an etcd database nor a file type that etcdoc knows',
-      steps: [`if it is an encrypted snapshot, decrypt it first; otherwise ${defaultAdvice}`],
-    };
+    return failAsUnopenable(
+      'it is neither an etcd database nor a file type that etcdoc knows',
+      `if it is an encrypted snapshot, decrypt it first; otherwise ${defaultAdvice}`,
+    );
   const text = decodeText(head.subarray(0, sniffBytes));
   const kind = textKinds.find(({ pattern }) => pattern.test(text));
   return failAsOtherFile(kind?.name ?? 'a text file', kind?.step?.(quoteShellArg(path)));

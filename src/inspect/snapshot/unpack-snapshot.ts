@@ -10,6 +10,7 @@ import { InputError } from '../../system/input/input-error.ts';
 import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { shorten } from '../../text/shorten.ts';
+import { clamp } from '../../util/math.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { OnProgress } from '../progress.ts';
 import {
@@ -25,12 +26,19 @@ export type UnpackOptions = {
   readonly signal?: AbortSignal | undefined;
   readonly progress?: OnProgress | undefined;
   /** Called before streaming a database that does not fit in memory. Throw to abort. */
-  readonly onLarge?: ((bytes: number, unpack: string) => void) | undefined;
+  readonly onLarge?: ((bytes: number, unpackCommand: string) => void) | undefined;
 };
 
 export type UnpackResult = {
   readonly found: StreamedDatabase | SnapshotFailure;
   readonly packed: ArchiveInfo | undefined;
+};
+
+/** Unless the database is in memory, `bolt` can only list the bucket names. */
+type StreamedDatabase = {
+  readonly outline: DatabaseOutline;
+  readonly bolt: BoltFile;
+  readonly isInMemory: boolean;
 };
 
 type ProbeResult = { readonly found: StreamedDatabase | SnapshotFailure; readonly fault?: string | undefined };
@@ -65,10 +73,10 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   // Shared by all databases in an archive, because one is not yet freed when the next is read.
   const budget = { bytes: getMemoryBudget() };
   try {
-    for await (const content of openInputFiles(path, { signal, onRead })) {
-      const probe = await probeFile(content, path, budget, options);
-      if (content.entry === undefined && 'state' in probe.found) return { found: probe.found, packed: undefined };
-      addCandidate(scan, { ...probe, content, index: scan.names.snapshots.length }, path);
+    for await (const file of openInputFiles(path, { signal, onRead })) {
+      const probe = await probeFile(file, path, budget, options);
+      if (file.entry === undefined && 'state' in probe.found) return { found: probe.found, packed: undefined };
+      addCandidate(scan, { ...probe, content: file, index: scan.names.snapshots.length }, path);
     }
   } catch (error) {
     signal?.throwIfAborted();
@@ -80,12 +88,12 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
 }
 
 function addCandidate(scan: ArchiveScan, candidate: Candidate, path: string): void {
-  const { found, content } = candidate;
-  const category = 'state' in found && found.state !== 'damaged' ? found.state : 'snapshots';
+  const { found: snapshot, content: file } = candidate;
+  const category = 'state' in snapshot && snapshot.state !== 'damaged' ? snapshot.state : 'snapshots';
   if (category !== 'snapshots') scan.fault ??= candidate.fault;
   else if (scan.chosen === undefined || rankCandidate(candidate) >= rankCandidate(scan.chosen)) scan.chosen = candidate;
-  if (scan.names[category].length < maxNames) scan.names[category].push(shorten(content.entry ?? path));
-  if (isWalFile(basename(content.entry ?? ''))) scan.logFiles += 1;
+  if (scan.names[category].length < maxNames) scan.names[category].push(shorten(file.entry ?? path));
+  if (isWalFile(basename(file.entry ?? ''))) scan.logFiles += 1;
 }
 
 function summarizeScan({ names, logFiles, chosen, fault }: ArchiveScan, path: string): UnpackResult {
@@ -104,59 +112,53 @@ function summarizeScan({ names, logFiles, chosen, fault }: ArchiveScan, path: st
 }
 
 /** The newest file wins, but a file that only has a snapshot's name ranks last. */
-const rankCandidate = ({ found, content }: Candidate): number =>
-  'state' in found && !hasBoltPages(content.head) ? -1 : (content.changedAt ?? 0);
+const rankCandidate = ({ found: snapshot, content: file }: Candidate): number =>
+  'state' in snapshot && !hasBoltPages(file.head) ? -1 : (file.changedAt ?? 0);
 
-function explainMissingSnapshot(
-  names: Record<'closed' | 'other', string[]>,
-  fault: string | undefined,
-): SnapshotFailure {
+function explainMissingSnapshot(names: ArchiveScan['names'], fault: string | undefined): SnapshotFailure {
   if (fault !== undefined) return failAsDamaged(fault);
-  const steps = ['unpack the archive and the files in it'];
+  const advice = 'unpack the archive and the files in it';
   if (names.closed.length > 0)
-    return { ...failAsUnopenable(`${summarizeNames(names.closed)} in it cannot be opened here`), steps };
-  return failAsOtherFile(
-    `an archive ${names.other.length === 0 ? 'without files' : `of ${summarizeNames(names.other)}`}`,
-  );
+    return failAsUnopenable(`${summarizeNames(names.closed)} in it cannot be opened here`, advice);
+  const contents = names.other.length === 0 ? 'without files' : `of ${summarizeNames(names.other)}`;
+  return failAsOtherFile(`an archive ${contents}`);
 }
 
 /** Reads just enough to identify a file. A database is read to its end. */
 async function probeFile(
-  content: InputFile,
+  file: InputFile,
   path: string,
   budget: { bytes: number },
   { signal, onLarge }: UnpackOptions,
 ): Promise<ProbeResult> {
-  const { kind, entry, packing } = content;
-  if (kind !== undefined && kind.isContainer !== true)
-    return {
-      found: failAsOtherFile(
-        kind.id === 'sqlite' ? `${kind.name}, which K3s uses when it does not run etcd` : kind.name,
-      ),
-    };
-  const { head, rest, failure } = await splitHead(content.bytes, signal);
+  const { kind, entry, packing } = file;
+  if (kind !== undefined && kind.isContainer !== true) {
+    const hint = kind.id === 'sqlite' ? ', which K3s uses when it does not run etcd' : '';
+    return { found: failAsOtherFile(kind.name + hint) };
+  }
+  const { head, rest, failure } = await splitHead(file.bytes, signal);
   const [meta] = readMetas(head);
-  let found: StreamedDatabase | SnapshotFailure | undefined;
+  let snapshot: StreamedDatabase | SnapshotFailure | undefined;
   if (meta !== undefined) {
     const bytes = meta.pages * meta.pageBytes;
     const isInMemory = bytes <= budget.bytes;
     if (isInMemory) budget.bytes -= bytes;
-    else onLarge?.(bytes, buildUnpackCommand(path, content));
+    else onLarge?.(bytes, buildUnpackCommand(path, file));
     const streamed = await streamDatabase(head, rest, meta, isInMemory);
-    found = streamed && ((await detectForeignBolt(streamed.bolt)) ?? streamed);
+    snapshot = streamed && ((await detectForeignBolt(streamed.bolt)) ?? streamed);
   }
-  found ??= classifyUnknownFile(head, path);
+  snapshot ??= classifyUnknownFile(head, path);
   // A corrupt compressed stream yields garbage, and only fails at its end.
-  if ('state' in found && found.state === 'closed' && entry === undefined && packing.length > 0)
+  if ('state' in snapshot && snapshot.state === 'closed' && entry === undefined && packing.length > 0)
     for await (const _ of rest);
   const error = failure();
   if (error?.fault === 'refused') return { found: failAsUnopenable(error.reason, error.fix) };
   const fault = error?.message;
-  if (!('state' in found) || found.state === 'other') return { found, fault };
+  if (!('state' in snapshot) || snapshot.state === 'other') return { found: snapshot, fault };
   // Empty and unknown files are normal in an archive, and do not count as damaged snapshots.
   if (entry !== undefined && !hasBoltPages(head) && !snapshotName.test(basename(entry).slice(-255)))
     return { found: failAsOtherFile('a file'), fault };
-  return { found: fault === undefined ? found : failAsDamaged(fault) };
+  return { found: fault === undefined ? snapshot : failAsDamaged(fault) };
 }
 
 /** Splits off the head of a stream. `rest` ends early on an input error, which `failure` then returns. */
@@ -186,18 +188,11 @@ async function splitHead(bytes: AsyncIterable<Buffer>, signal: AbortSignal | und
   return { head: Buffer.concat(chunks), rest, failure: () => failure };
 }
 
-/** Unless the database is in memory, `bolt` can only list the bucket names. */
-type StreamedDatabase = {
-  readonly outline: DatabaseOutline;
-  readonly bolt: BoltFile;
-  readonly isInMemory: boolean;
-};
-
 /** The bytes of database to keep in memory. etcdoc often runs next to an etcd that needs the rest. */
 function getMemoryBudget(): number {
   // Not every runtime applies the container limit to `availableMemory`. `constrainedMemory` is 0 without a limit.
   const available = Math.min(process.availableMemory(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
-  return Math.min(128 * 2 ** 20, Math.max(8 * 2 ** 20, available / 4));
+  return clamp(available / 4, 8 * 2 ** 20, 128 * 2 ** 20);
 }
 
 /** Consumes the stream. Pages need random access, so this buffers either the whole database or only its root page. */

@@ -13,13 +13,8 @@ const writingKinds: ReadonlySet<string> = new Set(['put', 'delete', 'transaction
 export function describeWalEntry(entry: RaftEntry, resolveAuthor = findAuthor): DescribedEntry {
   const { index, term, data } = entry;
   const kind = classifyEntry(entry);
-  return {
-    index,
-    term,
-    kind,
-    bytes: data.length,
-    writes: writingKinds.has(kind) ? describeWrites(data, resolveAuthor) : [],
-  };
+  const writes = writingKinds.has(kind) ? describeWrites(data, resolveAuthor) : [];
+  return { index, term, kind, bytes: data.length, writes };
 }
 
 function describeWrites(data: Uint8Array, resolveAuthor: typeof findAuthor): DescribedWrite[] {

@@ -25,12 +25,12 @@ const maxCorruptRecords = 20;
 export async function readWal(
   directory: string,
   files: readonly string[],
-  progress: OnProgress = () => undefined,
+  onProgress: OnProgress = () => undefined,
 ): Promise<WalSummary> {
   const newest = files.at(-1);
   const lock = newest === undefined ? undefined : findFileLock(join(directory, newest));
   const collector = createWalCollector();
-  const bytes = await runInSlices(readWalFiles(directory, files, lock !== undefined, collector), progress);
+  const bytes = await runInSlices(readWalFiles(directory, files, lock !== undefined, collector), onProgress);
   return { files, bytes, lock, ...collector.result() };
 }
 
@@ -92,10 +92,10 @@ function createWalCollector() {
   const findAuthor = createAuthorFinder();
   const totals = createWalTotals();
   const snapshots: number[] = [];
-  const broken: BrokenRecord[] = [];
+  const corrupt: BrokenRecord[] = [];
   let ids: Partial<WalOwner> = {};
   let state = { term: 0, committed: 0 };
-  let faults = 0;
+  let corruptCount = 0;
 
   const readers: Readonly<Record<WalRecord['type'], (data: Uint8Array) => void>> = {
     metadata: (data) => {
@@ -123,14 +123,20 @@ function createWalCollector() {
       }
     },
     onCorrupt: (file: string, offset: number, kind: BrokenRecord['kind']): void => {
-      faults += 1;
-      if (broken.length < maxCorruptRecords) broken.push({ file, at: offset, kind });
+      corruptCount += 1;
+      if (corrupt.length < maxCorruptRecords) corrupt.push({ file, at: offset, kind });
     },
-    result: () => ({ ...ids, ...state, ...totals.result(), snapshots, broken: { count: faults, first: broken } }),
+    result: () => ({
+      ...ids,
+      ...state,
+      ...totals.result(),
+      snapshots,
+      broken: { count: corruptCount, first: corrupt },
+    }),
   };
 }
 
-type Sum = { writes: number; bytes: number };
+type WriteTotals = { writes: number; bytes: number };
 
 /** Keys that are not paths can each have a different prefix. */
 const maxUsageGroups = 20_000;
@@ -144,8 +150,8 @@ type Totals = Pick<
 
 /** Entries must be added in WAL order. */
 function createWalTotals() {
-  const kinds = new Map<string, Sum>();
-  const usageGroups = new Map<string, Sum & Pick<WalUsage, 'resource' | 'writer'>>();
+  const kinds = new Map<string, WriteTotals>();
+  const usageGroups = new Map<string, WriteTotals & Pick<WalUsage, 'resource' | 'writer'>>();
   const histogram = createWriteHistogram();
   const elections: WalSummary['elections'][number][] = [];
   const gaps: WalSummary['gaps'][number][] = [];
@@ -244,13 +250,8 @@ export function createWriteHistogram() {
         .map(([index, { entries, bytes, groups }]) => {
           const [largest] = [...groups.values()].toSorted((a, b) => b.bytes - a.bytes);
           const from = index * seconds * 1000;
-          return {
-            from,
-            to: from + seconds * 1000,
-            entries,
-            bytes,
-            mostly: largest && { resource: largest.resource, writer: largest.writer },
-          };
+          const topUsage = largest && { resource: largest.resource, writer: largest.writer };
+          return { from, to: from + seconds * 1000, entries, bytes, mostly: topUsage };
         });
     },
   };

@@ -16,7 +16,7 @@ export type ListFormat<Row> = {
   readonly head: PrintableText;
   /** `offset` is the number of rows already printed. */
   readonly rows: (rows: readonly Row[], offset: number) => PrintableText;
-  readonly end: (end: ListSummary) => PrintableText;
+  readonly end: (summary: ListSummary) => PrintableText;
 };
 
 /** Widths are fixed, because printing starts before all rows are known. The last column has width 0. */

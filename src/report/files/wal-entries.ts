@@ -2,10 +2,10 @@ import type { DetailedEntry, DetailedWrite, WalCoverage } from '../../model/file
 import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
 import { fitText } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatInteger, plural } from '../../util/format.ts';
-import { formatClock, formatDayTime } from '../../util/time.ts';
-import { wrapParagraph } from '../text-layout.ts';
+import { formatClock, formatDayTime, formatIsoTime } from '../../util/time.ts';
+import { wrapParagraphs } from '../text-layout.ts';
 
-export const walEntryHeader: PrintableText = formatRow(['INDEX', 'TERM', 'KIND', 'SIZE', 'BY', 'WHAT']);
+export const walEntryHeader = formatRow(['INDEX', 'TERM', 'KIND', 'SIZE', 'BY', 'WHAT']);
 
 /** Formats a WAL entry as one line, which shows only its first write. */
 export function formatWalEntry({ index, term, kind, bytes, writes }: DetailedEntry): PrintableText {
@@ -15,25 +15,11 @@ export function formatWalEntry({ index, term, kind, bytes, writes }: DetailedEnt
     first === undefined
       ? kind
       : `${first.end === undefined ? formatObjectName(first) : formatKeyRange(first)}${formatWriteNote(first)}${more}`;
-  return formatRow([
-    `${index}`,
-    `${term}`,
-    first?.kind ?? '-',
-    formatBytes(first?.bytes ?? bytes),
-    clean(first?.writer ?? '-'),
-    clean(target),
-  ]);
+  const size = formatBytes(first?.bytes ?? bytes);
+  return formatRow([`${index}`, `${term}`, first?.kind ?? '-', size, clean(first?.writer ?? '-'), clean(target)]);
 }
 
-export const timedEntryHeader: PrintableText = formatTimedRow([
-  'TIME (UTC)',
-  'WITHIN',
-  'INDEX',
-  'KIND',
-  'SIZE',
-  'BY',
-  'WHAT',
-]);
+export const timedEntryHeader = formatTimedRow(['TIME (UTC)', 'WITHIN', 'INDEX', 'KIND', 'SIZE', 'BY', 'WHAT']);
 
 /** Formats a WAL entry as one line per write, with the time and the full key. */
 export function formatTimedEntry(entry: DetailedEntry): PrintableText {
@@ -41,14 +27,10 @@ export function formatTimedEntry(entry: DetailedEntry): PrintableText {
   const time = earliest === undefined ? '-' : formatEntryTime(earliest);
   const timeCells = [time, formatUncertainty(earliest, latest), `${index}`];
   const caveat = pending ? ' (not yet known to be committed)' : '';
-  if (writes.length === 0)
-    return formatTimedRow([
-      ...timeCells,
-      '-',
-      formatBytes(bytes),
-      user ?? '-',
-      `${kind}${lease ? ` ${lease}` : ''}${caveat}`,
-    ]);
+  if (writes.length === 0) {
+    const description = `${kind}${lease ? ` ${lease}` : ''}${caveat}`;
+    return formatTimedRow([...timeCells, '-', formatBytes(bytes), user ?? '-', description]);
+  }
   const lines = writes.map((write) =>
     formatTimedRow([
       ...timeCells,
@@ -62,8 +44,8 @@ export function formatTimedEntry(entry: DetailedEntry): PrintableText {
 }
 
 export function formatWalEntryJson({ earliest, latest, ...entry }: DetailedEntry): PrintableText {
-  const toIsoTime = (at: number | undefined) => (at === undefined ? null : new Date(at).toISOString());
-  return formatJson({ ...entry, earliest: toIsoTime(earliest), latest: toIsoTime(latest) });
+  const toTimeJson = (at: number | undefined) => (at === undefined ? null : formatIsoTime(at));
+  return formatJson({ ...entry, earliest: toTimeJson(earliest), latest: toTimeJson(latest) });
 }
 
 const formatEntryTime = (at: number): string => `${formatDayTime(at).slice(0, 10)} ${formatClock(at)}`;
@@ -126,10 +108,7 @@ const footnotes: readonly { readonly appliesTo: (entry: DetailedEntry) => boolea
     appliesTo: ({ writes }) => writes.some(({ kind }) => kind === 'delete'),
     text: 'A delete has no field manager, so BY is the etcd user or the certificate name, if known. Only the Kubernetes audit log shows who called the API server.',
   },
-  {
-    appliesTo: ({ kind }) => kind === 'lease revoke',
-    text: 'An expired lease and a revoked lease look the same.',
-  },
+  { appliesTo: ({ kind }) => kind === 'lease revoke', text: 'An expired lease and a revoked lease look the same.' },
 ];
 
 /** Times are epoch ms. `isTruncated` means that the search stopped before the end of the WAL. */
@@ -151,9 +130,7 @@ export function createEntryNotes() {
     text: (coverage: WalCoverage, range: SearchRange, withFootnotes: boolean): string => {
       const found = `${count === 0 ? 'No entry' : plural(count, '# entry', '# entries')}${formatSearchRange(range)}.`;
       const shown = footnotes.map(({ text }) => text).filter((text) => withFootnotes && applicable.has(text));
-      return [`${found} ${describeCoverage(coverage, range)}`, ...describeGaps(coverage), ...shown]
-        .map((text) => wrapParagraph(text))
-        .join('');
+      return wrapParagraphs([`${found} ${describeCoverage(coverage, range)}`, ...describeGaps(coverage), ...shown]);
     },
   };
 }

@@ -10,18 +10,16 @@ import type { Unit } from '../../util/format.ts';
 import { addCauseAliases } from '../cause-names.ts';
 import { type ExportedFamily, gaugeFamily, scalarGauge, timestampGauge, toStateSeries } from './metric-family.ts';
 
-/** Set `silent` for a stale view, which only exports that its members are down. */
-export function buildViewFamilies(view: ClusterView, { silent = false } = {}): readonly ExportedFamily[] {
-  const up = buildUpFamily(view, silent);
-  return silent
-    ? [up]
-    : [
-        up,
-        ...buildClusterFamilies(view),
-        ...buildWriteFamilies(view.writes),
-        ...buildMemberFamilies(view),
-        ...buildVerdictFamilies(view),
-      ];
+/** A stale view only exports that its members are down. */
+export function buildViewFamilies(view: ClusterView, options: { silent?: boolean } = {}): readonly ExportedFamily[] {
+  if (options.silent) return [buildUpFamily(view, true)];
+  return [
+    buildUpFamily(view, false),
+    ...buildClusterFamilies(view),
+    ...buildWriteFamilies(view.writes),
+    ...buildMemberFamilies(view),
+    ...buildVerdictFamilies(view),
+  ];
 }
 
 function buildClusterFamilies(view: ClusterView): readonly ExportedFamily[] {
@@ -118,12 +116,7 @@ function buildVerdictFamilies(view: ClusterView): readonly ExportedFamily[] {
       'etcdoc_cause_active',
       'Causes that etcdoc derived from the findings.',
       addCauseAliases(view.causes).map(({ cause, name }) => [
-        {
-          cause: name,
-          confidence: cause.confidence,
-          severity: cause.severity,
-          ...toSubjectLabels(cause),
-        },
+        { cause: name, confidence: cause.confidence, severity: cause.severity, ...toSubjectLabels(cause) },
         1,
       ]),
     ),
@@ -247,9 +240,9 @@ function buildPeerRttFamily(view: ClusterView, reachable: readonly MemberView[])
     'etcdoc_peer_pair_rtt_p99_seconds',
     'Round-trip time from one member to another, as measured by the first.',
     reachable.flatMap((from) =>
-      view.members.flatMap((to) => {
+      view.members.map((to) => {
         const value = view.rtt[from.id]?.[to.id]?.value;
-        return [[{ ...toMemberLabels(from), peer: getMemberLabel(to.sample), peer_id: to.id }, value] as const];
+        return [{ ...toMemberLabels(from), peer: getMemberLabel(to.sample), peer_id: to.id }, value] as const;
       }),
     ),
   );

@@ -1,6 +1,7 @@
 import type { Period } from '../../model/summary/period/period.ts';
 import { clean } from '../../text/clean.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
+import { clamp } from '../../util/math.ts';
 import { formatClock, formatDayTime } from '../../util/time.ts';
 import { html, type Markup } from './markup.ts';
 import { nodeStepNames } from './sections.ts';
@@ -10,7 +11,7 @@ export const plotArea = { width: 860, left: 96, right: 836 } as const;
 
 /** Maps epoch ms to an x coordinate, clamped to the plot area. */
 export const scaleTime = ({ from, to }: Period, at: number): number =>
-  plotArea.left + (plotArea.right - plotArea.left) * Math.min(1, Math.max(0, (at - from) / (to - from)));
+  plotArea.left + (plotArea.right - plotArea.left) * clamp((at - from) / (to - from), 0, 1);
 
 type Bar = { readonly style: string; readonly at: number; readonly endedAt: number };
 
@@ -40,9 +41,7 @@ export function renderFigure(period: Period, { title, legend, top, bottom, drawi
 }
 
 const secondsPerDay = 86_400;
-const tickSeconds: readonly number[] = [
-  1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200,
-];
+const tickSeconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200];
 const maxTicks = 8;
 
 function renderTimeAxis(period: Period, y: number): Markup[] {
@@ -92,11 +91,8 @@ export function layoutMarkLabels(marks: readonly Mark[]): { height: number; draw
     if (row === maxLabelRows) return { mark, row };
     rowEnds[row] = start + labelWidth;
     const [x, anchor] = isLeft ? [mark.x - 3, 'end'] : [mark.x + 3, 'start'];
-    return {
-      mark,
-      row,
-      label: html`<text x="${x}" y="${(row + 1) * rowHeight + 2}" text-anchor="${anchor}">${text}</text>`,
-    };
+    const label = html`<text x="${x}" y="${(row + 1) * rowHeight + 2}" text-anchor="${anchor}">${text}</text>`;
+    return { mark, row, label };
   });
   return {
     height: rowEnds.length * rowHeight + 8,

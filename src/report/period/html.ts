@@ -67,13 +67,14 @@ const hatching = html`<defs><pattern id="gap" width="5" height="5" patternUnits=
 
 /** Renders one lane per member and one for writes. Unknown periods stay empty. */
 function renderMemberLanes(period: Period): Markup {
-  const short = shortenNames(period.members.map(({ label }) => label));
+  const shortNames = shortenNames(period.members.map(({ label }) => label));
+  const writeSegments = toSegments(period, ({ values }) => (['work', 'fail'] as const)[values.get(writesKey) ?? -1]);
   const lanes = [
-    ...period.members.map(({ id, label }) => ({ label: short.get(label), segments: toMemberSegments(period, id) })),
-    {
-      label: 'writes',
-      segments: toSegments(period, ({ values }) => (['work', 'fail'] as const)[values.get(writesKey) ?? -1]),
-    },
+    ...period.members.map(({ id, label }) => ({
+      label: shortNames.get(label),
+      segments: toMemberSegments(period, id),
+    })),
+    { label: 'writes', segments: writeSegments },
   ];
   const labels = layoutMarkLabels(listFigureMarks(period));
   const [top, bottom] = [labels.height, labels.height + lanes.length * laneHeight];
@@ -99,13 +100,8 @@ function renderMemberLanes(period: Period): Markup {
       barLabels[style],
     ),
   );
-  return renderFigure(period, {
-    title: 'Members',
-    legend,
-    top,
-    bottom,
-    drawing: [hatching, ...labels.draw(bottom), ...drawn],
-  });
+  const drawing = [hatching, ...labels.draw(bottom), ...drawn];
+  return renderFigure(period, { title: 'Members', legend, top, bottom, drawing });
 }
 
 const toCordonSegment = ({ to }: Period, { seenAt, uncordonedAt }: NodeMaintenance): Segment => ({

@@ -13,6 +13,7 @@ import {
   joinNames,
   plural,
 } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
 import { formatClock } from '../../util/time.ts';
 import { formatIsoDay, formatPeriodTime, formatSpanLength, formatSpanList, formatSpanTotal } from './format-time.ts';
 
@@ -48,7 +49,7 @@ export function buildPeriodContent(period: Period, source: string): PeriodConten
     buildLatencySection,
     buildProblemSection,
     buildLossSection,
-  ].map((section) => section(period));
+  ].map((build) => build(period));
   return {
     title: `etcd from ${formatIsoDay(from)} ${formatClock(from)} to ${end} UTC`,
     summary: formatPeriodSummary(period),
@@ -246,11 +247,11 @@ function getPeriodSeverity({ timeline, data, writes }: Period): Severity {
 function describeMembers(period: Period): string {
   if (period.members.every(({ downtime }) => downtime === undefined)) return 'no member could be queried';
   const groups = [...Map.groupBy(period.members, (member) => classifyMember(period, member))];
-  const parts = groups.flatMap(([outcome, members]) =>
-    outcome === undefined
-      ? []
-      : [`${joinLabels(members)} ${plural(members, outcomes[outcome][0], outcomes[outcome][1])}`],
-  );
+  const parts = groups.flatMap(([outcome, members]) => {
+    if (outcome === undefined) return [];
+    const [one, many] = outcomes[outcome];
+    return `${joinLabels(members)} ${plural(members, one, many)}`;
+  });
   return joinNames(parts) || 'no member was down';
 }
 
@@ -262,10 +263,8 @@ const outcomes = {
   restarted: ['restarted', 'restarted'],
 } as const satisfies Record<string, readonly [one: string, many: string]>;
 
-function classifyMember(
-  { nodeSteps, from }: Period,
-  { id, downtime, restarts }: MemberPeriod,
-): keyof typeof outcomes | undefined {
+function classifyMember({ nodeSteps, from }: Period, member: MemberPeriod): keyof typeof outcomes | undefined {
+  const { id, downtime, restarts } = member;
   if (downtime === undefined) return 'unknown';
   if (downtime.isOngoing) return 'stillDown';
   const times = Math.max(downtime.count, restarts);
@@ -290,7 +289,7 @@ function describeWrites({ writes: { unavailable, unknown, wasKnown }, gaps, lead
 }
 
 function describeFailedRequests({ members }: Period): string[] {
-  const count = members.reduce((sum, { failures }) => sum + (failures.get('grpcFailedRatio') ?? 0), 0);
+  const count = sumBy(members, ({ failures }) => failures.get('grpcFailedRatio') ?? 0);
   return count === 0 ? [] : [`etcd counted ${plural(count, '# failed request')}`];
 }
 

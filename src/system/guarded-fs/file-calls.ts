@@ -13,7 +13,7 @@ const open = promisify(fs.open);
 export const threadCalls = {
   stat: async (path: string) => toFileStat(await stat(path)),
   lstat: async (path: string) => toFileStat(await lstat(path)),
-  fstat: async (handle: number) => toFileStat(await fstat(handle)),
+  fstat: async (fd: number) => toFileStat(await fstat(fd)),
   list: (path: string): Promise<string[]> => fs.promises.readdir(path),
   realpath: (path: string): Promise<string> => fs.promises.realpath(path),
   statfs: async (path: string) => {
@@ -22,10 +22,10 @@ export const threadCalls = {
   },
   // Without O_NONBLOCK, opening a pipe would wait for its writer.
   open: (path: string) => open(path, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0)),
-  close: promisify(fs.close) as (handle: number) => Promise<void>,
-  read: (handle: number, buffer: Buffer, position: number) =>
+  close: promisify(fs.close) as (fd: number) => Promise<void>,
+  read: (fd: number, buffer: Buffer, position: number) =>
     new Promise<number>((resolve, reject) => {
-      fs.read(handle, buffer, 0, buffer.length, position, (error, count) => (error ? reject(error) : resolve(count)));
+      fs.read(fd, buffer, 0, buffer.length, position, (error, count) => (error ? reject(error) : resolve(count)));
     }),
 };
 

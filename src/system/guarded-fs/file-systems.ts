@@ -1,6 +1,8 @@
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { getOrCreate } from '../../util/collections.ts';
 import { findMountForPath, type MountInfo, parseMounts } from '../mount-table.ts';
+import { tryOr } from '../try-or.ts';
 import { type CallQueue, createCallQueue } from './call-queue.ts';
 
 export type FileSystem = {
@@ -24,9 +26,7 @@ export function findFileSystem(path: string): FileSystem {
     cache.tables.clear();
     cache.expiresMono = performance.now() + cacheMs;
   }
-  const found = cache.paths.get(path) ?? lookUp(resolve(path), maxLinks);
-  cache.paths.set(path, found);
-  return found;
+  return getOrCreate(cache.paths, path, () => resolveFileSystem(resolve(path), maxLinks));
 }
 
 /** The file systems that have been looked up. */
@@ -34,40 +34,38 @@ export const listFileSystems = (): readonly FileSystem[] => [...fileSystems.valu
 
 /** Splits off a leading `/proc/PID/root`, which leads into the mount namespace of that process. */
 export function splitProcessRoot(path: string): { readonly process: string | undefined; readonly inside: string } {
-  const [, process, inside = path] = /^(.*\/proc\/\d+)\/root(\/.*)$/s.exec(path) ?? [];
-  return { process, inside };
+  const [, procDir, innerPath = path] = /^(.*\/proc\/\d+)\/root(\/.*)$/s.exec(path) ?? [];
+  return { process: procDir, inside: innerPath };
 }
 
-function lookUp(path: string, linksLeft: number): FileSystem {
-  const { process, inside } = splitProcessRoot(path);
-  const mounts = readMounts(process ?? '/proc/self');
+function resolveFileSystem(path: string, linksLeft: number): FileSystem {
+  const { process: procDir, inside: innerPath } = splitProcessRoot(path);
+  const mounts = readMounts(procDir ?? '/proc/self');
   const hasRemote = mounts.some(isRemote);
-  const parts = inside.split('/');
+  const parts = innerPath.split('/');
   for (let count = 2; count <= parts.length && linksLeft > 0; count += 1) {
     const prefix = parts.slice(0, count).join('/');
     const current = toFileSystem(findMountForPath(mounts, prefix));
     if (current.isRemote) return current;
     // Reading a link blocks too. On a data disk that risk is taken only if the link can lead to a remote file system.
     if (current.queue.hang() !== undefined || (current.mountPoint !== '/' && !hasRemote)) break;
-    const link = process === undefined ? prefix : `${process}/root${prefix}`;
+    const link = procDir === undefined ? prefix : `${procDir}/root${prefix}`;
     const target = readLink(link);
-    if (target !== undefined) return lookUp(resolve(link, '..', target, ...parts.slice(count)), linksLeft - 1);
+    if (target !== undefined)
+      return resolveFileSystem(resolve(link, '..', target, ...parts.slice(count)), linksLeft - 1);
   }
-  return toFileSystem(findMountForPath(mounts, inside));
+  return toFileSystem(findMountForPath(mounts, innerPath));
 }
 
 function toFileSystem(mount: MountInfo | undefined): FileSystem {
   const { device = '', point = '/', type = 'unknown' } = mount ?? {};
   // The kernel reuses the device number of an unmounted file system.
-  const key = `${device} ${type}`;
-  const fileSystem = fileSystems.get(key) ?? {
+  return getOrCreate(fileSystems, `${device} ${type}`, () => ({
     mountPoint: point,
     type,
     isRemote: mount !== undefined && isRemote(mount),
     queue: createCallQueue(),
-  };
-  fileSystems.set(key, fileSystem);
-  return fileSystem;
+  }));
 }
 
 const remoteTypes = /^(fuse(blk|\..*)?|virtiofs|nfs4?|ceph|cifs|smb3|9p|afs|lustre|gpfs|beegfs|gfs2|ocfs2|autofs)$/;
@@ -75,21 +73,12 @@ const remoteTypes = /^(fuse(blk|\..*)?|virtiofs|nfs4?|ceph|cifs|smb3|9p|afs|lust
 /** A root file system does not count, because the helper process would start from it. */
 const isRemote = ({ type, point }: MountInfo): boolean => remoteTypes.test(type) && !/^\/($|proc\/|sys\/)/.test(point);
 
-function readMounts(process: string): readonly MountInfo[] {
-  let mounts = cache.tables.get(process);
-  try {
-    mounts ??= parseMounts(readFileSync(`${process}/mountinfo`, 'utf8'));
-  } catch {
-    mounts = [];
-  }
-  cache.tables.set(process, mounts);
-  return mounts;
+function readMounts(procDir: string): readonly MountInfo[] {
+  const read = () => parseMounts(readFileSync(`${procDir}/mountinfo`, 'utf8'));
+  return getOrCreate(cache.tables, procDir, () => tryOr(read, []));
 }
 
 function readLink(path: string): string | undefined {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() ? readlinkSync(path) : undefined;
-  } catch {
-    return undefined;
-  }
+  const read = () => (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() ? readlinkSync(path) : undefined);
+  return tryOr(read, undefined);
 }

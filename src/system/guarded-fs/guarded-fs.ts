@@ -1,4 +1,5 @@
 import { closeSync } from 'node:fs';
+import { getOrCreate } from '../../util/collections.ts';
 import { HungError } from './call-queue.ts';
 import { type FileCalls, threadCalls } from './file-calls.ts';
 import { type FileSystem, findFileSystem, listFileSystems, splitProcessRoot } from './file-systems.ts';
@@ -45,25 +46,25 @@ async function openFile(path: string) {
   const fileSystem = findFileSystem(path);
   const { queue } = fileSystem;
   const calls = await getCalls(fileSystem);
-  const closeHandle = (handle: number) => {
+  const closeFd = (fd: number) => {
     // Closing a local file that was only read never waits for the disk.
-    if (!fileSystem.isRemote && !queue.isBusy()) closeSync(handle);
-    else queue.cleanUp(path, () => calls.close(handle));
+    if (!fileSystem.isRemote && !queue.isBusy()) closeSync(fd);
+    else queue.cleanUp(path, () => calls.close(fd));
   };
-  const handle = await queue.run(path, () => calls.open(path), closeHandle);
+  const fd = await queue.run(path, () => calls.open(path), closeFd);
   let isClosed = false;
-  // The number of a closed handle can already belong to another file.
+  // A closed file descriptor can already belong to another file.
   const run = <T>(call: () => Promise<T>) =>
     isClosed ? Promise.reject(new Error(`${path} is closed`)) : queue.run(path, call);
-  const stat = () => run(() => calls.fstat(handle));
+  const stat = () => run(() => calls.fstat(fd));
   const close = () => {
-    if (!isClosed) closeHandle(handle);
+    if (!isClosed) closeFd(fd);
     isClosed = true;
   };
   try {
     const { isFile, ino } = await stat();
     if (!isFile) throw new Error(`${path} is not a regular file`);
-    const read = (buffer: Buffer, position: number) => run(() => calls.read(handle, buffer, position));
+    const read = (buffer: Buffer, position: number) => run(() => calls.read(fd, buffer, position));
     return { inode: ino, stat, read, close };
   } catch (error) {
     close();
@@ -75,14 +76,12 @@ const helpers = new Map<FileSystem, Promise<FileCalls>>();
 
 function getCalls(fileSystem: FileSystem): FileCalls | Promise<FileCalls> {
   if (!fileSystem.isRemote) return threadCalls;
-  const calls =
-    helpers.get(fileSystem) ??
+  return getOrCreate(helpers, fileSystem, () =>
     import('./helper-process.ts')
       .then(({ startHelper }) => startHelper(() => helpers.delete(fileSystem)))
       .catch(() => undefined)
-      .then((started) => started ?? threadCalls);
-  helpers.set(fileSystem, calls);
-  return calls;
+      .then((started) => started ?? threadCalls),
+  );
 }
 
 /** Node.js joins its thread pool on exit, which hangs if a thread is blocked. `execve` ends all threads. */

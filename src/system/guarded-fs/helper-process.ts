@@ -12,7 +12,7 @@ type Response = {
 };
 
 /** A helper without open files exits after this time without a call. */
-const idleMs = 120_000;
+const idleTimeoutMs = 120_000;
 
 /** The executable contains its script, and Node.js needs the script as an argument. `cli/main.ts` handles the flag. */
 const getHelperArgs = () => [...(process.versions.bun ? [] : process.argv.slice(1, 2)), '--file-helper'];
@@ -32,14 +32,14 @@ export async function startHelper(onExit: () => void, args = getHelperArgs()): P
     child.stdin.end();
   };
   child.on('exit', stop);
-  const idle = setTimeout(() => openFiles === 0 && !isWaiting && stop(), idleMs).unref();
+  const idleTimer = setTimeout(() => openFiles === 0 && !isWaiting && stop(), idleTimeoutMs).unref();
 
   const send = async (...request: Request) => {
     isWaiting = true;
     child.stdin.write(`${JSON.stringify(request)}\n`);
     const { done, value } = await lines.next();
     isWaiting = false;
-    idle.refresh();
+    idleTimer.refresh();
     if (done) throw new Error('the helper process that reads the file system has exited');
     const { result, error }: Response = JSON.parse(value);
     if (request[0] === 'close') openFiles -= 1;
@@ -49,8 +49,8 @@ export async function startHelper(onExit: () => void, args = getHelperArgs()): P
   };
   const names = Object.keys(threadCalls) as (keyof FileCalls)[];
   const calls = Object.fromEntries(names.map((name) => [name, (target: string | number) => send(name, target)]));
-  const read: FileCalls['read'] = async (handle, buffer, position) =>
-    buffer.write(String(await send('read', handle, buffer.length, position)), 'base64');
+  const read: FileCalls['read'] = async (fd, buffer, position) =>
+    buffer.write(String(await send('read', fd, buffer.length, position)), 'base64');
   return { ...calls, read } as FileCalls;
 }
 

@@ -6,6 +6,10 @@ import { inputChunkBytes } from './open-file.ts';
 
 type Bytes = AsyncIterable<Buffer>;
 
+const truncatedPattern = /unexpected end|premature end|ends unexpectedly|unfinished|cannot read|short read/i;
+const corruptPattern =
+  /corrupt|decompression ?(?:error|failed)|checksum|integrity|crc|unknown (?:frame|header)|format not recognized/i;
+
 /** For a truncated stream, yields all recoverable data before it throws. */
 export async function* decompressGzip(bytes: Bytes): AsyncGenerator<Buffer, void> {
   const gunzip = createGunzip({ chunkSize: inputChunkBytes });
@@ -57,14 +61,8 @@ export async function* decompressWith(
 /** Only stderr, not the exit code, shows whether the file is at fault. */
 function classifyFailure(program: string, stderr: string, code: number | null, refusal: InputError): InputError {
   const detail = stderr.trim().split('\n', 1)[0]?.split(/ ?: /).at(-1)?.trim() || `code ${code}`;
-  if (/unexpected end|premature end|ends unexpectedly|unfinished|cannot read|short read/i.test(stderr))
-    return createTruncatedError(program);
-  if (
-    /corrupt|decompression ?(?:error|failed)|checksum|integrity|crc|unknown (?:frame|header)|format not recognized/i.test(
-      stderr,
-    )
-  )
-    return createCorruptError(program, detail);
+  if (truncatedPattern.test(stderr)) return createTruncatedError(program);
+  if (corruptPattern.test(stderr)) return createCorruptError(program, detail);
   return addRemark(refusal, `${program} failed: ${detail}`);
 }
 

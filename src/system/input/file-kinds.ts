@@ -7,7 +7,7 @@ export type FileKind = {
   readonly name: string;
   /** Matched against the first bytes, decoded as Latin-1. */
   readonly signature: RegExp;
-  /** How to make the file readable. FILE is a placeholder for its path. */
+  /** How to make the file readable. FILE is a placeholder for its path, and PLAIN for the output path. */
   readonly remedy?: FileFix | string;
   /** True for compressed, archived and encrypted files. */
   readonly isContainer?: boolean;

@@ -14,14 +14,13 @@ export class InputError extends Error {
   readonly reason: string;
   readonly fix: FileFix | undefined;
 
-  constructor(fault: InputError['fault'], reason: string, fix?: FileFix) {
-    super(
-      fix === undefined ? reason : `${reason}: ${fix.where}: ${fix.command}${fix.remark ? ` (${fix.remark})` : ''}`,
-    );
+  constructor(kind: InputError['fault'], reason: string, fix?: FileFix) {
+    const remark = fix?.remark ? ` (${fix.remark})` : '';
+    super(fix === undefined ? reason : `${reason}: ${fix.where}: ${fix.command}${remark}`);
     this.reason = reason;
     this.fix = fix;
     this.name = 'InputError';
-    this.fault = fault;
+    this.fault = kind;
   }
 }
 

@@ -1,4 +1,6 @@
 import { statSync } from 'node:fs';
+import { createErrnoError } from '../errno.ts';
+import { tryOr } from '../try-or.ts';
 import { createFileKindError, detectFileKind, type FileKind, signatureBytes } from './file-kinds.ts';
 import { InputError } from './input-error.ts';
 import { type ArchiveEntry, type OpenOptions, standardInput, streamRawBytes } from './open-file.ts';
@@ -11,7 +13,7 @@ export type InputFile = {
   readonly entry: string | undefined;
   /** The compression and archive formats, outermost first, such as `['gzip', 'tar']`. */
   readonly packing: readonly string[];
-  /** The mtime in epoch ms. Undefined for a pipe. */
+  /** Undefined for a pipe. */
   readonly changedAt: number | undefined;
   /** At least the first 512 bytes, unless the file is shorter or a read failed. `bytes` then throws the read error. */
   readonly head: Buffer;
@@ -31,20 +33,22 @@ type Origin = Pick<InputFile, 'name' | 'entry' | 'packing' | 'changedAt'> & {
  * temporary files. The generator itself throws only if it cannot advance to an archive's next entry.
  */
 export function openInputFiles(path: string, options: OpenOptions = {}): AsyncGenerator<InputFile, void> {
-  const changedAt = path === standardInput ? undefined : readMtime(path);
+  const mtimeMs = path === standardInput ? undefined : readMtime(path);
   const name = path === standardInput ? 'standard input' : path;
-  const origin = { name, entry: undefined, packing: [], changedAt, path: changedAt === undefined ? undefined : path };
+  const origin = {
+    name,
+    entry: undefined,
+    packing: [],
+    changedAt: mtimeMs,
+    path: mtimeMs === undefined ? undefined : path,
+  };
   return unpack(streamRawBytes(path, options), origin, options);
 }
 
 /** Returns undefined unless the path is a regular file. */
 function readMtime(path: string): number | undefined {
-  try {
-    const stat = statSync(path);
-    return stat.isFile() ? stat.mtimeMs : undefined;
-  } catch {
-    return undefined;
-  }
+  const stat = tryOr(() => statSync(path), undefined);
+  return stat?.isFile() ? stat.mtimeMs : undefined;
 }
 
 /** Allows rotated logs in a tar in a zip, as in support bundles, but stops an archive that contains itself. */
@@ -84,10 +88,10 @@ async function* unpackEach(
   archive: Origin,
   options: OpenOptions,
 ): AsyncGenerator<InputFile, void> {
-  for await (const { name, changedAt, bytes } of entries) {
+  for await (const { name, changedAt: mtimeMs, bytes } of entries) {
     // Skip the metadata files that macOS adds to archives.
     if (/(?:^|\/)(?:__MACOSX\/|\._)/.test(name)) continue;
-    yield* unpack(bytes, { ...archive, name: `${name} in ${archive.name}`, entry: name, changedAt }, options);
+    yield* unpack(bytes, { ...archive, name: `${name} in ${archive.name}`, entry: name, changedAt: mtimeMs }, options);
   }
 }
 
@@ -124,7 +128,7 @@ export async function readInputBytes(path: string, maxMebibytes: number, signal?
     if (files > 1) throw new InputError('refused', 'it contains several files: unpack it and pass one');
     for await (const chunk of bytes) {
       length += chunk.length;
-      if (length > maxMebibytes * 2 ** 20) throw Object.assign(new Error('it is too large'), { code: 'EFBIG' });
+      if (length > maxMebibytes * 2 ** 20) throw createErrnoError('EFBIG', 'it is too large');
       chunks.push(chunk);
     }
   }

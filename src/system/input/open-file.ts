@@ -4,12 +4,22 @@ import { raceAbort } from '../deadline.ts';
 
 export const standardInput = '-';
 
+/** Large enough to be fast, and small enough to keep the screen responsive. */
+export const inputChunkBytes = 128 * 1024;
+
 export type OpenOptions = {
   readonly signal?: AbortSignal | undefined;
   /** Reports the raw bytes read so far, before decompression, so that they can be compared with the file size. */
   readonly onRead?: ((bytes: number) => void) | undefined;
   /** Wraps each read, for example in a deadline. */
-  readonly guard?: (<T>(bytesRead: () => Promise<T>) => Promise<T>) | undefined;
+  readonly guard?: (<T>(read: () => Promise<T>) => Promise<T>) | undefined;
+};
+
+/** A file in an archive. Its bytes can only be read until the next entry is requested. */
+export type ArchiveEntry = {
+  readonly name: string;
+  readonly changedAt: number | undefined;
+  readonly bytes: AsyncIterable<Buffer>;
 };
 
 /** Streams a file, pipe or standard input. Aborts immediately, even while a pipe is waiting for its writer. */
@@ -39,9 +49,6 @@ export async function* streamRawBytes(
   }
 }
 
-/** Large enough to be fast, and small enough to keep the screen responsive. */
-export const inputChunkBytes = 128 * 1024;
-
 /** Opening a FIFO blocks until it has a writer, so briefly open it for writing. */
 function unblockPipe(path: string): void {
   try {
@@ -50,11 +57,3 @@ function unblockPipe(path: string): void {
     // No reader is waiting any more.
   }
 }
-
-/** A file in an archive. Its bytes can only be read until the next entry is requested. */
-export type ArchiveEntry = {
-  readonly name: string;
-  /** Epoch ms. */
-  readonly changedAt: number | undefined;
-  readonly bytes: AsyncIterable<Buffer>;
-};

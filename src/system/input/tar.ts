@@ -12,13 +12,9 @@ export async function* readTarEntries(bytes: AsyncIterable<Buffer>): AsyncGenera
   });
   source.pipe(archive as unknown as NodeJS.WritableStream);
   const toInputError = (error: unknown) => {
-    const { message } = error as Error;
-    return (
-      sourceError ??
-      (/unexpected end/i.test(message)
-        ? createTruncatedError('tar')
-        : createCorruptError('tar', 'a header cannot be read'))
-    );
+    if (sourceError !== undefined) return sourceError;
+    const isTruncated = /unexpected end/i.test((error as Error).message);
+    return isTruncated ? createTruncatedError('tar') : createCorruptError('tar', 'a header cannot be read');
   };
   // Only the archive emits the real error. Its entry just reports that it was closed.
   let archiveError: unknown;

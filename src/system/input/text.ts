@@ -69,10 +69,10 @@ export async function* splitLineBatches(
   const truncate = (text: string) => (text.length > maxLength ? text.slice(0, maxLength + 1) : text);
   let rest = '';
   for await (const chunk of chunks) {
-    const texts = chunk.split('\n');
-    texts[0] = rest.length > maxLength ? rest : rest + texts[0];
-    rest = truncate(texts.pop() ?? '');
-    if (texts.length > 0) yield { texts: texts.map(truncate), isUnterminated: false };
+    const lines = chunk.split('\n');
+    lines[0] = rest.length > maxLength ? rest : rest + lines[0];
+    rest = truncate(lines.pop() ?? '');
+    if (lines.length > 0) yield { texts: lines.map(truncate), isUnterminated: false };
   }
   if (rest !== '') yield { texts: [rest], isUnterminated: true };
 }

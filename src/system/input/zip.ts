@@ -10,11 +10,8 @@ export async function* readZipEntries(path: string, options: OpenOptions): Async
     for await (const entry of zip.eachEntry()) {
       options.signal?.throwIfAborted();
       if (entry.fileName.endsWith('/')) continue;
-      yield {
-        name: entry.fileName,
-        changedAt: entry.getLastModDate().getTime(),
-        bytes: streamEntry(zip, entry, options),
-      };
+      const mtimeMs = entry.getLastModDate().getTime();
+      yield { name: entry.fileName, changedAt: mtimeMs, bytes: streamEntry(zip, entry, options) };
     }
   } catch (error) {
     options.signal?.throwIfAborted();
@@ -34,9 +31,8 @@ async function* streamEntry(zip: ZipFile, entry: Entry, { signal, onRead }: Open
       signal?.throwIfAborted();
       crc = crc32(chunk, crc);
       bytesRead += chunk.length;
-      onRead?.(
-        entry.relativeOffsetOfLocalHeader + Math.floor((entry.compressedSize * bytesRead) / entry.uncompressedSize),
-      );
+      const compressedBytes = Math.floor((entry.compressedSize * bytesRead) / entry.uncompressedSize);
+      onRead?.(entry.relativeOffsetOfLocalHeader + compressedBytes);
       yield chunk;
     }
   } catch (error) {

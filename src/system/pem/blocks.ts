@@ -6,7 +6,7 @@ export type PemBlock = {
   readonly bytes: Buffer;
   /** Whether the label or headers show that a password is needed. */
   readonly isEncrypted?: boolean;
-  /** A defect, phrased to follow `the certificate`. */
+  /** Phrased to follow `the certificate`. */
   readonly fault?: string | undefined;
 };
 
@@ -28,20 +28,20 @@ export function parsePemBlocks(text: string): PemBlock[] {
   const markers = findMarkers(text);
   return markers.flatMap((marker, index): PemBlock[] => {
     const { label, line } = marker;
-    const toFaultyBlock = (fault: string, lastLine: number) => [
-      { label, line, lastLine, bytes: Buffer.alloc(0), fault },
+    const toBadBlock = (defect: string, lastLine: number) => [
+      { label, line, lastLine, bytes: Buffer.alloc(0), fault: defect },
     ];
-    if (!marker.isBegin) return markers[index - 1]?.isBegin ? [] : toFaultyBlock('has no BEGIN line', line);
+    if (!marker.isBegin) return markers[index - 1]?.isBegin ? [] : toBadBlock('has no BEGIN line', line);
     const end = markers[index + 1];
     if (end === undefined || end.isBegin)
-      return toFaultyBlock('is truncated (no END line)', line + marker.after.length - 1);
+      return toBadBlock('is truncated (no END line)', line + marker.after.length - 1);
     if (!marker.isExact || !end.isExact || end.label !== label)
-      return toFaultyBlock('has a modified BEGIN or END line', end.line);
+      return toBadBlock('has a modified BEGIN or END line', end.line);
     const base64 = marker.after
       .filter((part) => !/^(?:Proc-Type|DEK-Info|Comment):/.test(part))
       .join('')
       .replaceAll(' ', '');
-    if (!isBase64(base64)) return toFaultyBlock('has characters that are not base64', end.line);
+    if (!isBase64(base64)) return toBadBlock('has characters that are not base64', end.line);
     const isEncrypted =
       label.startsWith('ENCRYPTED') || marker.after.some((part) => /^Proc-Type:.*ENCRYPTED/.test(part));
     return [{ label, line, lastLine: end.line, bytes: Buffer.from(base64, 'base64'), isEncrypted }];

@@ -150,7 +150,7 @@ function detectManifest(text: string, role: PemRole, printFile: PrintCommand): C
     const [, field = 'a value'] = /([\w.-]+)"?[:=] ?["']?$/.exec(text.slice(Math.max(0, index - 60), index)) ?? [];
     const isKeyValue = Buffer.from(value, 'base64').includes('PRIVATE KEY-----');
     const isCaValue = /(?:^|[-_.])ca(?![a-z])|cacert|authority/i.test(field) || /^ca[A-Z]/.test(field);
-    return { field, count: i + 1, role: isKeyValue ? 'key' : isCaValue ? 'ca' : 'cert' };
+    return { field, position: i + 1, role: isKeyValue ? 'key' : isCaValue ? 'ca' : 'cert' };
   });
   if (values.length === 0 && !isKubeconfig && !isSecret) return undefined;
   const name = isKubeconfig
@@ -163,7 +163,7 @@ function detectManifest(text: string, role: PemRole, printFile: PrintCommand): C
   return {
     name,
     roles: [role],
-    convert: (file) => `${printFile(file)} | grep -o '${encodedPem}' | sed -n ${first.count}p | base64 -d`,
+    convert: (file) => `${printFile(file)} | grep -o '${encodedPem}' | sed -n ${first.position}p | base64 -d`,
     remedy: `to use ${first.field}${others.length > 0 ? ` (the first of ${others.length + 1})` : ''}, extract it and use the new file`,
   };
 }

@@ -7,6 +7,7 @@ import {
   toCredentialFile,
 } from '../credential-file.ts';
 import { decodeText } from '../input/text.ts';
+import { tryOr } from '../try-or.ts';
 import { isCertificateBlock, isKeyBlock, parsePemBlocks } from './blocks.ts';
 import type { PemRole } from './credential-formats.ts';
 
@@ -25,7 +26,7 @@ export const listEtcdctlPemWarnings = (files: TlsFiles): string[] =>
   });
 
 function checkCompatibility(file: CredentialFile, role: PemRole): string | undefined {
-  const bytes = readOrEmpty(file);
+  const bytes = tryOr(() => readCredentialFile(file), Buffer.alloc(0));
   const blocks = parsePemBlocks(decodeText(bytes));
   const relevant = blocks.filter(role === 'key' ? isKeyBlock : isCertificateBlock);
   if (relevant.length === 0 || blocks.some(({ fault, isEncrypted }) => fault !== undefined || isEncrypted))
@@ -50,12 +51,4 @@ function describeDeviation(bytes: Buffer): string {
   if (bytes.includes(0)) return 'it is UTF-16';
   if (bytes.includes('\ufeff')) return 'it has a byte order mark';
   return /\r(?!\n)/.test(bytes.toString('latin1')) ? 'it has unusual line endings' : 'it is indented, quoted or joined';
-}
-
-function readOrEmpty(file: CredentialFile): Buffer {
-  try {
-    return readCredentialFile(file);
-  } catch {
-    return Buffer.alloc(0);
-  }
 }

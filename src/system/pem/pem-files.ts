@@ -1,6 +1,7 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { type CredentialFile, createFileError, readCredentialFile } from '../credential-file.ts';
 import { decodeText, isText } from '../input/text.ts';
+import { tryOr } from '../try-or.ts';
 import {
   formatPemBlock,
   isCertificateBlock,
@@ -19,7 +20,7 @@ export type Certificates = { readonly pem: string; readonly certificates: readon
 /** Reads a CA, a bundle of them, or a certificate with its chain. */
 export function readCertificates(file: CredentialFile, role: 'ca' | 'cert' = 'ca'): Certificates {
   const blocks = readBlocks(file, role);
-  const certificates = blocks.map((block) => parseBlock(file, block, (pem) => new X509Certificate(pem)));
+  const certificates = blocks.map((block) => parseCertificate(file, block));
   return { pem: blocks.map(formatPemBlock).join(''), certificates };
 }
 
@@ -31,9 +32,8 @@ export function readTrustedCas(file: CredentialFile): TrustedCas {
   try {
     return readCertificates(file);
   } catch (error) {
-    const valid = parsePemBlocks(decodeText(readCredentialFile(file))).filter((block) =>
-      isValidCertificate(file, block),
-    );
+    const blocks = parsePemBlocks(decodeText(readCredentialFile(file)));
+    const valid = blocks.filter((block) => isValidCertificate(file, block));
     if (valid.length === 0) throw error;
     const pems = valid.map(formatPemBlock);
     return {
@@ -45,16 +45,12 @@ export function readTrustedCas(file: CredentialFile): TrustedCas {
 }
 
 function isValidCertificate(file: CredentialFile, block: PemBlock): boolean {
-  try {
-    return (
-      isCertificateBlock(block) &&
-      block.fault === undefined &&
-      Boolean(parseBlock(file, block, (pem) => new X509Certificate(pem)))
-    );
-  } catch {
-    return false;
-  }
+  if (!isCertificateBlock(block) || block.fault !== undefined) return false;
+  return tryOr(() => parseCertificate(file, block), undefined) !== undefined;
 }
+
+const parseCertificate = (file: CredentialFile, block: PemBlock): X509Certificate =>
+  parseBlock(file, block, (pem) => new X509Certificate(pem));
 
 /** `cert` (with its chain) and `key` are canonical PEM. */
 export type KeyPair = { readonly cert: string; readonly key: string; readonly leaf: X509Certificate };
@@ -65,16 +61,13 @@ export function readKeyPair(certFile: CredentialFile, keyFile: CredentialFile): 
   const [block] = readBlocks(keyFile, 'key');
   const key = parseBlock(keyFile, block, createPrivateKey);
   // A TLS context misses this. OpenSSL accepts an RSA key with an EC certificate, and then sends no certificate.
-  const position = certificates.findIndex((certificate) => isMatchingKey(key, certificate));
+  const position = certificates.findIndex((certificate) => tryOr(() => certificate.checkPrivateKey(key), false));
   const [leaf] = certificates;
   if (leaf !== undefined && position === 0) return { cert, key: formatPemBlock(block), leaf };
   if (position < 0)
     throw createFileError(keyFile, `is not the key of ${certFile.path}`, 'pass a matching key and certificate');
-  throw createFileError(
-    certFile,
-    `has the certificate for ${keyFile.path} at position ${position + 1} of ${certificates.length}`,
-    'move it to the top, before the CA certificates',
-  );
+  const problem = `has the certificate for ${keyFile.path} at position ${position + 1} of ${certificates.length}`;
+  throw createFileError(certFile, problem, 'move it to the top, before the CA certificates');
 }
 
 function readChain(certFile: CredentialFile, keyFile: CredentialFile): Certificates {
@@ -88,12 +81,8 @@ function readChain(certFile: CredentialFile, keyFile: CredentialFile): Certifica
 }
 
 function hasOnlyRole(file: CredentialFile, role: 'cert' | 'key'): boolean {
-  try {
-    const roles = detectCredentialFormat(readCredentialFile(file), role)?.roles ?? [];
-    return roles.includes(role) && !roles.includes(role === 'key' ? 'cert' : 'key');
-  } catch {
-    return false;
-  }
+  const roles = tryOr(() => detectCredentialFormat(readCredentialFile(file), role), undefined)?.roles ?? [];
+  return roles.includes(role) && !roles.includes(role === 'key' ? 'cert' : 'key');
 }
 
 /** Returns the blocks for a role. Throws for any corrupt block, because it could be the one that matters. */
@@ -101,22 +90,19 @@ function readBlocks(file: CredentialFile, role: PemRole): readonly [PemBlock, ..
   const bytes = readCredentialFile(file);
   const text = decodeText(bytes);
   const blocks = parsePemBlocks(text);
-  const damaged = blocks.find(({ fault }) => fault !== undefined);
+  const damaged = blocks.find(({ fault: defect }) => defect !== undefined);
   if (damaged !== undefined && !hasEscapedNewlines(text)) throw createDamageError(file, damaged, damaged.fault);
   const [first, ...others] = blocks.filter(role === 'key' ? isKeyBlock : isCertificateBlock);
   if (first !== undefined && damaged === undefined && !first.isEncrypted) return [first, ...others];
   const format = detectCredentialFormat(bytes, role);
   const noun = role === 'key' ? 'private key' : 'certificate';
+  const remedy = suggestPemRemedy(file, role, format);
   if (format === undefined) {
-    const reason = text.trim() === '' ? 'it is empty' : isText(bytes) ? undefined : 'it is not text';
-    throw createFileError(
-      file,
-      [`contains no PEM ${noun}`, reason ?? []].flat().join(': '),
-      suggestPemRemedy(file, role, format),
-    );
+    const reason = text.trim() === '' ? ': it is empty' : isText(bytes) ? '' : ': it is not text';
+    throw createFileError(file, `contains no PEM ${noun}${reason}`, remedy);
   }
-  const fault = format.roles.includes(role) ? `is ${format.name}` : `contains no ${noun}: it is ${format.name}`;
-  throw createFileError(file, fault, suggestPemRemedy(file, role, format));
+  const problem = format.roles.includes(role) ? `is ${format.name}` : `contains no ${noun}: it is ${format.name}`;
+  throw createFileError(file, problem, remedy);
 }
 
 function parseBlock<T>(file: CredentialFile, block: PemBlock, parse: (pem: string) => T): T {
@@ -126,30 +112,18 @@ function parseBlock<T>(file: CredentialFile, block: PemBlock, parse: (pem: strin
   try {
     return parse(formatPemBlock(block));
   } catch {
-    const remedy = 'copy the file again, or reissue it with RSA or ECDSA P-256';
-    throw createFileError(
-      file,
-      `cannot be used: ${describeBlock(block)} was modified, or has an unsupported type`,
-      remedy,
-    );
+    const problem = `cannot be used: ${describeBlock(block)} was modified, or has an unsupported type`;
+    throw createFileError(file, problem, 'copy the file again, or reissue it with RSA or ECDSA P-256');
   }
 }
 
-function createDamageError(file: CredentialFile, block: PemBlock, fault: string | undefined): Error {
+function createDamageError(file: CredentialFile, block: PemBlock, defect: string | undefined): Error {
   const orRemove = isKeyBlock(block) ? '' : ', or remove that one if it is not needed';
-  return createFileError(file, `is damaged: ${describeBlock(block)} ${fault}`, `copy the file again${orRemove}`);
+  return createFileError(file, `is damaged: ${describeBlock(block)} ${defect}`, `copy the file again${orRemove}`);
 }
 
 function describeBlock(block: PemBlock): string {
   const { line, lastLine } = block;
   const noun = isCertificateBlock(block) ? 'certificate' : isKeyBlock(block) ? 'key' : 'block';
   return `the ${noun} in ${lastLine > line ? `lines ${line} to ${lastLine}` : `line ${line}`}`;
-}
-
-function isMatchingKey(key: KeyObject, certificate: X509Certificate): boolean {
-  try {
-    return certificate.checkPrivateKey(key);
-  } catch {
-    return false;
-  }
 }

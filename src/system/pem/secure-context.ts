@@ -9,10 +9,7 @@ export function buildSecureContext({ ca, cert, key }: TlsPems, file: CredentialF
   try {
     return createSecureContext({ ca, cert, key, minVersion: 'TLSv1.2' });
   } catch {
-    throw createFileError(
-      file,
-      'has a key or signature that TLS rejects as too weak or unsupported',
-      'reissue it with 2048-bit RSA or ECDSA P-256, and SHA-256',
-    );
+    const problem = 'has a key or signature that TLS rejects as too weak or unsupported';
+    throw createFileError(file, problem, 'reissue it with 2048-bit RSA or ECDSA P-256, and SHA-256');
   }
 }

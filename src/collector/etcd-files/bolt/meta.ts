@@ -1,12 +1,11 @@
 export type BoltMeta = {
   readonly pageBytes: number;
-  /** The page of the root bucket. */
   readonly root: number;
   /** Undefined if the freelist is not persisted, which is how etcd configures bbolt. */
   readonly freelist: number | undefined;
   /** The high-water mark. Pages from this ID on have never been written. */
   readonly pages: number;
-  /** The ID of the last write transaction. */
+  /** Identifies the last write transaction. */
   readonly transaction: number;
 };
 
@@ -17,6 +16,10 @@ const magic = 0xed0cdaed;
 const version = 2;
 const minPageBytes = 1024;
 const maxPageBytes = 65_536;
+const pageSizes = [minPageBytes, 2048, 4096, 8192, 16_384, 32_768, maxPageBytes];
+const metaFlag = 4;
+const treePageFlags = [1, 2];
+const noFreelist = 0xffff_ffff_ffff_ffffn;
 /** The checksum covers this many bytes of the meta and follows them. */
 const checkedBytes = 56;
 
@@ -46,26 +49,17 @@ export function hasBoltPages(head: Buffer): boolean {
   return pageSizes.some((size) => {
     const pages = Array.from({ length: Math.ceil(head.length / size) }, (_, page) => page).slice(2);
     // A single match could be a coincidence.
-    return pages.filter((page) => branchAndLeaf.includes(readFlags(page, size) ?? 0)).length >= 2;
+    return pages.filter((page) => treePageFlags.includes(readFlags(page, size) ?? 0)).length >= 2;
   });
 }
-
-const metaFlag = 4;
-const branchAndLeaf = [1, 2];
-
-const pageSizes = [1024, 2048, 4096, 8192, 16_384, 32_768, maxPageBytes];
 
 function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
   const meta = head.subarray(offset + pageHeaderBytes, offset + pageHeaderBytes + checkedBytes + 8);
   if (meta.length < checkedBytes + 8 || meta.readUInt32LE(0) !== magic || meta.readUInt32LE(4) !== version)
     return undefined;
   const pageBytes = meta.readUInt32LE(8);
-  if (
-    pageBytes < minPageBytes ||
-    pageBytes > maxPageBytes ||
-    meta.readBigUInt64LE(checkedBytes) !== computeChecksum(meta)
-  )
-    return undefined;
+  if (pageBytes < minPageBytes || pageBytes > maxPageBytes) return undefined;
+  if (meta.readBigUInt64LE(checkedBytes) !== computeChecksum(meta)) return undefined;
   const freelist = meta.readBigUInt64LE(32);
   return {
     pageBytes,
@@ -75,8 +69,6 @@ function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
     transaction: readUint64(meta, 48),
   };
 }
-
-const noFreelist = 0xffff_ffff_ffff_ffffn;
 
 /** 64-bit FNV-1a. */
 function computeChecksum(meta: Buffer): bigint {
