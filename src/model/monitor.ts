@@ -63,25 +63,28 @@ type Appendable = {
 
 const maxEvents = 1000;
 
+/** Tracks an immutable value by reference, with no limit on the number of changes. */
+const createChangeLog = <T>() => createValueChanges<T>((a, b) => a === b, Infinity);
+
 /** The monitor never reads a clock: all times come from the samples. */
 export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const { thresholds } = options;
   const rules = options.rules === 'etcdoc' ? undefined : options.rules;
   // Checks can run on any moment. Rules must see every sample in order, so their results are kept.
   const evaluateRules = rules && createRuleEvaluator(getRuleSet(rules), options.rulesStepSeconds);
-  const ruleResults = createValueChanges<RuleResults>((a, b) => a === b, Number.POSITIVE_INFINITY);
+  const ruleResults = createChangeLog<RuleResults>();
   const history = createHistory(options.memberSamples);
   const computeTrend = createTrends(thresholds?.customMetrics);
   // A rule set applies its own `for` delay.
   const alerts = createAlertTracker(rules === undefined ? options.alertDelay : 'none');
-  /** The alerts at each sample. The lists are immutable, so they are compared by reference. */
-  const alertLists = createValueChanges<readonly Alert[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
+  /** The alerts at each sample. */
+  const alertLists = createChangeLog<readonly Alert[]>();
   const updateTimeline = createTimelineBuilder();
-  const timelines = createValueChanges<readonly TimelineEntry[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
+  const timelines = createChangeLog<readonly TimelineEntry[]>();
   let events: readonly { readonly number: number; readonly entry: EventEntry }[] = [];
   let newestFirst: readonly EventEntry[] = [];
   const getLevels = createLevelsLookup(thresholds);
-  const bounds = getLevelOverrides(thresholds);
+  const levelOverrides = getLevelOverrides(thresholds);
   let windowSeconds = options.windowSeconds;
   /** The most recently requested view of an earlier moment. */
   let cachedPast: { readonly number: number; readonly view: ClusterView } | undefined;
@@ -101,7 +104,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     return {
       ...facts,
       rules,
-      bounds,
+      bounds: levelOverrides,
       waits: rules === undefined ? thresholds?.waits : undefined,
       flags: options.reach?.envFlags,
       ...assessFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
@@ -117,7 +120,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     return laterCount === 0 ? newestFirst : newestFirst.slice(laterCount);
   }
 
-  const clamp = (number: number) => Math.min(history.newest, Math.max(history.oldest, number));
+  const clampToHistory = (number: number) => Math.min(history.newest, Math.max(history.oldest, number));
 
   function append(sample: ClusterSample): Moment {
     const moment = history.push(sample);
@@ -161,7 +164,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       return history.newest;
     },
     viewAt(requested) {
-      const number = clamp(requested);
+      const number = clampToHistory(requested);
       if (number === history.newest) return latest;
       if (cachedPast?.number !== number) {
         const moment = history.at(number);
@@ -170,7 +173,8 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       return cachedPast?.view;
     },
     numberAt: history.numberAt,
-    trend: (request, number) => computeTrend(request, history.at(clamp(number ?? history.newest)), windowSeconds),
+    trend: (request, number) =>
+      computeTrend(request, history.at(clampToHistory(number ?? history.newest)), windowSeconds),
     setWindow(seconds) {
       windowSeconds = seconds;
       cachedPast = undefined;

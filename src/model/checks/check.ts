@@ -5,7 +5,7 @@ import { type Reading, type UnknownValue, unknownReasons } from '../core/reading
 import { isBreached } from '../core/severity.ts';
 import type { Moment } from '../history/moment.ts';
 import { type AnyMetricId, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
-import { type CheckTraits, type Levels, metricRegistry } from '../metrics/registry.ts';
+import { type CheckTraits, type Levels, type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { CheckThresholds, LevelsLookup } from '../metrics/thresholds.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import type { Facts } from '../view/derive-view.ts';
@@ -16,9 +16,8 @@ import type { MemberView } from '../view/view.ts';
 export type Check = CheckTraits & {
   readonly id: CheckId;
   readonly title: string;
-  /** The check's inputs, for the documentation. */
+  /** For the documentation only, like `thresholdUnit`. */
   readonly reads: string;
-  /** The unit of the check's thresholds, for the documentation. */
   readonly thresholdUnit?: string | undefined;
   /** Set if the check reads a single metric. The list of passed checks shows its values. */
   readonly metric?: AnyMetricId | undefined;
@@ -27,29 +26,28 @@ export type Check = CheckTraits & {
   /** Default thresholds for a value that is not a registry metric. The config file can override them. */
   readonly levels?: Levels | undefined;
   /** Returns undefined if the member passes. */
-  readonly evaluateMember?:
-    | ((member: MemberView, context: CheckContext, facts: Facts) => CheckFinding | undefined)
-    | undefined;
+  readonly evaluateMember?: MemberEvaluator | undefined;
   /** Returns `[]` if the check passes. A finding without a subject applies to the cluster. */
-  readonly evaluate?: ((facts: Facts, context: CheckContext) => CheckFinding | readonly CheckFinding[]) | undefined;
+  readonly evaluate?: ClusterEvaluator<CheckFinding> | undefined;
   /**
    * Lists the subjects that cannot be measured now, and so have not passed. Defaults to the members without a value for
    * `metric` or, if `metric` is not set, to the cluster while no member's API responds.
    */
-  readonly unmeasured?:
-    | ((facts: Facts, context: CheckContext) => UnmeasuredSubject | readonly UnmeasuredSubject[])
-    | undefined;
+  readonly unmeasured?: ClusterEvaluator<UnmeasuredSubject> | undefined;
   /** Returns the reason if the check can never apply to these members. It then counts as disabled, not passed. */
   readonly notApplicable?: ((members: readonly MemberView[]) => string | undefined) | undefined;
   /** Whether the member or cluster cannot be measured now, in which case its alert keeps its state. */
   readonly unknown?: ((facts: Facts, member: MemberView | undefined) => boolean) | undefined;
-  /** Overrides the default event text for a resolved alert. */
+  /** Overrides the default event text for a cleared alert. `after` is a phrase such as "after 40s". */
   readonly cleared?: ((alert: Alert, after: string) => string) | undefined;
-  /** Writes no events, because another event reports the same. */
+  /** Set if another event already reports the same. */
   readonly silent?: boolean | undefined;
-  /** Never fires an alert. The daemon only logs one info line. */
+  /** If set, the daemon only logs one info line. */
   readonly quiet?: boolean | undefined;
 };
+
+type MemberEvaluator = (member: MemberView, context: CheckContext, facts: Facts) => CheckFinding | undefined;
+type ClusterEvaluator<Result> = (facts: Facts, context: CheckContext) => Result | readonly Result[];
 
 /** A finding before `evaluateChecks` adds the check id and the default subject. */
 export type CheckFinding = Omit<Finding, 'check' | keyof Subject> & Partial<Subject>;
@@ -68,7 +66,6 @@ export type CheckContext = {
   readonly bounds: Levels & CheckThresholds;
 };
 
-/** The part of the context that all checks share. */
 export type SharedCheckContext = Omit<CheckContext, 'bounds'>;
 
 export const toMemberSubject = ({ id, label }: Pick<MemberView, 'id' | 'label'>) =>
@@ -82,8 +79,15 @@ export function toBreach({ value, level }: Reading, levels: Levels | undefined) 
   return { severity: level, value, threshold: levels?.[level] };
 }
 
-/** A reason, or how many seconds of history are missing. */
-type UnmeasuredReason = string | number | Pick<UnmeasuredSubject, 'text' | 'reason' | 'secondsLeft'>;
+// Common implementations of `Check.isInconclusive`.
+export const isSubjectDown = (_: Facts, member?: MemberView): boolean => member?.access === 'down';
+export const lacksMetrics = (_: Facts, member?: MemberView): boolean => member !== undefined && !member.sample.metrics;
+export const lacksReading = (metric: MetricId) => (_: Facts, member?: MemberView) =>
+  member !== undefined && member.readings[metric].value === undefined;
+
+type ReasonDetails = Pick<UnmeasuredSubject, 'text' | 'reason' | 'secondsLeft'>;
+/** A number is the missing history, in seconds. */
+type UnmeasuredReason = string | number | ReasonDetails;
 
 /** `getReason` returns undefined for a member that the check can measure. */
 export function listUnmeasured(
@@ -123,7 +127,7 @@ export const markUnmeasuredIfNoApi = (facts: Facts): UnmeasuredSubject | [] =>
     : markUnmeasured(findDenialReason(facts) ?? noApi);
 
 /** "needs 4m12s more of history". */
-export function describeMissingHistory(seconds: number): Exclude<UnmeasuredReason, string | number> {
+export function describeMissingHistory(seconds: number): ReasonDetails {
   const secondsLeft = Math.max(1, Math.ceil(seconds));
   return { text: unknownReasons.collecting.text(formatDuration(secondsLeft)), reason: 'collecting', secondsLeft };
 }
@@ -133,15 +137,12 @@ const memberDown = { reason: 'down', text: unknownReasons.down.text } as const;
 
 export const noMetricsReason = unknownReasons['no-metrics'].text;
 
-const normalizeReason = (reason: UnmeasuredReason): Exclude<UnmeasuredReason, string | number> => {
+const normalizeReason = (reason: UnmeasuredReason): ReasonDetails => {
   if (typeof reason === 'number') return describeMissingHistory(reason);
   return typeof reason === 'string' ? { text: reason } : reason;
 };
 
-export function explainUnknownMetric(
-  metric: AnyMetricId,
-  unknown: UnknownValue,
-): Exclude<UnmeasuredReason, string | number> {
+export function explainUnknownMetric(metric: AnyMetricId, unknown: UnknownValue): ReasonDetails {
   if (unknown.reason === 'collecting') return describeMissingHistory(unknown.secondsLeft);
   const { reason } = unknown;
   const { text } = unknownReasons[reason];

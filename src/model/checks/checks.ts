@@ -27,16 +27,12 @@ import { pastTroubleCheck } from './members/past-trouble.ts';
 import { levelChecks } from './metric-levels.ts';
 import { addressUnknownCheck } from './network/address-unknown.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './network/endpoints.ts';
-import { peerDisconnectedCheck, splitViewCheck } from './network/peer-disconnected.ts';
+import { peerDisconnectedCheck } from './network/peer-disconnected.ts';
+import { splitViewCheck } from './network/split-view.ts';
 import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './raft/lag.ts';
+import { leaderChangesCheck, leaderLostCheck } from './raft/leader-changes.ts';
 import { linearizableReadCheck } from './raft/linearizable-read.ts';
-import {
-  leaderChangesCheck,
-  leaderLostCheck,
-  noLeaderCheck,
-  quorumLostCheck,
-  quorumMarginCheck,
-} from './raft/quorum.ts';
+import { noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './raft/quorum.ts';
 import { accessDeniedCheck } from './security/access-denied.ts';
 import { peerCertificateCheck } from './security/peer-certificate.ts';
 import { certExpiryCheck, clientUrlCheck } from './security/tls.ts';

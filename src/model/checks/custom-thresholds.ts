@@ -14,8 +14,8 @@ import { checks } from './checks.ts';
 import { createLevelCheck } from './metric-levels.ts';
 
 /** The built-in checks, plus one for each configured threshold on a metric that has no check. */
-export function listChecks(bounds: LevelOverrides | undefined): readonly Check[] {
-  const metrics = (Object.keys(bounds ?? {}) as AnyMetricId[]).filter((metric) => hasThresholds(bounds?.[metric]));
+export function listChecks(overrides: LevelOverrides | undefined): readonly Check[] {
+  const metrics = (Object.keys(overrides ?? {}) as AnyMetricId[]).filter((id) => hasThresholds(overrides?.[id]));
   const ids = metrics.map(toCheckId).filter(isThresholdId);
   return ids.length === 0 ? checks : [...checks, ...ids.map(createThresholdCheck)];
 }
@@ -54,7 +54,6 @@ export function isSuperseded({ check, subject }: Finding, findings: readonly Fin
   return findings.some((other) => other.check === specific && [subject, 'cluster'].includes(other.subject));
 }
 
-/** Labels a finding whose threshold comes from the config file. */
 export function labelCustomThreshold(finding: Finding, thresholds: Thresholds | undefined): Finding {
   if (thresholds === undefined || !exceedsCustomThreshold(finding, thresholds)) return finding;
   return { ...finding, isCustomThreshold: true, text: `${finding.text} (your threshold)`, source: configSource };

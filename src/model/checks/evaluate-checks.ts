@@ -17,7 +17,7 @@ const listEnabledChecks = memoizeRecent((thresholds: Thresholds | undefined) =>
   listChecks(thresholds?.metrics).flatMap((check) => {
     const { id, levels, evaluateMember, evaluate, unmeasured = getDefaultUnmeasured(check) } = check;
     const override = thresholds?.checks?.[id];
-    return override === false ? [] : { id, evaluateMember, evaluate, unmeasured, bounds: { ...levels, ...override } };
+    return override === false ? [] : { id, evaluateMember, evaluate, unmeasured, levels: { ...levels, ...override } };
   }),
 );
 
@@ -27,8 +27,8 @@ export function evaluateChecks(facts: Facts, shared: SharedCheckContext, thresho
   const unmeasured: UnmeasuredCheck[] = [];
   const { moment, getLevels, alerts, etcdctl, localId } = shared;
   for (const check of listEnabledChecks(thresholds)) {
-    const { id, bounds } = check;
-    const context: CheckContext = { moment, getLevels, alerts, etcdctl, localId, bounds };
+    const { id } = check;
+    const context: CheckContext = { moment, getLevels, alerts, etcdctl, localId, bounds: check.levels };
     if (check.evaluateMember)
       for (const member of facts.members) {
         const finding = check.evaluateMember(member, context, facts);

@@ -1,10 +1,9 @@
 import { formatRatio, formatValue, type Unit } from '../../util/format.ts';
-import type { UnknownValue } from '../core/reading.ts';
 import { type AnyMetricId, getMetric, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
 import { findLastReading } from '../metrics/read-metric.ts';
 import { type LevelCheck, metricIds, metricRegistry } from '../metrics/registry.ts';
 import { findBreachedLevel, hasThresholds } from '../metrics/thresholds.ts';
-import { type Check, listMissingReadings, toBreach } from './check.ts';
+import { type Check, listMissingReadings, toBreach, type UnmeasuredSubject } from './check.ts';
 
 /** etcd opens a file twice a minute and exits if that fails, so exhaustion cannot last longer than this. */
 const maxExhaustionSeconds = 90;
@@ -27,9 +26,8 @@ export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
     evaluateMember: (member, { getLevels }, facts) => {
       const breach = toBreach(getReading(member, metric), getLevels(metric));
       if (breach === undefined) return undefined;
-      const entry = getMetric(facts, metric);
       const { value, threshold } = breach;
-      const { title: fullTitle, brief = fullTitle, unit } = entry;
+      const { title: fullTitle, brief = fullTitle, unit } = getMetric(facts, metric);
       const comparison = formatComparison(value, threshold, unit, getLevels(metric)?.below === true);
       const shorter = [`${brief} ${comparison}`, `${brief} ${formatValue(value, unit)}`];
       return { ...breach, unit, text: `${fullTitle} ${comparison}`, shorter, remedy: rule.remedy, source: rule.source };
@@ -52,12 +50,7 @@ function formatComparison(value: number, threshold: number | undefined, unit: Un
 }
 
 /** These reasons do not show that the value has recovered, so its alert stays active. */
-const inconclusiveReasons = new Set<UnknownValue['reason'] | undefined>([
-  'down',
-  'not-allowed',
-  'no-metrics',
-  'collecting',
-]);
+const inconclusiveReasons = new Set<UnmeasuredSubject['reason']>(['down', 'not-allowed', 'no-metrics', 'collecting']);
 
 const formatExtreme = (label: string, value: number | undefined, unit: Unit): string =>
   value === undefined ? '' : ` (${label} ${formatValue(value, unit)})`;

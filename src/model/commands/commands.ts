@@ -32,13 +32,12 @@ import { listProxiedHosts } from './proxy.ts';
 
 /** Builds the suggested commands for one distribution. */
 export type Commands = {
-  /** Shows the raw server log if `remark` says what to look for, and etcdoc's analysis of it otherwise. */
+  /** See `buildLogStep`. */
   readonly logs: (target: CommandTarget, remark?: string) => CommandStep;
   /** Shows whether etcd is running on a member's host. */
   readonly state: (target: CommandTarget, remark?: string) => CommandStep;
   /** Runs etcdoc against the same cluster, through the member `via` if that matters. */
   readonly etcdoc: (args: string, remark?: string, via?: CommandTarget) => CommandStep;
-  /** Runs etcdctl against one member. */
   readonly etcdctl: (member: CommandTarget, command: EtcdctlCommand, ...args: readonly string[]) => CommandStep;
   readonly rescue: (remark: string) => CommandStep;
   readonly disarm: (remark: string) => CommandStep;
@@ -56,7 +55,6 @@ export type Commands = {
   readonly showClientCertificates: readonly CommandStep[];
   /** Adds instructions for getting a shell, on distributions whose hosts have none. */
   readonly addShellHint: (step: Step) => Step;
-  /** Renews the certificates. */
   readonly certificates: Step;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
@@ -86,19 +84,19 @@ export function createCommands(
   const toAddressable = createEndpointResolver(members);
   const voters = listVotersLeaderLast(members);
   const leader = voters.at(-1) ?? placeholderTarget;
-  const hosts = listProxiedMemberHosts(connection, members);
+  const proxiedHosts = listProxiedMemberHosts(connection, members);
 
   /** Builds one etcdctl command that contacts the targets in order. */
   function etcdctl(
     targets: readonly CommandTarget[],
     args: string,
-    settings: readonly EtcdctlFlag[] = [],
+    extraFlags: readonly EtcdctlFlag[] = [],
     executable = 'etcdctl',
   ): CommandStep {
     const addressable = targets.map(toAddressable);
     const [first = placeholderTarget] = addressable;
     const endpoints = [...new Set(addressable.flatMap((target) => getApiEndpoint(target) ?? []))];
-    const flags = [...toEndpointFlags(quoteShellArg(endpoints.join())), ...settings];
+    const flags = [...toEndpointFlags(quoteShellArg(endpoints.join())), ...extraFlags];
     if (profile.etcdctl) return { command: `${profile.etcdctl(flags, first, connection)} ${args}` };
     const proxied = listProxiedHosts(connection.proxy, endpoints).join();
     const noProxy = proxied === '' ? '' : `NO_PROXY=${quoteShellArg(proxied)} `;
@@ -109,9 +107,7 @@ export function createCommands(
       short: `${executable} ${args}`,
       needsExports: true,
       ...(profile.lacksEtcdctl && { where: `with your own etcdctl (${profile.name} does not include one)` }),
-      ...(connection.isNotForEtcdctl && {
-        where: `${locateStep(first).where ?? ''} ${plainCopiesHint}`.trimStart(),
-      }),
+      ...(connection.isNotForEtcdctl && { where: `${locateStep(first).where ?? ''} ${plainCopiesHint}`.trimStart() }),
     };
   }
 
@@ -123,7 +119,7 @@ export function createCommands(
   }
 
   /** Defragments the leader last. If any endpoint is unknown, each voter gets a separate command. */
-  function defragByHand(): readonly CommandStep[] {
+  function buildManualDefrag(): readonly CommandStep[] {
     if (profile.nativeCommand !== undefined) return voters.map((member) => buildMemberCommand(member, 'defrag'));
     const hasAllEndpoints = voters.every((member) => getApiEndpoint(toAddressable(member)) !== undefined);
     const groups = hasAllEndpoints ? [voters] : voters.map((member) => [member]);
@@ -131,7 +127,7 @@ export function createCommands(
   }
 
   /** etcd rejects a second compaction to the same revision. */
-  function compactByHand(): readonly CommandStep[] {
+  function buildManualCompact(): readonly CommandStep[] {
     const { revision, compactRevision = 0 } = revisions;
     if (profile.nativeCommand !== undefined || revision === undefined || revision <= compactRevision) return [];
     return [etcdctl([leader], `compaction --physical ${revision}`, [longTimeoutFlag])];
@@ -140,37 +136,31 @@ export function createCommands(
   /** On a known distribution, etcdoc discovers the endpoints and files again, so only the user must be passed. */
   function etcdoc(args: string, remark?: string, via: CommandTarget = leader): CommandStep {
     const short = `etcdoc ${args}`;
-    if (distribution !== undefined)
-      return {
-        command: `${formatEtcdctlEnv(toEtcdctlFlags({ user: connection.user }, []))} ${short}`.trimStart(),
-        remark,
-      };
+    if (distribution !== undefined) {
+      const variables = formatEtcdctlEnv(toEtcdctlFlags({ user: connection.user }, []));
+      return { command: `${variables} ${short}`.trimStart(), remark };
+    }
     const target = toAddressable(via);
     const endpoint = getApiEndpoint(target);
     if (endpoint === undefined) return { command: short, remark };
-    const settings = [['endpoints', quoteShellArg(endpoint)] as const, ...toEtcdctlFlags(connection, [endpoint])];
+    const flags = [['endpoints', quoteShellArg(endpoint)] as const, ...toEtcdctlFlags(connection, [endpoint])];
     const { envFlags = '' } = connection;
     const fitsInline = envFlags.length <= maxInlineFlagsLength;
     return {
       remark,
       ...locateStep(target),
-      command: `${formatEtcdctlEnv(settings)} ${short}`,
+      command: `${formatEtcdctlEnv(flags)} ${short}`,
       short: fitsInline ? `${short} ${envFlags}`.trimEnd() : short,
       needsExports: !fitsInline,
     };
   }
 
-  const toAction = (
-    args: string,
-    action: SuggestedAction,
-    remark: string | undefined,
-    byHand: readonly CommandStep[],
-  ) => ({
-    ...etcdoc(args, remark),
-    action,
-    byHand,
-  });
-  const disarmByHand = () => [
+  function toAction(args: string, action: SuggestedAction, remark: string | undefined, byHand: readonly CommandStep[]) {
+    return { ...etcdoc(args, remark), action, byHand };
+  }
+
+  const buildManualCleanup = () => [...buildManualCompact(), ...buildManualDefrag()];
+  const buildManualDisarm = () => [
     addRemark(buildMemberCommand(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
   ];
   const kubectl = (args: string, remark?: string): CommandStep => ({
@@ -185,10 +175,10 @@ export function createCommands(
     etcdoc,
     etcdctl: buildMemberCommand,
     rescue: (remark) =>
-      toAction('rescue nospace', { id: 'rescue' }, remark, [...compactByHand(), ...defragByHand(), ...disarmByHand()]),
-    disarm: (remark) => toAction('disarm', { id: 'disarm' }, remark, disarmByHand()),
-    defrag: (remark) => toAction('defrag --cluster', { id: 'defrag' }, remark, [...compactByHand(), ...defragByHand()]),
-    compact: (remark) => toAction('compact', { id: 'compact' }, remark, compactByHand()),
+      toAction('rescue nospace', { id: 'rescue' }, remark, [...buildManualCleanup(), ...buildManualDisarm()]),
+    disarm: (remark) => toAction('disarm', { id: 'disarm' }, remark, buildManualDisarm()),
+    defrag: (remark) => toAction('defrag --cluster', { id: 'defrag' }, remark, buildManualCleanup()),
+    compact: (remark) => toAction('compact', { id: 'compact' }, remark, buildManualCompact()),
     moveLeader: (to, remark) =>
       toAction(`move-leader ${quoteShellArg(to.label)}`, { id: 'move-leader', member: to.id }, remark, [
         buildMemberCommand(leader, 'move-leader', to.id),
@@ -233,7 +223,10 @@ export function createCommands(
         steps: profile.newCluster.steps(survivor, connection),
       },
     findsMember: distribution !== undefined,
-    proxied: connection.proxy && hosts.length > 0 ? { variable: connection.proxy.variable, hosts } : undefined,
+    proxied:
+      connection.proxy && proxiedHosts.length > 0
+        ? { variable: connection.proxy.variable, hosts: proxiedHosts }
+        : undefined,
     exports:
       profile.etcdctl === undefined && profile.nativeCommand === undefined
         ? buildExportsCommand(connection, members)

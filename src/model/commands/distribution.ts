@@ -16,7 +16,7 @@ export type DistributionProfile = {
   readonly logRemark?: string | undefined;
   /** The command that shows whether etcd is running on its host. */
   readonly state: string;
-  /** For hosts without a shell: wraps the log and state commands. `shell` then says how to get a shell. */
+  /** For hosts without a shell: wraps the log and status commands. `shellHint` then says how to get a shell. */
   readonly onNode?: ((target: CommandTarget, command: string) => CommandStep) | undefined;
   readonly shell?: string | undefined;
   readonly certificates: Step;
@@ -56,18 +56,13 @@ export type BackupLocations = {
   readonly elsewhere?: string | undefined;
 };
 
-/** Builds the command that shows a member's server log or process state. */
 export function buildHostStep(profile: DistributionProfile, kind: 'log' | 'state', target: CommandTarget): CommandStep {
   const command = kind === 'state' ? profile.state : (profile.logCommand ?? buildLogCommand(profile.logs[0]));
   return profile.onNode?.(target, command) ?? onHost(target, command);
 }
 
 /** Suggests the raw log if `remark` says what to look for or the host has no shell, and etcdoc's analysis otherwise. */
-export function buildLogStep(
-  profile: DistributionProfile,
-  target: CommandTarget,
-  remark: string | undefined,
-): CommandStep {
+export function buildLogStep(profile: DistributionProfile, target: CommandTarget, remark?: string): CommandStep {
   const rawLogStep = { ...buildHostStep(profile, 'log', target), remark: remark ?? profile.logRemark };
   if (remark !== undefined || profile.onNode !== undefined) return rawLogStep;
   return { ...onHost(target, 'etcdoc diagnose logs', 'shows errors and the last exit reason'), byHand: [rawLogStep] };

@@ -32,15 +32,12 @@ export const showExpiryStep: Step = {
   command: 'openssl x509 -enddate -noout -in FILE',
 };
 
-/** The pod mounts the certificates at the same paths as on the host. */
-const getCertDirectory = (ca: string | undefined, defaultDir: string): string =>
-  ca?.slice(0, ca.lastIndexOf('/')) ?? defaultDir;
-
 /** Runs etcdctl in a static pod, whose image has no shell. */
 const execInPod =
   (kubectl: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
   (flags: readonly EtcdctlFlag[], _: CommandTarget, connection: ConnectionSettings): string => {
-    const directory = getCertDirectory(connection.ca, defaultDir);
+    // The pod mounts the certificates at the same paths as on the host.
+    const directory = connection.ca?.slice(0, connection.ca.lastIndexOf('/')) ?? defaultDir;
     const files = [
       ['cacert', quoteShellArg(`${directory}/${ca}`)],
       ['cert', quoteShellArg(`${directory}/${pair}.crt`)],
@@ -103,7 +100,11 @@ const rke2Kubectl = ({ dataDir }: ConnectionSettings) =>
 const toNodeName = ({ label }: CommandTarget) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
 
 /** talosctl can move leadership away, but not to a chosen member, and it cannot compact. */
-function toTalos(member: CommandTarget, command: EtcdctlCommand, [id = '']: readonly string[]): string | undefined {
+function toTalosCommand(
+  member: CommandTarget,
+  command: EtcdctlCommand,
+  [id = '']: readonly string[],
+): string | undefined {
   if (command === 'member remove') return buildTalosctl(member, `etcd remove-member ${quoteShellArg(id)}`);
   if (command === 'move-leader') return buildTalosctl(member, 'etcd forfeit-leadership');
   if (command === 'member promote' || command === 'member add' || command === 'member update') return undefined;
@@ -125,10 +126,7 @@ export const distributionProfiles = {
     name: 'EKS Anywhere on Bottlerocket',
     manifest: undefined,
     state: genericProfile.state,
-    certificates: {
-      where: 'on the admin machine',
-      command: 'eksctl anywhere renew certificates -f FILE',
-    },
+    certificates: { where: 'on the admin machine', command: 'eksctl anywhere renew certificates -f FILE' },
   },
   k0s: {
     name: 'k0s',
@@ -155,10 +153,7 @@ export const distributionProfiles = {
     name: 'OpenShift',
     logs: [{ files: '/var/log/pods/openshift-etcd_etcd-*/etcd/*.log*' }],
     state: "crictl ps -a --name '^etcd$'",
-    certificates: {
-      where: 'the etcd operator renews them; check its status',
-      command: 'oc get clusteroperator etcd',
-    },
+    certificates: { where: 'the etcd operator renews them; check its status', command: 'oc get clusteroperator etcd' },
     backups: {
       directories: ['/home/core/assets/backup', '/home/core/backup', '/etc/kubernetes/cluster-backup', ...backupDirs],
       elsewhere: 'OpenShift writes them to one control-plane host, possibly another one',
@@ -191,10 +186,7 @@ export const distributionProfiles = {
     ],
     state: 'crictl ps -a --name etcd-manager',
     certificates: 'Restart the etcd-manager container, one host at a time. It renews them at startup',
-    backups: {
-      directories: [],
-      elsewhere: "etcd-manager writes them to the cluster's backup store, not to this host",
-    },
+    backups: { directories: [], elsewhere: "etcd-manager writes them to the cluster's backup store, not to this host" },
     newCluster: referToGuide('etcd-manager restores a backup from its store, which can be older'),
     addsMembers: true,
     bundlesEtcd: true,
@@ -217,7 +209,7 @@ export const distributionProfiles = {
     addsMembers: true,
     bundlesEtcd: true,
     lacksEtcdctl: true,
-    nativeCommand: toTalos,
+    nativeCommand: toTalosCommand,
   },
   'k8s-snap': {
     ...createServiceProfile('Canonical Kubernetes', 'snap.k8s.etcd'),

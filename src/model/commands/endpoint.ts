@@ -46,19 +46,16 @@ export const getClientPort = ({ sample }: MemberView): string =>
 
 /** The shell-quoted host of the peer URL, or else of a client URL. A member's name need not be a hostname. */
 export function getPeerHost({ sample }: MemberView): string {
-  const [host = 'HOST'] = [...sample.peerUrls, sample.endpoint, ...sample.clientUrls].flatMap(
-    (url) => parseUrlHost(url) ?? [],
-  );
+  const urls = [...sample.peerUrls, sample.endpoint, ...sample.clientUrls];
+  const [host = 'HOST'] = urls.flatMap((url) => parseUrlHost(url) ?? []);
   return quoteShellArg(host);
 }
 
 /** Tests whether large packets reach a member's host. A tunnel with a small MTU lets only heartbeats through. */
-export const buildMtuPingStep = (from: Parameters<typeof onHost>[0], member: MemberView): CommandStep =>
-  onHost(
-    from,
-    `ping -c 3 -M do -s 1400 ${getPeerHost(member)}`,
-    'if this fails but -s 1000 works, the MTU is too large',
-  );
+export function buildMtuPingStep(from: Parameters<typeof onHost>[0], member: MemberView): CommandStep {
+  const command = `ping -c 3 -M do -s 1400 ${getPeerHost(member)}`;
+  return onHost(from, command, 'if this fails but -s 1000 works, the MTU is too large');
+}
 
 /** Skips loopback addresses, which would lead to whichever node talosctl is configured for. */
 export function buildTalosctl({ sample }: CommandTarget, args: string): string {

@@ -117,23 +117,19 @@ export function buildExportsCommand(
   // If all initial endpoints are down, `etcdoc env` must start from a member that was discovered later.
   const areAllDown = endpoints.length > 0 && endpoints.every((endpoint) => unreachable.includes(endpoint));
   if (reachable === undefined || !areAllDown) return `eval "$(${`etcdoc env ${envFlags}`.trimEnd()})"`;
-  const settings = [...toEndpointFlags(quoteShellArg(reachable)), ...toEtcdctlFlags(connection, [reachable])];
-  return `eval "$(${formatEtcdctlEnv(settings)} etcdoc env)"`;
+  const flags = [...toEndpointFlags(quoteShellArg(reachable)), ...toEtcdctlFlags(connection, [reachable])];
+  return `eval "$(${formatEtcdctlEnv(flags)} etcdoc env)"`;
 }
 
 /** The hosts of reachable members that etcdctl would contact through the shell's proxy. */
-export const listProxiedMemberHosts = (
-  { proxy }: ConnectionSettings,
-  members: readonly MemberView[],
-): readonly string[] =>
-  listProxiedHosts(
-    proxy,
-    members.flatMap((member) => (member.sample.status === undefined ? [] : (getApiEndpoint(member) ?? []))),
-  );
+export function listProxiedMemberHosts({ proxy }: ConnectionSettings, members: readonly MemberView[]) {
+  const endpoints = members.flatMap((member) => (member.sample.status ? (getApiEndpoint(member) ?? []) : []));
+  return listProxiedHosts(proxy, endpoints);
+}
 
 /**
- * Inserts the exports command before the first step that needs it. `at` is its index, or -1 if no step
- * does. `isShown` filters out commands that do not fit where the steps are displayed.
+ * Inserts the exports command before the first step that needs it. `index` is its position, or -1 if no step does.
+ * `isShown` filters out commands that do not fit where the steps are displayed.
  */
 export function insertExportsStep(
   steps: readonly Step[],
@@ -142,7 +138,7 @@ export function insertExportsStep(
 ): { readonly steps: readonly Step[]; readonly at: number } {
   const needsExports = (step: Step) =>
     typeof step === 'object' && step.needsExports === true && isShown(step.short ?? '');
-  const at = exports === undefined ? -1 : steps.findIndex(needsExports);
-  if (exports === undefined || at < 0) return { steps, at };
-  return { steps: steps.toSpliced(at, 0, { command: exports, remark: 'once per shell' }), at };
+  const index = exports === undefined ? -1 : steps.findIndex(needsExports);
+  if (exports === undefined || index < 0) return { steps, at: index };
+  return { steps: steps.toSpliced(index, 0, { command: exports, remark: 'once per shell' }), at: index };
 }

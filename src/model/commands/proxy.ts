@@ -5,7 +5,6 @@ import { parseUrlHost, parseUrlPort } from './endpoint.ts';
 export type ShellProxy = {
   /** The name of the environment variable that sets the proxy. */
   readonly variable: string;
-  /** The value of NO_PROXY. */
   readonly exceptions: string;
 };
 

@@ -1,3 +1,4 @@
+import { joinHostPort } from '../../util/address.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { type CommandStep, onHost, type Step } from '../core/step.ts';
 import { buildTalosctl, type CommandTarget, parseUrlHost } from './endpoint.ts';
@@ -13,7 +14,6 @@ export type RecoveryProcedure = {
 
 /** How a host without data joins the existing cluster, if a plain start would create a new one. */
 export type RejoinProcedure = {
-  /** The command that stops etcd on a host. */
   readonly stop: string;
   readonly join: (hostLabel: string, peer: CommandTarget | undefined) => readonly Step[];
 };
@@ -25,7 +25,7 @@ export const createRancherJoin = (id: 'k3s' | 'rke2', unit: string): RejoinProce
   stop: id === 'rke2' ? 'rke2-killall.sh' : `systemctl stop ${unit}`,
   join: (hostLabel, peer) => {
     const host = parseUrlHost(peer?.sample.peerUrls?.[0] ?? '') ?? 'OTHER_SERVER';
-    const server = `https://${host.includes(':') ? `[${host}]` : host}:${id === 'rke2' ? 9345 : 6443}`;
+    const server = `https://${joinHostPort(host, id === 'rke2' ? 9345 : 6443)}`;
     const removeInitHint = id === 'k3s' ? ', and remove "cluster-init:"' : '';
     return [
       `On ${hostLabel}, set "server: ${server}" and "token:" in /etc/rancher/${id}/config.yaml${removeInitHint}. Without "server:" ${newClusterWarning}`,

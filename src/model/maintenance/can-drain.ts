@@ -21,7 +21,7 @@ export type DrainAnswer = 'yes' | 'after' | Blocker['answer'];
 export type DrainAssessment = {
   readonly memberId: string;
   readonly label: string;
-  /** The name of its Kubernetes node, if that is known. */
+  /** The name of its Kubernetes node. */
   readonly node?: string | undefined;
   readonly leader: boolean;
   readonly answer: DrainAnswer;
@@ -48,10 +48,7 @@ export function assessDrains(
 }
 
 /** `assessDrains` without a distribution. Cached, because the headline and the header need it on every frame. */
-export const listDrains: (facts: Facts) => readonly DrainAssessment[] = memoizeRecent(
-  (facts: Facts) => assessDrains(facts),
-  1,
-);
+export const listDrains = memoizeRecent((facts: Facts): readonly DrainAssessment[] => assessDrains(facts), 1);
 
 export function assessDrain(facts: Facts, member: MemberView, commands?: Commands): DrainAssessment {
   const { id: memberId, label, role, sample } = member;
@@ -75,7 +72,7 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
       isTransient: blockers.every(({ isTransient }) => isTransient),
     };
   }
-  const reasons = explainYes(facts, member);
+  const reasons = explainApproval(facts, member);
   if (!subject.leader)
     return { ...subject, answer: 'yes', reasons, brief: reasons[0] ?? '', first: [], isTransient: true };
   const successor = pickSuccessor(facts);
@@ -85,9 +82,7 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
   return { ...subject, answer: 'after', reasons: [brief, ...reasons], brief, first, isTransient: false };
 }
 
-/**
- * Returns 0 for yes, 1 for no and 3 for unknown. With `isForAll`, a leader that only has to hand over counts as yes.
- */
+/** Returns 0 for yes, 1 for no and 3 for unknown. With `isForAll`, the answer `after` counts as yes. */
 export function getDrainExitCode(drains: readonly DrainAssessment[], isForAll: boolean): 0 | 1 | 3 {
   if (drains.some(({ answer }) => answer === 'no' || answer === 'wait' || (answer === 'after' && !isForAll))) return 1;
   return drains.some(({ answer }) => answer === 'unknown') ? 3 : 0;
@@ -100,7 +95,7 @@ export function selectDrainsByName(drains: readonly DrainAssessment[], name: str
     : selectMembersByName(drains, name, ({ label, memberId, node }) => ({ label, id: memberId, node }));
 }
 
-function explainYes(facts: Facts, member: MemberView): string[] {
+function explainApproval(facts: Facts, member: MemberView): string[] {
   if (member.state.kind === 'never-started') return ['it never started, so nothing depends on it'];
   if (!isVoter(member)) return ['a learner does not count toward quorum'];
   const remaining = describeVotersLeft(facts, member);
@@ -135,11 +130,8 @@ function buildSummary(view: ClusterView): Message {
   const [longest] = waiting.toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
   if (longest?.secondsLeft !== undefined) {
     const time = formatDuration(longest.secondsLeft);
-    const { text, shorter = [] } = buildMessage(
-      `Safe to take down ${formatNames(waiting)} in ${time}`,
-      longest.brief,
-      formatLeaderHint(waiting),
-    );
+    const answer = `Safe to take down ${formatNames(waiting)} in ${time}`;
+    const { text, shorter = [] } = buildMessage(answer, longest.brief, formatLeaderHint(waiting));
     return { text, shorter: [...shorter, `Safe to take one down in ${time}.`] };
   }
   const safe = drains.filter(({ answer }) => answer === 'yes' || answer === 'after');

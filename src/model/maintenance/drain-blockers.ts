@@ -88,7 +88,6 @@ function rank({ id, answer, isTransient }: Blocker): number {
 }
 
 const waitAndRetry = 'wait until that finishes, then try again';
-const tryAgainSoon = 'try again in a few seconds';
 
 /** Without these facts none of the rules can be evaluated. */
 function checkPrerequisites(facts: Facts): Blocker | undefined {
@@ -98,22 +97,14 @@ function checkPrerequisites(facts: Facts): Blocker | undefined {
       'the member list is unknown, so the remaining voters cannot be counted',
       'pass a client endpoint with --endpoints',
     );
-  const refusal = facts.alarms.length === 0 ? findAlarmDenial(facts) : undefined;
-  if (refusal !== undefined) return unknown('alarms', `alarms cannot be read: ${refusal.reason}`, refusal.remedy);
+  const denial = facts.alarms.length === 0 ? findAlarmDenial(facts) : undefined;
+  if (denial !== undefined) return unknown('alarms', `alarms cannot be read: ${denial.reason}`, denial.remedy);
   if (facts.quorum.state === 'unknown' || facts.leader.id === undefined)
-    return unknown(
-      'no-leader',
-      'no leader is known: an election is running, or too few voters respond',
-      tryAgainSoon,
-      true,
-    );
+    return pending('no-leader', 'no leader is known: an election is running, or too few voters respond');
   if (facts.quorum.voters > 1) return undefined;
-  const onlyVoter = no(
-    'only-voter',
-    'it is the only voter, so etcd would stop',
-    'add members, or take a snapshot and accept the outage',
-  );
-  return { ...onlyVoter, brief: 'etcd has only one voter' };
+  const reason = 'it is the only voter, so etcd would stop';
+  const remedy = 'add members, or take a snapshot and accept the outage';
+  return { ...no('only-voter', reason, remedy), brief: 'etcd has only one voter' };
 }
 
 function checkLock({ facts, member }: DrainContext): Blocker | undefined {
@@ -123,7 +114,7 @@ function checkLock({ facts, member }: DrainContext): Blocker | undefined {
     return { ...unknown('lock-denied', reason, grantLockPermission), brief: 'this user cannot read the lock' };
   }
   if (lock === undefined || lock.memberId === member.id || isLockObsolete(lock, facts))
-    return lockProblem && unknown('lock-unreadable', 'the maintenance lock could not be read', tryAgainSoon, true);
+    return lockProblem && pending('lock-unreadable', 'the maintenance lock could not be read');
   const { brief, reason, release } = describeLock(lock, facts);
   return { ...no('lock', reason, release, !lock.isPermanent), brief };
 }
@@ -173,8 +164,7 @@ function checkUnknownVoters({ facts }: DrainContext): readonly Blocker[] {
         `${joinLabels(unreachable)} cannot be queried from here`,
         'pass one address per member with --endpoints, and try again',
       ),
-    suspects.length > 0 &&
-      unknown('divergence', `the data of ${joinLabels(suspects)} possibly differs`, tryAgainSoon, true),
+    suspects.length > 0 && pending('divergence', `the data of ${joinLabels(suspects)} possibly differs`),
   ].filter((blocker) => blocker !== false);
 }
 
@@ -220,26 +210,23 @@ function checkNodes({ facts, member, others }: DrainContext): Blocker | undefine
   if (cordoned) {
     const isBack = findActiveNodeSteps(facts, cordoned)?.backAt !== undefined;
     const remedy = `finish the maintenance of ${cordoned.label} and uncordon its node`;
-    return wait(
-      isBack ? 'still-cordoned' : 'cordoned',
-      `${cordoned.label} is ${isBack ? 'still ' : ''}cordoned`,
-      remedy,
-    );
+    if (isBack) return wait('still-cordoned', `${cordoned.label} is still cordoned`, remedy);
+    return wait('cordoned', `${cordoned.label} is cordoned`, remedy);
   }
   const notReady = others.find(({ access, sample }) => access !== 'down' && sample.node?.ready === false);
   if (notReady) return wait('node-not-ready', `the node of ${notReady.label} is not ready`, waitAndRetry);
   const isPending = others.some(({ sample }) => sample.nodePending);
-  return isPending ? unknown('nodes-pending', 'the nodes have not been read yet', tryAgainSoon, true) : undefined;
+  return isPending ? pending('nodes-pending', 'the nodes have not been read yet') : undefined;
 }
 
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */
 function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefined {
   const { needed } = facts.quorum;
-  const proven = healthy.filter((other) => !other.untested && !isRecentlyStarted(other));
-  const untested = healthy.filter((other) => other.untested);
-  if (untested.length === 0 || findLargestGroup(proven, facts).length >= needed) return undefined;
+  const verified = healthy.filter((other) => !other.untested && !isRecentlyStarted(other));
+  const unverified = healthy.filter((other) => other.untested);
+  if (unverified.length === 0 || findLargestGroup(verified, facts).length >= needed) return undefined;
 
-  const reason = `the cluster is idle, so the ${plural(untested, 'disk')} of ${joinLabels(untested)} ${plural(untested, 'is', 'are')} not verified`;
+  const reason = `the cluster is idle, so the ${plural(unverified, 'disk')} of ${joinLabels(unverified)} ${plural(unverified, 'is', 'are')} not verified`;
   const remedy = {
     where: 'try again when clients write, or run a write test',
     command: 'etcdoc check --can-drain NAME --write-test',
@@ -260,18 +247,15 @@ function findRejoinBlockers(facts: Facts, member: MemberView): readonly Blocker[
     ];
   }
   if (!facts.members.some(({ sample }) => sample.peerTls?.state === 'pending')) return [];
-  return [unknown('peer-tls-pending', 'the peer certificates have not been read yet', tryAgainSoon, true)];
+  return [pending('peer-tls-pending', 'the peer certificates have not been read yet')];
 }
 
 /** Caveats for a yes. An unread certificate does not block, because firewalls often restrict the peer port. */
 export function listRejoinCaveats(facts: Facts, member: MemberView): readonly string[] {
   const unread = facts.members.filter(({ sample }) => sample.peerTls?.state === 'unreachable');
-  return [
-    ...listRestartRisks(member, facts).flatMap(({ check, text }) => (check === undefined ? text : [])),
-    ...(unread.length > 0
-      ? [`the peer certificates of ${joinLabels(unread)} are not verified (peer port unreachable)`]
-      : []),
-  ];
+  const caveats = listRestartRisks(member, facts).flatMap(({ check, text }) => (check === undefined ? text : []));
+  if (unread.length === 0) return caveats;
+  return [...caveats, `the peer certificates of ${joinLabels(unread)} are not verified (peer port unreachable)`];
 }
 
 function no(id: string, reason: string, remedy: Step, isTransient = false): Blocker {
@@ -281,6 +265,9 @@ function no(id: string, reason: string, remedy: Step, isTransient = false): Bloc
 function wait(id: string, reason: string, remedy: Step): Blocker {
   return { id, answer: 'wait', reason, remedy, isTransient: true };
 }
+
+/** An unknown that the next samples are likely to resolve. */
+const pending = (id: string, reason: string): Blocker => unknown(id, reason, 'try again in a few seconds', true);
 
 function unknown(id: string, reason: string, remedy: Step, isTransient = false): Blocker {
   return { id, answer: 'unknown', reason, remedy, isTransient };

@@ -22,11 +22,8 @@ export const grantLockPermission: Step = {
 };
 
 /** Turns a lock into one that outlives its run, because the member can now go down at any moment. */
-export function toPreparedLock(
-  lock: MaintenanceLock,
-  { sample: { metrics } }: MemberView,
-  now: number,
-): MaintenanceLock {
+export function toPreparedLock(lock: MaintenanceLock, member: MemberView, now: number): MaintenanceLock {
+  const { metrics } = member.sample;
   const start = metrics && getStartTime(metrics.set);
   // Start times and clock offsets are each accurate to about a second.
   const restartAfter = metrics && start && Math.round(Math.max(start + 1000, now + getClockOffsetMs(metrics) - 3000));

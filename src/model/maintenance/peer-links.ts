@@ -4,27 +4,21 @@ import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 
 /** The best-connected member and the members that it reaches, which together could elect it. */
-export function findLargestGroup(members: readonly MemberView[], view: Facts): readonly MemberView[] {
-  const groups = members.map((member) => listReachableMembers(member, members, view));
+export function findLargestGroup(members: readonly MemberView[], facts: Facts): readonly MemberView[] {
+  const groups = members.map((member) => listReachableMembers(member, members, facts));
   return groups.reduce((largest, group) => (group.length > largest.length ? group : largest), []);
 }
 
 /** Includes the member itself. A link counts as working unless it is known to be broken. */
-export const listReachableMembers = (
-  member: MemberView,
-  members: readonly MemberView[],
-  view: Facts,
-): readonly MemberView[] => members.filter((other) => other.id === member.id || !arePartitioned(member, other, view));
+export const listReachableMembers = (member: MemberView, members: readonly MemberView[], facts: Facts): MemberView[] =>
+  members.filter((other) => other.id === member.id || !arePartitioned(member, other, facts));
 
 /** The pairs in which one member has no connection to the other, or receives nothing from it. */
-export const listPartitionedPairs = (
-  members: readonly MemberView[],
-  view: Facts,
-): readonly (readonly [MemberView, MemberView])[] =>
+export const listPartitionedPairs = (members: readonly MemberView[], facts: Facts) =>
   members.flatMap((member, index) =>
     members
       .slice(index + 1)
-      .flatMap((other) => (arePartitioned(member, other, view) ? [[member, other] as const] : [])),
+      .flatMap((other) => (arePartitioned(member, other, facts) ? [[member, other] as const] : [])),
   );
 
 const arePartitioned = (a: MemberView, b: MemberView, { silentPairs = [] }: Facts): boolean =>
@@ -37,10 +31,7 @@ const disconnectedCache = new WeakMap<MemberView, Map<string, boolean>>();
 
 function hasNoConnection(member: MemberView, { id }: MemberView): boolean {
   const { metrics } = member.sample;
+  if (metrics === undefined) return false;
   const byPeer = getOrCreate(disconnectedCache, member, () => new Map<string, boolean>());
-  return getOrCreate(
-    byPeer,
-    id,
-    () => metrics !== undefined && sumSeries(metrics.set, 'etcd_network_active_peers', { Remote: id }) === 0,
-  );
+  return getOrCreate(byPeer, id, () => sumSeries(metrics.set, 'etcd_network_active_peers', { Remote: id }) === 0);
 }

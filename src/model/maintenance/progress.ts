@@ -1,4 +1,5 @@
 import { formatDuration, plural } from '../../util/format.ts';
+import { hourMs } from '../../util/time.ts';
 import { timings } from '../core/timings.ts';
 import { getDowntimeSeconds, isMaintenanceOpen, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { sumWriteOutage } from '../history/write-availability.ts';
@@ -23,7 +24,6 @@ export type RollingMaintenance = {
  * follows within an hour still belongs to the same maintenance.
  */
 const idleMs = 15 * 60_000;
-const hourMs = 3_600_000;
 
 /** Returns the maintenance that is in progress or has just ended. */
 export function findRecentMaintenance(view: ClusterView): RollingMaintenance | undefined {

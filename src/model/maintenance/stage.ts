@@ -25,9 +25,9 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
   if (stage === undefined || stage.goOn.word === 'STOP') return stage;
   // Waiting does not help with encrypted nodes, because no later step can be seen.
   if (view.members.some(({ sample }) => sample.isNodeEncrypted))
-    return { ...stage, goOn: { word: 'STOP', text: 'Nodes are encrypted in etcd, so cordons are not seen.' } };
+    return { ...stage, goOn: stop('Nodes are encrypted in etcd, so cordons are not seen.') };
   const stopReason = stage.goOn.word === 'GO' ? findStopReason(view) : undefined;
-  return stopReason ? { ...stage, goOn: { word: 'STOP', text: stopReason } } : stage;
+  return stopReason ? { ...stage, goOn: stop(stopReason) } : stage;
 }
 
 const fixFirst = 'Fix this first.';
@@ -43,7 +43,7 @@ function findStage(view: ClusterView): MaintenanceStage | undefined {
   const maintenance = findActiveMaintenance(view);
   if (maintenance === undefined) return undefined;
   const conflict = view.quorum.state === 'ok' ? findCordonConflict(view) : undefined;
-  if (conflict) return { headline: `${conflict.text}.`, goOn: { word: 'STOP', text: conflict.remedy } };
+  if (conflict) return { headline: `${conflict.text}.`, goOn: stop(conflict.remedy) };
   const inProgress = view.members.flatMap((member) => {
     const steps = findActiveNodeSteps(view, member);
     return steps ? [{ member, steps }] : [];
@@ -64,6 +64,7 @@ type NodeContext = {
 
 const go = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'GO', text, shorter });
 const wait = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'WAIT', text, shorter });
+const stop = (text: string): MaintenanceSignal => ({ word: 'STOP', text });
 
 const waitForUncordon = (label: string): MaintenanceSignal =>
   wait(`Keep the other nodes up until ${label} is uncordoned.`, 'Keep the other nodes up.');
@@ -75,15 +76,11 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
   const detail = isOnlyLocalMember(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
   if (steps.isUpgrade) return { headline: `${label} is being upgraded.`, goOn: waitForUncordon(label) };
   if (steps.drainedAt !== undefined) {
-    const reboot = drain.leader
-      ? `Move the leader, then reboot ${label}: ${formatMoveLeader(view)}`
-      : `Reboot ${label} now.`;
-    return {
-      headline: `${label} is drained.`,
-      detail,
-      goOn:
-        toBlockedSignal(drain) ?? (drain.leader ? go(reboot, `Move the leader, then reboot ${label}.`) : go(reboot)),
-    };
+    const moveFirst = `Move the leader, then reboot ${label}`;
+    const signal = drain.leader
+      ? go(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`)
+      : go(`Reboot ${label} now.`);
+    return { headline: `${label} is drained.`, detail, goOn: toBlockedSignal(drain) ?? signal };
   }
   const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
   if (podsLeft === 0)
@@ -111,13 +108,12 @@ function describeWhileDown({ view, member, steps, next }: NodeContext): Maintena
   if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: stopUntilBack(member) };
   // If the cluster tolerates another failure, the drain gate does not require the minute of uptime.
   const until = view.quorum.voters - 1 > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
+  const state = `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned`;
+  const keepUp = `Keep ${next?.label ?? 'the others'} up`;
   return {
-    headline: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${formatRebootProgress(view, steps)}.`,
-    brief: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${formatRebootDowntime(view, steps)}`,
-    goOn: wait(
-      `Keep ${next?.label ?? 'the others'} up until ${label} ${until}.`,
-      `Keep ${next?.label ?? 'the others'} up.`,
-    ),
+    headline: `${state}, down ${formatRebootProgress(view, steps)}.`,
+    brief: `${state}, down ${formatRebootDowntime(view, steps)}`,
+    goOn: wait(`${keepUp} until ${label} ${until}.`, `${keepUp}.`),
   };
 }
 
@@ -132,52 +128,41 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
   const headline = `${back} and can be uncordoned.`;
   if (next !== undefined) return { headline, brief: `${label} can be uncordoned`, goOn: assessNextNode(view, next) };
   const { healthy, needed, voters } = view.quorum;
-  if (healthy < voters && healthy <= needed) return { headline, goOn: { word: 'STOP', text: fixFirst } };
+  if (healthy < voters && healthy <= needed) return { headline, goOn: stop(fixFirst) };
   return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
 }
 
-function describeBetweenNodes(
-  view: ClusterView,
-  { done, next, since, steps }: RollingMaintenance,
-): MaintenanceStage | undefined {
+function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage | undefined {
+  const { done, next, since, steps } = maintenance;
   if (next === undefined) return undefined;
   // If etcdoc started mid-maintenance, it missed the earlier nodes.
   const wasStartedLate = [...steps.values()].some(
     ({ seenAt, backAt = seenAt, foundDown }) => foundDown || backAt < seenAt,
   );
-  const isUnsure = wasStartedLate && isPossiblyDone(next, since);
-  const headline = `${isUnsure ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
+  const isUncertain = wasStartedLate && isPossiblyDone(next, since);
+  const headline = `${isUncertain ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
   const goOn = assessNextNode(view, next);
-  if (!isUnsure || goOn.word !== 'GO') return { headline, goOn };
+  if (!isUncertain || goOn.word !== 'GO') return { headline, goOn };
   return { headline, goOn: wait(`${next.label} restarted within the last hour and is possibly done.`) };
 }
 
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
   if (isUnavailable(next)) return stopUntilBack(next);
   const drain = assessDrain(view, next);
+  const blocked = toBlockedSignal(drain);
+  if (blocked) return blocked;
   const text = `${next.label} is next.`;
   if (isOnlyLocalMember(view, next))
-    return (
-      toBlockedSignal(drain) ??
-      go(`${text} This monitor runs on it, so watch from another node.`, `${text} This monitor runs on it.`)
-    );
+    return go(`${text} This monitor runs on it, so watch from another node.`, `${text} This monitor runs on it.`);
   const move = `${text} Move the leader first`;
-  return toBlockedSignal(drain) ?? (drain.leader ? go(`${move}: ${formatMoveLeader(view)}`, `${move}.`) : go(text));
+  return drain.leader ? go(`${move}: ${formatMoveLeader(view)}`, `${move}.`) : go(text);
 }
 
-const stopUntilBack = ({ label }: MemberView): MaintenanceSignal => ({
-  word: 'STOP',
-  text: `Bring ${label} back before you take another node down.`,
-});
+const stopUntilBack = ({ label }: MemberView) => stop(`Bring ${label} back before you take another node down.`);
 
 /** Returns undefined if the member is safe to stop. */
-function toBlockedSignal({
-  label,
-  answer,
-  isTransient,
-  brief,
-  secondsLeft,
-}: DrainAssessment): MaintenanceSignal | undefined {
+function toBlockedSignal(drain: DrainAssessment): MaintenanceSignal | undefined {
+  const { label, answer, isTransient, brief, secondsLeft } = drain;
   if (answer === 'yes' || answer === 'after') return undefined;
   if (secondsLeft !== undefined) return wait(`Keep ${label} up for another ${formatDuration(secondsLeft)}.`);
   return { word: isTransient ? 'WAIT' : 'STOP', text: `Keep ${label} up: ${brief}.`, shorter: [`Keep ${label} up.`] };

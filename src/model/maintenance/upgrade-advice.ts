@@ -32,6 +32,67 @@ type AdviceOptions = {
   readonly brief?: boolean | undefined;
 };
 
+/** The preparation for an upgrade from one minor release to the next. */
+type UpgradeGuide = {
+  readonly date: string;
+  readonly from: string;
+  readonly to: string;
+  /** The oldest patch release that is safe to upgrade from. */
+  readonly minVersion?: readonly [version: string, reason: string] | undefined;
+  readonly steps: readonly UpgradeStep[];
+  readonly source: string;
+};
+
+type UpgradeStep = {
+  /** The step is omitted if this condition is false, and prefixed with "if ..." if it is unknown. */
+  readonly when?: ClusterCondition | undefined;
+  readonly text: string;
+};
+
+/** Newest first, from etcd's upgrade guides and changelogs. The claims about flags were tested. */
+const upgradeGuides: readonly UpgradeGuide[] = [
+  {
+    date: '2026-07-08',
+    from: '3.6',
+    to: '3.7',
+    minVersion: ['3.6.11', 'earlier releases are not known to work with 3.7'],
+    steps: [
+      {
+        text: 'replace all --experimental-* settings, because etcd 3.7 does not start with these flags and ignores them in variables and in its config file',
+      },
+    ],
+    source: 'etcd.io/docs/v3.7/upgrades/upgrade_3_7',
+  },
+  {
+    date: '2025-12-21',
+    from: '3.5',
+    to: '3.6',
+    minVersion: ['3.5.26', 'upgrading from earlier releases can bring removed members back'],
+    steps: [
+      {
+        when: 'v2',
+        text: 'remove these flags and verify that etcdutl check v2store (3.5.32 or later) finds nothing, or etcd 3.6 does not start',
+      },
+    ],
+    source: 'etcd.io/docs/v3.6/upgrades/upgrade_3_6, etcd.io/blog/2025/zombie_members_upgrade',
+  },
+  {
+    date: '2021-06-15',
+    from: '3.4',
+    to: '3.5',
+    steps: [
+      {
+        text: 'replace --debug, --log-output, --log-package-levels and --logger=capnslog if they are set, because etcd 3.5 does not start with them',
+      },
+      {
+        when: 'users',
+        text: 'plan to stop all members, because 3.4 and 3.5 cannot run side by side with authentication',
+      },
+    ],
+    source: 'etcd.io/docs/v3.5/upgrades/upgrade_3_5',
+  },
+];
+
 /** Adds findings on known bugs and the next upgrade. Only for one-off reports: the screen would show them for years. */
 export function addUpgradeAdvice(view: ClusterView, { distribution, brief = false }: AdviceOptions = {}): ClusterView {
   if (view.rules !== undefined) return view;
@@ -51,10 +112,10 @@ function reportNextUpgrade(view: ClusterView, cluster: Cluster): Finding[] {
   if (lowest === undefined || highest === undefined || hasAdvisory || findDowngradeTarget(view) !== undefined)
     return [];
   if (toMinorVersion(lowest) !== toMinorVersion(highest)) return [];
-  const upgrade = upgradeGuides.find(({ from }) => from === toMinorVersion(lowest));
-  const steps = upgrade === undefined ? [] : listUpgradeSteps(upgrade, lowest, cluster.conditions);
-  if (upgrade === undefined || steps.length === 0) return [];
-  const { to, source, date } = upgrade;
+  const guide = upgradeGuides.find(({ from }) => from === toMinorVersion(lowest));
+  const steps = guide === undefined ? [] : listUpgradeSteps(guide, lowest, cluster.conditions);
+  if (guide === undefined || steps.length === 0) return [];
+  const { to, source, date } = guide;
   const remedy =
     cluster.owner === undefined
       ? `Then upgrade to the latest ${to} (${findLatestPatch(to)} or later).`
@@ -62,17 +123,13 @@ function reportNextUpgrade(view: ClusterView, cluster: Cluster): Finding[] {
   return [toFinding({ text: `before upgrading to ${to}: ${steps.join('; ')}`, remedy, source: `${source} (${date})` })];
 }
 
-function listUpgradeSteps(
-  { minVersion, steps }: UpgradeGuide,
-  lowest: string,
-  conditions: ClusterConditions,
-): string[] {
-  const [required, reason] = minVersion ?? [];
+function listUpgradeSteps(guide: UpgradeGuide, lowest: string, conditions: ClusterConditions): string[] {
+  const [required, reason] = guide.minVersion ?? [];
   const first =
     required === undefined || compareVersions(lowest, required) >= 0
       ? []
       : [`upgrade all members to ${required} or later, because ${reason}`];
-  const others = steps.flatMap(({ when, text }) => {
+  const others = guide.steps.flatMap(({ when, text }) => {
     if (when === undefined || conditions[when] === true) return text;
     return conditions[when] === false ? [] : `if ${describeCondition(when)}: ${text}`;
   });
@@ -150,7 +207,6 @@ function filterBugs(category: BugCategory, predicate: (bug: KnownBug) => boolean
 const findUnknownCondition = ({ when = [] }: KnownBug, conditions: ClusterConditions): ClusterCondition | undefined =>
   when.find((condition) => conditions[condition] === undefined);
 
-/** Lists the bugs of one group after its title. Returns nothing for an empty group. */
 function describeCategory({ label, rareLabel, bugs }: BugCategory, subject: string): string[] {
   if (bugs.length === 0) return [];
   const title = bugs.every(({ rare }) => rare) ? (rareLabel ?? label) : label;
@@ -166,64 +222,3 @@ function findFixRelease(version: string, bugs: readonly KnownBug[]): Pick<KnownB
   if (patch !== undefined) return { fixed: patch, isPatch: true };
   return { fixed: fixes.find((fix) => toMinorVersion(fix) !== toMinorVersion(version)) ?? '', isPatch: false };
 }
-
-/** The preparation for an upgrade from one minor release to the next. */
-type UpgradeGuide = {
-  readonly date: string;
-  readonly from: string;
-  readonly to: string;
-  /** The oldest patch release that is safe to upgrade from. */
-  readonly minVersion?: readonly [version: string, reason: string] | undefined;
-  readonly steps: readonly UpgradeStep[];
-  readonly source: string;
-};
-
-type UpgradeStep = {
-  /** The step is omitted if this condition is false, and prefixed with "if ..." if it is unknown. */
-  readonly when?: ClusterCondition | undefined;
-  readonly text: string;
-};
-
-/** Newest first, from etcd's upgrade guides and changelogs. The claims about flags were tested. */
-const upgradeGuides: readonly UpgradeGuide[] = [
-  {
-    date: '2026-07-08',
-    from: '3.6',
-    to: '3.7',
-    minVersion: ['3.6.11', 'earlier releases are not known to work with 3.7'],
-    steps: [
-      {
-        text: 'replace all --experimental-* settings, because etcd 3.7 does not start with these flags and ignores them in variables and in its config file',
-      },
-    ],
-    source: 'etcd.io/docs/v3.7/upgrades/upgrade_3_7',
-  },
-  {
-    date: '2025-12-21',
-    from: '3.5',
-    to: '3.6',
-    minVersion: ['3.5.26', 'upgrading from earlier releases can bring removed members back'],
-    steps: [
-      {
-        when: 'v2',
-        text: 'remove these flags and verify that etcdutl check v2store (3.5.32 or later) finds nothing, or etcd 3.6 does not start',
-      },
-    ],
-    source: 'etcd.io/docs/v3.6/upgrades/upgrade_3_6, etcd.io/blog/2025/zombie_members_upgrade',
-  },
-  {
-    date: '2021-06-15',
-    from: '3.4',
-    to: '3.5',
-    steps: [
-      {
-        text: 'replace --debug, --log-output, --log-package-levels and --logger=capnslog if they are set, because etcd 3.5 does not start with them',
-      },
-      {
-        when: 'users',
-        text: 'plan to stop all members, because 3.4 and 3.5 cannot run side by side with authentication',
-      },
-    ],
-    source: 'etcd.io/docs/v3.5/upgrades/upgrade_3_5',
-  },
-];

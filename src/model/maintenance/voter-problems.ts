@@ -1,4 +1,4 @@
-import { formatDuration, formatValue, joinNames, plural } from '../../util/format.ts';
+import { formatDuration, formatValue, joinLabels, plural } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
@@ -66,7 +66,7 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
     return { text: `is SLOW${detail}`, brief: 'is SLOW', isTransient: true, isMinor: true };
   },
   lagging: () => ({ text: 'is lagging', isTransient: true, isMinor: true }),
-  // The gate blocks on a snapshot transfer anywhere in the cluster.
+  // The drain gate already blocks on a snapshot transfer anywhere in the cluster.
   'snapshot-transfer': () => undefined,
   // Raft does not need the client port.
   'api-unreachable': () => undefined,
@@ -116,15 +116,15 @@ export const uptimeRemedy = `wait until every other voter has been up for ${form
 export function describeRecentStarts(recent: readonly MemberView[]): string {
   const [withUptime, withoutUptime] = [recent.filter(reportsUptime), recent.filter((member) => !reportsUptime(member))];
   const parts: string[] = [];
-  if (withUptime.length > 0) parts.push(`${joinLabels(withUptime)} started ${formatUptimes(withUptime)} ago`);
+  if (withUptime.length > 0) parts.push(`${joinWithCommas(withUptime)} started ${formatUptimes(withUptime)} ago`);
   if (withoutUptime.length > 0) {
     const verb = plural(withoutUptime, 'reports no uptime and was', 'report no uptime and were');
-    parts.push(`${joinLabels(withoutUptime)} ${verb} seen running for ${formatUptimes(withoutUptime)}`);
+    parts.push(`${joinWithCommas(withoutUptime)} ${verb} seen running for ${formatUptimes(withoutUptime)}`);
   }
   return `${parts.join(', ')} (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`;
 }
 
-const joinLabels = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
+const joinWithCommas = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
 
 function formatUptimes(members: readonly MemberView[]): string {
   const seconds = members.map(getMinUptime);
@@ -139,7 +139,7 @@ export function getUptimeWaitSeconds(running: readonly MemberView[], needed: num
 }
 
 export function summarizeRecentStarts(recent: readonly MemberView[]): string {
-  const names = recent.length > 2 ? `${recent.length} voters` : joinNames(recent.map(({ label }) => label));
+  const names = recent.length > 2 ? `${recent.length} voters` : joinLabels(recent);
   if (!recent.every(reportsUptime)) return `the uptime of ${names} is unknown`;
   return `${names} ${plural(recent, 'just restarted', 'just started')}`;
 }

@@ -99,7 +99,6 @@ export type Cause = {
   readonly exports?: string | undefined;
   /** A tempting mistake to warn against: "drain or restart cp-1". */
   readonly dont?: string | undefined;
-  /** The most relevant chart. */
   readonly chart: ChartId;
   /** The checks whose findings support this cause. Empty if it rests on readings alone. */
   readonly because: readonly CheckId[];

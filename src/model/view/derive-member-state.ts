@@ -24,7 +24,6 @@ import { type CurrentMemberState, type MemberIssue, type MemberState, memberIssu
 import { isPeerPortWaiting, isWaitingForPeers } from './starting.ts';
 import type { Alarm, ClusterView } from './view.ts';
 
-/** The evidence about one member. */
 export type StateEvidence = {
   readonly member: MemberSample;
   readonly alarms: readonly Alarm[];
@@ -32,7 +31,6 @@ export type StateEvidence = {
   readonly read: (metric: MetricId) => Reading;
 };
 
-/** The evidence about the whole cluster. */
 export type StateContext = Pick<ClusterView, 'leader' | 'rtt'> & {
   readonly moment: Moment;
   readonly allEvidence: readonly StateEvidence[];
@@ -67,13 +65,14 @@ function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentMe
   if (!hasResponded(member) && hasLocalError(member)) return { kind: 'unknown', reason: 'local-error' };
   if (isWaitingForPeers(moment, member)) return { kind: 'starting', phase: 'waiting-for-peers' };
   const { statusError } = member;
-  const isSilent = statusError?.kind === 'timeout' && (hasResponded(member) || !isHostUnreachable(statusError));
-  if (isSilent && isJoining(moment, member.id)) return { kind: 'starting', phase: 'joining' };
+  const isUnresponsive = statusError?.kind === 'timeout' && (hasResponded(member) || !isHostUnreachable(statusError));
+  if (isUnresponsive && isJoining(moment, member.id)) return { kind: 'starting', phase: 'joining' };
   const isClosed = statusError?.code === 'port-closed' || statusError?.kind === 'reset';
   const transition =
-    isSilent || (isClosed && isAlive(moment, member.id)) ? findTransition(moment, member.id) : undefined;
+    isUnresponsive || (isClosed && isAlive(moment, member.id)) ? findTransition(moment, member.id) : undefined;
   if (transition === 'starting') return { kind: 'starting', phase: 'loading' };
-  if (isSilent) return isCatchingUp(moment, member) ? { kind: 'starting', phase: 'catching-up' } : { kind: 'hung' };
+  if (isUnresponsive)
+    return isCatchingUp(moment, member) ? { kind: 'starting', phase: 'catching-up' } : { kind: 'hung' };
   if (transition === 'stopping') return { kind: 'stopping' };
   return hasResponded(member) ? undefined : { kind: 'down' };
 }

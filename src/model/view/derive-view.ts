@@ -1,4 +1,5 @@
 import { memoizeRecent } from '../../util/collections.ts';
+import { sum } from '../../util/math.ts';
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
 import { getSecondsSinceRestart, hasStoredEntry } from '../history/member-history.ts';
@@ -105,8 +106,9 @@ function findCompactRevision(sample: ClusterSample): number | undefined {
 function deriveFreshness(moment: Moment): ViewFreshness {
   const complete = moment.changes('allAnswered').at(-1);
   if (complete?.value) return { state: 'complete', completeAt: moment.at };
-  const answered = moment.changes('anyAnswered').at(-1);
-  const isStale = answered?.value === false && moment.mono - answered.mono > 2 * moment.sample.intervalSeconds * 1000;
+  const anyResponded = moment.changes('anyAnswered').at(-1);
+  const isStale =
+    anyResponded?.value === false && moment.mono - anyResponded.mono > 2 * moment.sample.intervalSeconds * 1000;
   return { state: isStale ? 'stale' : 'partial', completeAt: complete?.previousAt };
 }
 
@@ -212,12 +214,7 @@ const listMetricQueries = memoizeRecent((getLevels: LevelsLookup) =>
 /** Copying an object is faster than adding its properties one by one. */
 const blankReadings = Object.fromEntries(metricIds.map((metric) => [metric, { level: 'unknown' } as const]));
 
-/** Reads all built-in and custom metrics of one member. */
-function readAllMetrics(
-  context: MetricContext,
-  getLevels: LevelsLookup,
-  customMetrics: CustomMetrics | undefined,
-): Readings {
+function readAllMetrics(context: MetricContext, getLevels: LevelsLookup, customMetrics?: CustomMetrics): Readings {
   const readings: Record<string, Reading> = { ...blankReadings };
   for (const { metric, query, levels } of listMetricQueries(getLevels))
     readings[metric] = readMetric(query, context, levels);
@@ -267,8 +264,7 @@ function sumTotals(members: readonly MemberView[]): Readonly<Partial<Record<Metr
     }
   };
   // A member without metrics serves clients too, so the sum of the others would be too low.
-  if (!members.some(({ access }) => access === 'api-only'))
-    add(summedMetrics, (values) => values.reduce((sum, value) => sum + value, 0));
+  if (!members.some(({ access }) => access === 'api-only')) add(summedMetrics, sum);
   add(replicatedMetrics, (values) => Math.max(...values));
   // The write rate also comes from Status, so it is known for members without metrics.
   const writes = members.flatMap(({ readings }) => readings.writesPerSecond.value ?? []);

@@ -58,14 +58,12 @@ export type Alert = {
   readonly raisedAt: number;
   /** Whether the problem could predate monitoring, in which case its duration is a lower bound. */
   readonly preexisting?: boolean | undefined;
-  /** When its finding was last measured. */
   readonly foundAt?: number | undefined;
   /** How long its finding had to last before it became an alert. */
   readonly forSeconds?: number | undefined;
   readonly clearedAt?: number | undefined;
   /** When the finding disappeared. Set while the alert waits to clear. */
   readonly goneAt?: number | undefined;
-  /** The alert cleared because its member was removed. */
   readonly isMemberRemoved?: boolean | undefined;
   /** How often the finding returned within the merge window. */
   readonly flaps: number;

@@ -68,7 +68,7 @@ const healthRules: readonly HealthRule[] = [
   {
     label: 'NOSPACE',
     level: 'critical',
-    matches: (member) => isAlarmActive(member, 'NOSPACE'),
+    matches: (facts) => isAlarmActive(facts, 'NOSPACE'),
     text: () => 'alarm NOSPACE: no writes until space is freed and the alarm disarmed',
   },
   {
@@ -85,11 +85,7 @@ const healthRules: readonly HealthRule[] = [
   },
   { label: 'SLOW', level: 'warning', matches: isAnyBreached('walFsyncP99', 'backendCommitP99', 'peerRttP99') },
   { label: 'LAG', level: 'warning', matches: isAnyBreached('raftIndexLag', 'applyBacklog') },
-  {
-    label: 'WARN',
-    level: 'warning',
-    matches: (facts) => facts.isApiReachable && hasIssue(facts, 'api-unreachable'),
-  },
+  { label: 'WARN', level: 'warning', matches: (facts) => facts.isApiReachable && hasIssue(facts, 'api-unreachable') },
   { label: 'WARN', level: 'warning', matches: (facts) => listLevels(facts).some(isBreached) },
   { label: 'UNKNOWN', level: 'unknown', matches: ({ member }) => isStatusDenied(member) },
   { label: 'NOMETRICS', level: 'unknown', matches: ({ member }) => getAccess(member) === 'api-only' },
@@ -152,10 +148,10 @@ function getLevel(facts: HealthFacts, metric: AnyMetricId): Level {
 
 /** Lists possible reasons for a timeout. The error comes last, because a narrow screen truncates the text. */
 export function explainHang(member: MemberSample): string {
-  const meaning = member.metrics
+  const explanation = member.metrics
     ? 'it still serves metrics, so it is overloaded or waiting for its disk'
     : 'its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk';
-  return `${meaning} (${formatError(member.statusError)})`;
+  return `${explanation} (${formatError(member.statusError)})`;
 }
 
 /** Describes whether the API or the metrics are unavailable, and how to fix that. */

@@ -1,4 +1,5 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { hourMs } from '../../util/time.ts';
 import { getSecondsSinceRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import type { ValueChange } from '../history/value-changes.ts';
@@ -10,10 +11,9 @@ import type { ReportedLeader } from '../sample/raft-status.ts';
 import { getMaxTerm } from './revision.ts';
 import type { LeaderSpan, Leadership } from './view.ts';
 
-const hourMs = 3_600_000;
-
 /** The point at which a member became the leader. */
 type KnownLeader = ValueChange<Extract<ReportedLeader, { state: 'leader' }>>;
+type LeaderChange = { readonly from: KnownLeader; readonly to: KnownLeader };
 
 export function deriveLeadership(moment: Moment): Leadership {
   const { at: now, oldest } = moment;
@@ -39,13 +39,13 @@ export function listLeaderChanges(changes: readonly ValueChange<ReportedLeader>[
   return leaders.slice(1).flatMap((to, index) => {
     const from = leaders[index];
     if (from === undefined) return [];
-    const isElectedAgain = hasTermIncreased(from, to) && !hasFormerTerm(leaders[index - 1], from);
-    return from.value.id !== to.value.id || isElectedAgain ? [{ from, to }] : [];
+    const isReelected = hasTermIncreased(from, to) && !hasFormerTerm(leaders[index - 1], from);
+    return from.value.id !== to.value.id || isReelected ? [{ from, to }] : [];
   });
 }
 
 /** A leader change this close to the old leader's downtime is a handover or failover, not instability. */
-const downtimeMs = 60_000;
+const downtimeMarginMs = 60_000;
 
 /** Whether a leader change was caused by downtime of the former leader or by a loss of quorum. */
 function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
@@ -57,11 +57,9 @@ function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const changes = moment.memberChanges(from.value.id, 'access');
   return changes.some(({ value, mono }, index) => {
     const until = changes[index + 1]?.mono ?? Number.POSITIVE_INFINITY;
-    return value === 'down' && mono <= to.mono + downtimeMs && until >= to.mono - downtimeMs;
+    return value === 'down' && mono <= to.mono + downtimeMarginMs && until >= to.mono - downtimeMarginMs;
   });
 }
-
-type LeaderChange = { readonly from: KnownLeader; readonly to: KnownLeader };
 
 function listKnownLeaders(changes: readonly ValueChange<ReportedLeader>[]): KnownLeader[] {
   return changes.filter((change): change is KnownLeader => change.value.state === 'leader');

@@ -17,9 +17,8 @@ export function readLeaseCounts(member: MemberSample | undefined): LeaseCounts |
   const granted = sumSeries(set, 'etcd_debugging_lease_granted_total');
   const revoked = sumSeries(set, 'etcd_debugging_lease_revoked_total');
   const seconds = sumSeries(set, 'etcd_debugging_lease_ttl_total_sum');
-  return granted === undefined || revoked === undefined || seconds === undefined
-    ? undefined
-    : { granted, revoked, seconds };
+  if (granted === undefined || revoked === undefined || seconds === undefined) return undefined;
+  return { granted, revoked, seconds };
 }
 
 /** Each member counts all leases since its own start. Picking the first near the maximum keeps the choice stable. */

@@ -11,11 +11,7 @@ type Difference = {
 };
 
 /** Compares a member with the others by its flags, its version and every metric in the registry. */
-export function findDifferences(
-  member: MemberView,
-  members: readonly MemberView[],
-  withLoad = true,
-): readonly Difference[] {
+export function findDifferences(member: MemberView, members: readonly MemberView[], withLoad = true): Difference[] {
   const others = members.filter((other) => other.id !== member.id && other.access !== 'down');
   if (others.length === 0) return [];
   const differences = compareFlags(member, others);

@@ -42,6 +42,6 @@ export function selectMembersByName<Member>(
 export function explainNoMember(view: ClusterView | undefined, endpoints: readonly string[]): string {
   const errors = view?.endpoints ?? [];
   const details = errors.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
-  const isRefused = errors.some(({ error }) => error.kind === 'auth');
-  return `${isRefused ? 'all members reject this user' : 'all members are unreachable'}: ${details || endpoints.join(', ')}`;
+  const isDenied = errors.some(({ error }) => error.kind === 'auth');
+  return `${isDenied ? 'all members reject this user' : 'all members are unreachable'}: ${details || endpoints.join(', ')}`;
 }

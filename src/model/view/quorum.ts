@@ -53,16 +53,13 @@ export const isVoter = ({ sample }: MemberView): boolean => !isLearner(sample);
 function isElecting({ before, sample }: Moment, member: MemberSample): boolean {
   if (before === undefined || seesLeader(member) !== false) return false;
   const earlier = before.member(member.id);
-  return (
-    earlier !== undefined &&
-    seesLeader(earlier) === true &&
-    (getMaxTerm(sample) ?? 0n) > (getMaxTerm(before.sample) ?? 0n)
-  );
+  if (earlier === undefined || seesLeader(earlier) !== true) return false;
+  return (getMaxTerm(sample) ?? 0n) > (getMaxTerm(before.sample) ?? 0n);
 }
 
 /** Whether a problem on our side hides every voter, so that none counts as healthy or lost. */
 export const isQuorumHidden = ({ members }: Pick<ClusterView, 'members'>): boolean => {
-  const voters = members.filter(({ sample }) => !isLearner(sample));
+  const voters = members.filter(isVoter);
   return voters.length > 0 && voters.every(({ sample }) => isUnobservable(sample));
 };
 
@@ -77,7 +74,6 @@ export const listUnavailableVoters = ({ members }: Pick<ClusterView, 'members'>)
 export const countToleratedFailures = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): number =>
   members.filter((member) => isVoter(member) && !isUnavailable(member)).length - quorum.needed;
 
-/** The other voters that are available. */
 export const listOtherVoters = (members: readonly MemberView[], member: MemberView): readonly MemberView[] =>
   members.filter((other) => other.id !== member.id && isVoter(other) && !isUnavailable(other));
 

@@ -7,7 +7,6 @@ export type QuotaMismatch = {
   /** "cp-2 has a smaller quota (2.0G) than cp-1 and cp-3 (8.0G)" */
   readonly text: string;
   readonly remedy: string;
-  /** The database of every member fits in the largest quota. */
   readonly fitsLargestQuota: boolean;
 };
 

@@ -9,21 +9,20 @@ import {
 import { findLabelById, isLearner } from '../sample/access.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
-type WithSteps = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
+type RebootFacts = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
 
-/** Returns undefined unless the member's node is in maintenance now. */
-export const findActiveNodeSteps = ({ nodeSteps }: WithSteps, { id }: MemberView): NodeMaintenance | undefined =>
+export const findActiveNodeSteps = ({ nodeSteps }: RebootFacts, { id }: MemberView): NodeMaintenance | undefined =>
   nodeSteps?.findLast((steps) => steps.memberId === id && isMaintenanceOpen(steps));
 
 /** The voters whose nodes are cordoned for maintenance, the earliest cordon first. */
-export const listCordonedVoters = ({ members, nodeSteps = [] }: WithSteps): readonly MemberView[] =>
+export const listCordonedVoters = ({ members, nodeSteps = [] }: RebootFacts): readonly MemberView[] =>
   nodeSteps
     .filter(({ uncordonedAt }) => uncordonedAt === undefined)
     .toSorted((a, b) => (a.cordonedAt ?? a.seenAt) - (b.cordonedAt ?? b.seenAt) || a.node.localeCompare(b.node))
     .flatMap(({ memberId }) => members.filter(({ id, sample }) => id === memberId && !isLearner(sample)));
 
 /** Returns the steps of a member that went down after its node was cordoned, while it is still down and cordoned. */
-export function findPlannedReboot(view: WithSteps, member: MemberView): NodeMaintenance | undefined {
+export function findPlannedReboot(view: RebootFacts, member: MemberView): NodeMaintenance | undefined {
   const steps = findActiveNodeSteps(view, member);
   return steps && isStillDown(steps) && !steps.unplanned && steps.uncordonedAt === undefined ? steps : undefined;
 }
@@ -32,15 +31,15 @@ export function findPlannedReboot(view: WithSteps, member: MemberView): NodeMain
 export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }: MemberView): boolean =>
   findings.some(({ check, subject }) => check === 'planned-reboot' && subject === id);
 
-export const measureRebootSeconds = ({ at }: WithSteps, { downAt = at }: NodeMaintenance): number =>
+export const measureRebootSeconds = ({ at }: RebootFacts, { downAt = at }: NodeMaintenance): number =>
   Math.max(0, at - downAt) / 1000;
 
 /** "for 40s" */
-export const formatRebootDowntime = (view: WithSteps, steps: NodeMaintenance): string =>
+export const formatRebootDowntime = (view: RebootFacts, steps: NodeMaintenance): string =>
   `for ${steps.foundDown ? 'at least ' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
 
 /** "for 40s; cp-3 took 50s" */
-export function formatRebootProgress(view: WithSteps, steps: NodeMaintenance): string {
+export function formatRebootProgress(view: RebootFacts, steps: NodeMaintenance): string {
   const downtime = formatRebootDowntime(view, steps);
   const last = listPastReboots(view).at(-1);
   if (last === undefined) return downtime;
@@ -49,7 +48,7 @@ export function formatRebootProgress(view: WithSteps, steps: NodeMaintenance): s
 }
 
 /** The planned reboots that were observed from start to finish, oldest first. */
-export const listPastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId: string; seconds: number }[] =>
+export const listPastReboots = ({ nodeSteps = [] }: RebootFacts): readonly { memberId: string; seconds: number }[] =>
   nodeSteps.flatMap((steps) => {
     const seconds = getDowntimeSeconds(steps);
     return seconds === undefined || steps.unplanned ? [] : [{ memberId: steps.memberId, seconds }];

@@ -1,4 +1,5 @@
 import { getOrCreate } from '../../util/collections.ts';
+import { sumBy } from '../../util/math.ts';
 import type { Message } from '../core/message.ts';
 import { mapStep } from '../core/step.ts';
 import type { Cause } from './cause.ts';
@@ -33,12 +34,12 @@ export function shortenNames(names: readonly string[]): ReadonlyMap<string, stri
     const next = step(short);
     if (areUnique(next)) short = next;
   }
-  const cut = allFit(short) ? short : cutToFit(short);
-  return new Map(fullNames.map((name, index) => [name, cut[index] ?? name]));
+  const truncated = allFit(short) ? short : truncateToFit(short);
+  return new Map(fullNames.map((name, index) => [name, truncated[index] ?? name]));
 }
 
 /** Counts characters from U+1100 as two columns, which is accurate enough for names. */
-const measureWidth = (text: string): number => [...text].reduce((sum, char) => sum + (char < '\u1100' ? 1 : 2), 0);
+const measureWidth = (text: string): number => sumBy([...text], (char) => (char < '\u1100' ? 1 : 2));
 const allFit = (names: readonly string[]): boolean => names.every((name) => measureWidth(name) <= maxWidth);
 const areUnique = (names: readonly string[]): boolean => new Set(names).size === names.length;
 
@@ -47,9 +48,9 @@ function stripSharedWords(names: readonly string[]): readonly string[] {
   // Words have even indexes, the separators between them odd ones.
   const split = names.map((name) => name.split(/([-._])/));
   const words = split.map((parts) => parts.filter((_, index) => index % 2 === 0));
-  const only = names.length === 1 ? words[0] : undefined;
-  const prefixCount = only ? only.length - 1 : countSharedWords(words);
-  const suffixCount = only ? 0 : countSharedWords(words.map((nameWords) => nameWords.toReversed()));
+  const soleName = names.length === 1 ? words[0] : undefined;
+  const prefixCount = soleName ? soleName.length - 1 : countSharedWords(words);
+  const suffixCount = soleName ? 0 : countSharedWords(words.map((nameWords) => nameWords.toReversed()));
   const sliceFrom = (first: number) =>
     split.map((parts, index) => {
       const count = words[index]?.length ?? 0;
@@ -74,11 +75,11 @@ function countSharedWords(names: readonly (readonly string[])[]): number {
 }
 
 /** Cuts the end, the start or the middle of long names, whichever first keeps them unique. */
-function cutToFit(names: readonly string[]): readonly string[] {
+function truncateToFit(names: readonly string[]): readonly string[] {
   const width = maxWidth - 1;
   for (const tail of [0, width, ...Array.from({ length: width - 1 }, (_, index) => index + 1)]) {
-    const cut = names.map((name) => elideMiddle(name, width - tail, tail));
-    if (areUnique(cut)) return cut;
+    const truncated = names.map((name) => elideMiddle(name, width - tail, tail));
+    if (areUnique(truncated)) return truncated;
   }
   return names.map((name, index) => {
     const suffix = `~${index + 1}`;

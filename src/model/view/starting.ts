@@ -8,7 +8,7 @@ import { sumSeries } from '../sample/series-index.ts';
 export function isWaitingForPeers(moment: Moment, member: MemberSample): boolean {
   if (!isTimingOut(moment.sample, member) || isJoining(moment, member.id)) return false;
   // A member that is connected to all peers is replaying its WAL, or has run out of file descriptors.
-  if (isConnected(moment.sample, member)) return false;
+  if (isConnectedToAllPeers(moment.sample, member)) return false;
   return isPeerPortWaiting(member.peerPort) || areAllEndpointsWaiting(moment.sample) || hasNeverSeenLeader(member);
 }
 
@@ -25,7 +25,7 @@ const isTimingOut = ({ clusterId, endpoints }: ClusterSample, { statusError }: M
 const areAllEndpointsWaiting = ({ clusterId, members, endpoints }: ClusterSample): boolean =>
   clusterId === undefined && members.length <= endpoints.filter(({ peerPort }) => isPeerPortWaiting(peerPort)).length;
 
-function isConnected({ members }: ClusterSample, { id }: MemberSample): boolean {
+function isConnectedToAllPeers({ members }: ClusterSample, { id }: MemberSample): boolean {
   const links = members.flatMap(({ id: peerId, metrics, status }) =>
     peerId !== id && metrics && status
       ? [sumSeries(metrics.set, 'etcd_network_active_peers', { Remote: id }) ?? 0]

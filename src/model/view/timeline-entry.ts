@@ -15,7 +15,6 @@ export type TimelineEntry = {
   readonly endedAt?: number | undefined;
   /** The worst severity so far. */
   readonly severity: Severity;
-  /** Describes the event and its impact. */
   readonly text: string;
   /** Forms between `text` and `short`, longest first. */
   readonly shorter?: readonly string[] | undefined;

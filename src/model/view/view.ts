@@ -61,7 +61,6 @@ export type ClusterView = {
   readonly unasked?: readonly UnpolledMember[] | undefined;
   readonly lock?: MaintenanceLock | undefined;
   readonly lockProblem?: LockProblem | undefined;
-  /** The endpoints that the user passed explicitly. */
   readonly explicitEndpoints?: readonly string[] | undefined;
   /** Undefined if no member's WAL can be read. */
   readonly writes?: WritesView | undefined;
@@ -177,7 +176,7 @@ export type MemberView = {
   readonly startedAt?: number | undefined;
   /** When the last restart was noticed, in epoch ms. Without metrics, this includes probable restarts. */
   readonly restartedAt?: number | undefined;
-  /** The member has not been seen storing an entry recently, so its disk is unverified. */
+  /** Whether the member has not been seen storing an entry recently. */
   readonly untested?: boolean | undefined;
   /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */
   readonly mayHaveDiverged?: boolean | undefined;
@@ -185,7 +184,6 @@ export type MemberView = {
   readonly relayAgeSeconds?: number | undefined;
   readonly readings: Readings;
   readonly alarms: readonly Alarm[];
-  /** The raw sample behind this row, for the detail view. */
   readonly sample: MemberSample;
 };
 

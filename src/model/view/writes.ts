@@ -1,5 +1,6 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
 import { defaultWindowSeconds } from '../core/option-values.ts';
 import type { Moment } from '../history/moment.ts';
 import { hasResponded } from '../sample/access.ts';
@@ -70,12 +71,12 @@ function isWalStalled(samples: readonly ClusterSample[]): boolean {
 /** Caps on the writers tracked per window, and on the namespaces and keys tracked per writer. */
 const maxTracked = { writers: 300, namespaces: 200, keys: 100 };
 
-type Count = { writes: number; deletes: number; bytes: number };
-type WriterRow = Count & {
+type Totals = { writes: number; deletes: number; bytes: number };
+type WriterRow = Totals & {
   readonly sample: WriterSample;
   owner: string | undefined;
-  readonly namespaces: Map<string, Count>;
-  readonly keys: Map<string, Count>;
+  readonly namespaces: Map<string, Totals>;
+  readonly keys: Map<string, Totals>;
   nowPerSecond: number;
   /** The highest object count in any one sample, and the count in the sample being added. */
   objects: number;
@@ -83,9 +84,9 @@ type WriterRow = Count & {
   knownKeyWrites: number;
 };
 
-const createCount = (): Count => ({ writes: 0, deletes: 0, bytes: 0 });
+const createTotals = (): Totals => ({ writes: 0, deletes: 0, bytes: 0 });
 
-function addCount(to: Count, { puts, deletes, bytes }: WriteCount) {
+function addWrites(to: Totals, { puts, deletes, bytes }: WriteCount) {
   to.writes += puts + deletes;
   to.deletes += deletes;
   to.bytes += bytes;
@@ -96,7 +97,7 @@ export function sumWrites(
   samples: readonly WritesSample[],
 ): Omit<WritesView, 'memberId' | 'problem'> & { readonly unread: number } {
   const rows = new Map<string, WriterRow>();
-  const [others, total] = [createCount(), createCount()];
+  const [others, total] = [createTotals(), createTotals()];
   let [seconds, unread] = [0, 0];
   const last = samples.at(-1);
   for (const sample of samples) {
@@ -105,14 +106,14 @@ export function sumWrites(
     unread += entries;
     // An entry that was counted but not decoded is at least one write.
     for (const rest of [sample.others, { puts: entries, deletes: 0, bytes }]) {
-      addCount(others, rest);
-      addCount(total, rest);
+      addWrites(others, rest);
+      addWrites(total, rest);
     }
     for (const row of rows.values()) row.objectsNow = 0;
     for (const writer of sample.writers) {
-      addCount(total, writer);
+      addWrites(total, writer);
       const row = getOrAddRow(rows, writer);
-      addCount(row ?? others, writer);
+      addWrites(row ?? others, writer);
       if (row !== undefined) addDetails(row, writer);
       if (row !== undefined && sample === last)
         row.nowPerSecond += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
@@ -131,7 +132,7 @@ function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): Writer
   return getOrCreate(rows, id, () => ({
     sample: writer,
     owner: writer.owner,
-    ...createCount(),
+    ...createTotals(),
     namespaces: new Map(),
     keys: new Map(),
     nowPerSecond: 0,
@@ -147,21 +148,18 @@ function addDetails(row: WriterRow, writer: WriterSample) {
   row.owner = findCommonOwner(row.owner, writer.owner);
   row.objectsNow += writer.objects;
   row.objects = Math.max(row.objects, row.objectsNow);
-  row.knownKeyWrites += writer.keys.reduce((sum, { writes }) => sum + writes, 0);
+  row.knownKeyWrites += sumBy(writer.keys, ({ writes }) => writes);
   if (namespace !== undefined) addToMap(namespaces, namespace, writer, maxTracked.namespaces);
   for (const { key, writes, bytes } of writer.keys)
     addToMap(keys, key, { puts: writes, deletes: 0, bytes }, maxTracked.keys);
 }
 
-function addToMap(counts: Map<string, Count>, name: string, count: WriteCount, limit: number) {
-  if (counts.has(name) || counts.size < limit) addCount(getOrCreate(counts, name, createCount), count);
+function addToMap(counts: Map<string, Totals>, name: string, count: WriteCount, limit: number) {
+  if (counts.has(name) || counts.size < limit) addWrites(getOrCreate(counts, name, createTotals), count);
 }
 
-function toWriterView(
-  { sample, owner, namespaces, keys, nowPerSecond, objects, knownKeyWrites, ...count }: WriterRow,
-  seconds: number,
-  totalWrites: number,
-): WriterView {
+function toWriterView(row: WriterRow, seconds: number, totalWrites: number): WriterView {
+  const { sample, owner, namespaces, keys, nowPerSecond, objects, knownKeyWrites, ...count } = row;
   return {
     resource: sample.resource,
     // These records have no field manager, and only API servers write them.
@@ -180,16 +178,12 @@ function toWriterView(
   };
 }
 
-const sortByWrites = (counts: ReadonlyMap<string, Count>) =>
+const sortByWrites = (counts: ReadonlyMap<string, Totals>) =>
   [...counts].sort(([, a], [, b]) => b.writes - a.writes || b.bytes - a.bytes);
 
-function toRates({ writes, deletes, bytes }: Count, seconds: number): WriteRates {
+function toRates({ writes, deletes, bytes }: Totals, seconds: number): WriteRates {
   const perSecond = (count: number) => (seconds > 0 ? count / seconds : 0);
-  return {
-    writesPerSecond: perSecond(writes),
-    deletesPerSecond: perSecond(deletes),
-    bytesPerSecond: perSecond(bytes),
-  };
+  return { writesPerSecond: perSecond(writes), deletesPerSecond: perSecond(deletes), bytesPerSecond: perSecond(bytes) };
 }
 
 /** Ignores the configured window. Returns undefined if no WAL is read. */

@@ -146,13 +146,10 @@ export function findAdvisories(
   );
 }
 
-/** The bugs that defragmentation can trigger, newest first. Includes rare ones, as the risk is about to be taken. */
+/** The bugs that defragmentation can trigger, newest first. Includes rare ones, because the user is about to run it. */
 export const findDefragBugs = (version: string, conditions?: ClusterConditions): readonly KnownBug[] =>
   [...bugCategories.flatMap(({ bugs }) => bugs), ...advisories]
-    .filter(
-      (bug) =>
-        bug.defragmenting !== undefined && affectsVersion(bug, version) && canConditionsApply(bug.when, conditions),
-    )
+    .filter((bug) => bug.defragmenting && affectsVersion(bug, version) && canConditionsApply(bug.when, conditions))
     .toSorted((a, b) => (a.date < b.date ? 1 : -1));
 
 export const findUpgradeAdvisory = (versions: readonly string[]): Advisory | undefined =>

@@ -21,10 +21,7 @@ export type KnownBug = {
 export const formatKnownBug = ({ text, rare }: Pick<KnownBug, 'text' | 'rare'>): string =>
   `${text}${rare ? ' (rare)' : ''}`;
 
-export const findAffectedRange = (
-  { releases }: Pick<KnownBug, 'releases'>,
-  version: string,
-): ReleaseRange | undefined =>
+export const findAffectedRange = ({ releases }: Pick<KnownBug, 'releases'>, version: string) =>
   releases.find(([from, below]) => compareVersions(version, from) >= 0 && compareVersions(version, below) < 0);
 
 export const affectsVersion = (bug: Pick<KnownBug, 'releases'>, version: string): boolean =>

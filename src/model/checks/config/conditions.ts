@@ -1,8 +1,9 @@
 import { sumSeries } from '../../sample/series-index.ts';
 import type { ClusterView, MemberView } from '../../view/view.ts';
 
+type Membership = Pick<ClusterView, 'members' | 'quorum'>;
 /** `isManaged` means that a Kubernetes distribution runs this etcd for its own use only. */
-type ClusterInfo = Pick<ClusterView, 'members' | 'quorum'> & { readonly isManaged: boolean };
+type ClusterInfo = Membership & { readonly isManaged: boolean };
 
 type ConditionDefinition = {
   /** Shown to the user when the condition cannot be evaluated. */
@@ -49,17 +50,12 @@ export const describeCondition = (condition: ClusterCondition): string => defini
 /** Which conditions a cluster meets. Undefined means unknown. */
 export type ClusterConditions = Readonly<Partial<Record<ClusterCondition, boolean | undefined>>>;
 
-export const evaluateConditions = (
-  { members, quorum }: Pick<ClusterView, 'members' | 'quorum'>,
-  isManaged = false,
-): ClusterConditions =>
+export const evaluateConditions = ({ members, quorum }: Membership, isManaged = false): ClusterConditions =>
   Object.fromEntries(conditionNames.map((name) => [name, definitions[name].isMet({ members, quorum, isManaged })]));
 
 /** Whether every condition is true or unknown. */
-export const canConditionsApply = (
-  when: readonly ClusterCondition[] = [],
-  conditions: ClusterConditions = {},
-): boolean => when.every((name) => conditions[name] !== false);
+export const canConditionsApply = (when: readonly ClusterCondition[] = [], conditions: ClusterConditions = {}) =>
+  when.every((name) => conditions[name] !== false);
 
 /** The auth revision is 1 until the first user or role is created. It is the same on all members. */
 function hasUsers({ members }: ClusterInfo): boolean | undefined {

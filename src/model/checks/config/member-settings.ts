@@ -4,13 +4,13 @@ import type { Facts } from '../../view/derive-view.ts';
 import { findDifferences } from '../../view/member-differences.ts';
 import { findQuotaMismatch } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, listMissingMetrics, listUnmeasured } from '../check.ts';
+import { type Check, isSubjectDown, listMissingMetrics, listUnmeasured } from '../check.ts';
 import { reportRestartRisks } from './restart-risks.ts';
 
 const flagCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable' | 'unknown'> = {
   unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.flags ? undefined : noFlagsReason)),
   notApplicable: (members) => (members.some(({ sample }) => sample.flags) ? undefined : noFlagsReason),
-  unknown: (_, member) => member?.access === 'down',
+  unknown: isSubjectDown,
 };
 
 const noFlagsReason = 'the command line is unknown';
@@ -59,15 +59,11 @@ export const forceNewClusterCheck: Check = {
   title: 'started with --force-new-cluster',
   reads: 'the command line of each member, from /debug/vars',
   ...flagCheckDefaults,
-  evaluateMember: (member, _, facts) =>
-    member.sample.flags?.forcesNewCluster
-      ? reportRestartRisks(
-          'force-new-cluster',
-          member,
-          facts,
-          'etcd configuration: an unsafe flag, meant for a single start',
-        )
-      : undefined,
+  evaluateMember: (member, _, facts) => {
+    if (!member.sample.flags?.forcesNewCluster) return undefined;
+    const source = 'etcd configuration: an unsafe flag, meant for a single start';
+    return reportRestartRisks('force-new-cluster', member, facts, source);
+  },
 };
 
 /** Reports settings and sizes in which a member differs from the others. Only a smaller quota is known to do harm. */

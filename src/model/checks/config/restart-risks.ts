@@ -43,11 +43,8 @@ export const describeCertificateFaults = (faults: readonly CertificateFault[]) =
 /** The checks and the drain gate evaluate every pair of members, so the results for recent views are cached. */
 const faultCache = memoizeRecent<readonly MemberView[], Map<string, readonly CertificateFault[]>>(() => new Map());
 
-export function listLatentFaults(
-  { sample }: MemberView,
-  { members, at }: Facts,
-  aheadSeconds = 0,
-): readonly CertificateFault[] {
+/** The certificate faults that would break a new peer connection `aheadSeconds` from now. */
+export function listLatentFaults({ sample }: MemberView, { members, at }: Facts, aheadSeconds = 0) {
   if (sample.peerTls === undefined) return [];
   const time = at + aheadSeconds * 1000;
   return getOrCreate(faultCache(members), `${sample.id} ${time}`, () => {
@@ -67,34 +64,26 @@ const rules: readonly RiskRule[] = [
   checkCaFiles,
 ];
 
+const dataLoss = { check: 'restart-risk', canRejoin: 'no', losesData: true } as const;
 const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id' | 'remedy'>>> = {
   deleted: {
-    check: 'restart-risk',
-    canRejoin: 'no',
-    losesData: true,
+    ...dataLoss,
     text: 'its data files were deleted',
     effect: 'etcd still has them open, and loses the data when it exits.',
   },
   overlay: {
-    check: 'restart-risk',
-    canRejoin: 'no',
-    losesData: true,
+    ...dataLoss,
     text: 'its data is on an overlay file system, not on a volume',
     effect: 'The data is lost when the container is removed.',
   },
   'empty-dir': {
-    check: 'restart-risk',
-    canRejoin: 'no',
-    losesData: true,
+    ...dataLoss,
     text: 'its data is in an emptyDir volume',
     effect: 'The data is lost when the pod is evicted or deleted.',
   },
   // Test clusters use these two on purpose.
   memory: { canRejoin: 'yes', text: 'its data is on tmpfs and does not survive a reboot' },
-  'root-overlay': {
-    canRejoin: 'yes',
-    text: 'its data is on an overlay that is possibly not persistent',
-  },
+  'root-overlay': { canRejoin: 'yes', text: 'its data is on an overlay that is possibly not persistent' },
 };
 
 function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk | undefined {
@@ -186,7 +175,7 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | 
   const hasTlsPeers = quorum.voters > 1 && member.sample.peerUrls[0]?.startsWith('https:');
   const peerCa = hasTlsPeers ? files.find(isPeerCa) : undefined;
   const changed = [peerCa, files.find((file) => !isPeerCa(file))].find((file) => file?.change);
-  const why = changed && `--${changed.flag} ${changed.path} has a certificate that is newer than the process`;
+  const evidence = changed && `--${changed.flag} ${changed.path} has a certificate that is newer than the process`;
   const effect = 'etcd reads its CA files only at startup, so it still trusts the old CA.';
   const check = 'restart-risk';
   if (peerCa !== undefined && peerCa.notAfter < at)
@@ -207,21 +196,14 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | 
       canRejoin: allowIfPartitioned(member, 'unknown'),
       text: 'its peer CA was replaced after etcd started',
       effect,
-      why,
+      why: evidence,
       remedy:
         'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
     };
   if (changed === undefined) return undefined;
   const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
-  return {
-    id: 'ca-changed',
-    check,
-    canRejoin: 'yes',
-    text: 'its CA file changed after etcd started',
-    effect,
-    why,
-    remedy,
-  };
+  const text = 'its CA file changed after etcd started';
+  return { id: 'ca-changed', check, canRejoin: 'yes', text, effect, why: evidence, remedy };
 }
 
 const needsHost = "needs etcdoc on the member's host, with access to the etcd process";
@@ -247,7 +229,6 @@ export function reportRestartRisks(
 ): CheckFinding | undefined {
   const risks = listRestartRisks(member, facts).filter((risk) => risk.check === check);
   const [worst] = risks;
-  return (
-    worst && { severity: 'warning', text: risks.map(({ text }) => text).join('; '), remedy: `${worst.remedy}.`, source }
-  );
+  const text = risks.map((risk) => risk.text).join('; ');
+  return worst && { severity: 'warning', text, remedy: `${worst.remedy}.`, source };
 }

@@ -4,24 +4,24 @@ import { type Check, listUnmeasured } from '../check.ts';
 import { findAdvisories, findUpgradeAdvisory, isNewerThanAdvisories, lastAdvisoryReview } from './advisories.ts';
 import { evaluateConditions } from './conditions.ts';
 
-/** `finish` is the remedy for a skew of one minor release, and `apart` for a larger one. */
-const skewMessages: Readonly<
-  Record<VersionDirection | 'unknown', Readonly<Record<'name' | 'finish' | 'apart', string>>>
-> = {
+/** `wideSkewRemedy` applies if the members are more than one minor release apart. */
+type SkewMessages = Readonly<Record<'text' | 'remedy' | 'wideSkewRemedy', string>>;
+
+const skewMessages: Readonly<Record<VersionDirection | 'unknown', SkewMessages>> = {
   upgrade: {
-    name: 'an upgrade is in progress',
-    finish: 'Finish the upgrade. The cluster operates at the lowest version until then.',
-    apart: 'Upgrade one minor release at a time, starting with the oldest members.',
+    text: 'an upgrade is in progress',
+    remedy: 'Finish the upgrade. The cluster operates at the lowest version until then.',
+    wideSkewRemedy: 'Upgrade one minor release at a time, starting with the oldest members.',
   },
   downgrade: {
-    name: 'a downgrade is in progress',
-    finish: 'Finish the downgrade, one member at a time. The cluster operates at the lowest version.',
-    apart: 'Downgrade one minor release at a time, starting with the newest members.',
+    text: 'a downgrade is in progress',
+    remedy: 'Finish the downgrade, one member at a time. The cluster operates at the lowest version.',
+    wideSkewRemedy: 'Downgrade one minor release at a time, starting with the newest members.',
   },
   unknown: {
-    name: 'an upgrade or downgrade is in progress',
-    finish: 'Bring all members to one version. The cluster operates at the lowest version until then.',
-    apart: 'Change one minor release at a time: upgrade the oldest members first, or downgrade the newest.',
+    text: 'an upgrade or downgrade is in progress',
+    remedy: 'Bring all members to one version. The cluster operates at the lowest version until then.',
+    wideSkewRemedy: 'Change one minor release at a time: upgrade the oldest members first, or downgrade the newest.',
   },
 };
 
@@ -33,15 +33,15 @@ export const versionSkewCheck: Check = {
     const { versions } = facts;
     const [lowest, highest] = [versions[0], versions.at(-1)];
     if (lowest === undefined || highest === undefined || lowest === highest) return [];
-    const apart = countMinorsApart(lowest, highest);
-    const isSupported = apart !== undefined && apart <= 1;
+    const minorsApart = countMinorsApart(lowest, highest);
+    const isSupported = minorsApart !== undefined && minorsApart <= 1;
     const direction = inferVersionDirection(moment, facts) ?? 'unknown';
     const messages = skewMessages[direction];
     const advisory = direction === 'downgrade' ? undefined : findUpgradeAdvisory(versions);
     return {
       severity: isSupported ? 'info' : 'warning',
-      text: `members run ${versions.join(', ')}: ${isSupported ? messages.name : 'more than one minor release apart'}`,
-      remedy: advisory?.remedy ?? (isSupported ? messages.finish : messages.apart),
+      text: `members run ${versions.join(', ')}: ${isSupported ? messages.text : 'more than one minor release apart'}`,
+      remedy: advisory?.remedy ?? (isSupported ? messages.remedy : messages.wideSkewRemedy),
       source: 'etcd upgrade guides: one minor release at a time',
     };
   },

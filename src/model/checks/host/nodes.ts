@@ -1,5 +1,5 @@
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
-import { median } from '../../../util/math.ts';
+import { clamp, median } from '../../../util/math.ts';
 import { isMisconfigured } from '../../history/node-maintenance.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { Facts } from '../../view/derive-view.ts';
@@ -60,7 +60,7 @@ const overdueFactor = 3;
 function estimateMaxDowntime(facts: Facts): number {
   const durations = listPastReboots(facts).map(({ seconds }) => seconds);
   if (durations.length === 0) return downtimeSeconds.default;
-  return Math.min(downtimeSeconds.max, Math.max(downtimeSeconds.min, overdueFactor * median(durations)));
+  return clamp(overdueFactor * median(durations), downtimeSeconds.min, downtimeSeconds.max);
 }
 
 /** Returns the reason why the cluster cannot spare a rebooting member, or undefined if it can. */
@@ -86,12 +86,9 @@ export const nodesCordonedCheck: Check = {
   evaluate: (facts) => {
     const conflict = findCordonConflict(facts);
     if (conflict === undefined) return [];
-    return {
-      severity: conflict.stopsWrites ? 'critical' : 'warning',
-      text: conflict.text,
-      remedy: conflict.remedy,
-      source: 'etcd fault tolerance: (n-1)/2 failures',
-    };
+    const { text, remedy, stopsWrites } = conflict;
+    const severity = stopsWrites ? 'critical' : 'warning';
+    return { severity, text, remedy, source: 'etcd fault tolerance: (n-1)/2 failures' };
   },
   cleared: () => 'at most one node is cordoned now',
 };
@@ -132,11 +129,8 @@ export const nodeRolesCheck: Check = {
   title: 'members and control-plane nodes',
   reads: 'member list; nodes with the etcd role, or else the control-plane role',
   evaluate: ({ controlPlane, members }) => {
-    if (
-      controlPlane?.roleNodes === undefined ||
-      members.some(({ sample }) => sample.nodePending || sample.isNodeEncrypted)
-    )
-      return [];
+    if (controlPlane?.roleNodes === undefined) return [];
+    if (members.some(({ sample }) => sample.nodePending || sample.isNodeEncrypted)) return [];
     const { role, names } = controlPlane.roleNodes;
     if (names.length === 0) return [];
     const used = members.flatMap(({ sample }) => sample.node?.name ?? []);

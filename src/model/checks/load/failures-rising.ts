@@ -7,7 +7,7 @@ import { type FailureCounter, failureCounters } from '../../metrics/failure-coun
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/derive-view.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, listMissingMetrics } from '../check.ts';
+import { type Check, lacksMetrics, listMissingMetrics } from '../check.ts';
 /** Reports every failure counter that keeps rising and has no check with its own thresholds. */
 export const failuresRisingCheck: Check = {
   id: 'failures-rising',
@@ -40,7 +40,7 @@ export const failuresRisingCheck: Check = {
     };
   },
   unmeasured: listMissingMetrics,
-  unknown: (_, member) => member !== undefined && member.sample.metrics === undefined,
+  unknown: lacksMetrics,
 };
 
 const lookBack = { seconds: 120, pauseSeconds: 30 };

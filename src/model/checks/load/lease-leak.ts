@@ -113,11 +113,7 @@ export function findLeaseBacklog({ members }: Facts, moment: Moment): LeaseBackl
 const isAccumulating = ({ granted, revoked }: LeaseCounts): boolean => revoked >= 0 && revoked <= granted / 2;
 
 /** The increase of a member's lease counters. Returns undefined unless leases accumulated. */
-function measureGrowth(
-  from: Moment,
-  to: Moment,
-  id: string,
-): (LeaseCounts & Pick<LeaseBacklog, 'perSecond'>) | undefined {
+function measureGrowth(from: Moment, to: Moment, id: string): (LeaseCounts & { perSecond: number }) | undefined {
   const [before, after] = [readLeaseCounts(from.member(id)), readLeaseCounts(to.member(id))];
   if (before === undefined || after === undefined) return undefined;
   const [granted, revoked] = [after.granted - before.granted, after.revoked - before.revoked];

@@ -1,4 +1,5 @@
 import { formatCount, joinLabels, joinNames } from '../../../util/format.ts';
+import { sumBy } from '../../../util/math.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, getPageSpanBetween, type PageSpan } from '../../history/page-span.ts';
 import { findLastStreak, sumIncrease } from '../../history/streak.ts';
@@ -30,7 +31,7 @@ export const requestsRefusedCheck: Check = {
     if (rejected.length === 0) return [];
     return {
       severity: 'info',
-      value: rejected.reduce((sum, { count, seconds }) => sum + count / seconds, 0),
+      value: sumBy(rejected, ({ count, seconds }) => count / seconds),
       unit: 'perSecond',
       text: rejected.map((calls) => describeRejectedCalls(calls)).join('; '),
       remedy: 'Find the client (etcdoc diagnose clients). Its log shows the error and the request.',
@@ -38,8 +39,7 @@ export const requestsRefusedCheck: Check = {
     };
   },
   unmeasured: (facts, { moment }) => {
-    const secondsLeft =
-      minRejectionHistorySeconds - moment.historySeconds(2 * minRejectionHistorySeconds + facts.intervalSeconds);
+    const secondsLeft = minHistorySeconds - moment.historySeconds(2 * minHistorySeconds + facts.intervalSeconds);
     return listUnmeasured(facts, ({ sample }) => {
       if (!sample.metrics) return noMetricsReason;
       return secondsLeft > 0 ? secondsLeft : undefined;
@@ -85,7 +85,7 @@ type RejectionCounter = Omit<RejectionKind, 'where'> & {
 };
 
 const sumSpans = (spans: Spans, family: string, where?: LabelFilter): number =>
-  spans.reduce((sum, span) => sum + sumIncrease(span, family, where), 0);
+  sumBy(spans, (span) => sumIncrease(span, family, where));
 
 const logins = { grpc_code: 'OK', grpc_method: 'Authenticate' };
 
@@ -113,10 +113,10 @@ const shortWatchSeconds = 5;
  */
 function countNormalWatches(spans: Spans, ended: number): number {
   const countOpen = (side: 'from' | 'to') =>
-    spans.reduce((sum, span) => {
+    sumBy(spans, (span) => {
       const page = span?.pairs.at(side === 'from' ? 0 : -1)?.[side];
-      return sum + ((page && sumSeries(page, 'etcd_debugging_mvcc_watcher_total')) ?? 0);
-    }, 0);
+      return (page && sumSeries(page, 'etcd_debugging_mvcc_watcher_total')) ?? 0;
+    });
   const seconds = Math.max(...spans.map((span) => span?.seconds ?? 0));
   const hasEventMetric = spans.some((span) => span?.pairs[0]?.to.shape.families.has(sentEvents));
   if (!hasEventMetric || ended * shortWatchSeconds < countOpen('to') * seconds) return ended;
@@ -160,9 +160,9 @@ const thresholds = {
 
 const lookBack = { seconds: 60, pauseSeconds: 30 };
 /** A series ends after twice its longest pause, but no sooner than this. */
-const quietSeconds = 5;
+const minQuietSeconds = 5;
 /** Rejections that span the whole history are reported after this time. */
-const minRejectionHistorySeconds = 3;
+const minHistorySeconds = 3;
 
 /** Returns the ongoing rejections, the most frequent first. */
 export function findRejectedCalls(facts: Facts, moment: Moment): readonly RejectedCalls[] {
@@ -186,20 +186,17 @@ function measureRejections(
   const getSpans = (from: Moment, to: Moment): Spans => members.map(({ id }) => getPageSpanBetween(from, to, id));
   const min = thresholds[kind.expected];
   // Fast path: most clusters have keepalives and watches, but reject none.
-  if (
-    kind.countHarmless &&
-    countRejections(kind, getSpans(moment.before?.since(2 * quietSeconds) ?? moment, moment)) === 0
-  )
-    return undefined;
-  const window = kind.expected === 'never' ? lookBack : { ...lookBack, pauseSeconds: quietSeconds };
+  const recentFrom = kind.countHarmless && (moment.before?.since(2 * minQuietSeconds) ?? moment);
+  if (recentFrom && countRejections(kind, getSpans(recentFrom, moment)) === 0) return undefined;
+  const window = kind.expected === 'never' ? lookBack : { ...lookBack, pauseSeconds: minQuietSeconds };
   const streak = findLastStreak(moment, window, (from, to) => countRejections(kind, getSpans(from, to)) > 0);
-  if (streak === undefined || moment.secondsSince(streak.to) > Math.max(quietSeconds, 2 * streak.longestPauseSeconds))
-    return undefined;
+  if (streak === undefined) return undefined;
+  if (moment.secondsSince(streak.to) > Math.max(minQuietSeconds, 2 * streak.longestPauseSeconds)) return undefined;
   const spans = getSpans(streak.from, streak.to);
   const [count, seconds] = [countRejections(kind, spans), streak.to.secondsSince(streak.from)];
   if (facts.lockProblem === 'denied' && isOwnProbing(kind, spans, count)) return undefined;
   const hasLasted = streak.intervals > 1 && seconds >= min.seconds;
-  const spansHistory = streak.isOpen && seconds >= minRejectionHistorySeconds && streak.to === moment;
+  const spansHistory = streak.isOpen && seconds >= minHistorySeconds && streak.to === moment;
   if (count < Math.max(min.count, min.perSecond * seconds) || !(hasLasted || spansHistory)) return undefined;
   const { family, where, calls, isUnsure = false } = kind;
   const methods = where.grpc_method.filter((method) => sumSpans(spans, family, { ...where, grpc_method: method }) > 0);

@@ -1,4 +1,5 @@
 import { formatDuration, formatValue } from '../../../util/format.ts';
+import { sum } from '../../../util/math.ts';
 import { getSecondsSinceRestart } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getReadingColumn } from '../../metrics/read-metric.ts';
@@ -6,7 +7,7 @@ import type { LeakRule } from '../../metrics/registry/entry.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../metrics/registry.ts';
 import { findOutlierBaseline } from '../../view/member-differences.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, listMissingMetrics, markUnmeasured } from '../check.ts';
+import { type Check, lacksMetrics, listMissingMetrics, markUnmeasured } from '../check.ts';
 
 /** Reports every gauge with a `leak` rule that grows without leveling off. */
 export const steadyGrowthCheck: Check = {
@@ -31,7 +32,7 @@ export const steadyGrowthCheck: Check = {
     const secondsLeft = minWindowSeconds - moment.historySeconds();
     return secondsLeft > 0 ? markUnmeasured(secondsLeft) : listMissingMetrics(facts);
   },
-  unknown: (_, member) => member !== undefined && member.sample.metrics === undefined,
+  unknown: lacksMetrics,
 };
 
 export type Leak = LeakRule & { readonly metric: MetricId; readonly seconds: number; readonly text: string };
@@ -42,7 +43,7 @@ const minWindowSeconds = Math.min(...windows);
 /** A rollout of clients can look like a leak for some minutes. */
 const warningSeconds = 600;
 /** The gauge must rise in each part of a window, which rules out steps and cycles. */
-const parts = 6;
+const partCount = 6;
 const minRelativeGrowth = 0.1;
 
 /** Gauges that normal load also raises come last. */
@@ -61,7 +62,7 @@ export function findLeaks(moment: Moment, member: MemberView, members: readonly 
     const readAgo = (seconds: number) => values.at(moment.since(seconds).sampleNumber) ?? Number.NaN;
     const hasGrown = (seconds: number) =>
       now - readAgo(seconds) >= Math.max(minGrowth, minRelativeGrowth * readAgo(seconds)) &&
-      isSteadyRise(Array.from({ length: parts + 1 }, (_, part) => readAgo(seconds - (seconds * part) / parts)));
+      isSteadyRise(Array.from({ length: partCount + 1 }, (_, part) => readAgo(seconds - (seconds * part) / partCount)));
     // A one-off check has too little history, so compare with the other members instead.
     const isGrowingOutlier =
       maxSeconds < minWindowSeconds &&
@@ -82,6 +83,6 @@ export function findLeaks(moment: Moment, member: MemberView, members: readonly 
 /** Whether every step is at least a third of the mean step. */
 function isSteadyRise(values: readonly number[]): boolean {
   const steps = values.slice(1).map((value, index) => value - (values[index] ?? value));
-  const mean = steps.reduce((sum, step) => sum + step, 0) / steps.length;
+  const mean = sum(steps) / steps.length;
   return steps.every((step) => step >= mean / 3);
 }

@@ -16,13 +16,13 @@ export const unusualCpuCheck: Check = {
   forSeconds: 60,
   clearSeconds: 10,
   evaluateMember: (member, { moment }, facts) => {
-    const use = explainCpuUse(moment, member, facts);
-    if (use?.culprit === undefined) return undefined;
+    const usage = explainCpuUse(moment, member, facts);
+    if (usage?.culprit === undefined) return undefined;
     return {
-      severity: use.culprit.name === 'Authenticate' ? 'warning' : 'info',
-      value: use.cores,
+      severity: usage.culprit.name === 'Authenticate' ? 'warning' : 'info',
+      value: usage.cores,
       unit: 'cores',
-      text: `uses ${formatRatio(use.cores)} of a CPU with ${describeCalls(use.culprit)}`,
+      text: `uses ${formatRatio(usage.cores)} of a CPU with ${describeCalls(usage.culprit)}`,
       remedy: 'Find the client (etcdoc diagnose clients), and make it call less often.',
       source: 'process_cpu_seconds_total and grpc_server_handled_total',
     };
@@ -62,15 +62,15 @@ export function explainCpuUse(moment: Moment, member: MemberView, { members }: F
     perSecond: count / span.seconds,
     baseline: baseline && sumIncrease(baseline, handledCallsFamily, { grpc_method: name }) / baseline.seconds,
   }));
-  const changed = rates.filter(
+  const elevated = rates.filter(
     (rate) => rate.baseline !== undefined && rate.perSecond >= Math.max(1, outlierFactor * rate.baseline),
   );
   const logins = rates.find(({ name }) => name === 'Authenticate');
   if (logins && logins.perSecond * loginSeconds >= Math.max(minCores.logins, cores / outlierFactor))
-    return { cores, changed, culprit: logins };
+    return { cores, changed: elevated, culprit: logins };
   const isCulprit = ({ name, perSecond }: MethodRate, rank: number) =>
     scanningMethods.includes(name) || (rank === 0 && perSecond >= 50 && !routineMethods.includes(name));
-  return { cores, changed, culprit: cores >= minCores.other ? changed.find(isCulprit) : undefined };
+  return { cores, changed: elevated, culprit: cores >= minCores.other ? elevated.find(isCulprit) : undefined };
 }
 
 const measureCores = (span: PageSpan): number => sumIncrease(span, 'process_cpu_seconds_total') / span.seconds;

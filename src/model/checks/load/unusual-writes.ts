@@ -15,8 +15,8 @@ import { type Check, markUnmeasured, markUnmeasuredIfNoApi } from '../check.ts';
 
 /** A lower rate is harmless, unless the same keys are rewritten repeatedly. */
 const fastWritesPerSecond = 300;
-const repeatingPerSecond = 20;
-const repeatingSeconds = 30;
+const minRewriteRate = 20;
+const minRewriteSeconds = 30;
 /** In drains and rollouts, at least one write in twenty creates or deletes a key. In a write loop, almost none do. */
 const maxKeyChurnRatio = 0.01;
 /** This multiple of the baseline indicates a new client rather than daily variation. */
@@ -73,7 +73,7 @@ export function findRunawayRate(moment: Moment, alerts: readonly Alert[]): RateO
   );
   const threshold = alert?.finding.threshold;
   if (alert === undefined || threshold === undefined || moment.at - alert.raisedAt > maxRunawayMs) return undefined;
-  const minRate = Math.max(threshold, repeatingPerSecond, (alert.finding.value ?? 0) * minSustainedRatio);
+  const minRate = Math.max(threshold, minRewriteRate, (alert.finding.value ?? 0) * minSustainedRatio);
   return rate.now >= minRate ? { ...rate, baseline: threshold / runawayFactor } : undefined;
 }
 
@@ -85,12 +85,9 @@ const isRunaway = (moment: Moment, rate: RateOverTime): boolean =>
 
 /** Whether the same keys are rewritten repeatedly: the key count is stable and nothing is deleted. */
 export function isRewritingSameKeys(moment: Moment, rate: RateOverTime): boolean {
-  const seconds = measureRateStreak(
-    rate,
-    (value) => value >= repeatingPerSecond && value >= runawayFactor * rate.baseline,
-  );
-  if (seconds < repeatingSeconds) return false;
-  const before = moment.since(repeatingSeconds);
+  const isElevated = (value: number) => value >= minRewriteRate && value >= runawayFactor * rate.baseline;
+  if (measureRateStreak(rate, isElevated) < minRewriteSeconds) return false;
+  const before = moment.since(minRewriteSeconds);
   return moment.sample.members.some(({ id, metrics }) => {
     const old = before.member(id)?.metrics;
     if (!metrics || !old) return false;

@@ -4,11 +4,17 @@ import { timings } from '../../core/timings.ts';
 import { findLastRestart, getSecondsSinceRestart, isJoining } from '../../history/member-history.ts';
 import { hasLocalError, isLearner, isScrapeSkipped } from '../../sample/access.ts';
 import type { Facts } from '../../view/derive-view.ts';
-import type { Finding } from '../../view/finding.ts';
 import { explainHang } from '../../view/health.ts';
 import { getCurrentState, hasIssue, isStarting, isUnavailable } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, listMissingReadings, listUnmeasured, sharedRemedies } from '../check.ts';
+import {
+  type Check,
+  type CheckFinding,
+  isSubjectDown,
+  listMissingReadings,
+  listUnmeasured,
+  sharedRemedies,
+} from '../check.ts';
 
 export const memberDownCheck: Check = {
   id: 'member-down',
@@ -47,10 +53,7 @@ export const memberDownCheck: Check = {
   cleared: (_, after) => `reachable again ${after}`,
 };
 
-function describeUnavailable(
-  member: MemberView,
-  { clusterId }: Facts,
-): Pick<Finding, 'text' | 'shorter' | 'remedy' | 'source'> {
+function describeUnavailable(member: MemberView, { clusterId }: Facts): Omit<CheckFinding, 'severity'> {
   const { sample, problem = 'no response' } = member;
   const { kind } = getCurrentState(member);
   const source = 'etcd mixin etcdMembersDown';
@@ -120,6 +123,6 @@ export const metricsUnavailableCheck: Check = {
   },
   unmeasured: (facts) =>
     listUnmeasured(facts, ({ sample }) => (isScrapeSkipped(sample) ? unknownReasons['not-asked'].text : undefined)),
-  unknown: (_, member) => member?.access === 'down',
+  unknown: isSubjectDown,
   cleared: (_, after) => `metrics are reachable again ${after}`,
 };

@@ -9,7 +9,7 @@ import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { Facts } from '../../view/derive-view.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, type CheckContext, listUnmeasured, sharedRemedies } from '../check.ts';
+import { type Check, type CheckContext, isSubjectDown, listUnmeasured, sharedRemedies } from '../check.ts';
 import { isInForeignCluster } from './foreign-clusters.ts';
 
 /** etcd FAQ: more voters only make writes slower. */
@@ -77,25 +77,20 @@ export const learnerCheck: Check = {
     const leader = members.find(({ role }) => role === 'leader');
     const isForgotten =
       measureLearnerWait(context.moment, member.id, forgottenLearnerSeconds).seconds >= forgottenLearnerSeconds;
+    const isLagging = lag > caughtUpEntries;
+    const promote = leader && !isLagging ? context.etcdctl(leader, 'member promote', member.id) : undefined;
     return {
       severity: isForgotten ? 'warning' : 'info',
       value: lag,
       unit: 'entries',
-      text:
-        lag > caughtUpEntries
-          ? `learner, lagging by ${formatCount(lag)} entries`
-          : 'learner has caught up and cannot vote until it is promoted',
-      remedy:
-        lag > caughtUpEntries || leader === undefined
-          ? sharedRemedies.learner
-          : prefixStep(
-              'Promote it (K3s and RKE2 do that automatically)',
-              context.etcdctl(leader, 'member promote', member.id),
-            ),
+      text: isLagging
+        ? `learner, lagging by ${formatCount(lag)} entries`
+        : 'learner has caught up and cannot vote until it is promoted',
+      remedy: promote ? prefixStep('Promote it (K3s and RKE2 do that automatically)', promote) : sharedRemedies.learner,
       source: 'etcd learner design',
     };
   },
-  unknown: (_, member) => member?.access === 'down',
+  unknown: isSubjectDown,
 };
 
 export const learnerStuckCheck: Check = {
@@ -111,14 +106,14 @@ export const learnerStuckCheck: Check = {
     const lag = member.readings.raftIndexLag.value ?? 0;
     const { warning = stuckSeconds, critical = warning } = context.bounds;
     const maxSeconds = Math.max(warning, critical);
-    const stuck = lag > caughtUpEntries ? measureStallSeconds(context.moment, member.id, maxSeconds) : 0;
-    const breach = findBreachedLevel(stuck, context.bounds);
+    const stallSeconds = lag > caughtUpEntries ? measureStallSeconds(context.moment, member.id, maxSeconds) : 0;
+    const breach = findBreachedLevel(stallSeconds, context.bounds);
     if (!breach) return undefined;
     return {
       ...breach,
-      value: stuck,
+      value: stallSeconds,
       unit: 'seconds',
-      text: `learner has made no progress for ${formatDuration(stuck)} and lags by ${formatCount(lag)} entries`,
+      text: `learner has made no progress for ${formatDuration(stallSeconds)} and lags by ${formatCount(lag)} entries`,
       remedy: `Check its log and its connection to the leader. ${sharedRemedies['learner-stuck']}`,
       source: 'K3s and RKE2 evict a learner after five minutes without progress',
     };
@@ -131,7 +126,7 @@ export const learnerStuckCheck: Check = {
         : undefined,
     ).filter(({ subject }) => facts.members.some(({ id, sample }) => id === subject && isLearner(sample)));
   },
-  unknown: (_, member) => member?.access === 'down',
+  unknown: isSubjectDown,
 };
 
 /** How long a member's raft index has been unchanged, capped at about twice the threshold. */
@@ -188,12 +183,10 @@ function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: C
 
 /** Whether raft messages from the member have arrived recently, which proves that its etcd is running. */
 export const isHeardByPeers = (moment: Moment, id: string): boolean =>
-  moment.sample.members.some(
-    (peer) =>
-      sumIncrease(getPageSpan(moment, peer.id, timings.startSeconds), 'etcd_network_peer_received_bytes_total', {
-        From: id,
-      }) > 0,
-  );
+  moment.sample.members.some((peer) => {
+    const span = getPageSpan(moment, peer.id, timings.startSeconds);
+    return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: id }) > 0;
+  });
 
 /** etcd identifies members by id, so duplicate names only confuse people and scripts. */
 export const sameNameCheck: Check = {

@@ -41,20 +41,14 @@ export function findAddressProblem(members: readonly MemberView[]): AddressProbl
   if (faulty.length > 0 && unknown.every((member) => faulty.includes(member)))
     return { kind: 'advertised', text: describeUrls(faulty, members.length), members: faulty, unknown };
   const shared = findSharedAddress(members);
-  if (shared !== undefined)
-    return {
-      kind: 'shared',
-      text: `${shared.address} alternates between ${joinLabels(shared.members)}`,
-      ...shared,
-      unknown,
-    };
+  if (shared !== undefined) {
+    const text = `${shared.address} alternates between ${joinLabels(shared.members)}`;
+    return { kind: 'shared', text, ...shared, unknown };
+  }
   if (unknown.length === 0) return undefined;
   const addresses = plural(unknown, 'its address', 'their addresses');
-  return {
-    kind: 'unreachable',
-    text: `${joinLabels(unknown)} ${plural(unknown, 'is', 'are')} unreachable from here at ${addresses}`,
-    unknown,
-  };
+  const text = `${joinLabels(unknown)} ${plural(unknown, 'is', 'are')} unreachable from here at ${addresses}`;
+  return { kind: 'unreachable', text, unknown };
 }
 
 /** "m1, m2 and m3 all advertise http://localhost:2379". */

@@ -48,9 +48,9 @@ export const staleCheck: Check = {
   states: ['unreachable'],
   reads: 'responses of all members',
   evaluate: ({ freshness, members }, { moment }) => {
-    const answered = moment.changes('anyAnswered').at(-1);
-    if (freshness.state !== 'stale' || members.length === 0 || !answered) return [];
-    const seconds = moment.secondsSince(answered) + moment.sample.intervalSeconds;
+    const lastChange = moment.changes('anyAnswered').at(-1);
+    if (freshness.state !== 'stale' || members.length === 0 || !lastChange) return [];
+    const seconds = moment.secondsSince(lastChange) + moment.sample.intervalSeconds;
     return {
       severity: 'critical',
       value: seconds,
@@ -93,10 +93,8 @@ export const clusterMismatchCheck: Check = {
   },
 };
 
-function reportForeignCluster(
-  { endpoints, details, expectedMember }: ForeignCluster,
-  { clusterId }: Facts,
-): CheckFinding {
+function reportForeignCluster(cluster: ForeignCluster, { clusterId }: Facts): CheckFinding {
+  const { endpoints, details, expectedMember } = cluster;
   const [{ endpoint }, ...rest] = endpoints;
   return {
     subjectType: 'endpoint',
@@ -161,10 +159,8 @@ export const describeUnlistedEndpoints = ({ explicitEndpoints = [] }: Facts, cou
 const ignoredErrorKinds: ReadonlySet<ErrorKind> = new Set(['auth', 'local', 'cluster-mismatch']);
 
 /** Finds the explicit endpoints where no member responds, unless a member that is down explains that. */
-export function findUnlistedEndpoints(
-  { explicitEndpoints, endpoints, clusterId }: Facts,
-  moment: Moment,
-): readonly EndpointSample[] {
+export function findUnlistedEndpoints(facts: Facts, moment: Moment): readonly EndpointSample[] {
+  const { explicitEndpoints, endpoints, clusterId } = facts;
   if (explicitEndpoints === undefined || clusterId === undefined) return [];
   const { members } = moment.sample;
   const joining = members.filter((member) => isUnstarted(member) && isJustAdded(moment, member.id));

@@ -1,20 +1,18 @@
 import { getOrCreate } from '../../../util/collections.ts';
 import { formatPerSecond } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
-import { getSecondsSinceRestart, measureMemberStreak } from '../../history/member-history.ts';
+import { getSecondsSinceRestart } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
 import { type MetricQuery, rate, shortWindow } from '../../metrics/query.ts';
 import { findSilentLinks } from '../../metrics/silent-links.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
-import { findLabelById } from '../../sample/access.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
-import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/derive-view.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, type CheckContext, type CheckFinding, listMissingMetrics, markUnmeasured } from '../check.ts';
+import { type Check, type CheckContext, type CheckFinding, lacksMetrics, listMissingMetrics } from '../check.ts';
 
 const windowSeconds = 60;
 /** A single lost message does not mean that the connection is broken. */
@@ -39,7 +37,7 @@ export const peerDisconnectedCheck: Check = {
     checkHeartbeats(context.moment, member, facts) ??
     checkSends(member, facts, context),
   unmeasured: (facts) => (facts.members.length < 2 ? [] : listMissingMetrics(facts)),
-  unknown: (_, member) => member !== undefined && !member.sample.metrics,
+  unknown: lacksMetrics,
 };
 
 const peerRemedy =
@@ -61,7 +59,7 @@ function checkConnections(moment: Moment, member: MemberView, { members }: Facts
     severity: alive.length > 0 ? 'warning' : 'info',
     value: disconnected.length,
     unit: 'count',
-    text: `no connection to ${joinLabels(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
+    text: `no connection to ${joinWithCommas(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
     remedy: peerRemedy,
     source: 'etcd_network_active_peers',
   };
@@ -75,7 +73,7 @@ function checkHeartbeats(moment: Moment, member: MemberView, facts: Facts): Chec
     severity: 'warning',
     value: peers.length,
     unit: 'count',
-    text: `receives nothing from ${joinLabels(peers)}, although both follow the leader`,
+    text: `receives nothing from ${joinWithCommas(peers)}, although both follow the leader`,
     remedy: peerRemedy,
     source: 'etcd_network_peer_received_bytes_total: link heartbeats',
   };
@@ -88,7 +86,7 @@ const maxCpuWaitSeconds = 0.015;
 /** Must be longer than the window in which heartbeats are counted. */
 const slowWindowSeconds = 30;
 
-/** The silent links, except those of CPU-starved members, which send and count heartbeats late. */
+/** Returns the links that carry no heartbeats. Skips CPU-starved members, which send and count heartbeats late. */
 export function findBrokenLinks(moment: Moment, facts: Facts) {
   const isStarved = ({ id, readings }: MemberView) =>
     (readings.cpuWaitSeconds.value ?? 0) > maxCpuWaitSeconds ||
@@ -102,15 +100,18 @@ const isSlow = (member: MemberSample | undefined): boolean =>
 /** Reports peers that are up, but to which sends fail. */
 function checkSends(member: MemberView, facts: Facts, { moment, bounds }: CheckContext): CheckFinding | undefined {
   if (!member.sample.metrics) return undefined;
-  const scope = createMetricContext(moment, member.sample, windowSeconds);
+  const context = createMetricContext(moment, member.sample, windowSeconds);
   let worst = 0;
   const peers = facts.members.filter((peer) => {
     if (peer.id === member.id || peer.access === 'down' || wasDown(moment, peer.id, downtimeGraceSeconds)) return false;
-    const { value = 0, events = 0 } = evaluateQuery(getFailureQuery(peer.id), scope);
+    const { value = 0, events = 0 } = evaluateQuery(getFailureQuery(peer.id), context);
     if (!findBreachedLevel(value, bounds) || events < minFailures) return false;
     // Without recent failures, the rate is left over from before the peer's restart.
-    if (evaluateQuery(getFailureQuery(peer.id), { ...scope, pageSpan: () => scope.pageSpan(shortWindow) }).value === 0)
-      return false;
+    const recent = evaluateQuery(getFailureQuery(peer.id), {
+      ...context,
+      pageSpan: () => context.pageSpan(shortWindow),
+    });
+    if (recent.value === 0) return false;
     worst = Math.max(worst, value);
     return true;
   });
@@ -120,7 +121,7 @@ function checkSends(member: MemberView, facts: Facts, { moment, bounds }: CheckC
     ...breach,
     value: worst,
     unit: 'perSecond',
-    text: `sends to ${joinLabels(peers)} fail at ${formatPerSecond(worst)}`,
+    text: `sends to ${joinWithCommas(peers)} fail at ${formatPerSecond(worst)}`,
     remedy: peerRemedy,
     source: 'etcd mixin etcdMembersDown (0.01/s)',
   };
@@ -143,74 +144,4 @@ function getFailureQuery(id: string): MetricQuery {
   return getOrCreate(queryCache, id, create);
 }
 
-const joinLabels = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
-
-/** Members are polled at slightly different times, so a claim is compared only once it is stable for this long. */
-const steadySeconds = 3;
-
-/** Reports members that disagree on the leader or on the number of members. */
-export const splitViewCheck: Check = {
-  id: 'split-view',
-  title: 'members disagree',
-  tags: ['election'],
-  diagnostic: 'health',
-  reads: 'leader and term in the Status of each member; etcd_network_known_peers (3.6)',
-  forSeconds: 5,
-  clearSeconds: 10,
-  evaluate: (facts, { moment }) =>
-    reportDisagreement(moment, facts.members, (member) => readLeaderClaim(member, facts.members), hasLeaderId) ??
-    reportDisagreement(moment, facts.members, readSizeClaim) ??
-    [],
-  unmeasured: ({ members }, { moment }) => {
-    if (members.length < 2) return [];
-    if (members.filter(({ access }) => access !== 'down').length < 2)
-      return markUnmeasured('needs responses from two members');
-    const historySeconds = moment.historySeconds();
-    if (historySeconds === 0) return markUnmeasured('needs a second sample');
-    return historySeconds >= steadySeconds ? [] : markUnmeasured(steadySeconds - historySeconds);
-  },
-};
-
-/** Describes a member's view of the cluster, such as "know 3 members". Members agree if their texts are equal. */
-type ClaimReader = (member: MemberSample) => string | undefined;
-
-function reportDisagreement(
-  moment: Moment,
-  members: readonly MemberView[],
-  readClaim: ClaimReader,
-  claimsLeader: (member: MemberSample) => boolean = () => false,
-): CheckFinding | undefined {
-  const claims = members.flatMap(({ id, label, sample }) => {
-    const claim = readClaim(sample);
-    const isSame = (member: MemberSample) => readClaim(member) === claim;
-    const isSteady =
-      claim !== undefined && (measureMemberStreak(moment, id, isSame, steadySeconds) ?? 0) >= steadySeconds;
-    return isSteady ? [{ label, claim, sample }] : [];
-  });
-  const groups = Map.groupBy(claims, ({ claim }) => claim);
-  if (groups.size < 2) return undefined;
-  const parts = [...groups].sort(([, a], [, b]) => b.length - a.length);
-  const leaders = parts.filter(([, group]) => group.some(({ sample }) => claimsLeader(sample))).length;
-  return {
-    severity: leaders > 1 ? 'critical' : 'warning',
-    value: groups.size,
-    unit: 'count',
-    text: parts.map(([claim, group]) => `${group.map(({ label }) => label).join(', ')} ${claim}`).join('; '),
-    remedy: 'Check the peer network between these members in both directions, and their peer URLs and certificates.',
-    source: 'Status of each member, read in one poll',
-  };
-}
-
-const hasLeaderId = ({ status }: MemberSample): boolean => status?.leaderId !== undefined;
-
-function readLeaderClaim({ status }: MemberSample, members: readonly MemberView[]): string | undefined {
-  if (!status) return undefined;
-  const { leaderId, term } = status;
-  return leaderId === undefined ? 'see no leader' : `see leader ${findLabelById(members, leaderId)} at term ${term}`;
-}
-
-/** The number of members that a member knows, including itself; only 3.6 and later report it. */
-function readSizeClaim({ metrics }: MemberSample): string | undefined {
-  const count = metrics && sumSeries(metrics.set, 'etcd_network_known_peers');
-  return count === undefined ? undefined : `know ${count} members`;
-}
+const joinWithCommas = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');

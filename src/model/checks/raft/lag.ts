@@ -4,7 +4,7 @@ import { isLearner, seesLeader } from '../../sample/access.ts';
 import type { Facts } from '../../view/derive-view.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, listMissingReadings, sharedRemedies, toBreach } from '../check.ts';
+import { type Check, lacksReading, listMissingReadings, sharedRemedies, toBreach } from '../check.ts';
 import { describeIncomingSnapshot } from '../storage/in-flight.ts';
 
 export const followerLagCheck: Check = {
@@ -28,7 +28,7 @@ export const followerLagCheck: Check = {
       source: 'etcd sends a snapshot to a follower that lags by more than the retained entries (5000 by default)',
     };
   },
-  unknown: (_, member) => member !== undefined && member.readings.raftIndexLag.value === undefined,
+  unknown: lacksReading('raftIndexLag'),
   cleared: ({ max }, after) => `caught up ${after}${max === undefined ? '' : ` (max lag ${formatCount(max)} entries)`}`,
 };
 
@@ -66,7 +66,7 @@ export const revisionLagCheck: Check = {
     };
   },
   unmeasured: (facts) => listMissingReadings(facts, 'revisionLag'),
-  unknown: (_, member) => member !== undefined && member.readings.revisionLag.value === undefined,
+  unknown: lacksReading('revisionLag'),
 };
 
 /** How many revisions a member is ahead of the others (negative if behind). Prefers peers that have not diverged. */
@@ -102,7 +102,7 @@ export const noNewEntryCheck: Check = {
       source: "a healthy voter's raft log advances with the leader's",
     };
   },
-  unknown: (_, member) => member !== undefined && member.readings.standstillSeconds.value === undefined,
+  unknown: lacksReading('standstillSeconds'),
   cleared: (_, after) => `is storing entries again ${after}`,
 };
 

@@ -16,24 +16,19 @@ export const accessDeniedCheck: Check = {
     if (error === undefined) return [];
     const { reason, remedy } = explainDenial(error);
     const { severity, text } = describeUnmeasured(facts);
-    return {
-      severity,
-      text: `${formatDenial(reason)}: ${text}`,
-      shorter: [formatDenial(reason)],
-      remedy,
-      source: error.text,
-    };
+    const denial = formatDenial(reason);
+    return { severity, text: `${denial}: ${text}`, shorter: [denial], remedy, source: error.text };
   },
   unmeasured: () => [],
   cleared: () => 'etcd allows Status again',
 };
 
 function describeUnmeasured({ members }: Facts): Pick<CheckFinding, 'severity' | 'text'> {
-  const refusing = members.filter(({ sample }) => isStatusDenied(sample));
-  const hidden = members.filter(({ sample }) => isFullyDenied(sample));
-  if (hidden.length === members.length) return { severity: 'warning', text: 'not measured' };
-  if (hidden.length > 0) return { severity: 'warning', text: `${joinLabels(hidden)} not measured` };
+  const statusDenied = members.filter(({ sample }) => isStatusDenied(sample));
+  const fullyDenied = members.filter(({ sample }) => isFullyDenied(sample));
+  if (fullyDenied.length === members.length) return { severity: 'warning', text: 'not measured' };
+  if (fullyDenied.length > 0) return { severity: 'warning', text: `${joinLabels(fullyDenied)} not measured` };
   if (areAlarmsHidden(members.map(({ sample }) => sample)))
     return { severity: 'warning', text: 'alarms, term and revision not measured' };
-  return { severity: 'info', text: `Status of ${joinLabels(refusing)} not measured` };
+  return { severity: 'info', text: `Status of ${joinLabels(statusDenied)} not measured` };
 }

@@ -1,4 +1,5 @@
-import { joinLabels, joinNames } from '../../../util/format.ts';
+import { joinNames } from '../../../util/format.ts';
+import { formatIsoTime } from '../../../util/time.ts';
 import { parseUrlHost } from '../../commands/endpoint.ts';
 import { getMemberLabel } from '../../sample/access.ts';
 import { certificateUsages, type PeerCertificate } from '../../sample/peer-port-sample.ts';
@@ -101,15 +102,10 @@ function findTrustFaults(member: MemberSample, peers: readonly MemberSample[]): 
   const rejecting = peers.filter((peer) => rejectsIssuer(peer, member));
   const trusted = rejecting[0]?.peerTls?.trustedNames?.map((name) => `CN=${name}`).join(' or ');
   if (trusted === undefined) return [];
-  return [
-    {
-      kind: 'trust',
-      summary: `is not trusted by ${joinLabels(rejecting.map((peer) => ({ label: getMemberLabel(peer) })))}`,
-      detail: `issued by ${member.peerTls?.certificate?.issuer}, but a running peer accepts only ${trusted}`,
-      requirement: `signed by ${trusted}`,
-    },
-  ];
+  const summary = `is not trusted by ${joinNames(rejecting.map((peer) => getMemberLabel(peer)))}`;
+  const detail = `issued by ${member.peerTls?.certificate?.issuer}, but a running peer accepts only ${trusted}`;
+  return [{ kind: 'trust', summary, detail, requirement: `signed by ${trusted}` }];
 }
 
-export const formatDay = (at: number): string => new Date(at).toISOString().slice(0, 10);
-const formatMinute = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+export const formatDay = (at: number): string => formatIsoTime(at).slice(0, 10);
+const formatMinute = (at: number): string => `${formatIsoTime(at).slice(0, 16).replace('T', ' ')} UTC`;

@@ -65,20 +65,17 @@ export function findFaultyCertificates(facts: Facts, moment: Moment): FaultyCert
   });
 }
 
-/** While members cannot connect, weaker evidence is enough. */
+/** Finds the certificates that peers reject now. While members cannot connect, weaker evidence is enough. */
 function findRejected(facts: Facts, moment: Moment): FaultyCertificate[] {
   if (![...moment.sample.members, ...facts.endpoints].some(({ peerPort }) => peerPort?.certificate)) return [];
   const targets = listPolledTargets(facts);
-  // With --peer-auto-tls, each member signs its own certificate and none verifies the others.
   if (targets.every(({ peerPort }) => !peerPort?.certificate || isSelfSigned(peerPort.certificate))) return [];
   const usages = certificateUsages.filter((usage) => usage === 'serverAuth' || needsClientAuth(targets, moment));
   const results = targets.map((target) => {
     const { certificate, url } = target.peerPort ?? {};
     // Without a member list, the address that its peers use is unknown.
-    return {
-      target,
-      faults: certificate ? findCertificateFaults(certificate, target.member && url, usages, facts.at) : [],
-    };
+    const peerUrl = target.member && url;
+    return { target, faults: certificate ? findCertificateFaults(certificate, peerUrl, usages, facts.at) : [] };
   });
   const faulty = results.filter(({ faults }) => faults.length > 0);
   return faulty.length > 0 ? faulty : targets.flatMap((target) => findIssuerMismatch(target, targets, moment) ?? []);
@@ -114,17 +111,8 @@ function findIssuerMismatch(
     certificate.issuer === baseline.issuer
       ? `issued by ${certificate.issuer} like the others, but signed with a different key`
       : `issued by ${certificate.issuer}, the others by ${baseline.issuer}`;
-  return {
-    target,
-    faults: [
-      {
-        kind: 'issuer',
-        summary: 'is signed by a different CA',
-        detail,
-        requirement: 'signed by the same CA as the others',
-      },
-    ],
-  };
+  const requirement = 'signed by the same CA as the others';
+  return { target, faults: [{ kind: 'issuer', summary: 'is signed by a different CA', detail, requirement }] };
 }
 
 /** Whether probing of the peer port began only recently, so that a normal startup could still be in progress. */

@@ -21,21 +21,19 @@ export const certExpiryCheck: Check = {
     const serving = reportExpiry('serving certificate', sample.servingCertNotAfter, facts, bounds);
     const notAfter = findPeerCertificate(sample)?.notAfter;
     // Once it has expired, peer-certificate reports it. Both only warn, because open peer connections outlive it.
-    const peer =
-      notAfter !== undefined && notAfter >= facts.at
-        ? reportExpiry('peer certificate', notAfter, facts, bounds)
-        : undefined;
+    if (notAfter === undefined || notAfter < facts.at) return serving;
+    const peer = reportExpiry('peer certificate', notAfter, facts, bounds);
     if (peer === undefined) return serving;
     return serving
       ? { ...serving, text: `${serving.text}; ${peer.text}` }
       : { ...peer, severity: 'warning', threshold: bounds.warning };
   },
   evaluate: (facts, { moment, bounds }) =>
-    (moment.sample.certificates ?? []).flatMap(({ what, notAfter }) => {
+    (moment.sample.certificates ?? []).flatMap(({ what: name, notAfter }) => {
       const details = reportExpiry('certificate', notAfter, facts, bounds);
       if (!details) return [];
       const remedy = `${details.remedy} ${mountRemedy}`;
-      return { subjectType: 'file', subject: what, subjectName: what, ...details, remedy };
+      return { subjectType: 'file', subject: name, subjectName: name, ...details, remedy };
     }),
   unmeasured: (facts) =>
     listUnmeasured(facts, ({ sample }) =>
@@ -60,11 +58,11 @@ function reportExpiry(
   label: string,
   notAfter: number | undefined,
   { at }: Facts,
-  bounds: Levels,
+  thresholds: Levels,
 ): CheckFinding | undefined {
   if (notAfter === undefined) return undefined;
   const secondsLeft = (notAfter - at) / 1000;
-  const breach = findBreachedLevel(secondsLeft, bounds);
+  const breach = findBreachedLevel(secondsLeft, thresholds);
   if (breach === undefined) return undefined;
   const date = formatDay(notAfter);
   return {

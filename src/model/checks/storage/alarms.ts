@@ -7,17 +7,14 @@ import type { Alarm } from '../../view/view.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 import { affectsVersion, type KnownBug } from '../config/bug.ts';
 
+type AlarmDefinition = ProblemTraits &
+  Readonly<Record<'title' | 'remedy' | 'source', string>> & { readonly effect: (facts: Facts) => string };
+
 /** One finding for the whole cluster: all members refuse writes, whichever of them raised the alarm. */
 const createAlarmCheck = (
   id: CheckId,
   type: Alarm['type'],
-  {
-    effect,
-    remedy,
-    source,
-    ...traits
-  }: ProblemTraits &
-    Readonly<Record<'title' | 'remedy' | 'source', string>> & { readonly effect: (facts: Facts) => string },
+  { effect, remedy, source, ...traits }: AlarmDefinition,
 ): Check => ({
   id,
   ...traits,

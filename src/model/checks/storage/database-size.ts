@@ -6,7 +6,15 @@ import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { MetricSet } from '../../sample/metric-set.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/derive-view.ts';
-import { type Check, listMissingReadings, listUnmeasured, markUnmeasured, sharedRemedies } from '../check.ts';
+import {
+  type Check,
+  isSubjectDown,
+  lacksReading,
+  listMissingReadings,
+  listUnmeasured,
+  markUnmeasured,
+  sharedRemedies,
+} from '../check.ts';
 
 /** From etcdDatabaseHighFragmentationRatio in the etcd mixin. */
 export const fragmentationThresholds = { inUseRatio: 0.5, inUseBytes: 100 * 1024 * 1024 } as const;
@@ -39,14 +47,13 @@ export const fragmentationCheck: Check = {
     };
   },
   unmeasured: (facts) => listMissingReadings(facts, 'dbInUseRatio'),
-  unknown: (_, member) => member !== undefined && member.readings.dbInUseRatio.value === undefined,
+  unknown: lacksReading('dbInUseRatio'),
 };
 
 const hourSeconds = 3600;
 /** Below this share of the quota the finding is never critical: a new cluster grows fast at first and then stops. */
 const minCriticalQuotaRatio = 0.5;
 
-/** Forecasts when the database reaches its quota at the current growth rate. */
 export const growthCheck: Check = {
   id: 'growth-forecast',
   title: 'growth forecast',
@@ -64,10 +71,10 @@ export const growthCheck: Check = {
     const forecast = forecastQuota(growth, inUse, quota);
     if (!forecast) return undefined;
     const { seconds, soonest, latest } = forecast;
-    const bounds = { ...context.bounds, ...context.getLevels('secondsToQuota') };
+    const thresholds = { ...context.bounds, ...context.getLevels('secondsToQuota') };
     const canBeCritical = inUse / quota >= minCriticalQuotaRatio;
     // Use the optimistic estimate, because one burst in a quiet history can produce a misleading slope.
-    const breach = findBreachedLevel(latest, canBeCritical ? bounds : { ...bounds, critical: undefined });
+    const breach = findBreachedLevel(latest, canBeCritical ? thresholds : { ...thresholds, critical: undefined });
     if (!breach) return undefined;
     return {
       ...breach,
@@ -87,7 +94,7 @@ export const growthCheck: Check = {
       const { secondsLeft } = getDataGrowth(context.moment, member.id);
       return secondsLeft > 0 ? secondsLeft : undefined;
     }),
-  unknown: (_, member) => member?.access === 'down',
+  unknown: isSubjectDown,
 };
 
 /** Three missed compactions, at the Kubernetes interval of five minutes. */
@@ -106,17 +113,17 @@ export const compactionCheck: Check = {
   forSeconds: 60,
   evaluate: (facts, context) => {
     const { revision, compactRevision } = facts;
-    const age = findLastCompaction(context.moment, facts);
-    if (revision === undefined || age === undefined) return [];
-    const breach = findBreachedLevel(age.seconds, context.bounds);
+    const last = findLastCompaction(context.moment, facts);
+    if (revision === undefined || last === undefined) return [];
+    const breach = findBreachedLevel(last.seconds, context.bounds);
     if (!breach) return [];
     const retained = Number(revision) - (compactRevision ?? 0);
     if (retained < minRevisions || !(facts.revisionPerSecond ?? 0)) return [];
     return {
       ...breach,
-      value: age.seconds,
+      value: last.seconds,
       unit: 'seconds',
-      text: `${age.hasCompacted ? `no compaction for ${formatDuration(age.seconds)}` : `no compaction since startup ${formatDuration(age.seconds)} ago`}, ${formatCount(retained)} revisions retained`,
+      text: `${last.hasCompacted ? `no compaction for ${formatDuration(last.seconds)}` : `no compaction since startup ${formatDuration(last.seconds)} ago`}, ${formatCount(retained)} revisions retained`,
       remedy:
         'On Kubernetes, check the logs of the API servers, which run compaction. Elsewhere, set --auto-compaction-retention.',
       source: 'kube-apiserver compacts every five minutes (--etcd-compaction-interval)',
@@ -124,11 +131,11 @@ export const compactionCheck: Check = {
   },
   unmeasured: (facts, context) => {
     if (facts.members.every(({ sample }) => !sample.metrics)) return markUnmeasured('no member exposes metrics');
-    const age = findLastCompaction(context.moment, facts);
-    if (age === undefined)
+    const last = findLastCompaction(context.moment, facts);
+    if (last === undefined)
       return markUnmeasured({ reason: 'not-exposed', text: 'not exposed by this version (since 3.5.0)' });
     const { warning = overdueSeconds } = context.bounds;
-    if (age.isLowerBound && age.seconds < warning) return markUnmeasured(warning - age.seconds);
+    if (last.isLowerBound && last.seconds < warning) return markUnmeasured(warning - last.seconds);
     return facts.revisionPerSecond === undefined ? markUnmeasured('needs a second sample') : [];
   },
   unknown: (facts) => facts.members.every(({ sample }) => !sample.metrics),
@@ -138,10 +145,7 @@ export const compactionCheck: Check = {
 /** With `isLowerBound`, the last compaction is older than the history, so its real age can be greater. */
 type LastCompaction = { readonly seconds: number; readonly hasCompacted: boolean; readonly isLowerBound?: boolean };
 
-/**
- * Time since the last compaction, or since the start of members that never had one. All members apply the same
- * compactions.
- */
+/** All members apply the same compactions. If there has been none, this returns the time since their start. */
 function findLastCompaction(moment: Moment, facts: Facts): LastCompaction | undefined {
   const ages = facts.members.flatMap(({ readings }) => readings.secondsSinceCompaction.value ?? []);
   if (ages.length > 0) return { seconds: Math.min(...ages), hasCompacted: true };

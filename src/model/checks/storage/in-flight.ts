@@ -44,7 +44,6 @@ function describeSnapshotTransfer(member: MemberView): string | undefined {
   return isSending ? 'is sending a snapshot to a lagging member' : describeIncomingSnapshot(member);
 }
 
-/** Returns undefined unless the member is receiving or installing a snapshot from the leader. */
 export function describeIncomingSnapshot({ sample }: MemberView): string | undefined {
   const phase = findSnapshotPhase(sample);
   return phase && (phase === 'installing' ? 'is installing a snapshot' : 'is receiving a snapshot');

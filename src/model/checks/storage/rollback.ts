@@ -4,7 +4,6 @@ import type { Moment } from '../../history/moment.ts';
 import type { ClusterContents, Rollback } from '../../history/rollback.ts';
 import { type Check, markUnmeasuredIfNoApi } from '../check.ts';
 
-/** Compares the revision, key count and voters with earlier samples. */
 export const rollbackCheck: Check = {
   id: 'went-back',
   title: 'data rolled back',

@@ -1,0 +1,134 @@
+import { formatDuration, formatTimes, plural } from '../../../util/format.ts';
+import { isBreached } from '../../core/severity.ts';
+import { timings } from '../../core/timings.ts';
+import {
+  countLeaderLossesSinceStart,
+  countRecentLeaderLosses,
+  hasRunAsLong,
+  type LeaderLosses,
+} from '../../history/leader-losses.ts';
+import { measureLeaderless } from '../../history/member-history.ts';
+import type { Moment } from '../../history/moment.ts';
+import { sumSeries } from '../../sample/series-index.ts';
+import {
+  countLeaderChanges,
+  leaderChangeFamily,
+  leaderChangeThreshold,
+  measureStableSeconds,
+} from '../../view/leadership.ts';
+import type { MemberView } from '../../view/view.ts';
+import {
+  type Check,
+  type CheckContext,
+  isSubjectDown,
+  listMissingMetrics,
+  markUnmeasured,
+  markUnmeasuredIfNoApi,
+  sharedRemedies,
+} from '../check.ts';
+
+const windowSeconds = leaderChangeThreshold.seconds;
+
+/** Counts leader changes in the last 15 minutes, or in the configured window for the critical threshold. */
+export const leaderChangesCheck: Check = {
+  id: 'leader-changes',
+  title: 'leader changes',
+  tags: ['absence', 'slow-leader'],
+  diagnostic: 'network',
+  reads: 'Status of the members; leaderChanges',
+  levels: { warning: leaderChangeThreshold.count },
+  clearSeconds: 10,
+  evaluate: (_, context) => {
+    const { warning = Infinity, critical = Infinity, criticalWithinSeconds = windowSeconds } = getThresholds(context);
+    const isCritical = countLeaderChanges(context.moment, criticalWithinSeconds) >= Math.max(1, critical);
+    const seconds = isCritical ? criticalWithinSeconds : windowSeconds;
+    const threshold = isCritical ? critical : warning;
+    const value = countLeaderChanges(context.moment, seconds);
+    if (value < Math.max(1, threshold)) return [];
+    const stableSeconds = measureStableSeconds(context.moment);
+    return {
+      severity: stableSeconds !== undefined ? 'info' : isCritical ? 'critical' : 'warning',
+      value,
+      threshold,
+      unit: 'count',
+      text: `${plural(value, '# leader change')} in ${seconds / 60} min${stableSeconds === undefined ? '' : `, none for ${formatDuration(stableSeconds)}`}`,
+      remedy: sharedRemedies['leader-changes'],
+      source: 'etcd mixin etcdHighNumberOfLeaderChanges (4 in 15 min)',
+    };
+  },
+  unmeasured: (facts, context) => {
+    const withoutApi = markUnmeasuredIfNoApi(facts);
+    if ('text' in withoutApi) return withoutApi;
+    const { warning = Infinity, critical = Infinity } = getThresholds(context);
+    const historySeconds = context.moment.historySeconds();
+    if (historySeconds >= windowSeconds) return [];
+    const threshold = Math.max(1, Math.min(warning, critical));
+    if (facts.members.some((member) => hasFewerTotalChanges(member, threshold))) return [];
+    return markUnmeasured(windowSeconds - historySeconds);
+  },
+};
+
+const getThresholds = ({ bounds, getLevels }: CheckContext): CheckContext['bounds'] => ({
+  ...bounds,
+  ...getLevels('leaderChanges'),
+});
+
+/** A member that has run for 15 minutes and counted fewer changes in all that time needs no history. */
+const hasFewerTotalChanges = ({ sample, readings }: MemberView, threshold: number): boolean =>
+  (readings.uptimeSeconds.value ?? 0) >= windowSeconds &&
+  (sample.metrics === undefined ? Infinity : (sumSeries(sample.metrics.set, leaderChangeFamily) ?? Infinity)) <
+    threshold;
+
+/** One loss is normal at startup. */
+const minLosses = 2;
+const lossWindowSeconds = 300;
+/** Losses at unknown times count as resolved once none has been observed for this long. */
+const lossExpirySeconds = 150;
+
+export const leaderLostCheck: Check = {
+  id: 'leader-lost',
+  title: 'member keeps losing the leader',
+  diagnostic: 'network',
+  reads: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
+  evaluateMember: (member, { moment }, { members }) => {
+    const leader = members.find(({ role }) => role === 'leader');
+    if (leader === undefined || member.role !== 'follower') return undefined;
+    const losses = findFrequentLosses(moment, member, leader);
+    if (losses === undefined || hasOtherReason(moment, member, leader)) return undefined;
+    return {
+      severity: 'warning',
+      value: losses.count,
+      threshold: minLosses,
+      unit: 'count',
+      text: `lost the leader ${formatTimes(losses.count)} in ${formatDuration(Math.round(losses.seconds))} while the other members did not`,
+      remedy:
+        "Set the same --heartbeat-interval and --election-timeout on all members. If they already match, check this member's network.",
+      source: 'etcd tuning guide: use the same values on all members',
+    };
+  },
+  // Status shows only the losses that coincide with a poll.
+  unmeasured: listMissingMetrics,
+  unknown: isSubjectDown,
+  cleared: () => 'no longer loses the leader',
+};
+
+/** Returns the losses observed or inferred from counters, or undefined if they are few or possibly long past. */
+function findFrequentLosses(moment: Moment, member: MemberView, leader: MemberView): LeaderLosses | undefined {
+  const observed = countRecentLeaderLosses(moment, member.id, lossWindowSeconds);
+  const sinceStart = {
+    count: countLeaderLossesSinceStart(moment, member.sample),
+    seconds: member.readings.uptimeSeconds.value ?? 0,
+  };
+  const isFrequent = sinceStart.count >= minLosses * Math.max(1, sinceStart.seconds / lossWindowSeconds);
+  // A leader that has restarted since then could have different flags now.
+  const canBeOngoing =
+    hasRunAsLong(leader.sample, member.sample) &&
+    (sinceStart.seconds <= lossWindowSeconds || observed.seconds < lossExpirySeconds);
+  if (isFrequent && sinceStart.count > observed.count && (observed.count > 0 || canBeOngoing)) return sinceStart;
+  return observed.count >= minLosses ? observed : undefined;
+}
+
+/** Whether the leader sends heartbeats late, or the gap is too long for any heartbeat interval to explain. */
+const hasOtherReason = (moment: Moment, { id }: MemberView, leader: MemberView): boolean =>
+  isBreached(leader.readings.heartbeatFailuresPerSecond.level) ||
+  (measureLeaderless(moment, id) ?? 0) > timings.failoverSeconds;
