@@ -58,20 +58,21 @@ export function createProgram(commandName?: string, columns = 80): Command {
   for (const command of [program, ...program.commands]) {
     command
       .helpOption('-h, --help', 'print help')
-      .exitOverride((error) => onExit(error, command))
+      .exitOverride((error) => rethrowAsUsageError(error, command))
       .configureOutput({ outputError: () => {}, writeOut: (text) => void print(cleanLines(text)) });
     command.configureHelp(configureHelp(columns));
   }
   return program;
 }
 
-function onExit(error: CommanderError, command: Command): never {
+function rethrowAsUsageError(error: CommanderError, command: Command): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error;
   const text = error.message.replace(/^error: /, '').replace(/\.$/, '');
   const [, flag = ''] = /^unknown option '(--?[\w-]+)/.exec(text) ?? [];
   const [first = text, suggestion] = text.split(/\n\((.*)\)$/);
-  const help = error.code === 'commander.missingArgument' ? `see etcdoc ${command.name()} --help` : 'see etcdoc --help';
-  throw new UsageError(first, getFlagHint(flag) ?? suggestion ?? help);
+  const helpHint =
+    error.code === 'commander.missingArgument' ? `see etcdoc ${command.name()} --help` : 'see etcdoc --help';
+  throw new UsageError(first, getFlagHint(flag) ?? suggestion ?? helpHint);
 }
 
 const globalFlags = new Set(['-h', '--help', '-V', '--version']);
@@ -81,8 +82,8 @@ const onceFlag = /^--?once(=(true|t|1))?$/i;
 const oneDashFlags = /^-(config|interval)(=|$)/;
 
 /** Moves the command to the front, because etcdctl allows flags before it. Picks a default if there is none. */
-export const chooseCommand = (argv: readonly string[], onTerminal: boolean): string[] =>
-  translateWriteOut(moveCommandFirst(argv, onTerminal));
+export const chooseCommand = (argv: readonly string[], isTerminal: boolean): string[] =>
+  translateWriteOut(moveCommandFirst(argv, isTerminal));
 
 /** Turns etcdctl's `-w json` into `-o json` and drops its text formats. `defrag` handles that flag itself. */
 function translateWriteOut(args: string[]): string[] {
@@ -96,7 +97,7 @@ function translateWriteOut(args: string[]): string[] {
   return args.toSpliced(flagIndex, inline ? 1 : 2, ...(format === 'json' ? ['-o', 'json'] : []));
 }
 
-function moveCommandFirst(argv: readonly string[], onTerminal: boolean): string[] {
+function moveCommandFirst(argv: readonly string[], isTerminal: boolean): string[] {
   const args = argv.map((arg) => (oneDashFlags.test(arg) ? `-${arg}` : arg));
   const [first] = args;
   const names = [...Object.keys(commands), 'help'];
@@ -104,7 +105,7 @@ function moveCommandFirst(argv: readonly string[], onTerminal: boolean): string[
     const others = removeInterval(args.filter((arg) => !onceFlag.test(arg)));
     return ['check', '--once', ...others.slice(['check', 'top'].includes(others[0] ?? '') ? 1 : 0)];
   }
-  if (first === undefined) return onTerminal ? ['top'] : ['help'];
+  if (first === undefined) return isTerminal ? ['top'] : ['help'];
   if (globalFlags.has(first) || names.includes(first)) return args;
   if ((first === '-v' || first === 'version') && args.length === 1) return ['--version'];
   if (!first.startsWith('-')) throw unknownCommandError(first, names);

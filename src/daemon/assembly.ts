@@ -83,6 +83,10 @@ function createSessions(options: Pick<SessionOptions, 'monitor' | 'failed'>) {
   let next: OpenFeed | undefined;
   let stopping = false;
   let startGracePeriod = () => {};
+  const stopSession = () => {
+    session?.stop();
+    startGracePeriod();
+  };
 
   return {
     /** Takes samples until `stop`. Rejects with a UsageError when the first feed cannot be opened. */
@@ -99,14 +103,12 @@ function createSessions(options: Pick<SessionOptions, 'monitor' | 'failed'>) {
     },
     replaceWith: (open: OpenFeed) => {
       next = open;
-      session?.stop();
-      startGracePeriod();
+      stopSession();
     },
     setInterval: (seconds: number) => session?.control((feed) => feed.setInterval(seconds)),
     stop: () => {
       stopping = true;
-      session?.stop();
-      startGracePeriod();
+      stopSession();
     },
   };
 }

@@ -59,7 +59,7 @@ const parts: readonly ConfigPart[] = [
   restartOnly('tls_cert_file, tls_key_file, token_file', 'tlsCertFile', 'tlsKeyFile', 'tokenFile'),
 ];
 
-/** The names of the changed parts. Those in `now` apply immediately, and those in `later` need a restart. */
+/** The names of the changed parts. The `deferred` ones need a restart. */
 export type ConfigChanges = { readonly now: readonly string[]; readonly later: readonly string[] };
 
 export function diffConfigs(old: DaemonConfig, next: DaemonConfig): ConfigChanges {

@@ -49,10 +49,10 @@ export function createDaemon(options: DaemonOptions) {
   let { settings } = options;
   const { clock, peers } = options;
   const counters = createCounters(options);
-  const notifications = createNotifier(settings.repeatSeconds);
+  const notifier = createNotifier(settings.repeatSeconds);
   const collectQuiet = createQuietNotifier();
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
-  const bootWait = createBootWait(options.hostUptimeSeconds);
+  const isInBootWait = createBootWait(options.hostUptimeSeconds);
   let waitsForEtcd = false;
   const getLocalId = () => state.localId;
   let monitor = buildMonitor(settings, getLocalId);
@@ -78,12 +78,12 @@ export function createDaemon(options: DaemonOptions) {
       return state.sample && monitor.latest;
     },
     get firing() {
-      return notifications.firing;
+      return notifier.firing;
     },
   };
 
   function report({ changes, reported }: NotificationBatch, others: readonly Notification[] = []) {
-    counters.alerts(changes);
+    counters.countAlerts(changes);
     const batch = [...reported, ...others];
     if (batch.length > 0) options.report(batch);
   }
@@ -103,31 +103,28 @@ export function createDaemon(options: DaemonOptions) {
       if (settings.scope === 'local' && localId !== undefined) peers?.probe(view, localId);
       const isDaemonAlive = peers?.answers ?? (() => undefined);
       const shouldReport = createAlertFilter(view, { scope: settings.scope, localId, isDaemonAlive });
-      waitsForEtcd = bootWait(sample, settings);
+      waitsForEtcd = isInBootWait(sample, settings);
       const alertView = waitsForEtcd ? { ...view, alerts: [] } : view;
-      const updates = notifications.update(alertView, sample.mono, shouldReport);
+      const updates = notifier.update(alertView, sample.mono, shouldReport);
       const health = { status: getHealthStatus(state), firing: state.firing.length };
-      const beat = heartbeat.takeDue(
-        view,
-        sample.mono,
-        waitsForEtcd ? { ...health, summary: formatBootWait(settings) } : health,
-      );
-      report(updates, [...collectQuiet(view, shouldReport), ...(beat ? [beat] : [])]);
+      const bootNote = waitsForEtcd && { summary: formatBootWait(settings) };
+      const dueHeartbeat = heartbeat.takeDue(view, sample.mono, { ...health, ...bootNote });
+      report(updates, [...collectQuiet(view, shouldReport), ...(dueHeartbeat ? [dueHeartbeat] : [])]);
       return view;
     },
     /** Raises an alert if samples have stopped. Call it between samples. */
     checkStalled() {
       if (!isLoopStalled(state)) return;
       const { at, mono } = clock();
-      report(notifications.raiseSelfAlert(createStaleAlert(at, silentSeconds(), getStaleSeconds(state)), at, mono));
+      report(notifier.raiseSelfAlert(createStaleAlert(at, silentSeconds(), getStaleSeconds(state)), at, mono));
     },
     /** Applies new settings and preserves samples and alerts. */
-    reconfigure(changed: DaemonSettings) {
-      const needsNewMonitor = JSON.stringify(toMonitorOptions(changed)) !== JSON.stringify(toMonitorOptions(settings));
-      settings = changed;
-      notifications.setRepeat(changed.repeatSeconds);
-      heartbeat.setInterval(changed.heartbeatSeconds);
-      if (needsNewMonitor) monitor = copyHistory(monitor, buildMonitor(changed, getLocalId));
+    reconfigure(next: DaemonSettings) {
+      const needsNewMonitor = JSON.stringify(toMonitorOptions(next)) !== JSON.stringify(toMonitorOptions(settings));
+      settings = next;
+      notifier.setRepeat(next.repeatSeconds);
+      heartbeat.setInterval(next.heartbeatSeconds);
+      if (needsNewMonitor) monitor = copyHistory(monitor, buildMonitor(next, getLocalId));
     },
     /** Call this when the connection changes, because it could lead to another cluster. */
     resetLocalId() {
@@ -137,24 +134,15 @@ export function createDaemon(options: DaemonOptions) {
 }
 
 function buildMonitor(settings: DaemonSettings, getLocalId: () => string | undefined): Monitor {
-  const size = getHistorySize(settings.intervalSeconds);
-  return createMonitor({
-    ...toMonitorOptions(settings),
-    memberSamples: size,
-    alertDelay: 'outlast-window',
-    getLocalId,
-  });
+  const memberSamples = getHistorySize(settings.intervalSeconds);
+  return createMonitor({ ...toMonitorOptions(settings), memberSamples, alertDelay: 'outlast-window', getLocalId });
 }
 
-const toMonitorOptions = ({ windowSeconds, thresholds, rules, distribution, reach }: DaemonSettings) => ({
-  windowSeconds,
-  thresholds,
-  rules,
-  distribution,
-  reach,
-});
+function toMonitorOptions({ windowSeconds, thresholds, rules, distribution, reach }: DaemonSettings) {
+  return { windowSeconds, thresholds, rules, distribution, reach };
+}
 
-/** An hour of seven members. Intervals below 4 seconds get a shorter history, to bound memory. */
+/** Enough for one hour of a seven-member cluster. Intervals below 4 seconds get less, to bound memory. */
 const getHistorySize = (intervalSeconds: number): number =>
   Math.ceil((7 * historySeconds) / Math.max(4, intervalSeconds));
 
@@ -191,7 +179,7 @@ function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>) {
       totals.samples += 1;
       for (const kind of listErrorKinds(sample, localId)) increment(totals.scrapeErrors, kind);
     },
-    alerts: (changes: readonly AlertNotification[]) => {
+    countAlerts: (changes: readonly AlertNotification[]) => {
       for (const { occasion, alert, severity } of changes)
         if (occasion === 'raised') increment(totals.alerts, toAlertCountKey(alert.check, severity));
     },

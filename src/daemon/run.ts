@@ -20,7 +20,7 @@ type DaemonProgram = {
   readonly version: string;
   /** Rejects with a UsageError if the configuration is invalid. */
   readonly read: () => Promise<DaemonConfig>;
-  /** The config files to watch for changes. */
+  /** Watched for changes. */
   readonly files: readonly string[];
   readonly sink: LineSink;
 };
@@ -40,14 +40,14 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   const listener = await openListener(options, daemon.state, { memberPage: memberPage.text });
   logStart(program.version, components, listener);
 
-  const unwatch = startPeriodicChecks(components, listener);
+  const stopChecks = startPeriodicChecks(components, listener);
   const reload = createReloader(program.read, components);
   const unwatchConfig = watchConfig(program.files, () => reload('the file changed'));
   onStarted({ reload: () => reload('SIGHUP'), stop: sessions.stop });
   try {
     await sessions.run(async () => feed);
   } finally {
-    unwatch();
+    stopChecks();
     unwatchConfig();
     await Promise.all([listener.close(deadlines.listenerMs), outputs.close(deadlines.outputsMs)]);
     log.message('info', 'ETCD_STOP', 'ended');
@@ -70,10 +70,8 @@ function logStart(version: string, { active, log }: DaemonComponents, { address 
 }
 
 /** Checks for a stalled loop and logs new problems every second. Returns a function that stops the checks. */
-export function startPeriodicChecks(
-  { daemon, outputs, log, peers }: DaemonComponents,
-  listener: HttpListener,
-): () => void {
+export function startPeriodicChecks(components: DaemonComponents, listener: HttpListener): () => void {
+  const { daemon, outputs, log, peers } = components;
   let logged: readonly string[] = [];
   return repeatEvery(1000, () => {
     daemon.checkStalled();
@@ -116,7 +114,7 @@ function createReloader(read: () => Promise<DaemonConfig>, components: DaemonCom
   const { daemon, log } = components;
   return coalesceCalls(async (reason) => {
     try {
-      const changes = await replaceConfiguration(read, components);
+      const changes = await applyConfig(read, components);
       daemon.counters.reload('ok');
       const level = changes.later.length > 0 ? 'warn' : 'info';
       log.message(level, 'ETCD_CONFIG', `configuration reloaded (${reason}): ${describeChanges(changes)}`);
@@ -128,10 +126,7 @@ function createReloader(read: () => Promise<DaemonConfig>, components: DaemonCom
   });
 }
 
-async function replaceConfiguration(
-  read: () => Promise<DaemonConfig>,
-  components: DaemonComponents,
-): Promise<ConfigChanges> {
+async function applyConfig(read: () => Promise<DaemonConfig>, components: DaemonComponents): Promise<ConfigChanges> {
   const { active, daemon, outputs, sessions } = components;
   const next = await read();
   const { intervalSeconds } = next.settings;
@@ -155,8 +150,8 @@ async function replaceConfiguration(
 }
 
 function describeChanges({ now, later }: ConfigChanges): string {
-  const applied = now.length > 0 ? `applied: ${now.join(', ')}` : 'no reloadable setting changed';
-  return later.length > 0 ? `${applied}; needs a restart: ${later.join(', ')}` : applied;
+  const summary = now.length > 0 ? `applied: ${now.join(', ')}` : 'no reloadable setting changed';
+  return later.length > 0 ? `${summary}; needs a restart: ${later.join(', ')}` : summary;
 }
 
 /** Serializes calls to `work`. All calls that arrive during a run are coalesced into one more run. */

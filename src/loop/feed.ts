@@ -56,18 +56,14 @@ const createPollerFeed =
     return { ...poller, source, close };
   };
 
-/** Polls for a few samples. Members get time to respond even at a short interval, twice per command timeout. */
+/** For a few samples. Even at a short interval, members get `maxResponseMs`, capped at half the command timeout. */
 export const createWindowFeed = (
   connect: Connect,
   intervalSeconds: number,
   commandTimeoutMs: number,
   enrich?: OpenEnricher,
 ): OpenFeed =>
-  createPollerFeed(connect, {
-    intervalSeconds,
-    enrich,
-    minDeadlineMs: Math.min(maxResponseMs, commandTimeoutMs / 2),
-  });
+  createPollerFeed(connect, { intervalSeconds, enrich, minDeadlineMs: Math.min(maxResponseMs, commandTimeoutMs / 2) });
 
 /** Polls Status only, so there are no metrics or rates. */
 export const createStatusFeed = (connect: Connect): OpenFeed =>

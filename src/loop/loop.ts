@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { UsageError } from '../text/errors.ts';
 
@@ -14,28 +14,25 @@ type LoopOptions = {
 };
 
 /** Runs the steps on each sample until the source ends or the signal aborts. All commands share this loop. */
-export async function runLoop(source: Source, { steps, failed, signal, retryMs }: LoopOptions): Promise<void> {
+export async function runLoop(source: Source, options: LoopOptions): Promise<void> {
+  const { failed, signal, retryMs } = options;
   while (!signal.aborted) {
     try {
       for await (const sample of source) {
         if (signal.aborted) return;
-        await runSteps(sample, steps, failed);
+        await runSteps(sample, options);
         if (signal.aborted) return;
       }
       return;
     } catch (error) {
       if (error instanceof UsageError || retryMs === undefined) throw error;
       failed('polling', error);
-      await pause(retryMs, undefined, { signal }).catch(() => undefined);
+      await sleep(retryMs, undefined, { signal }).catch(() => undefined);
     }
   }
 }
 
-async function runSteps(
-  sample: ClusterSample,
-  steps: readonly LoopStep[],
-  failed: LoopOptions['failed'],
-): Promise<void> {
+async function runSteps(sample: ClusterSample, { steps, failed }: LoopOptions): Promise<void> {
   for (const { name, take } of steps) {
     try {
       await take(sample);

@@ -5,14 +5,14 @@ import type { ClusterView } from '../model/view/view.ts';
 import { createGarbageCollection } from '../system/garbage-collection.ts';
 import { canReadTwice } from '../system/regular-file.ts';
 import { formatErrorLine, UsageError } from '../text/errors.ts';
+import { formatIsoTime } from '../util/time.ts';
 import { createReplayFeed } from './feed.ts';
+import type { SampledView } from './measure.ts';
 
 type ReplayOptions = MonitorOptions & {
   /** Samples after this time (ms since epoch) are ignored. */
   readonly until?: number | undefined;
 };
-
-type Measurement = { readonly view: ClusterView | undefined; readonly samples: number };
 
 /** An alert without a finding ends within a minute, and can return as the same alert for another 30 seconds. */
 const settleMs = 120_000;
@@ -25,7 +25,7 @@ const tailMs = 15 * 60_000 + settleMs;
  * Every sample enters the history, but earlier views matter only for when an alert began. The checks therefore run on
  * the tail of the recording. They run on all of it if a current problem was already there when the tail began.
  */
-export async function measureRecording(path: string, options: ReplayOptions): Promise<Measurement> {
+export async function measureRecording(path: string, options: ReplayOptions): Promise<SampledView> {
   const measured = await replay(path, options, canReadTwice(path) ? tailMs : undefined);
   return measured.hasOlderProblem ? replay(path, options, undefined) : measured;
 }
@@ -46,8 +46,7 @@ async function replay(path: string, options: ReplayOptions, checkedMs: number | 
   for await (const sample of (await createReplayFeed(path, { speed: Number.POSITIVE_INFINITY })()).source) {
     if (sample.at > (options.until ?? Number.POSITIVE_INFINITY)) {
       if (samples > 0) break;
-      const start = new Date(sample.at).toISOString();
-      throw new UsageError('--at', `the recording starts at ${start}`, 'choose a later time');
+      throw new UsageError('--at', `the recording starts at ${formatIsoTime(sample.at)}`, 'choose a later time');
     }
     samples += 1;
     if (checkedMs === undefined) add(sample, 'push');

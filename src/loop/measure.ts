@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -19,9 +19,11 @@ type MeasureOptions = MonitorOptions & {
   readonly onSample?: ((samples: number, isExtended: boolean) => void) | undefined;
 };
 
+export type SampledView = { readonly view: ClusterView | undefined; readonly samples: number };
+
 export type SamplingExtension = {
   readonly isNeeded: (view: ClusterView) => boolean;
-  /** Adds outside data to a view before `needed` sees it. It can request the next sample early. */
+  /** Adds outside data to a view before `isNeeded` sees it. It can request the next sample early. */
   readonly refine?: ((view: ClusterView, sampleNow: () => void) => ClusterView) | undefined;
   readonly maxMs: number;
   /** The interval during the extension. Unchanged by default. */
@@ -42,37 +44,37 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
   let latest: ClusterView | undefined;
   let feed: Feed | undefined;
   const hasEnough = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
-  const waitForLimit = async (ms: number) => {
-    await pause(ms, undefined, { ref: false });
-    if (hasEnough() && options.more !== undefined) await pause(options.more.maxMs, undefined, { ref: false });
+  const waitForTimeout = async (ms: number) => {
+    await sleep(ms, undefined, { ref: false });
+    if (hasEnough() && options.more !== undefined) await sleep(options.more.maxMs, undefined, { ref: false });
   };
-  const take = (sample: ClusterSample) => {
-    const pushed = monitor.push(sample);
-    const isFutile = options.isFutile?.(pushed) === true;
+  const addSample = (sample: ClusterSample) => {
+    const rawView = monitor.push(sample);
+    const isFutile = options.isFutile?.(rawView) === true;
     // If the cluster responds after all, the window starts now.
     samples = wasFutile && !isFutile ? 1 : samples + 1;
     wasFutile = isFutile;
     if (isFutile && !hasEnough()) setTimeout(() => feed?.sampleNow(), confirmAfterMs).unref();
-    const view = (hasEnough() && options.more?.refine?.(pushed, () => feed?.sampleNow())) || pushed;
+    const view = (hasEnough() && options.more?.refine?.(rawView, () => feed?.sampleNow())) || rawView;
     latest = view;
-    const more = hasEnough() && options.more?.isNeeded(view) === true ? options.more : undefined;
-    options.onSample?.(samples, more !== undefined);
+    const extension = hasEnough() && options.more?.isNeeded(view) === true ? options.more : undefined;
+    options.onSample?.(samples, extension !== undefined);
     // An unresponsive member can delay a sample past its interval, so the next one would miss the time limit.
     const isOverdue = options.limitMs !== undefined && performance.now() > sample.mono + sample.intervalSeconds * 1000;
-    if (hasEnough()) extendOrStop(more);
+    if (hasEnough()) extendOrStop(extension);
     else if (isOverdue && !isFutile) feed?.sampleNow();
   };
-  const extendOrStop = (more: SamplingExtension | undefined) => {
-    if (more === undefined) done.abort();
-    else if (more.intervalSeconds !== undefined) feed?.setInterval(more.intervalSeconds);
+  const extendOrStop = (extension: SamplingExtension | undefined) => {
+    if (extension === undefined) done.abort();
+    else if (extension.intervalSeconds !== undefined) feed?.setInterval(extension.intervalSeconds);
   };
   const run = async () => {
     feed = await open();
     if (done.signal.aborted) return feed.close();
-    await runLoop(feed.source, { steps: [{ name: 'derive', take }], failed, signal: done.signal });
+    await runLoop(feed.source, { steps: [{ name: 'derive', take: addSample }], failed, signal: done.signal });
   };
   try {
-    await Promise.race([run(), ...(options.limitMs === undefined ? [] : [waitForLimit(options.limitMs)])]);
+    await Promise.race([run(), ...(options.limitMs === undefined ? [] : [waitForTimeout(options.limitMs)])]);
   } finally {
     done.abort();
     feed?.close();

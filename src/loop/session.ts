@@ -8,7 +8,7 @@ import { runLoop } from './loop.ts';
 export type SessionOptions = {
   readonly monitor: Pick<Monitor, 'push'>;
   readonly open: OpenFeed;
-  /** Returns the recorder, if one is active. It gets each sample first. */
+  /** The active recorder, if any, gets each sample first. */
   readonly writer?: () => { readonly write: (sample: ClusterSample) => void } | undefined;
   readonly failed?: ((step: string, error: unknown) => void) | undefined;
 };
@@ -29,7 +29,7 @@ export function createSession({ monitor, open, writer, failed: onError }: Sessio
   let ended = false;
 
   const notify = () => Promise.all([...listeners].map((listener) => listener()));
-  const failed = (step: string, error: unknown) => {
+  const fail = (step: string, error: unknown) => {
     problem = `${step} failed: ${errorMessage(error)}`;
     onError?.(step, error);
     void notify();
@@ -58,7 +58,7 @@ export function createSession({ monitor, open, writer, failed: onError }: Sessio
       queued = [];
       const source = { [Symbol.asyncIterator]: () => withMarks(opened.source) };
       const isReplay = opened.setSpeed !== undefined;
-      await runLoop(source, { steps, failed, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs });
+      await runLoop(source, { steps, failed: fail, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs });
       ended = !stopping.signal.aborted;
       void notify();
     },

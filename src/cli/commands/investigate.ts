@@ -14,7 +14,7 @@ import { colorChoices, keyOrders } from '../../model/core/option-values.ts';
 import { UsageError } from '../../text/errors.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { suggestValue } from '../../util/strings.ts';
-import { addHelp, type HelpSections } from '../options/help.ts';
+import { addHelp } from '../options/help.ts';
 import {
   asCount,
   asEnum,
@@ -25,7 +25,12 @@ import {
   type SettingParser,
   type TimeOrClock,
 } from '../options/parsers.ts';
-import { addConnectionFlags, createFailOnOption, createOutputOption } from '../options/shared-flags.ts';
+import {
+  addConnectionFlags,
+  createEnumOption,
+  createFailOnOption,
+  createOutputOption,
+} from '../options/shared-flags.ts';
 import type { DiagnoseFlags } from '../run/diagnose.ts';
 import type { EntriesFlags } from '../run/entries.ts';
 import type { InspectFlags } from '../run/inspect.ts';
@@ -33,24 +38,18 @@ import type { KeysFlags } from '../run/keys.ts';
 import { setRunner } from './set-runner.ts';
 
 export function createDiagnoseCommand(): Command {
+  const usages = diagnosticIds.map((id) => formatDiagnosticUsage({ id, argument: diagnosticArguments[id] }));
   const command = new Command('diagnose')
     .description('run a diagnostic, or list them all')
-    .argument(
-      '[id...]',
-      diagnosticIds.map((id) => formatDiagnosticUsage({ id, argument: diagnosticArguments[id] })).join(', '),
-    )
+    .argument('[id...]', usages.join(', '))
     .addOption(createOutputOption())
     .addOption(createFailOnOption())
     .option('-w, --window <seconds>', 'how long to measure rates first', asSeconds(0.5)('--window'), 1)
     .option('--file <file>', 'object: read from this snapshot, database or data directory')
     .option('--show-value', 'object: print the whole object, except for Secrets')
     .option('--encode', 'object: convert a YAML or JSON file (or -) to its stored form')
-    .option(
-      '--encoding <name>',
-      `object: format for --encode: ${objectEncodings.join(', ')}`,
-      asEnum(objectEncodings)('--encoding'),
-    )
-    .option('--load <size>', `perf: load size: ${loadSizes.join(', ')}`, asEnum(loadSizes)('--load'), 's')
+    .addOption(createEnumOption('--encoding <name>', 'object: format for --encode', objectEncodings))
+    .addOption(createEnumOption('--load <size>', 'perf: load size', loadSizes).default('s'))
     .option('--duration <time>', 'perf: how long to write, such as 30s (60s)', asSeconds(1)('--duration'))
     .option('--yes', 'skip the confirmation')
     .option(
@@ -74,7 +73,7 @@ export function createDiagnoseCommand(): Command {
     ],
   });
   return addConnectionFlags(command).action(async (args: readonly string[], flags: DiagnoseFlags & EncodeFlags) => {
-    const { wanted: requested, files } = parseArguments(args, flags.logFile !== undefined);
+    const { requested, files } = parseDiagnoseArgs(args, flags.logFile !== undefined);
     rejectUnusedOptions(command, requested);
     if (flags.encode || flags.encoding) {
       const file = pickFileToEncode(requested, flags);
@@ -93,13 +92,8 @@ type EncodeFlags = { readonly encode?: boolean | undefined; readonly encoding?: 
 function pickFileToEncode(requested: readonly DiagnosticRequest[], flags: DiagnoseFlags & EncodeFlags): string {
   if (!flags.encode) throw new UsageError('--encoding', 'it applies only with --encode', 'remove it, or add --encode');
   const file = requested[0]?.argument;
-  if (
-    file === undefined ||
-    requested.length > 1 ||
-    flags.file !== undefined ||
-    flags.showValue ||
-    flags.output !== 'text'
-  )
+  const hasReportFlags = flags.file !== undefined || flags.showValue || flags.output !== 'text';
+  if (file === undefined || requested.length > 1 || hasReportFlags)
     throw new UsageError('--encode', 'it takes one file and prints no report', 'use diagnose object FILE --encode');
   return file;
 }
@@ -122,16 +116,13 @@ function rejectUnusedOptions(command: Command, requested: readonly DiagnosticReq
   for (const [name, ids] of Object.entries(diagnosticsByOption)) {
     if (command.getOptionValueSource(name) !== 'cli' || requested.some(({ id }) => ids.includes(id))) continue;
     const option = command.options.find((candidate) => candidate.attributeName() === name)?.long ?? name;
-    throw new UsageError(
-      option,
-      `it applies only to diagnose ${ids.join(' and ')}`,
-      `remove it, or run ${ids.join(' or ')}`,
-    );
+    const hint = `remove it, or run ${ids.join(' or ')}`;
+    throw new UsageError(option, `it applies only to diagnose ${ids.join(' and ')}`, hint);
   }
 }
 
 /** Splits the arguments into diagnostics and the extra files from a shell glob after `--log-file`. */
-function parseArguments(args: readonly string[], takesFiles: boolean) {
+function parseDiagnoseArgs(args: readonly string[], takesFiles: boolean) {
   const [requested, files]: [DiagnosticRequest[], string[]] = [[], []];
   const rest = args.values();
   for (const arg of rest) {
@@ -145,31 +136,14 @@ function parseArguments(args: readonly string[], takesFiles: boolean) {
       requested.push({ id, argument });
     }
   }
-  return { wanted: requested, files };
+  return { requested, files };
 }
 
 function rejectUnknownId(id: string): never {
   const isFile = /[/.]/.test(id) && existsSync(id);
-  throw new UsageError(
-    `unknown diagnostic ${id}`,
-    isFile ? 'pass a log with --log-file' : suggestValue(id, diagnosticIds),
-  );
+  const hint = isFile ? 'pass a log with --log-file' : suggestValue(id, diagnosticIds);
+  throw new UsageError(`unknown diagnostic ${id}`, hint);
 }
-
-const keysHelp: HelpSections = {
-  examples: [
-    ['List keys by prefix', 'etcdoc keys /registry/pods/'],
-    ['List a Kubernetes resource in one namespace (short names work)', 'etcdoc keys deploy/shop'],
-    ['Find the largest values', 'etcdoc keys --sort size --limit 20'],
-    ['Sort a snapshot by the size of all versions of each key', 'etcdoc keys --file backup.db --sort total'],
-  ],
-  notes: ['No value is printed. A running cluster is read in small pages, all at one revision.'],
-  exitCodes: [
-    ['0', 'the list was printed, even if it is empty'],
-    ['2', 'invalid usage, or the file does not exist'],
-    ['3', 'the list is incomplete: the cluster is unreachable, or the file is damaged or changed while it was read'],
-  ],
-};
 
 export function createKeysCommand(): Command {
   const keyOptions = ['long', 'sort', 'deleted'];
@@ -185,14 +159,27 @@ export function createKeysCommand(): Command {
     .option('--deleted', 'include deleted keys whose versions are still in the file')
     .addOption(new Option('--buckets', 'list the buckets of the file').conflicts([...keyOptions, 'bucket']))
     .addOption(new Option('--bucket <name>', 'list the names and sizes in one bucket').conflicts(keyOptions));
-  addHelp(command, keysHelp);
+  addHelp(command, {
+    examples: [
+      ['List keys by prefix', 'etcdoc keys /registry/pods/'],
+      ['List a Kubernetes resource in one namespace (short names work)', 'etcdoc keys deploy/shop'],
+      ['Find the largest values', 'etcdoc keys --sort size --limit 20'],
+      ['Sort a snapshot by the size of all versions of each key', 'etcdoc keys --file backup.db --sort total'],
+    ],
+    notes: ['No value is printed. A running cluster is read in small pages, all at one revision.'],
+    exitCodes: [
+      ['0', 'the list was printed, even if it is empty'],
+      ['2', 'invalid usage, or the file does not exist'],
+      ['3', 'the list is incomplete: the cluster is unreachable, or the file is damaged or changed while it was read'],
+    ],
+  });
   return addConnectionFlags(command).action(async (prefix: string | undefined, flags: KeysFlags) => {
-    validateFlags(prefix, flags);
+    validateKeysFlags(prefix, flags);
     process.exitCode = await (await import('../run/keys.ts')).runKeysCommand(prefix, flags);
   });
 }
 
-function validateFlags(prefix: string | undefined, { file, buckets, bucket, deleted, sort }: KeysFlags): void {
+function validateKeysFlags(prefix: string | undefined, { file, buckets, bucket, deleted, sort }: KeysFlags): void {
   const bucketFlag = (buckets && '--buckets') || (bucket !== undefined && '--bucket');
   if (bucketFlag && prefix !== undefined) throw new UsageError(bucketFlag, 'it takes no prefix', `remove ${prefix}`);
   const fileOnlyFlag =
@@ -205,33 +192,34 @@ function validateFlags(prefix: string | undefined, { file, buckets, bucket, dele
     );
 }
 
-const entriesHelp: HelpSections = {
-  examples: [
-    ['Find who deleted a key, and when', 'etcdoc entries /var/lib/etcd --key /registry/pods/shop/web-1 --kind delete'],
-    [
-      'List the writes to a resource in a period',
-      'etcdoc entries /var/lib/etcd --prefix configmaps/ci --from 14:00 --to 14:05',
-    ],
-    ['Follow one writer', 'etcdoc entries /var/lib/etcd --follow --writer kubectl-edit'],
-  ],
-  notes: [
-    'The WAL of one member contains every write to the cluster. --key also matches range deletes and lease expiry. No request is sent to etcd, and no value is printed.',
-    'The WAL has no timestamps. Times are in UTC and come from the Kubernetes objects in it, so every entry that could be in the requested period is shown.',
-  ],
-  exitCodes: [
-    ['0', 'the WAL was read, even if no entry matched'],
-    ['2', 'invalid usage, or no WAL was found'],
-    ['3', 'the WAL is damaged, so entries can be missing'],
-  ],
-};
-
 export function createEntriesCommand(): Command {
   const command = new Command('entries')
     .description('list or follow WAL entries')
     .argument('<path>', 'a data directory or WAL directory; the member can be running')
     .option('-f, --follow', 'print new entries as they are written; add --from to include past ones')
     .addOption(createOutputOption('text, or json with one entry per line'));
-  addHelp(command, entriesHelp);
+  addHelp(command, {
+    examples: [
+      [
+        'Find who deleted a key, and when',
+        'etcdoc entries /var/lib/etcd --key /registry/pods/shop/web-1 --kind delete',
+      ],
+      [
+        'List the writes to a resource in a period',
+        'etcdoc entries /var/lib/etcd --prefix configmaps/ci --from 14:00 --to 14:05',
+      ],
+      ['Follow one writer', 'etcdoc entries /var/lib/etcd --follow --writer kubectl-edit'],
+    ],
+    notes: [
+      'The WAL of one member contains every write to the cluster. --key also matches range deletes and lease expiry. No request is sent to etcd, and no value is printed.',
+      'The WAL has no timestamps. Times are in UTC and come from the Kubernetes objects in it, so every entry that could be in the requested period is shown.',
+    ],
+    exitCodes: [
+      ['0', 'the WAL was read, even if no entry matched'],
+      ['2', 'invalid usage, or no WAL was found'],
+      ['3', 'the WAL is damaged, so entries can be missing'],
+    ],
+  });
   return setRunner(addEntryFilters(command), async () => (await import('../run/entries.ts')).runEntriesCommand);
 }
 
@@ -241,39 +229,19 @@ const addEntryFilters = (command: Command): Command =>
     .option('--prefix <prefix>', 'only keys with this prefix, or a Kubernetes resource such as pods/shop')
     .option('--kind <kinds>', 'comma-separated: put, delete, transaction, compaction, lease-revoke, election, ...')
     .option('--writer <name>', 'only this Kubernetes field manager or etcd user')
-    .option('--from <time>', 'start at this time (UTC) or age, such as 14:02 or 10m', timeParser('--from'))
-    .option('--to <time>', 'stop at this time', timeParser('--to'))
-    .option('--from-index <index>', 'start at this raft index', indexParser('--from-index'))
-    .option('--to-index <index>', 'stop at this raft index', indexParser('--to-index'))
+    .option('--from <time>', 'start at this time (UTC) or age, such as 14:02 or 10m', asEntryTime('--from'))
+    .option('--to <time>', 'stop at this time', asEntryTime('--to'))
+    .option('--from-index <index>', 'start at this raft index', asRaftIndex('--from-index'))
+    .option('--to-index <index>', 'stop at this raft index', asRaftIndex('--to-index'))
     .addOption(new Option('--from-snapshot', "start after the member's last raft snapshot").conflicts('fromIndex'))
     .option('--limit <count>', 'print at most this many entries', asCount('--limit'));
 
-const timeParser: SettingParser<TimeOrClock> = (from) => (text) =>
+const asEntryTime: SettingParser<TimeOrClock> = (from) => (text) =>
   parseDuration(text) === undefined ? asTimeOrClock(from)(text) : asTimeOrAge(from)(text);
 
-const indexParser: SettingParser<number> = (from) => (text) => {
+const asRaftIndex: SettingParser<number> = (from) => (text) => {
   if (!/^\d{1,15}$/.test(text)) throw new UsageError(from, `invalid index "${text}"`, 'use an integer');
   return Number(text);
-};
-
-const inspectHelp: HelpSections = {
-  examples: [
-    ['Verify a snapshot and see what is in it', 'etcdoc inspect backup.db'],
-    ['Read it from a pipe', 'gpg -d backup.db.gpg | etcdoc inspect -'],
-    ['Check whether a member can start from its files', 'etcdoc inspect /var/lib/etcd'],
-    ['Find the copy with the newest data', 'etcdoc inspect cp-1.db cp-2/etcd cp-3/etcd'],
-  ],
-  notes: [
-    'A snapshot can be compressed, or inside a zip or tar archive. If such a snapshot is larger than 128 MiB, only its length and checksum are verified.',
-    'The options from --key on filter the output of --follow. For past entries, use etcdoc entries.',
-    'Nothing is written, no request is sent to etcd, and no value is printed. The numbers of a running database are approximate. For exact ones, inspect a snapshot (etcdoc snapshot FILE).',
-  ],
-  exitCodes: [
-    ['0', 'the files are intact'],
-    ['1', 'the files have a problem'],
-    ['2', 'invalid usage, or the files do not exist'],
-    ['3', "unknown: the files are unreadable, are not etcd's, or changed while they were read"],
-  ],
 };
 
 export function createInspectCommand(): Command {
@@ -286,7 +254,25 @@ export function createInspectCommand(): Command {
     .option('--wal-dir <dir>', 'WAL directory, if etcd uses --wal-dir')
     .addOption(follow.conflicts(['verbose', 'walDir']))
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto');
-  addHelp(command, inspectHelp);
+  addHelp(command, {
+    examples: [
+      ['Verify a snapshot and see what is in it', 'etcdoc inspect backup.db'],
+      ['Read it from a pipe', 'gpg -d backup.db.gpg | etcdoc inspect -'],
+      ['Check whether a member can start from its files', 'etcdoc inspect /var/lib/etcd'],
+      ['Find the copy with the newest data', 'etcdoc inspect cp-1.db cp-2/etcd cp-3/etcd'],
+    ],
+    notes: [
+      'A snapshot can be compressed, or inside a zip or tar archive. If such a snapshot is larger than 128 MiB, only its length and checksum are verified.',
+      'The options from --key on filter the output of --follow. For past entries, use etcdoc entries.',
+      'Nothing is written, no request is sent to etcd, and no value is printed. The numbers of a running database are approximate. For exact ones, inspect a snapshot (etcdoc snapshot FILE).',
+    ],
+    exitCodes: [
+      ['0', 'the files are intact'],
+      ['1', 'the files have a problem'],
+      ['2', 'invalid usage, or the files do not exist'],
+      ['3', "unknown: the files are unreadable, are not etcd's, or changed while they were read"],
+    ],
+  });
   return addEntryFilters(command).action(async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {
     const [first = '', ...others] = paths;
     if (flags.follow !== true) {

@@ -22,14 +22,11 @@ const confirmationNote =
   'On a terminal, the command shows its plan and asks. Elsewhere it needs --yes. It refuses to run if it would harm the cluster.';
 
 export function createRescueCommand(): Command {
+  const addMembers = (text: string, previous: readonly string[] = []) => [...previous, ...splitCommaList(text)];
   const command = new Command('rescue')
     .description('recover from a full database')
     .argument('<problem>', 'nospace', asEnum(['nospace'])('rescue'))
-    .option(
-      '--without <members>',
-      'continue although these members are down (names or ids)',
-      (text: string, previous: readonly string[] = []) => [...previous, ...splitCommaList(text)],
-    );
+    .option('--without <members>', 'continue although these members are down (names or ids)', addMembers);
   return configureAction(command, async () => (await load()).runRescue, {
     examples: [['Free space and disarm the NOSPACE alarm', 'etcdoc rescue nospace']],
     notes: [
@@ -51,16 +48,11 @@ export function createCompactCommand(): Command {
 }
 
 export function createDisarmCommand(): Command {
+  const addAlarm = (text: string, previous: readonly string[] = []) =>
+    previous.concat(asEnum(['nospace', 'corrupt'])('disarm')(text.toLowerCase()).toUpperCase());
   const command = new Command('disarm')
     .description('disarm an alarm once its cause is fixed')
-    .argument(
-      '[alarms...]',
-      'nospace, corrupt or both; nospace by default',
-      (text: string, previous: readonly string[] = []) => [
-        ...previous,
-        asEnum(['nospace', 'corrupt'])('disarm')(text.toLowerCase()).toUpperCase(),
-      ],
-    );
+    .argument('[alarms...]', 'nospace, corrupt or both; nospace by default', addAlarm);
   return configureAction(command, async () => (await load()).runDisarm, {
     examples: [
       ['Disarm NOSPACE after freeing space', 'etcdoc disarm'],
@@ -131,31 +123,6 @@ export function createDrainReadyCommand(): Command {
   });
 }
 
-const configureAction = (command: Command, run: Parameters<typeof setRunner>[1], help: HelpSections): Command =>
-  setRunner(addConnectionFlags(addHelp(addActionFlags(command), { ...help, exitCodes })), run);
-
-function parseRevision(text: string): bigint {
-  if (/^[1-9]\d{0,17}$/.test(text)) return BigInt(text);
-  throw new UsageError('compact', `invalid revision "${text}"`, 'use a positive integer');
-}
-
-const defragHelp: HelpSections = {
-  examples: [
-    ['Defragment all members', 'etcdoc defrag --cluster'],
-    ['Only members that use over 80% of their quota', "etcdoc defrag --cluster --defrag-rule 'dbQuotaUsage > 0.8'"],
-  ],
-  notes: [
-    'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
-    'On a terminal, defrag shows its plan and asks. Elsewhere it runs without --yes, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
-  ],
-  exitCodes: [
-    ['0', 'done, or nothing to do'],
-    ['1', 'a member failed, the cluster was unhealthy, or the plan was not confirmed'],
-    ['2', 'invalid usage or configuration'],
-    ['3', 'all members are unreachable'],
-  ],
-};
-
 const ignoredFlags = [
   '-w, --write-out <format>',
   '--debug [bool]',
@@ -168,7 +135,22 @@ export function createDefragCommand(): Command {
   const command = new Command('defrag')
     .description('defragment members to free disk space')
     .version(version, '--version', 'print the version');
-  addHelp(addDefragFlags(addActionFlags(command)), defragHelp);
+  addHelp(addDefragFlags(addActionFlags(command)), {
+    examples: [
+      ['Defragment all members', 'etcdoc defrag --cluster'],
+      ['Only members that use over 80% of their quota', "etcdoc defrag --cluster --defrag-rule 'dbQuotaUsage > 0.8'"],
+    ],
+    notes: [
+      'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
+      'On a terminal, defrag shows its plan and asks. Elsewhere it runs without --yes, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
+    ],
+    exitCodes: [
+      ['0', 'done, or nothing to do'],
+      ['1', 'a member failed, the cluster was unhealthy, or the plan was not confirmed'],
+      ['2', 'invalid usage or configuration'],
+      ['3', 'all members are unreachable'],
+    ],
+  });
   addConnectionFlags(command);
   // Match the flag syntax of etcdctl and etcd-defrag.
   const findOption = (name: string) => command.options.find(({ long }) => long === name);
@@ -178,4 +160,12 @@ export function createDefragCommand(): Command {
   for (const flag of ignoredFlags)
     command.addOption(new Option(flag, 'accepted for etcdctl compatibility and ignored').hideHelp());
   return setRunner(command, async () => (await import('../run/defrag.ts')).runDefragCommand);
+}
+
+const configureAction = (command: Command, loadRunner: Parameters<typeof setRunner>[1], help: HelpSections): Command =>
+  setRunner(addConnectionFlags(addHelp(addActionFlags(command), { ...help, exitCodes })), loadRunner);
+
+function parseRevision(text: string): bigint {
+  if (/^[1-9]\d{0,17}$/.test(text)) return BigInt(text);
+  throw new UsageError('compact', `invalid revision "${text}"`, 'use a positive integer');
 }

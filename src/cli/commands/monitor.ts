@@ -7,21 +7,17 @@ import {
   rulesOptions,
 } from '../../model/core/option-values.ts';
 import { formatIds } from '../../report/format-id.ts';
-import { addHelp, type HelpSections } from '../options/help.ts';
+import { addHelp } from '../options/help.ts';
 import { asCount, asEnum, asSeconds, asSpeed, asTime } from '../options/parsers.ts';
 import { addFlags } from '../options/read-settings.ts';
 import { daemonKeys } from '../options/settings.ts';
-import { addConnectionFlags, createFailOnOption, createOutputOption } from '../options/shared-flags.ts';
+import {
+  addConnectionFlags,
+  createEnumOption,
+  createFailOnOption,
+  createOutputOption,
+} from '../options/shared-flags.ts';
 import { setRunner } from './set-runner.ts';
-
-const topHelp: HelpSections = {
-  examples: [
-    ['Monitor the cluster of this node; press ? for keys', 'sudo etcdoc top'],
-    ['Sample every five seconds, with rates over five minutes', 'etcdoc top -d 5 -w 5m'],
-    ['Export three samples as CSV', 'etcdoc top -b -n 3 -o csv > cp.csv'],
-    ['Replay a recording', 'etcdoc top --replay night.ndjson --speed 10'],
-  ],
-};
 
 export function createTopCommand(): Command {
   const quick = new Option('--quick', 'print one line from a single sample; no rates, and no quota before etcd 3.6');
@@ -40,46 +36,30 @@ export function createTopCommand(): Command {
       asSeconds(1)('--window'),
     )
     .addOption(quick.conflicts(['interval', 'window', 'rules', 'record', 'report', 'replay']))
-    .option('--rules <set>', `alert rule set: ${rulesOptions.join(', ')}`, asEnum(rulesOptions)('--rules'), 'etcdoc')
-    .option('-o, --output <format>', `batch format: ${formatIds.join(', ')}`, asEnum(formatIds)('--output'))
+    .addOption(createRulesOption())
+    .addOption(createEnumOption('-o, --output <format>', 'batch format', formatIds))
     .option('--record <file>', 'also record the samples to a file, like etcdoc record')
     .option('--report <file>', 'write a report (.html, .md or .txt) after each maintenance and on exit')
     .option('--replay <file>', 'play a recording instead of polling a cluster')
     .option('--at <time>', 'start the replay at this time', asTime('--at'))
     .option('--speed <factor>', 'replay speed', asSpeed('--speed'), 1)
-    .addOption(createChoiceOption('--color', 'when', 'use color', colorChoices))
-    .addOption(createChoiceOption('--glyphs', 'style', 'chart characters', glyphChoices))
+    // These two defaults are applied later, so that the config file can override them.
+    .addOption(createEnumOption('--color <when>', 'use color', colorChoices, ' (default: auto)'))
+    .addOption(createEnumOption('--glyphs <style>', 'chart characters', glyphChoices, ' (default: auto)'))
     .option('--allow-actions', 'enable the X key, which runs actions after confirmation')
     .option('--no-alt-screen', 'keep the last screen on the terminal after exit');
-  addHelp(command, topHelp);
+  addHelp(command, {
+    examples: [
+      ['Monitor the cluster of this node; press ? for keys', 'sudo etcdoc top'],
+      ['Sample every five seconds, with rates over five minutes', 'etcdoc top -d 5 -w 5m'],
+      ['Export three samples as CSV', 'etcdoc top -b -n 3 -o csv > cp.csv'],
+      ['Replay a recording', 'etcdoc top --replay night.ndjson --speed 10'],
+    ],
+  });
   return setRunner(addConnectionFlags(command), async () => (await import('../run/top.ts')).runTopCommand);
 }
 
-/** The default `auto` is applied later, so that the config file can override it. */
-function createChoiceOption(flag: string, value: string, meaning: string, choices: readonly string[]): Option {
-  return new Option(`${flag} <${value}>`, `${meaning}: ${choices.join(', ')} (default: auto)`).argParser(
-    asEnum(choices)(flag),
-  );
-}
-
-const checkHelp: HelpSections = {
-  examples: [
-    ['Check the cluster of this node', 'etcdoc check'],
-    ['Get a report that fits on one screen', 'watch etcdoc check --brief'],
-    ['Wait until cp-2 is safe to take down', 'etcdoc check --can-drain cp-2 --wait 10m'],
-  ],
-  notes: [
-    'A voter that sees no leader while others do is watched for a few more seconds, because it could be an election.',
-    'With --can-drain, the leader gets a yes only after etcdoc move-leader. With --wait, interim answers go to stderr and the last one sets the exit code.',
-    'A hung disk shows only when something is written. Without two writes in 15 seconds, --can-drain answers UNKNOWN. --write-test then deletes a nonexistent key a few times. Members without metrics report no uptime and are watched for a minute first.',
-  ],
-  exitCodes: [
-    ['0', 'healthy (including warnings and a planned reboot, unless --fail-on warning); with --can-drain, yes'],
-    ['1', 'a finding at or above --fail-on; with --can-drain, no or not yet'],
-    ['2', 'invalid usage or configuration, or an unknown member'],
-    ['3', 'unknown, or the result could not be written; 1 with --once'],
-  ],
-};
+const createRulesOption = () => createEnumOption('--rules <set>', 'alert rule set', rulesOptions).default('etcdoc');
 
 export function createCheckCommand(): Command {
   const quick = new Option('--quick', 'take a single sample: quorum, leader, alarms and sizes, but no rates');
@@ -90,7 +70,7 @@ export function createCheckCommand(): Command {
     .addOption(quick.conflicts(['window', 'canDrain', 'writeTest', 'rules', 'replay']))
     .addOption(createFailOnOption())
     .option('--once', 'use only two exit codes: 0 if healthy, 1 otherwise')
-    .option('--rules <set>', `alert rule set: ${rulesOptions.join(', ')}`, asEnum(rulesOptions)('--rules'), 'etcdoc')
+    .addOption(createRulesOption())
     .option('--can-drain <member>', 'check whether a member (name, node, id or all) is safe to take down now')
     .option('--wait <time>', 'with --can-drain, wait up to this long for a yes, such as 10m', asSeconds(1)('--wait'))
     .option('--write-test', 'with --can-drain, send test writes that change nothing, to verify the disks')
@@ -99,26 +79,41 @@ export function createCheckCommand(): Command {
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto')
     .option('--replay <file>', 'check the end of a recording')
     .option('--at <time>', 'check the recording at this time', asTime('--at'));
-  addHelp(command, checkHelp);
+  addHelp(command, {
+    examples: [
+      ['Check the cluster of this node', 'etcdoc check'],
+      ['Get a report that fits on one screen', 'watch etcdoc check --brief'],
+      ['Wait until cp-2 is safe to take down', 'etcdoc check --can-drain cp-2 --wait 10m'],
+    ],
+    notes: [
+      'A voter that sees no leader while others do is watched for a few more seconds, because it could be an election.',
+      'With --can-drain, the leader gets a yes only after etcdoc move-leader. With --wait, interim answers go to stderr and the last one sets the exit code.',
+      'A hung disk shows only when something is written. Without two writes in 15 seconds, --can-drain answers UNKNOWN. --write-test then deletes a nonexistent key a few times. Members without metrics report no uptime and are watched for a minute first.',
+    ],
+    exitCodes: [
+      ['0', 'healthy (including warnings and a planned reboot, unless --fail-on warning); with --can-drain, yes'],
+      ['1', 'a finding at or above --fail-on; with --can-drain, no or not yet'],
+      ['2', 'invalid usage or configuration, or an unknown member'],
+      ['3', 'unknown, or the result could not be written; 1 with --once'],
+    ],
+  });
   return setRunner(addConnectionFlags(command), async () => (await import('../run/check.ts')).runCheckCommand);
 }
 
-const serveHelp: HelpSections = {
-  examples: [
-    ['Monitor the local member (one daemon per member)', 'etcdoc serve'],
-    ['Monitor the whole cluster with one daemon', 'etcdoc serve --scope cluster'],
-  ],
-  notes: [
-    'Each option also has an ETCDOC_* variable and a key under serve: in the config file. The daemon reloads that file when it changes, and on SIGHUP.',
-  ],
-  exitCodes: [
-    ['0', 'stopped by SIGTERM or SIGINT'],
-    ['2', 'invalid usage or configuration, the port is in use, or a certificate is unreadable'],
-  ],
-};
-
 export function createServeCommand(): Command {
   const command = new Command('serve').description('run the daemon: alerts on stdout, /health and /metrics');
-  addHelp(addFlags(command, daemonKeys), serveHelp);
+  addHelp(addFlags(command, daemonKeys), {
+    examples: [
+      ['Monitor the local member (one daemon per member)', 'etcdoc serve'],
+      ['Monitor the whole cluster with one daemon', 'etcdoc serve --scope cluster'],
+    ],
+    notes: [
+      'Each option also has an ETCDOC_* variable and a key under serve: in the config file. The daemon reloads that file when it changes, and on SIGHUP.',
+    ],
+    exitCodes: [
+      ['0', 'stopped by SIGTERM or SIGINT'],
+      ['2', 'invalid usage or configuration, the port is in use, or a certificate is unreadable'],
+    ],
+  });
   return setRunner(addConnectionFlags(command), async () => (await import('../run/serve.ts')).runServeCommand);
 }

@@ -1,19 +1,8 @@
 import { Command } from 'commander';
-import { addHelp, type HelpSections } from '../options/help.ts';
+import { addHelp } from '../options/help.ts';
 import { asCount, asEnum, asSeconds, asTimeOrClock } from '../options/parsers.ts';
 import { addConnectionFlags } from '../options/shared-flags.ts';
 import { setRunner } from './set-runner.ts';
-
-const recordHelp: HelpSections = {
-  examples: [
-    ['Record overnight in the background', 'nohup etcdoc record night.ndjson --duration 8h &'],
-    ['Replay it at 60 times the speed', 'etcdoc top --replay night.ndjson --speed 60'],
-  ],
-  notes: [
-    'A sample takes about 1.4 kB per member, or about 60 MB in eight hours for three members at the default interval.',
-    'At 64 MiB the file is rotated to FILE.1, FILE.2 and so on. The newest 16 files (1 GiB) are kept, and only files of this recording are deleted. Keep them in one directory: --replay FILE plays them all.',
-  ],
-};
 
 export function createRecordCommand(): Command {
   const command = new Command('record')
@@ -22,25 +11,18 @@ export function createRecordCommand(): Command {
     .option('-d, --interval <seconds>', 'time between samples, at least 0.5', asSeconds(0.5)('--interval'), 2)
     .option('-n, --count <count>', 'stop after this many samples', asCount('--count'))
     .option('--duration <time>', 'stop after this time, such as 90s or 8h', asSeconds(1)('--duration'));
-  addHelp(command, recordHelp);
+  addHelp(command, {
+    examples: [
+      ['Record overnight in the background', 'nohup etcdoc record night.ndjson --duration 8h &'],
+      ['Replay it at 60 times the speed', 'etcdoc top --replay night.ndjson --speed 60'],
+    ],
+    notes: [
+      'A sample takes about 1.4 kB per member, or about 60 MB in eight hours for three members at the default interval.',
+      'At 64 MiB the file is rotated to FILE.1, FILE.2 and so on. The newest 16 files (1 GiB) are kept, and only files of this recording are deleted. Keep them in one directory: --replay FILE plays them all.',
+    ],
+  });
   return setRunner(addConnectionFlags(command), async () => (await import('../run/record.ts')).runRecordCommand);
 }
-
-const reportHelp: HelpSections = {
-  examples: [
-    ['Summarize events, problems and losses', 'etcdoc report night.ndjson'],
-    ['Write a self-contained page with charts', 'etcdoc report night.ndjson -o html > night.html'],
-    ['Write one hour as Markdown for a ticket', 'etcdoc report night.ndjson -o md --from 02:00 --to 03:00'],
-  ],
-  notes: [
-    'Times in the report are UTC, and so is a time of day such as 02:00. A full timestamp without Z or an offset is local time.',
-  ],
-  exitCodes: [
-    ['0', 'the report was written, whatever it says'],
-    ['2', 'invalid usage, not a recording, or no sample in that period'],
-    ['3', 'the report could not be written'],
-  ],
-};
 
 export function createReportCommand(): Command {
   const command = new Command('report')
@@ -50,6 +32,20 @@ export function createReportCommand(): Command {
     .option('--from <time>', 'start at this time', asTimeOrClock('--from'))
     .option('--to <time>', 'stop at this time', asTimeOrClock('--to'))
     .option('--config <file>', 'config file with thresholds');
-  addHelp(command, reportHelp);
+  addHelp(command, {
+    examples: [
+      ['Summarize events, problems and losses', 'etcdoc report night.ndjson'],
+      ['Write a self-contained page with charts', 'etcdoc report night.ndjson -o html > night.html'],
+      ['Write one hour as Markdown for a ticket', 'etcdoc report night.ndjson -o md --from 02:00 --to 03:00'],
+    ],
+    notes: [
+      'Times in the report are UTC, and so is a time of day such as 02:00. A full timestamp without Z or an offset is local time.',
+    ],
+    exitCodes: [
+      ['0', 'the report was written, whatever it says'],
+      ['2', 'invalid usage, not a recording, or no sample in that period'],
+      ['3', 'the report could not be written'],
+    ],
+  });
   return setRunner(command, async () => (await import('../run/report.ts')).runReportCommand);
 }

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
-import { addHelp, type HelpSections } from '../options/help.ts';
+import { addHelp } from '../options/help.ts';
 import { asEnum } from '../options/parsers.ts';
 import { addFlags } from '../options/read-settings.ts';
 import { addConnectionFlags, createOutputOption } from '../options/shared-flags.ts';
@@ -9,40 +9,36 @@ import { print } from '../process/standard-output.ts';
 import { completionScripts } from '../run/completion.ts';
 import { setRunner } from './set-runner.ts';
 
-const discoverHelp: HelpSections = {
-  examples: [['Show the endpoints and certificates that were found', 'sudo etcdoc discover']],
-  exitCodes: [
-    ['0', 'etcd was found; other commands use it when no endpoint is given'],
-    ['1', 'no etcd was found'],
-    ['2', 'invalid usage'],
-    ['3', 'the result could not be written'],
-  ],
-};
-
 export function createDiscoverCommand(): Command {
   const command = new Command('discover')
     .description('show how etcd and its certificates are found on this host')
     .addOption(createOutputOption());
-  addHelp(addFlags(command, ['hostRoot']), discoverHelp);
+  addHelp(addFlags(command, ['hostRoot']), {
+    examples: [['Show the endpoints and certificates that were found', 'sudo etcdoc discover']],
+    exitCodes: [
+      ['0', 'etcd was found; other commands use it when no endpoint is given'],
+      ['1', 'no etcd was found'],
+      ['2', 'invalid usage'],
+      ['3', 'the result could not be written'],
+    ],
+  });
   return setRunner(command, async () => (await import('../run/discover.ts')).runDiscoverCommand);
 }
-
-const envHelp: HelpSections = {
-  examples: [
-    ['Use etcdctl without flags in bash, zsh or sh', 'eval "$(etcdoc env)"'],
-    ['Do the same in fish', 'etcdoc env | source'],
-  ],
-  notes: [
-    'The endpoints are all reachable voters, the leader last, which is the right order for etcdctl defrag. Run it again after a member goes down or comes back.',
-    'A password is never printed: etcdctl reads ETCDCTL_PASSWORD or prompts for it. If HTTPS_PROXY is set, the members are added to NO_PROXY and no_proxy.',
-  ],
-};
 
 export function createEnvCommand(): Command {
   const command = new Command('env')
     .description('print the connection as ETCDCTL_* variables')
     .option('--shell <shell>', 'sh or fish; by default the calling shell', asEnum(['sh', 'fish'])('--shell'));
-  addHelp(command, envHelp);
+  addHelp(command, {
+    examples: [
+      ['Use etcdctl without flags in bash, zsh or sh', 'eval "$(etcdoc env)"'],
+      ['Do the same in fish', 'etcdoc env | source'],
+    ],
+    notes: [
+      'The endpoints are all reachable voters, the leader last, which is the right order for etcdctl defrag. Run it again after a member goes down or comes back.',
+      'A password is never printed: etcdctl reads ETCDCTL_PASSWORD or prompts for it. If HTTPS_PROXY is set, the members are added to NO_PROXY and no_proxy.',
+    ],
+  });
   return setRunner(addConnectionFlags(command), async () => (await import('../run/env.ts')).runEnvCommand);
 }
 

@@ -38,7 +38,7 @@ export function listConfigCandidates(flag: string | undefined, env: Environment)
 }
 
 /** An inaccessible path counts as missing. Under `runuser`, cron or in a container, HOME is often another user's. */
-function canExist(file: string): boolean {
+function mayExist(file: string): boolean {
   try {
     statSync(file);
     return true;
@@ -52,7 +52,7 @@ function readIfPresent(file: string, namedBy: string | undefined): string | unde
     return readSmallText(file);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
-    if (namedBy === undefined && !canExist(file)) return undefined;
+    if (namedBy === undefined && !mayExist(file)) return undefined;
     const reason = error instanceof InputError || code === 'EFBIG' ? describeFileError(error) : getReadErrorHint(code);
     throw new UsageError(namedBy, `cannot read ${file}`, reason);
   }

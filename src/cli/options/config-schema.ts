@@ -11,12 +11,12 @@ import { type ConfigType, legacySettings, legacyThresholds, type SettingDefiniti
 
 const settingText = z.union([z.string(), z.array(z.string())]);
 const threshold = z.number().nonnegative();
-const forShape = { for: buildSecondsSchema(0).optional() };
+const waitShape = { for: buildSecondsSchema(0).optional() };
 
 /** The critical threshold must not trigger before the warning. `below` means that low values are bad. */
 const levelsSchema = (below: boolean) =>
   z
-    .strictObject({ warning: threshold.optional(), critical: threshold.optional(), ...forShape })
+    .strictObject({ warning: threshold.optional(), critical: threshold.optional(), ...waitShape })
     .refine(
       ({ warning, critical }) => warning === undefined || critical === undefined || isOrdered(warning, critical, below),
       `has a critical threshold that triggers before the warning: set it ${below ? 'below' : 'above'} the warning`,
@@ -31,24 +31,24 @@ const optional = <K extends string, T extends z.ZodType>(keys: readonly K[], sch
   optionalEach(keys, () => schema);
 
 function buildGroupShape(group: string): Record<string, z.ZodOptional> {
-  const rows: readonly Pick<SettingDefinition, 'config' | 'holds'>[] = [...Object.values(settings), ...legacySettings];
-  const inGroup = rows.filter(({ config }) => config.startsWith(`${group}.`));
+  const specs: readonly Pick<SettingDefinition, 'config' | 'holds'>[] = [...Object.values(settings), ...legacySettings];
+  const inGroup = specs.filter(({ config }) => config.startsWith(`${group}.`));
   return Object.fromEntries(
     inGroup.map(({ config, holds }) => [config.slice(group.length + 1), buildSettingSchema(holds).optional()]),
   );
 }
 
-function buildSettingSchema(holds: ConfigType | undefined): z.ZodType {
-  if (holds === undefined) return settingText;
-  if (holds === 'switch') return z.boolean();
-  return holds === 'port' ? z.int().min(1).max(65_535) : z.enum(holds);
+function buildSettingSchema(type: ConfigType | undefined): z.ZodType {
+  if (type === undefined) return settingText;
+  if (type === 'switch') return z.boolean();
+  return type === 'port' ? z.int().min(1).max(65_535) : z.enum(type);
 }
+
+type OutputsShape = { [Key in OutputKey]: z.ZodOptional<z.ZodNullable<(typeof outputDefinitions)[Key]['schema']>> };
 
 const outputs = Object.fromEntries(
   Object.entries(outputDefinitions).map(([key, { schema }]) => [key, schema.nullish()]),
-) as {
-  [Key in OutputKey]: z.ZodOptional<z.ZodNullable<(typeof outputDefinitions)[Key]['schema']>>;
-};
+) as OutputsShape;
 
 /** The properties of a custom metric that the rest of the schema depends on. */
 export type CustomMetricRef = { readonly name: string; readonly below: boolean };
@@ -65,7 +65,7 @@ const thresholdsSchema = (customMetrics: readonly CustomMetricRef[]) =>
       .optional(),
     checks: z
       .strictObject({
-        ...optional(checkIds, z.union([z.literal(false), z.strictObject(forShape)])),
+        ...optional(checkIds, z.union([z.literal(false), z.strictObject(waitShape)])),
         ...optionalEach(thresholdChecks, (id) =>
           z.union([z.literal(false), levelsSchema(lowerThresholdChecks.includes(id))]),
         ),

@@ -9,14 +9,14 @@ import type { DiscoveryResult } from './discovery.ts';
 import { asList, normalizeEndpoint } from './parsers.ts';
 import { getFlagName, parseSetting, type RawConnection, type RawSetting } from './read-settings.ts';
 import { checkReadable, checkTlsFiles, requireDirectory } from './readable-files.ts';
-import { settings as definitions, type SettingDefinition } from './settings.ts';
+import { type SettingDefinition, settings } from './settings.ts';
 import { parseUser, type UserSetting } from './user.ts';
 import { getFlagKind, splitCommaList } from './user-input.ts';
 
 /** A connection before the SRV lookup and the password prompt. */
 export type ConnectionPlan = Omit<LocalConnection, 'user'> & {
   readonly user: UserSetting | undefined;
-  /** The same connection for the etcdctl commands in remedies. */
+  /** The connection as needed by the etcdctl commands that remedies print. */
   readonly reach: ConnectionSettings;
   readonly hasExplicitDaemonPort: boolean;
   /** If set, the endpoints come from these SRV records. */
@@ -27,55 +27,54 @@ const defaultEndpoint = 'http://127.0.0.1:2379';
 /** Most installers serve metrics here without TLS. Used only if nothing is configured or discovered. */
 const defaultMetricsUrl = 'http://127.0.0.1:2381/metrics';
 
+const clusterKeys = ['endpoints', 'discoverySrv', 'discoverySrvName', 'noExpand', 'noNodes', 'hostRoot'] as const;
+const credentialKeys = ['cacert', 'cert', 'key', 'insecureSkipTlsVerify', 'user'] as const;
+
 /** Settings override discovery. Checks files but uses no network. `configFile` is the value of `--config`. */
-export function planConnection(
-  settings: RawConnection,
-  discovered?: DiscoveryResult,
-  configFile?: string,
-): ConnectionPlan {
-  checkTlsFiles(settings);
-  const tls = resolveTls(settings, discovered);
-  const endpoints = resolveEndpoints(settings, discovered);
-  const srv = resolveSrv(settings);
+export function planConnection(raw: RawConnection, discovered?: DiscoveryResult, configFile?: string): ConnectionPlan {
+  checkTlsFiles(raw);
+  const tls = resolveTls(raw, discovered);
+  const endpoints = resolveEndpoints(raw, discovered);
+  const srv = resolveSrv(raw);
   const owner = discovered?.found?.owner;
   return {
     endpoints,
     hasExplicitEndpoints: discovered === undefined && srv === undefined,
-    peers: settings.endpoints === undefined && srv === undefined ? discovered?.found?.peers : undefined,
+    peers: raw.endpoints === undefined && srv === undefined ? discovered?.found?.peers : undefined,
     origin: discovered?.origin,
     untrustedUser: owner?.trusted === false ? owner.name : undefined,
-    hostRoot: settings.hostRoot?.value,
-    ...resolveDirectories(settings, discovered),
+    hostRoot: raw.hostRoot?.value,
+    ...resolveDirectories(raw, discovered),
     distribution: discovered?.distribution,
     reach: {
-      ...buildCommandSettings(settings, discovered, { endpoints, tls, configFile }),
+      ...buildCommandSettings(raw, discovered, { endpoints, tls, configFile }),
       ...(listEtcdctlPemWarnings(tls).length > 0 && { isNotForEtcdctl: true }),
     },
     srv,
     tls,
     certificateFiles: listCertificateFiles(tls, discovered),
-    user: parseUser(settings.user, settings.password),
-    dialTimeoutMs: parseSetting(settings, 'dialTimeout'),
-    commandTimeoutMs: parseSetting(settings, 'commandTimeout'),
-    metricsUrls: resolveMetricsUrls(settings, discovered),
-    hasExplicitMetricsUrls: settings.metricsUrls !== undefined,
-    daemons: resolveDaemons(settings),
-    hasExplicitDaemonPort: settings.daemonPort !== undefined,
-    expand: !parseSetting(settings, 'noExpand'),
-    withoutNodes: parseSetting(settings, 'noNodes'),
+    user: parseUser(raw.user, raw.password),
+    dialTimeoutMs: parseSetting(raw, 'dialTimeout'),
+    commandTimeoutMs: parseSetting(raw, 'commandTimeout'),
+    metricsUrls: resolveMetricsUrls(raw, discovered),
+    hasExplicitMetricsUrls: raw.metricsUrls !== undefined,
+    daemons: resolveDaemons(raw),
+    hasExplicitDaemonPort: raw.daemonPort !== undefined,
+    expand: !parseSetting(raw, 'noExpand'),
+    withoutNodes: parseSetting(raw, 'noNodes'),
   };
 }
 
 /** Prefers configured endpoints, then discovered ones, then the default. An empty setting means metrics only. */
-function resolveEndpoints(settings: RawConnection, discovered: DiscoveryResult | undefined): readonly string[] {
-  if (settings.endpoints?.value === '') {
-    if (settings.metricsUrls) return [];
-    throw new UsageError(settings.endpoints.from, 'there is nothing to query', 'set an endpoint or metrics_urls');
+function resolveEndpoints(raw: RawConnection, discovered: DiscoveryResult | undefined): readonly string[] {
+  if (raw.endpoints?.value === '') {
+    if (raw.metricsUrls) return [];
+    throw new UsageError(raw.endpoints.from, 'there is nothing to query', 'set an endpoint or metrics_urls');
   }
-  const { cacert, cert, key } = settings;
-  const secure = (cacert ?? cert ?? key) !== undefined || parseSetting(settings, 'insecureSkipTlsVerify');
-  if (settings.endpoints) {
-    const { value, from } = settings.endpoints;
+  const { cacert, cert, key } = raw;
+  const secure = (cacert ?? cert ?? key) !== undefined || parseSetting(raw, 'insecureSkipTlsVerify');
+  if (raw.endpoints) {
+    const { value, from } = raw.endpoints;
     return asList((source) => (text) => normalizeEndpoint(text, secure, source))(from)(value);
   }
   if (discovered?.found !== undefined) return discovered.found.endpoints;
@@ -83,30 +82,30 @@ function resolveEndpoints(settings: RawConnection, discovered: DiscoveryResult |
 }
 
 /** The certificate and key are either both configured or both discovered. */
-function resolveTls(settings: RawConnection, discovered: DiscoveryResult | undefined): TlsFiles {
+function resolveTls(raw: RawConnection, discovered: DiscoveryResult | undefined): TlsFiles {
   const found = discovered?.found?.tls;
-  const pair = (settings.cert ?? settings.key) ? undefined : found;
+  const pair = (raw.cert ?? raw.key) ? undefined : found;
   return {
-    ca: settings.cacert?.value ?? found?.ca,
-    cert: settings.cert?.value ?? pair?.cert,
-    key: settings.key?.value ?? pair?.key,
-    caFrom: settings.cacert?.from,
-    certFrom: settings.cert?.from,
-    keyFrom: settings.key?.from,
-    insecureSkipVerify: parseSetting(settings, 'insecureSkipTlsVerify'),
+    ca: raw.cacert?.value ?? found?.ca,
+    cert: raw.cert?.value ?? pair?.cert,
+    key: raw.key?.value ?? pair?.key,
+    caFrom: raw.cacert?.from,
+    certFrom: raw.cert?.from,
+    keyFrom: raw.key?.from,
+    insecureSkipVerify: parseSetting(raw, 'insecureSkipTlsVerify'),
   };
 }
 
-function resolveMetricsUrls(settings: RawConnection, discovered: DiscoveryResult | undefined): readonly string[] {
-  const configured = parseSetting(settings, 'metricsUrls');
+function resolveMetricsUrls(raw: RawConnection, discovered: DiscoveryResult | undefined): readonly string[] {
+  const configured = parseSetting(raw, 'metricsUrls');
   if (configured !== undefined || discovered === undefined) return configured ?? [];
   return discovered.found?.metricsUrls ?? [defaultMetricsUrl];
 }
 
-function resolveDaemons(settings: RawConnection): Connection['daemons'] {
-  const { daemonCacert, daemonTokenFile } = settings;
+function resolveDaemons(raw: RawConnection): Connection['daemons'] {
+  const { daemonCacert, daemonTokenFile } = raw;
   for (const file of [daemonCacert, daemonTokenFile]) if (file !== undefined) checkReadable(file);
-  const port = parseSetting(settings, 'daemonPort');
+  const port = parseSetting(raw, 'daemonPort');
   const from = { caFrom: daemonCacert?.from, tokenFrom: daemonTokenFile?.from };
   return port === 0 ? undefined : { port, ca: daemonCacert?.value, tokenFile: daemonTokenFile?.value, ...from };
 }
@@ -137,8 +136,8 @@ function resolveDirectories(
   };
 }
 
-function resolveSrv(settings: RawConnection): ConnectionPlan['srv'] {
-  const { discoverySrv: domain, endpoints, discoverySrvName } = settings;
+function resolveSrv(raw: RawConnection): ConnectionPlan['srv'] {
+  const { discoverySrv: domain, endpoints, discoverySrvName } = raw;
   if (domain === undefined || (endpoints !== undefined && endpoints.rank > domain.rank)) return undefined;
   return { domain, name: discoverySrvName?.value };
 }
@@ -151,12 +150,12 @@ type CommandTarget = {
 
 /** Returns the settings that printed etcdctl commands need to reach this cluster from any directory. */
 function buildCommandSettings(
-  settings: RawConnection,
+  raw: RawConnection,
   discovered: DiscoveryResult | undefined,
   plan: CommandTarget,
 ): ConnectionSettings {
   const { tls } = plan;
-  const { hostRoot, discoverySrv } = settings;
+  const { hostRoot, discoverySrv } = raw;
   const { tls: foundTls = {}, dataDir } = discovered?.found ?? {};
   const discoveredPaths = [...Object.values(foundTls), dataDir];
   const toHostPath = (path: string | undefined): string | undefined => {
@@ -172,20 +171,20 @@ function buildCommandSettings(
     key: toHostPath(tls.key),
     dataDir: toHostPath(dataDir),
     insecureSkipVerify: tls.insecureSkipVerify,
-    user: pickUserName(settings),
+    user: pickUserName(raw),
     srv: discoverySrv !== undefined,
     endpoints: plan.endpoints,
-    envFlags: formatEnvFlags(settings, plan),
-    exportedEndpoints: countExportedEndpoints(settings),
+    envFlags: formatEnvFlags(raw, plan),
+    exportedEndpoints: countExportedEndpoints(raw),
   };
 }
 
 /** Reproduces the flags that select the cluster, with absolute paths and without the password. */
-function formatEnvFlags(settings: RawConnection, { endpoints, configFile }: CommandTarget): string {
+function formatEnvFlags(raw: RawConnection, { endpoints, configFile }: CommandTarget): string {
   const keys = [...clusterKeys, ...credentialKeys];
   const args = keys.flatMap((key) => {
-    const { from, value = '' } = settings[key] ?? {};
-    const { flag = '' }: SettingDefinition = definitions[key];
+    const { from, value = '' } = raw[key] ?? {};
+    const { flag = '' }: SettingDefinition = settings[key];
     if (from !== getFlagName(key)) return [];
     if (!flag.includes(' ')) return [from];
     const isPath = getFlagKind(flag) === 'path';
@@ -195,9 +194,6 @@ function formatEnvFlags(settings: RawConnection, { endpoints, configFile }: Comm
   });
   return [...args, ...(configFile === undefined ? [] : ['--config', quoteShellArg(resolve(configFile))])].join(' ');
 }
-
-const clusterKeys = ['endpoints', 'discoverySrv', 'discoverySrvName', 'noExpand', 'noNodes', 'hostRoot'] as const;
-const credentialKeys = ['cacert', 'cert', 'key', 'insecureSkipTlsVerify', 'user'] as const;
 
 function countExportedEndpoints({ endpoints, commandTimeout, ...others }: RawConnection): number {
   // etcdctl rejects a flag whose variable is also set, and long-running commands need `--command-timeout`.

@@ -40,9 +40,8 @@ export function validateMetricName(name: string): string | undefined {
   if (!/^[A-Za-z][\w-]{0,63}$/.test(name))
     return 'is not a valid metric name: start with a letter, and use up to 64 letters, digits, _ and -';
   const reserved: readonly string[] = [...columnIds, ...chartIds, 'auto', 'name', 'health', 'role', 'given'];
-  return isInRegistry(name) || reserved.includes(name) || name in Object.prototype
-    ? 'is the name of a built-in metric: choose another one'
-    : undefined;
+  const isTaken = isInRegistry(name) || reserved.includes(name) || name in Object.prototype;
+  return isTaken ? 'is the name of a built-in metric: choose another one' : undefined;
 }
 
 function validateQuery(query: QueryConfig): string | undefined {
@@ -50,9 +49,8 @@ function validateQuery(query: QueryConfig): string | undefined {
   if (kinds.length !== 1)
     return `has ${kinds.length === 0 ? 'no recipe' : 'several recipes'}: set one of gauge, rate, percentile and ratio`;
   if (query.percentile !== undefined && query.of === undefined) return 'has no histogram: set it with "of"';
-  return query.percentile === undefined && query.of !== undefined
-    ? 'has "of" without "percentile": remove it'
-    : undefined;
+  if (query.percentile === undefined && query.of !== undefined) return 'has "of" without "percentile": remove it';
+  return undefined;
 }
 
 function validateRatio({ ratio: parts = [], ...query }: CustomMetricConfig): string | undefined {

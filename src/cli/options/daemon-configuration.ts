@@ -3,7 +3,6 @@ import { type OutputsConfig, outputIds } from '../../daemon/outputs/outputs.ts';
 import type { ServeSettings } from '../../daemon/state/settings.ts';
 import { createLiveFeed } from '../../loop/feed.ts';
 import type { Environment } from '../process/environment.ts';
-import { listConfigCandidates } from './config-file.ts';
 import type { ConnectionPlan } from './connection-plan.ts';
 import type { Config } from './parse-config.ts';
 import { autoDiagnose, createConnector, readConnection } from './read-connection.ts';
@@ -20,13 +19,9 @@ export async function readConfiguration(flags: ServeFlags): Promise<DaemonConfig
   const settings = readServeSettings(flags, process.env, config);
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
   const reach = { ...plan.reach, user: plan.user?.name, proxy: undefined };
-  const connection = { ...plan, reach, daemons: resolvePeerDaemons(plan, settings) };
-  const open = createLiveFeed(createConnector(connection), settings.intervalSeconds, { enrich: autoDiagnose() });
-  return { settings, plan: connection, open, thresholds, outputs };
-}
-
-export function listConfigFiles(flags: ServeFlags): readonly string[] {
-  return listConfigCandidates(flags.config, process.env).map(({ file }) => file);
+  const daemonPlan = { ...plan, reach, daemons: resolvePeerDaemons(plan, settings) };
+  const open = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich: autoDiagnose() });
+  return { settings, plan: daemonPlan, open, thresholds, outputs };
 }
 
 export function readServeSettings(
@@ -62,10 +57,8 @@ export function readServeSettings(
 }
 
 /** Peer daemons are assumed to use this daemon's port and token, unless configured otherwise. */
-function resolvePeerDaemons(
-  { daemons, hasExplicitDaemonPort }: ConnectionPlan,
-  settings: ServeSettings,
-): ConnectionPlan['daemons'] {
+function resolvePeerDaemons(plan: ConnectionPlan, settings: ServeSettings): ConnectionPlan['daemons'] {
+  const { daemons, hasExplicitDaemonPort } = plan;
   if (daemons === undefined) return undefined;
   const port = hasExplicitDaemonPort ? daemons.port : settings.listen.port;
   // A token that this daemon accepts only over TLS is not sent without TLS.

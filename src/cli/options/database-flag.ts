@@ -1,7 +1,7 @@
 import { findDatabaseFile } from '../../inspect/keys/open-database.ts';
 import { suggestNearbyPaths } from '../../inspect/suggest-paths.ts';
 import { UsageError } from '../../text/errors.ts';
-import { checkReadable, getReadErrorHint } from './readable-files.ts';
+import { checkReadable, unreadableError } from './readable-files.ts';
 
 /** Resolves `--file`, which names a snapshot, a database or a data directory. */
 export function resolveDatabaseFlag(path: string): string {
@@ -9,14 +9,12 @@ export function resolveDatabaseFlag(path: string): string {
   try {
     file = findDatabaseFile(path);
   } catch (error) {
-    throw new UsageError('--file', `cannot read ${path}`, getReadErrorHint((error as NodeJS.ErrnoException).code));
+    throw unreadableError('--file', path, error);
   }
-  if (file === undefined)
-    throw new UsageError(
-      '--file',
-      `there is no database in ${path}`,
-      suggestNearbyPaths(path, '--file') ?? 'pass a snapshot, a database or a data directory',
-    );
+  if (file === undefined) {
+    const hint = suggestNearbyPaths(path, '--file') ?? 'pass a snapshot, a database or a data directory';
+    throw new UsageError('--file', `there is no database in ${path}`, hint);
+  }
   checkReadable({ value: file, from: '--file' });
   return file;
 }

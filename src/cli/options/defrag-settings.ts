@@ -8,22 +8,21 @@ import { readVariable } from './user-input.ts';
 /** etcd-defrag's variables are supported so that existing jobs keep working. */
 export const defragEnvPrefix = 'ETCD_DEFRAG_';
 
-const bytesParser: SettingParser<number> = (from) => (text) => {
+const asBytes: SettingParser<number> = (from) => (text) => {
   if (/^[1-9]\d{0,15}$/.test(text)) return Number(text);
   throw new UsageError(from, `invalid size "${text}"`, 'use bytes, such as 8589934592');
 };
 
-const ratioParser: SettingParser<number> = (from) => (text) => {
+const asRatio: SettingParser<number> = (from) => (text) => {
   const value = Number(text);
   if (text.trim() !== '' && value > 0 && value < 1) return value;
   throw new UsageError(from, `invalid ratio "${text}"`, 'use a number between 0 and 1, such as 0.9');
 };
 
-const pauseParser: SettingParser<number> = (from) => (text) =>
-  /^0[a-z]*$/.test(text) ? 0 : asMilliseconds(from)(text);
+const asPause: SettingParser<number> = (from) => (text) => (/^0[a-z]*$/.test(text) ? 0 : asMilliseconds(from)(text));
 
-const off = { read: asBoolean, default: 'false' } as const;
-const on = { read: asBoolean, default: 'true' } as const;
+const off = { parser: asBoolean, default: 'false' } as const;
+const on = { parser: asBoolean, default: 'true' } as const;
 
 /** The flag names match etcdctl and etcd-defrag. Boolean flags also accept `=false`. */
 const definitions = {
@@ -47,7 +46,7 @@ const definitions = {
   waitBetweenDefrags: {
     flag: '--wait-between-defrags <duration>',
     help: 'pause after each member and after moving the leader (0s)',
-    read: pauseParser,
+    parser: asPause,
     default: '0s',
   },
   autoDisalarm: {
@@ -58,13 +57,13 @@ const definitions = {
   disalarmThreshold: {
     flag: '--disalarm-threshold <ratio>',
     help: 'highest quota usage at which to disarm (0.9)',
-    read: ratioParser,
+    parser: asRatio,
     default: '0.9',
   },
   etcdStorageQuotaBytes: {
     flag: '--etcd-storage-quota-bytes <bytes>',
     help: 'quota for the rule; by default that of the members',
-    read: bytesParser,
+    parser: asBytes,
   },
   excludeLocalhost: {
     flag: '--exclude-localhost [bool]',
@@ -79,13 +78,13 @@ const definitions = {
   keepaliveTime: {
     flag: '--keepalive-time <duration>',
     help: 'ping interval during defragmentation, at least 10s',
-    read: asMilliseconds,
+    parser: asMilliseconds,
     default: '10s',
   },
   keepaliveTimeout: {
     flag: '--keepalive-timeout <duration>',
     help: 'timeout for each ping (6s)',
-    read: asMilliseconds,
+    parser: asMilliseconds,
     default: '6s',
   },
   insecureTransport: {
@@ -115,7 +114,7 @@ export function readDefragSettings(flags: DefragFlags, env: Environment): Defrag
     const flagValue = flags[key as DefragKey];
     const text = flagValue === undefined ? (readVariable(env, variable) ?? setting.default) : String(flagValue);
     const from = flagValue === undefined ? variable : flag;
-    return [key, text === undefined || setting.read === undefined ? text : setting.read(from)(text)];
+    return [key, text === undefined || setting.parser === undefined ? text : setting.parser(from)(text)];
   });
   return Object.fromEntries(entries) as DefragSettings;
 }

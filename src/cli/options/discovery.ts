@@ -17,14 +17,14 @@ export type DiscoveryResult = {
 /** Runs if no endpoint is set, or if `etcdoc env` set it, which exports no distribution or metrics URLs. */
 export async function discoverIfNeeded(settings: RawConnection): Promise<DiscoveryResult | undefined> {
   const { endpoints, cert, discoverySrv } = settings;
-  const exported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
-  if ((endpoints !== undefined && !exported) || discoverySrv !== undefined) return undefined;
+  const isExported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
+  if ((endpoints !== undefined && !isExported) || discoverySrv !== undefined) return undefined;
   const hostRoot = resolveHostRoot(settings);
   const { discover, explainFailedDiscovery } = await import('../../collector/discovery/discover.ts');
   const search = (options: Parameters<typeof discover>[0] = {}) =>
     runBlockingReads(() => discover({ hostRoot, ...options }));
-  if (exported) {
-    const { chosen } = await search({ filter: isExported(endpoints.value, cert.value) });
+  if (isExported) {
+    const { chosen } = await search({ filter: matchExported(endpoints.value, cert.value) });
     if (chosen === undefined || chosen.found.owner?.trusted === false) return undefined;
     return { found: chosen.found, distribution: chosen.id, origin: endpoints.from };
   }
@@ -41,7 +41,7 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
 }
 
 /** Matches the etcd that `etcdoc env` exported. Clusters on one host can share a certificate, but not a port. */
-const isExported =
+const matchExported =
   (endpoints: string, cert: string) =>
   ({ tls, endpoints: found }: DiscoveredEtcd): boolean => {
     const listPorts = (texts: readonly string[]) => texts.flatMap((text) => URL.parse(text) ?? []).map(getUrlPort);

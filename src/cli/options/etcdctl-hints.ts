@@ -1,5 +1,5 @@
 /** etcdoc's equivalents for commands of etcdctl and other tools. */
-const commands: Readonly<Record<string, string>> = {
+const commandHints: Readonly<Record<string, string>> = {
   version: 'etcdoc --version',
   status: 'etcdoc check',
   health: 'etcdoc check',
@@ -15,7 +15,7 @@ const etcdctlOnlyCommands = ['put', 'del', 'txn', 'lease', 'lock', 'elect', 'use
 
 const notNeeded = 'remove it';
 
-const hints: Readonly<Record<string, string>> = {
+const flagHints: Readonly<Record<string, string>> = {
   '--write-out': 'choose the format with -o',
   '-w': 'choose the format with -o',
   '--keys-only': 'remove it, etcdoc keys PREFIX prints only names',
@@ -30,18 +30,19 @@ const hints: Readonly<Record<string, string>> = {
   '--debug': notNeeded,
 };
 
-const formats = ['simple', 'table', 'fields', 'json', 'protobuf'];
+const etcdctlFormats = ['simple', 'table', 'fields', 'json', 'protobuf'];
 
 export function getCommandHint(name: string): string | undefined {
   if (etcdctlOnlyCommands.includes(name)) return `etcdoc does not change data or permissions, use etcdctl ${name}`;
-  return Object.hasOwn(commands, name) ? `use ${commands[name]}` : undefined;
+  return Object.hasOwn(commandHints, name) ? `use ${commandHints[name]}` : undefined;
 }
 
-export const getFlagHint = (flag: string): string | undefined => (Object.hasOwn(hints, flag) ? hints[flag] : undefined);
+export const getFlagHint = (flag: string): string | undefined =>
+  Object.hasOwn(flagHints, flag) ? flagHints[flag] : undefined;
 
 /** Returns a hint if a short flag was used with its etcdctl meaning. */
 export function getValueHint(flag: string, value: string): string | undefined {
-  if (flag === '--window' && formats.includes(value)) return '-w sets the window, choose the format with -o';
+  if (flag === '--window' && etcdctlFormats.includes(value)) return '-w sets the window, choose the format with -o';
   if (flag === '--interval' && /^[a-z][\w-]*(\.[\w-]+)+$/i.test(value))
     return `-d sets the interval, use --discovery-srv ${value}`;
   return undefined;

@@ -22,9 +22,9 @@ export type Config = z.infer<ConfigSchema> & {
 /** Throws a UsageError that names the file, line and key. */
 export function parseConfig(text: string, file: string, env: Environment = process.env): Config {
   const tree = parseYamlTree(text, file) ?? { entries: [] };
-  const createLocator = (written: ReadonlyMap<string, YamlEntry>) => (path: string) => {
+  const createLocator = (entries: ReadonlyMap<string, YamlEntry>) => (path: string) => {
     // A missing key is reported at the line of its group.
-    const { line } = written.get(path) ?? written.get(path.replace(/\.[^.]*$/, '')) ?? {};
+    const { line } = entries.get(path) ?? entries.get(path.replace(/\.[^.]*$/, '')) ?? {};
     return line === undefined ? `${file} (${path})` : `${file} line ${line} (${path})`;
   };
   const firstPass = convertConfig(tree, customMetricsSchema, file, env);
@@ -38,13 +38,8 @@ export function parseConfig(text: string, file: string, env: Environment = proce
       const [group = '', key = ''] = path.split('.');
       return (groups[group] as Record<string, unknown> | null | undefined)?.[key];
     };
-    return {
-      ...parsed.data,
-      file,
-      locate,
-      getValue,
-      findPitfall: (path) => describeYamlPitfall(entryByPath.get(path)),
-    };
+    const findPitfall = (path: string) => describeYamlPitfall(entryByPath.get(path));
+    return { ...parsed.data, file, locate, getValue, findPitfall };
   }
   const { issues } = parsed.error;
   // A misspelled key also causes a "missing key" issue, which is less helpful.
@@ -59,59 +54,52 @@ function describeYamlPitfall(entry: YamlEntry | undefined): string | undefined {
 }
 
 /** Lists the metrics under `metrics:`, which `thresholds:` and `view:` can refer to. */
-function listCustomMetrics(content: unknown, where: (path: string) => string): readonly CustomMetricRef[] {
+function listCustomMetrics(content: unknown, locate: (path: string) => string): readonly CustomMetricRef[] {
   const { metrics } = content as { readonly metrics?: Readonly<Record<string, { readonly below?: unknown } | null>> };
   if (typeof metrics !== 'object' || Array.isArray(metrics)) return [];
   return Object.entries(metrics ?? {}).map(([name, metric]) => {
     const problem = validateMetricName(name);
-    if (problem !== undefined) throw new UsageError(where(`metrics.${name}`), problem);
+    if (problem !== undefined) throw new UsageError(locate(`metrics.${name}`), problem);
     return { name, below: metric?.below === true };
   });
 }
 
-function toUsageError(issue: z.core.$ZodIssue | undefined, where: Config['locate'], schema: ConfigSchema): UsageError {
+function toUsageError(issue: z.core.$ZodIssue | undefined, locate: Config['locate'], schema: ConfigSchema): UsageError {
   // For a union, report the error of the variant that the value resembles.
   const variantIssues = issue?.code === 'invalid_union' ? issue.errors.flat() : [];
   const bestMatch =
     variantIssues.find(({ code }) => code === 'unrecognized_keys') ?? variantIssues.find(({ path }) => path.length > 0);
   if (issue && bestMatch)
-    return toUsageError({ ...bestMatch, path: [...issue.path, ...bestMatch.path] }, where, schema);
+    return toUsageError({ ...bestMatch, path: [...issue.path, ...bestMatch.path] }, locate, schema);
   const path = issue?.path.map(String) ?? [];
   const dotted = path.join('.');
   if (path.length === 3 && path[1] === 'checks' && !thresholdChecks.some((id) => id === path[2]))
-    return new UsageError(where(dotted), 'has no thresholds', 'set false to disable it, or { for: 5m }');
+    return new UsageError(locate(dotted), 'has no thresholds', 'set false to disable it, or { for: 5m }');
   if (issue?.code === 'unrecognized_keys') {
     const key = issue.keys[0] ?? '';
+    const location = locate([...path, key].join('.'));
     if (path[0] === 'metrics' && ['warning', 'critical', 'for'].includes(key))
-      return new UsageError(where(`${dotted}.${key}`), 'unknown key', `set its thresholds under thresholds.${dotted}`);
-    return unknownKeyError(key, path, where, schema);
+      return new UsageError(location, 'unknown key', `set its thresholds under thresholds.${dotted}`);
+    return unknownKeyError(key, path, location, schema);
   }
   if (issue?.code === 'invalid_union' && path[1] === 'checks')
     return new UsageError(
-      where(dotted),
+      locate(dotted),
       'must be false or a mapping of thresholds',
       'use false, { for: 5m } or { warning: 1, critical: 2 }',
     );
-  return new UsageError(dotted === '' ? where('the whole file') : where(dotted), describeIssue(issue));
+  return new UsageError(locate(dotted || 'the whole file'), describeIssue(issue));
 }
 
 const nbspHint = 'it contains a non-breaking space, replace it with a plain one';
 
-function unknownKeyError(
-  key: string,
-  path: readonly string[],
-  where: Config['locate'],
-  schema: ConfigSchema,
-): UsageError {
-  const toError = (hint: string) => new UsageError(where([...path, key].join('.')), 'unknown key', hint);
+function unknownKeyError(key: string, path: readonly string[], location: string, schema: ConfigSchema): UsageError {
+  const toError = (hint: string) => new UsageError(location, 'unknown key', hint);
   if (key.includes('\u00a0')) return toError(nbspHint);
   // Do not print the text after `:` or `=`, which could be a password.
   const [name = ''] = key.split(/[:=]/, 1);
-  if (name !== key)
-    return new UsageError(
-      where([...path, key].join('.')).replace(key, () => name),
-      'use KEY: VALUE, with a space after the colon',
-    );
+  const redacted = location.replace(key, () => name);
+  if (name !== key) return new UsageError(redacted, 'use KEY: VALUE, with a space after the colon');
   const validGroups = listSchemaKeys([], schema).filter(
     (group) => path.length < 2 && listSchemaKeys([group], schema).includes(key),
   );

@@ -3,7 +3,7 @@ import type { LogStart } from '../../diagnostics/diagnostic.ts';
 import { UsageError } from '../../text/errors.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { suggestValue } from '../../util/strings.ts';
-import { parseTimeOfDay } from '../../util/time.ts';
+import { dayMs, parseTimeOfDay } from '../../util/time.ts';
 import { getValueHint } from './etcdctl-hints.ts';
 import {
   getNumberHint,
@@ -18,7 +18,7 @@ import {
 export type SettingParser<T> = (from: string) => (text: string) => T;
 
 /** Twice this duration still fits in a timer, which fires immediately beyond 24 days. */
-const maxDurationMs = 12 * 24 * 3_600_000;
+const maxDurationMs = 12 * dayMs;
 
 /** Parses `60`, `60s` or `1m` to seconds. */
 export const asSeconds =
@@ -95,7 +95,7 @@ const timestampPattern = /^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/;
 /** Milliseconds since the epoch, or a UTC time of day whose date is not known yet. */
 export type TimeOrClock = number | { readonly msOfDay: number };
 
-/** Also accepts a time of day as etcdoc prints it, such as 14:02 or 14:02:11. */
+/** Like `asTime`, but also accepts a time of day as etcdoc prints it, such as 14:02 or 14:02:11. */
 export const asTimeOrClock: SettingParser<TimeOrClock> = (from) => (text) => {
   const msOfDay = parseTimeOfDay(text.replace(/Z$/, ''));
   if (msOfDay !== undefined) return { msOfDay };
@@ -103,13 +103,12 @@ export const asTimeOrClock: SettingParser<TimeOrClock> = (from) => (text) => {
   throw new UsageError(from, `invalid time "${text}"`, 'use 14:02 (UTC) or 2026-11-21T14:02:11Z');
 };
 
-/** Also accepts an age with a unit, such as 10m. */
+/** Like `asTime`, but also accepts an age with a unit, such as 10m. */
 export const asTimeOrAge: SettingParser<number> = (from) => (text) => {
   const age = parseDuration(text);
-  const at = age === undefined && timestampPattern.test(text) ? asTime(from)(text) : undefined;
-  if (at === undefined && age === undefined)
-    throw new UsageError(from, `invalid time "${text}"`, 'use 10m or 2026-11-21T14:02:11Z');
-  return at ?? Date.now() - (age ?? 0);
+  if (age !== undefined) return Date.now() - age;
+  if (timestampPattern.test(text)) return asTime(from)(text);
+  throw new UsageError(from, `invalid time "${text}"`, 'use 10m or 2026-11-21T14:02:11Z');
 };
 
 export const asDaemonPort: SettingParser<number> = (from) => (text) => {
@@ -185,9 +184,8 @@ export function normalizeEndpoint(text: string, secure: boolean, from: string): 
     throw invalid('is a unix socket', 'use an http or https endpoint, because unix sockets are not supported');
   const withScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(input) ? input : `${secure ? 'https' : 'http'}://${input}`;
   const url = URL.parse(withScheme);
-  if (withScheme.includes('@')) {
+  if (withScheme.includes('@'))
     throw new UsageError(from, 'an endpoint contains a user name or password', 'use --user or ETCDCTL_USER instead');
-  }
   if (url === null || url.hostname === '')
     throw new UsageError(
       from,

@@ -50,11 +50,8 @@ export async function readPlan(flags: ConnectionFlags, envPrefix?: string): Prom
   const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');
   if (pitfall) throw new UsageError(config?.locate('etcd.password'), pitfall);
   const plan = { ...planned, reach: { ...planned.reach, proxy: readShellProxy(process.env) } };
-  return {
-    plan: thresholds?.customMetrics ? { ...plan, families: listCustomFamilies(thresholds) } : plan,
-    thresholds,
-    config,
-  };
+  const customFamilies = thresholds?.customMetrics && { families: listCustomFamilies(thresholds) };
+  return { plan: { ...plan, ...customFamilies }, thresholds, config };
 }
 
 let hasWarned = false;
@@ -83,11 +80,8 @@ export const createConnector =
   ({ srv, user, ...plan }: ConnectionPlan) =>
   async (): Promise<LocalConnection> => {
     const endpoints = srv ? await lookUpSrvEndpoints(srv.domain, srv.name, plan.dialTimeoutMs) : plan.endpoints;
-    const connection = {
-      ...plan,
-      endpoints,
-      ...(user && { user: { name: user.name, password: user.password ?? '', doubt: user.doubt } }),
-    };
+    const credentials = user && { user: { name: user.name, password: user.password ?? '', doubt: user.doubt } };
+    const connection = { ...plan, endpoints, ...credentials };
     // If discovery already found no local etcd, there is no need to search again.
     const isFallback =
       srv === undefined && !plan.hasExplicitEndpoints && plan.distribution === undefined && plan.dataDir === undefined;
@@ -114,12 +108,8 @@ export async function lookUpSrvEndpoints(
   const urls = [...toUrls('https', secure), ...toUrls('http', plain)];
   if (urls.length > 0) return urls;
   const reason = secure.status === 'rejected' ? String((secure.reason as Error).message) : 'no records';
-  throw new UsageError(
-    domain.from,
-    `no etcd SRV records under ${domain.value}`,
-    reason,
-    'check the domain, or pass --endpoints',
-  );
+  const hint = 'check the domain, or pass --endpoints';
+  throw new UsageError(domain.from, `no etcd SRV records under ${domain.value}`, reason, hint);
 }
 
 function toUrls(scheme: string, result: PromiseSettledResult<readonly SrvRecord[]>): string[] {

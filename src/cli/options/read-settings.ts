@@ -55,7 +55,7 @@ export function readSettings<Key extends SettingKey>(
     if (value !== undefined) raw[key] = value;
   }
   const { endpoints, metricsUrls }: RawConnection = raw;
-  // In the config file, empty endpoints mean metrics only if there are metrics URLs. Otherwise they count as unset.
+  // Empty endpoints in the config file select metrics-only mode. Without metrics URLs, they count as unset.
   if (endpoints?.value === '' && endpoints.rank === ranks.config && !metricsUrls) delete raw['endpoints' as Key];
   return raw;
 }
@@ -67,7 +67,7 @@ export function parseSetting<Key extends SettingKey>(
 ): SettingValue<(typeof settings)[Key]> {
   const setting: SettingDefinition = settings[key];
   const text = raw[key]?.value ?? setting.default;
-  const parse = setting.read?.(raw[key]?.from ?? 'default');
+  const parse = setting.parser?.(raw[key]?.from ?? 'default');
   return (text === undefined || parse === undefined ? text : parse(text)) as SettingValue<(typeof settings)[Key]>;
 }
 

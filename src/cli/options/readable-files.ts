@@ -28,7 +28,7 @@ export function checkReadable({ value, from }: Pick<RawSetting, 'value' | 'from'
     if (!stat.isFile() && !(allowPipes && stat.isFIFO()))
       throw Object.assign(new Error(), { code: stat.isDirectory() ? 'EISDIR' : 'EFTYPE' });
   } catch (error) {
-    throw new UsageError(from, `cannot read ${value}`, getReadErrorHint((error as NodeJS.ErrnoException).code));
+    throw unreadableError(from, value, error);
   }
 }
 
@@ -39,10 +39,13 @@ export function requireDirectory({ value, from }: Pick<RawSetting, 'value' | 'fr
   try {
     if (statSync(value).isDirectory()) return value;
   } catch (error) {
-    throw new UsageError(from, `cannot read ${value}`, getReadErrorHint((error as NodeJS.ErrnoException).code));
+    throw unreadableError(from, value, error);
   }
   throw new UsageError(from, `${value} is not a directory`, `pass ${expected}`);
 }
+
+export const unreadableError = (from: string, path: string, error: unknown): UsageError =>
+  new UsageError(from, `cannot read ${path}`, getReadErrorHint((error as NodeJS.ErrnoException).code));
 
 export function getReadErrorHint(code: string | undefined): string {
   if (code === 'ENOENT' || code === 'ENOTDIR') return 'no such file, check the path';

@@ -20,12 +20,12 @@ export type SettingDefinition = {
   readonly flag?: string;
   /** Group and key in the config file. */
   readonly config: string;
-  /** The type of the config key. By default, a scalar or a list of strings. */
+  /** Defaults to a scalar or a list of strings. */
   readonly holds?: ConfigType;
   /** One line for `--help`. DEFAULT is replaced with the default value. */
   readonly help: string;
   /** Without a parser, the value is the text itself. */
-  readonly read?: SettingParser<unknown>;
+  readonly parser?: SettingParser<unknown>;
   readonly default?: string;
 };
 
@@ -47,30 +47,30 @@ const connectionSettings = {
   insecureSkipTlsVerify: {
     flag: '--insecure-skip-tls-verify',
     help: 'skip verification of server certificates',
-    read: asBoolean,
+    parser: asBoolean,
     default: 'false',
   },
   dialTimeout: {
     flag: '--dial-timeout <duration>',
     help: 'connection timeout (DEFAULT)',
-    read: asMilliseconds,
+    parser: asMilliseconds,
     default: '2s',
   },
   commandTimeout: {
     flag: '--command-timeout <duration>',
     help: 'request timeout (DEFAULT)',
-    read: asMilliseconds,
+    parser: asMilliseconds,
     default: '5s',
   },
   metricsUrls: {
     flag: '--metrics-urls <urls>',
     help: 'metrics URLs, if they cannot be derived',
-    read: asList((from) => (text) => normalizeMetricsUrl(text, from)),
+    parser: asList((from) => (text) => normalizeMetricsUrl(text, from)),
   },
   daemonPort: {
     flag: '--daemon-port <port>',
     help: "port of etcdoc serve on the members' hosts, which relays unreachable metrics (DEFAULT; 0 disables)",
-    read: asDaemonPort,
+    parser: asDaemonPort,
     default: `${defaultDaemonPort}`,
   },
   daemonCacert: {
@@ -87,84 +87,86 @@ const connectionSettings = {
     flag: '--data-dir <dir>',
     help: 'data directory of the local member, to see writers; discovered by default',
   },
-  walDir: {
-    flag: '--wal-dir <dir>',
-    help: 'WAL directory, if etcd uses --wal-dir; discovered by default',
-  },
-  noExpand: { flag: '--no-expand', help: 'query only the given endpoints', read: asBoolean, default: 'false' },
-  noNodes: { flag: '--no-nodes', help: 'do not read Kubernetes nodes', read: asBoolean, default: 'false' },
+  walDir: { flag: '--wal-dir <dir>', help: 'WAL directory, if etcd uses --wal-dir; discovered by default' },
+  noExpand: { flag: '--no-expand', help: 'query only the given endpoints', parser: asBoolean, default: 'false' },
+  noNodes: { flag: '--no-nodes', help: 'do not read Kubernetes nodes', parser: asBoolean, default: 'false' },
 } as const satisfies Record<string, SettingSpec>;
 
 const daemonSettings = {
   scope: {
     flag: '--scope <scope>',
     help: 'local for one daemon per member, cluster for a single daemon (DEFAULT)',
-    read: asEnum(['local', 'cluster']),
+    parser: asEnum(['local', 'cluster']),
     default: 'local',
   },
   listen: {
     flag: '--listen <addr:port>',
     help: 'address for /health, /metrics and the other pages (DEFAULT)',
-    read: asListenAddress,
+    parser: asListenAddress,
     default: `0.0.0.0:${defaultDaemonPort}`,
   },
   interval: {
     flag: '--interval <seconds>',
     help: 'time between samples, at least 0.5 (DEFAULT)',
-    read: asSeconds(0.5),
+    parser: asSeconds(0.5),
     default: '15',
   },
   window: {
     flag: '--window <seconds>',
     help: 'window for rates and percentiles (DEFAULT)',
-    read: asSeconds(1),
+    parser: asSeconds(1),
     default: '60',
   },
   logLevel: {
     config: 'logging.level',
     holds: logLevels,
     help: 'lowest level to print',
-    read: asEnum(logLevels),
+    parser: asEnum(logLevels),
     default: 'debug',
   },
   logFormat: {
     flag: '--log-format <format>',
     help: 'json, logfmt or text (DEFAULT)',
-    read: asEnum(logFormats),
+    parser: asEnum(logFormats),
     default: 'json',
   },
-  repeat: { flag: '--repeat <time>', help: 'repeat interval for alerts (DEFAULT)', read: asSeconds(1), default: '5m' },
+  repeat: {
+    flag: '--repeat <time>',
+    help: 'repeat interval for alerts (DEFAULT)',
+    parser: asSeconds(1),
+    default: '5m',
+  },
   heartbeat: {
     flag: '--heartbeat <time>',
     help: 'interval of heartbeat lines (DEFAULT)',
-    read: asSeconds(1),
+    parser: asSeconds(1),
     default: '1h',
   },
   bootWait: {
     flag: '--boot-wait <time>',
     help: 'how long to wait for the local etcd after a boot before alerting (DEFAULT)',
-    read: asSeconds(0),
+    parser: asSeconds(0),
     default: '3m',
   },
   rules: {
     flag: '--rules <set>',
     help: 'alert rule set, as for check (DEFAULT)',
-    read: asEnum(rulesOptions),
+    parser: asEnum(rulesOptions),
     default: 'etcdoc',
   },
   reportEvery: {
     flag: '--report-every <time>',
     help: 'print the check report at this interval (never)',
-    read: asSeconds(1),
+    parser: asSeconds(1),
   },
-  metrics: { flag: '--no-metrics', help: 'do not serve /metrics', read: asBoolean, default: 'true' },
+  metrics: { flag: '--no-metrics', help: 'do not serve /metrics', parser: asBoolean, default: 'true' },
   tlsCertFile: { flag: '--tls-cert-file <file>', help: 'certificate for serving HTTPS' },
   tlsKeyFile: { flag: '--tls-key-file <file>', help: 'key for serving HTTPS' },
   tokenFile: { flag: '--token-file <file>', help: 'bearer token required for all pages except /livez and /readyz' },
   peers: {
     flag: '--peers <name>',
     help: 'DNS name of all daemon hosts, so that only one reports cluster alerts even without a member list',
-    read: asHostName,
+    parser: asHostName,
   },
 } as const satisfies Record<string, SettingSpec>;
 
@@ -172,7 +174,7 @@ const daemonSettings = {
 export const settings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSettings) };
 
 export type SettingValue<Spec> =
-  | (Spec extends { readonly read: (from: string) => (text: string) => infer T } ? T : string)
+  | (Spec extends { readonly parser: (from: string) => (text: string) => infer T } ? T : string)
   | (Spec extends { readonly default: string } ? never : undefined);
 
 export type ConnectionKey = keyof typeof connectionSettings;
@@ -187,13 +189,9 @@ export function toSnakeCase(key: string): string {
 }
 
 function addConfigKeys<Specs extends Record<string, SettingSpec>>(group: string, specs: Specs) {
-  const entries = Object.entries(specs).map(([key, spec]) => [
-    key,
-    { config: `${group}.${toSnakeCase(key)}`, ...spec },
-  ]);
-  return Object.fromEntries(entries) as {
-    readonly [Key in keyof Specs]: Specs[Key] & Pick<SettingDefinition, 'config'>;
-  };
+  const addKey = ([key, spec]: [string, SettingSpec]) => [key, { config: `${group}.${toSnakeCase(key)}`, ...spec }];
+  const entries = Object.entries(specs).map(addKey);
+  return Object.fromEntries(entries) as { readonly [Key in keyof Specs]: Specs[Key] & { readonly config: string } };
 }
 
 type LegacySetting = Pick<SettingDefinition, 'config' | 'holds'> & {

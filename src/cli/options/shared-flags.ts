@@ -4,9 +4,7 @@ import { asEnum } from './parsers.ts';
 import { addFlags, type FlagValues, getFlagName } from './read-settings.ts';
 import { type ConnectionKey, connectionKeys } from './settings.ts';
 
-const group = 'Connection options:';
-
-/** Commander names `--no-expand` and `--no-nodes` `expand` and `nodes`. */
+/** Commander stores `--no-expand` as `expand: false`, and `--no-nodes` as `nodes: false`. */
 export type ConnectionFlags = FlagValues<ConnectionKey> & {
   readonly expand?: boolean | undefined;
   readonly nodes?: boolean | undefined;
@@ -26,7 +24,7 @@ export function addConnectionFlags(command: Command): Command {
 const commonKeys: readonly ConnectionKey[] = ['endpoints', 'cacert', 'cert', 'key', 'user'];
 
 const addAllFlags = (command: Command): Command =>
-  addFlags(command.optionsGroup(group), connectionKeys).option(
+  addFlags(command.optionsGroup('Connection options:'), connectionKeys).option(
     '--config <file>',
     'config file (~/.config/etcdoc/config.yaml or /etc/etcdoc/config.yaml)',
   );
@@ -62,6 +60,12 @@ export const addActionFlags = (command: Command): Command =>
     .addOption(createOutputOption())
     .option('--dry-run [bool]', 'show the plan without changing anything')
     .option('--yes', 'skip the confirmation');
+
+/** The help text lists the choices after `label`. */
+export function createEnumOption(flags: string, label: string, choices: readonly string[], suffix = ''): Option {
+  const option = new Option(flags, `${label}: ${choices.join(', ')}${suffix}`);
+  return option.argParser(asEnum(choices)(`--${option.name()}`));
+}
 
 export const createOutputOption = (description = 'text or json'): Option =>
   new Option('-o, --output <format>', description).argParser(asEnum(['text', 'json'])('--output')).default('text');

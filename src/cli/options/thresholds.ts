@@ -21,27 +21,25 @@ import type { Config } from './parse-config.ts';
 import { legacyThresholds } from './settings.ts';
 import { getNumberHint, parseFiniteNumber, readVariable } from './user-input.ts';
 
+type ThresholdConfig = Pick<Levels, 'warning' | 'critical'> & { readonly for?: number | undefined };
+
 /** Returns undefined if neither the config file nor a variable sets a threshold or a custom metric. */
 export function readThresholds(env: Environment, config: Config | undefined): Thresholds | undefined {
   const { metrics, checks } = readLegacyThresholds(env, config);
   const customMetrics = buildCustomMetrics(config?.metrics);
   const waits: Partial<Record<CheckId, number>> = {};
   for (const [id, setting] of listEntries<CheckId, false | ThresholdConfig>(config?.thresholds?.checks)) {
-    const { for: seconds, ...bounds } = setting || {};
+    const { for: seconds, ...levels } = setting || {};
     if (seconds !== undefined) waits[id] = seconds;
-    if (setting === false || hasThresholds(bounds)) checks[id] = setting && bounds;
+    if (setting === false || hasThresholds(levels)) checks[id] = setting && levels;
   }
-  for (const [id, { for: seconds, ...bounds }] of listEntries<AnyMetricId, ThresholdConfig>(
-    config?.thresholds?.metrics,
-  )) {
-    if (hasThresholds(bounds)) metrics[id] = { ...getMetric({ customMetrics }, id).levels, ...bounds };
+  for (const [id, setting] of listEntries<AnyMetricId, ThresholdConfig>(config?.thresholds?.metrics)) {
+    const { for: seconds, ...levels } = setting;
+    if (hasThresholds(levels)) metrics[id] = { ...getMetric({ customMetrics }, id).levels, ...levels };
     if (seconds === undefined) continue;
+    const from = config?.locate(`thresholds.metrics.${id}`) ?? id;
     if (!hasThresholds(createLevelsLookup({ metrics, checks, customMetrics })(id)))
-      throw new UsageError(
-        config?.locate(`thresholds.metrics.${id}`) ?? id,
-        'has no threshold',
-        'add warning or critical',
-      );
+      throw new UsageError(from, 'has no threshold', 'add warning or critical');
     for (const check of listMetricChecks(id)) waits[check] = seconds;
   }
   const thresholds = { metrics, checks: dropEmpty(checks), waits: dropEmpty(waits), customMetrics };
@@ -63,8 +61,6 @@ function readLegacyThresholds(env: Environment, config: Config | undefined) {
   }
   return { metrics, checks };
 }
-
-type ThresholdConfig = Pick<Levels, 'warning' | 'critical'> & { readonly for?: number | undefined };
 
 const listEntries = <Key extends string, Value>(record: object | undefined) =>
   Object.entries(record ?? {}) as [Key, Value][];

@@ -10,7 +10,7 @@ import { type Environment, getHomeDirectory } from '../process/environment.ts';
 /** A password is used verbatim, and a user name can include one after a colon. */
 export type TextKind = 'text' | 'path' | 'user' | 'password';
 
-const kinds: Readonly<Record<string, TextKind>> = {
+const kindByPlaceholder: Readonly<Record<string, TextKind>> = {
   '<file>': 'path',
   '<dir>': 'path',
   '<path>': 'path',
@@ -19,7 +19,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
 };
 
 /** Derives the kind from the placeholder, as in `--cacert <file>`. */
-export const getFlagKind = (flag = ''): TextKind => kinds[flag.split(' ').at(-1) ?? ''] ?? 'text';
+export const getFlagKind = (flag = ''): TextKind => kindByPlaceholder[flag.split(' ').at(-1) ?? ''] ?? 'text';
 
 export const isListFlag = (flag = ''): boolean => /<(urls|kinds)>$/.test(flag);
 

@@ -34,11 +34,8 @@ function describePitfall(setting: RawSetting | undefined): string | undefined {
 export function promptForPassword(name: string, from: string): Promise<string> {
   const { stdin, stderr } = process;
   if (!stdin.isTTY) {
-    throw new UsageError(
-      from,
-      `no password for ${name}`,
-      'set ETCDCTL_PASSWORD, because there is no terminal to prompt on',
-    );
+    const hint = 'set ETCDCTL_PASSWORD, because there is no terminal to prompt on';
+    throw new UsageError(from, `no password for ${name}`, hint);
   }
   // Disable echo before the prompt, in case the user types immediately.
   stdin.setRawMode(true);
@@ -46,21 +43,21 @@ export function promptForPassword(name: string, from: string): Promise<string> {
   stdin.setEncoding('utf8').resume();
   return new Promise((resolve, reject) => {
     let typed = '';
-    const done = (settle: () => void) => {
+    const finish = (settle: () => void) => {
       stdin.setRawMode(false);
       stdin.pause();
-      stdin.off('data', read);
+      stdin.off('data', onKeys);
       stderr.write('\n');
       settle();
     };
-    const read = (keys: string) => {
+    const onKeys = (keys: string) => {
       for (const key of keys) {
-        if (key === '\r' || key === '\n' || key === '\x04') return done(() => resolve(typed));
-        if (key === '\x03') return done(() => reject(new UsageError(from, 'no password was given')));
+        if (key === '\r' || key === '\n' || key === '\x04') return finish(() => resolve(typed));
+        if (key === '\x03') return finish(() => reject(new UsageError(from, 'no password was given')));
         typed = editLine(typed, key);
       }
     };
-    stdin.on('data', read);
+    stdin.on('data', onKeys);
   });
 }
 

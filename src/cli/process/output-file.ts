@@ -1,11 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { isWritable } from '../../system/regular-file.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import { type Environment, getHomeDirectory } from './environment.ts';
 
 /** Returns `etcdoc-20261121T140211Z<suffix>` in the working directory, or else in $XDG_STATE_HOME/etcdoc. */
 export function buildOutputPath(at: number, suffix: string, env: Environment = process.env): string {
-  const timestamp = new Date(at).toISOString().replace(/[-:]|\.\d+/g, '');
+  const timestamp = formatIsoTime(at).replace(/[-:]|\.\d+/g, '');
   return resolve(pickOutputDirectory(env), `etcdoc-${timestamp}${suffix}`);
 }
 

@@ -17,7 +17,7 @@ export function ignoreHangUpWithoutTerminal(): void {
 
 /**
  * Runs `work` and aborts it on a signal, so that it can clean up. A second signal exits immediately. After a signal,
- * returns that signal's exit code unless `keepsCode` is set.
+ * returns that signal's exit code unless `keepExitCode` is set.
  */
 export async function runUntilSignal(
   work: (cancelled: AbortSignal, getSignalCode: () => number | undefined) => Promise<number>,

@@ -14,7 +14,7 @@ const chunkBytes = 65_536;
 
 /** Prints texts completely and in order, with backpressure. */
 export function createPrinter(write: WriteBytes) {
-  let last = Promise.resolve(true);
+  let lastWrite = Promise.resolve(true);
   let failure: WriteFailure | undefined;
   let chunks = 0;
 
@@ -30,16 +30,16 @@ export function createPrinter(write: WriteBytes) {
   return {
     /** Resolves once the text is written. After a failure, resolves to false and prints nothing more. */
     print: (text: string) => {
-      last = last.then(() => writeText(text));
-      return last;
+      lastWrite = lastWrite.then(() => writeText(text));
+      return lastWrite;
     },
-    /** Waits up to `limitMs` per pending chunk. Returns the error message, if any. A closed pipe is not an error. */
-    finish: async (limitMs: number) => {
+    /** Waits up to `timeoutMs` per chunk. Returns the error message, if any. A closed pipe is not an error. */
+    finish: async (timeoutMs: number) => {
       for (let before = -1; before < chunks; ) {
         before = chunks;
-        if (await waitAtMost(last, limitMs)) return failure?.closed === false ? failure.why : undefined;
+        if (await waitAtMost(lastWrite, timeoutMs)) return failure?.closed === false ? failure.why : undefined;
       }
-      return `the reader has been blocked for ${limitMs / 1000} s`;
+      return `the reader has been blocked for ${timeoutMs / 1000} s`;
     },
   };
 }

@@ -29,7 +29,8 @@ type ActionCommand = {
   readonly connection: Connection;
   readonly makePlan: MakePlan;
   readonly options?: ActionOptions | undefined;
-  readonly withoutTerminal: 'runs' | 'needs-yes';
+  /** Whether the action runs without `--yes` if there is no terminal. */
+  readonly runsUnattended?: boolean | undefined;
   /** If stdout carries data, all text goes to stderr. */
   readonly outputIsData?: boolean | undefined;
   readonly reportsMembers?: boolean | undefined;
@@ -99,7 +100,7 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
   }
   if (flags.output === 'json' && flags.yes !== true && plan.confirm !== undefined && canPrompt())
     process.stderr.write(formatPlan(plan));
-  const skipsPrompt = command.withoutTerminal === 'runs' && !isAttended();
+  const skipsPrompt = command.runsUnattended && !isAttended();
   const prompt = skipsPrompt ? async () => true : createTerminalPrompt(flags.yes === true, cancelled);
   const run = await prepared.confirm(prompt).catch(failBeforeRun);
   if (run === undefined) {

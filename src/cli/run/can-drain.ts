@@ -37,7 +37,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
   let probe: RunningProbe | undefined;
   let lastResult: WriteProbe | undefined;
   let probeEndedAt = 0;
-  let probes = 0;
+  let probeCount = 0;
 
   /** With `--write-test`, only the first sample after a probe can give a yes. */
   const refine: SamplingExtension['refine'] = (view, sampleNow) => {
@@ -56,7 +56,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     if (probe === undefined && needsOnlyProbe) {
       const running: RunningProbe = {};
       probe = running;
-      probes += 1;
+      probeCount += 1;
       void runProbe(view, plan).then((outcome) => {
         [running.result, probeEndedAt] = [outcome, Date.now()];
         sampleNow();
@@ -73,7 +73,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       (member) => isVoter(member) && !isUnavailable(member) && !reportsUptime(member) && isRecentlyStarted(member),
     );
     if (lacksUptime && drains.some(({ answer }) => answer === 'wait')) return true;
-    const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probes === 1);
+    const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probeCount === 1);
     return isEarly && drains.some(({ answer, isTransient }) => answer === 'unknown' && isTransient);
   }
 
@@ -82,10 +82,10 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     const drains = assess(view);
     // Waiting does not help if no member has that name.
     if (view.members.length > 0 && getDrainExitCode(drains, isAll) === 0) return false;
-    if (probe !== undefined) return probes === 1 || performance.now() < waitEndsAt;
+    if (probe !== undefined) return probeCount === 1 || performance.now() < waitEndsAt;
     if (performance.now() >= waitEndsAt) return false;
-    const refused = drains.filter((drain) => getDrainExitCode([drain], isAll) !== 0);
-    const drain = refused.find(({ answer }) => answer !== 'unknown') ?? refused[0];
+    const blocked = drains.filter((drain) => getDrainExitCode([drain], isAll) !== 0);
+    const drain = blocked.find(({ answer }) => answer !== 'unknown') ?? blocked[0];
     const reason = drain === undefined ? '' : `${drain.answer} ${drain.blockers[0]?.id}`;
     const text = drain === undefined ? formatNoMember(view) : formatDrainProgress(drain);
     if (reason !== lastReason) process.stderr.write(`${formatClock(view.at)} ${redactUrls(text)}`);

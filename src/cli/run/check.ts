@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { createWindowFeed, type OpenEnricher } from '../../loop/feed.ts';
-import { type SamplingExtension, sampleFeed } from '../../loop/measure.ts';
+import { type SampledView, type SamplingExtension, sampleFeed } from '../../loop/measure.ts';
 import type { ColorChoice, RulesOption } from '../../model/core/option-values.ts';
 import { addUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { rttAssessmentSeconds } from '../../model/metrics/evaluate-round-trip.ts';
@@ -40,11 +40,10 @@ export type CheckFlags = ConnectionFlags &
   };
 
 type CheckContext = { readonly flags: CheckFlags; readonly plan: ConnectionPlan; readonly settings: MonitorOptions };
-type Measurement = { readonly view: ClusterView | undefined; readonly samples: number };
 type Reporter = (view: ClusterView, options: ReportOptions) => Promise<ExitCode>;
 
 type SamplingPolicy = {
-  /** `watched` names the reason for the extension in the progress line. */
+  /** `label` describes the extension in the progress line. */
   readonly more: SamplingExtension & { readonly watched: string };
   readonly enrich?: OpenEnricher;
   readonly isUnknownMember?: (view: ClusterView) => boolean;
@@ -70,11 +69,8 @@ async function runFullCheck(context: CheckContext): Promise<ExitCode> {
   const { flags, plan } = context;
   const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
   const measurement = await measureWindow(context, { more: confirmProblems, enrich });
-  return printResult(
-    context,
-    measurement,
-    createReporter(flags, isBrief(flags) ? formatBriefReport : formatCheckReport),
-  );
+  const formatText = isBrief(flags) ? formatBriefReport : formatCheckReport;
+  return printResult(context, measurement, createReporter(flags, formatText));
 }
 
 async function runQuickCheck(context: CheckContext): Promise<ExitCode> {
@@ -108,20 +104,17 @@ async function createContext(flags: CheckFlags): Promise<CheckContext> {
 }
 
 /** Samples the cluster for `--window`, or reads the recording given with `--replay`. */
-async function measureWindow({ flags, plan, settings }: CheckContext, policy: SamplingPolicy): Promise<Measurement> {
+async function measureWindow({ flags, plan, settings }: CheckContext, policy: SamplingPolicy): Promise<SampledView> {
   if (flags.replay !== undefined) return measureReplay(flags.replay, flags.at, settings);
-  const planned = flags.window < rttAssessmentSeconds ? 2 : 3;
-  const feed = createWindowFeed(
-    createConnector(plan),
-    flags.window / (planned - 1),
-    plan.commandTimeoutMs,
-    policy.enrich,
-  );
-  const progress = flags.wait === undefined ? openCheckProgress(flags.window, policy.more.watched, planned) : undefined;
+  const sampleCount = flags.window < rttAssessmentSeconds ? 2 : 3;
+  const intervalSeconds = flags.window / (sampleCount - 1);
+  const feed = createWindowFeed(createConnector(plan), intervalSeconds, plan.commandTimeoutMs, policy.enrich);
+  const progress =
+    flags.wait === undefined ? openCheckProgress(flags.window, policy.more.watched, sampleCount) : undefined;
   let samples = 0;
   const view = await sampleFeed(feed, {
     ...settings,
-    samples: planned,
+    samples: sampleCount,
     more: policy.more,
     limitMs: flags.window * 1000 + plan.commandTimeoutMs,
     isFutile: (latest) => isRefusedEverywhere(latest) || policy.isUnknownMember?.(latest) === true,
@@ -140,7 +133,7 @@ async function measureReplay(path: string, until: number | undefined, settings: 
   return measureRecording(path, { ...settings, until }).finally(progress.clear);
 }
 
-async function printResult({ flags, plan, settings }: CheckContext, { view, samples }: Measurement, report: Reporter) {
+async function printResult({ flags, plan, settings }: CheckContext, { view, samples }: SampledView, report: Reporter) {
   const { failOn, once, output, verbose } = flags;
   const from = describeOrigin(plan, flags, samples);
   if (view === undefined) {
@@ -151,8 +144,8 @@ async function printResult({ flags, plan, settings }: CheckContext, { view, samp
   const { distribution, reach } = plan;
   const disabled = listDisabledChecks(settings.thresholds, flags.rules);
   const brief = output === 'text' && verbose !== true;
-  const advised = disabled.has('version-advisory') ? view : addUpgradeAdvice(view, { distribution, brief });
-  return report(advised, { failOn, once, from, distribution, connection: reach, disabled, verbose });
+  const viewWithAdvice = disabled.has('version-advisory') ? view : addUpgradeAdvice(view, { distribution, brief });
+  return report(viewWithAdvice, { failOn, once, from, distribution, connection: reach, disabled, verbose });
 }
 
 function createReporter(flags: CheckFlags, formatText: (...args: Parameters<Reporter>) => PrintableText): Reporter {
@@ -164,14 +157,11 @@ function createReporter(flags: CheckFlags, formatText: (...args: Parameters<Repo
 }
 
 function describeOrigin(plan: ConnectionPlan, { replay, rules }: CheckFlags, samples: number): ReportOrigin {
-  const live = [
-    plan.srv === undefined ? plan.endpoints : [`SRV records of ${plan.srv.domain.value}`],
-    plan.metricsUrls,
-  ];
+  const endpoints = plan.srv === undefined ? plan.endpoints : [`SRV records of ${plan.srv.domain.value}`];
   return {
     etcdoc: version,
     host: hostname(),
-    asked: replay === undefined ? live.flat() : [replay],
+    asked: replay === undefined ? [...endpoints, ...plan.metricsUrls] : [replay],
     recorded: replay !== undefined,
     origin: replay === undefined && plan.srv === undefined ? plan.origin : undefined,
     samples,
@@ -204,15 +194,14 @@ const confirmProblems: SamplingPolicy['more'] = {
 };
 
 /** Only the peer port distinguishes a frozen member from one that is connected to its peers and still starting. */
-const isPeerProbePending = ({ members }: ClusterView): boolean =>
-  members.some(
+function isPeerProbePending({ members }: ClusterView): boolean {
+  const samples = members.map((member) => member.sample);
+  return members.some(
     ({ id, state, access, sample }) =>
       state.kind === 'hung' &&
       access === 'down' &&
       sample.peerPort === undefined &&
       sample.statusError?.code !== 'connect-timeout' &&
-      hasConnectedPeer(
-        members.map((member) => member.sample),
-        id,
-      ),
+      hasConnectedPeer(samples, id),
   );
+}

@@ -78,27 +78,25 @@ if [[ $funcstack[1] = _etcdoc ]]; then _etcdoc "$@"; else compdef _etcdoc etcdoc
 }
 
 function fish(program: Command): string {
-  const lines = listCommands(program).flatMap(({ name, help, options, values }) => [
-    `complete -c etcdoc -n __fish_use_subcommand -f -a ${name} -d ${quote(help)}`,
-    ...options.map((option) => {
-      const condition = quote(`__fish_seen_subcommand_from ${name}`);
+  const lines = listCommands(program).flatMap(({ name, help, options, values }) => {
+    const inCommand = `__fish_seen_subcommand_from ${name}`;
+    const exception = name === 'diagnose' ? `; and not __fish_prev_arg_in ${idsWithArgument.join(' ')}` : '';
+    const flags = options.map((option) => {
       const short = option.short === undefined ? '' : ` -s ${option.short.slice(1)}`;
-      const value = option.required ? (isFile(option) ? ' -r -F' : ' -x') : '';
-      return `complete -c etcdoc -n ${condition}${short} -l ${option.long?.slice(2)}${value} -d ${quote(option.description)}`;
-    }),
-    ...(values.length > 0
-      ? [
-          `complete -c etcdoc -n ${quote(`__fish_seen_subcommand_from ${name}${name === 'diagnose' ? `; and not __fish_prev_arg_in ${idsWithArgument.join(' ')}` : ''}`)} -f -a ${quote(values.join(' '))}`,
-        ]
-      : []),
-  ]);
+      const value = option.required ? (takesPath(option) ? ' -r -F' : ' -x') : '';
+      return `${quote(inCommand)}${short} -l ${option.long?.slice(2)}${value} -d ${quote(option.description)}`;
+    });
+    const positionals = values.length > 0 ? [`${quote(inCommand + exception)} -f -a ${quote(values.join(' '))}`] : [];
+    const rules = [`__fish_use_subcommand -f -a ${name} -d ${quote(help)}`, ...flags, ...positionals];
+    return rules.map((rule) => `complete -c etcdoc -n ${rule}`);
+  });
   return `${lines.join('\n')}\n`;
 }
 
-const isFile = (option: Option) => /<(file|dir)>/.test(option.flags);
+const takesPath = (option: Option) => /<(file|dir)>/.test(option.flags);
 const listFileFlags = (commands: readonly CommandInfo[]) => [
-  ...new Set(commands.flatMap(({ options }) => options.filter(isFile).map(({ long }) => long))),
+  ...new Set(commands.flatMap(({ options }) => options.filter(takesPath).map(({ long }) => long))),
 ];
-const formatZshValue = (option: Option) => (option.required ? `:value:${isFile(option) ? '_files' : ''}` : '');
+const formatZshValue = (option: Option) => (option.required ? `:value:${takesPath(option) ? '_files' : ''}` : '');
 const quote = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 const escapeZsh = (text: string) => text.replace(/[[\]:]/g, (character) => `\\${character}`);

@@ -28,10 +28,9 @@ export async function runDefragCommand(rawFlags: DefragCommandFlags): Promise<nu
   const resolved = await createConnector(plan)();
   const isSecureOnly = plan.srv !== undefined && !settings.insecureDiscovery;
   const connection = adjustConnection(isSecureOnly ? keepTlsEndpoints(resolved) : resolved, settings);
-  const condition = rule && { rule, quotaBytes: settings.etcdStorageQuotaBytes };
-  const disarm = settings.autoDisalarm
-    ? { below: settings.disalarmThreshold, quotaBytes: settings.etcdStorageQuotaBytes }
-    : undefined;
+  const quotaBytes = settings.etcdStorageQuotaBytes;
+  const condition = rule && { rule, quotaBytes };
+  const disarm = settings.autoDisalarm ? { below: settings.disalarmThreshold, quotaBytes } : undefined;
   const members = settings.cluster ? undefined : await identifyMembers(connection);
   const request = { ...settings, condition, disarm, members, wholeCluster: connection.expand };
   return runActionCommand(flags, {
@@ -44,7 +43,7 @@ export async function runDefragCommand(rawFlags: DefragCommandFlags): Promise<nu
       timeoutMs: flags.commandTimeout === undefined ? undefined : resolved.commandTimeoutMs,
       keepAlive: { everyMs: settings.keepaliveTime, timeoutMs: settings.keepaliveTimeout },
     },
-    withoutTerminal: 'runs',
+    runsUnattended: true,
     reportsMembers: true,
     getNote: (result) => explainEarlyStop(result, settings.continueOnError),
   });
@@ -55,11 +54,8 @@ function parseRule(text: string): DefragRule | undefined {
   const parsed = parseDefragRule(text);
   if ('matches' in parsed) return parsed;
   // An error is a single line, so the position is marked inline.
-  throw new UsageError(
-    '--defrag-rule',
-    `${text.slice(0, parsed.at).trimEnd()} >>> ${text.slice(parsed.at)}`.trim(),
-    parsed.message,
-  );
+  const marked = `${text.slice(0, parsed.at).trimEnd()} >>> ${text.slice(parsed.at)}`.trim();
+  throw new UsageError('--defrag-rule', marked, parsed.message);
 }
 
 function validateFlags({ endpoints, discoverySrv, dataDir }: DefragCommandFlags, settings: DefragSettings): void {
@@ -87,11 +83,8 @@ function addDefaultScheme(flags: DefragCommandFlags, { insecureTransport }: Defr
 export function keepTlsEndpoints<Resolved extends Pick<Connection, 'endpoints'>>(resolved: Resolved): Resolved {
   const endpoints = resolved.endpoints.filter((url) => url.startsWith('https:'));
   if (endpoints.length > 0) return { ...resolved, endpoints };
-  throw new UsageError(
-    '--insecure-discovery=false',
-    'the domain has no SRV record with TLS',
-    'add one for _etcd-client-ssl._tcp, or pass --endpoints',
-  );
+  const hint = 'add one for _etcd-client-ssl._tcp, or pass --endpoints';
+  throw new UsageError('--insecure-discovery=false', 'the domain has no SRV record with TLS', hint);
 }
 
 function adjustConnection(connection: Connection, settings: DefragSettings): Connection {

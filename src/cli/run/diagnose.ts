@@ -39,7 +39,7 @@ export type DiagnoseFlags = ConnectionFlags & {
   /** Seconds. */
   readonly duration?: number | undefined;
   readonly showValue?: boolean | undefined;
-  /** For `object`. */
+  /** The file that `diagnose object` reads instead of the cluster. */
   readonly file?: string | undefined;
   readonly yes?: boolean | undefined;
   readonly logFile?: readonly string[] | undefined;
@@ -49,52 +49,47 @@ export type DiagnoseFlags = ConnectionFlags & {
 };
 
 export async function printDiagnosticList({ output }: DiagnoseFlags): Promise<void> {
-  await print(
-    output === 'json' ? formatDiagnosticListJson(diagnosticEntries) : formatDiagnosticList(diagnosticEntries),
-  );
+  const format = output === 'json' ? formatDiagnosticListJson : formatDiagnosticList;
+  await print(format(diagnosticEntries));
 }
 
 /** Samples the cluster, then runs the diagnostics in order and prints each result. A signal cancels them. */
 export async function runDiagnoseCommand(
-  requested: readonly DiagnosticRequest[],
+  requests: readonly DiagnosticRequest[],
   flags: DiagnoseFlags,
 ): Promise<number> {
-  const file = flags.file === undefined ? undefined : await resolveFileFlag(requested, flags.file);
+  const file = flags.file === undefined ? undefined : await resolveFileFlag(requests, flags.file);
   const logFiles = flags.logFile?.flatMap(expandLogPath);
   if (flags.backups !== undefined)
     requireDirectory({ value: flags.backups, from: '--backups' }, 'the directory that contains the snapshots');
-  const earlier = flags.compare === undefined ? undefined : await loadBaseline(flags.compare);
+  const baseline = flags.compare === undefined ? undefined : await loadBaseline(flags.compare);
   const { plan, thresholds } = await readConnection(flags);
   const isExplicit = plan.hasExplicitEndpoints === true || plan.srv !== undefined;
   return runUntilSignal(async (cancelled) => {
     const connection = await createConnector(plan)();
-    const chosen = requested.map((request) =>
-      resolveDiagnostic(request, { showValue: flags.showValue === true, file }),
-    );
+    const chosen = requests.map((request) => resolveDiagnostic(request, { showValue: flags.showValue === true, file }));
     const progress = openProgress();
     progress.show('checking the cluster ...');
-    const { view, problem } = await raceAbort(
-      cancelled,
-      observeCluster(connection, { windowSeconds: flags.window, thresholds }, chosen),
-    ).finally(progress.clear);
+    const observation = observeCluster(connection, { windowSeconds: flags.window, thresholds }, chosen);
+    const { view, problem } = await raceAbort(cancelled, observation).finally(progress.clear);
     if (problem !== undefined && chosen.every(({ needs }) => needs === 'members')) {
       printError(problem);
       return 3;
     }
-    const subject = {
+    const input = {
       view,
       connection,
       log: { files: logFiles, since: flags.since, isClusterImplicit: logFiles !== undefined && !isExplicit },
       load: { size: flags.load, seconds: flags.duration },
       backups: flags.backups,
-      earlier,
+      earlier: baseline,
     };
-    const ask = createTerminalPrompt(flags.yes === true, cancelled);
+    const prompt = createTerminalPrompt(flags.yes === true, cancelled);
     // Prompt for everything first, so that the user does not have to wait between prompts.
     const prepared: PreparedRun[] = [];
     for (const diagnostic of chosen) {
       const isUnreachable = problem !== undefined && diagnostic.needs === 'members';
-      prepared.push([diagnostic, isUnreachable ? problem : await prepare(diagnostic, subject, ask, cancelled)]);
+      prepared.push([diagnostic, isUnreachable ? problem : await tryPrepare(diagnostic, input, prompt, cancelled)]);
     }
     return runAll(prepared, flags, cancelled);
   });
@@ -135,8 +130,8 @@ function expandLogPath(path: string): readonly string[] {
 const isDirectory = (mode = 0): boolean => (mode & constants.S_IFMT) === constants.S_IFDIR;
 
 /** With the key `-`, the file contains etcdctl output. Otherwise it is a database. */
-async function resolveFileFlag(requested: readonly DiagnosticRequest[], path: string): Promise<string> {
-  if (!requested.some(({ argument }) => argument === '-'))
+async function resolveFileFlag(requests: readonly DiagnosticRequest[], path: string): Promise<string> {
+  if (!requests.some(({ argument }) => argument === '-'))
     return (await import('../options/database-flag.ts')).resolveDatabaseFlag(path);
   checkReadable({ value: path, from: '--file' });
   return path;
@@ -173,21 +168,21 @@ async function observeCluster(
 }
 
 function toFailedResult({ id }: Diagnostic, error: unknown): DiagnosticResult {
-  const input = error instanceof UsageError ? error.cause : error;
-  if (!(input instanceof InputError && input.fix))
+  const cause = error instanceof UsageError ? error.cause : error;
+  if (!(cause instanceof InputError && cause.fix))
     return toDiagnosticResult(id, concludeUnknown(`could not run: ${errorMessage(error)}`));
-  return toDiagnosticResult(id, { ...concludeUnknown(`could not run: ${input.reason}`), notes: [input.fix] });
+  return toDiagnosticResult(id, { ...concludeUnknown(`could not run: ${cause.reason}`), notes: [cause.fix] });
 }
 
 /** Returns the prepared run, or the reason why the diagnostic cannot run. */
-async function prepare(
+async function tryPrepare(
   diagnostic: Diagnostic,
-  subject: DiagnosticInput,
-  ask: AskUser,
+  input: DiagnosticInput,
+  prompt: AskUser,
   cancelled: AbortSignal,
 ): Promise<DiagnosticRun | string> {
   try {
-    return (await prepareDiagnostic(diagnostic, subject, ask)) ?? 'not confirmed';
+    return (await prepareDiagnostic(diagnostic, input, prompt)) ?? 'not confirmed';
   } catch (error) {
     cancelled.throwIfAborted();
     if (error instanceof UsageError) throw error;

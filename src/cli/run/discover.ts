@@ -3,6 +3,7 @@ import { type Discovery, discover, explainFailedDiscovery } from '../../collecto
 import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
 import { wrapParagraph } from '../../report/text-layout.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import { resolveHostRoot } from '../options/discovery.ts';
 import { readSettings } from '../options/read-settings.ts';
 import { print } from '../process/standard-output.ts';
@@ -56,7 +57,7 @@ function formatDetails({ found }: NonNullable<Discovery['chosen']>): string[] {
     ['log', walDir],
     ['run by', owner?.name],
     ...readCertificateExpiries(certificateFiles).map(
-      ({ what, notAfter }) => ['', `${what} expires ${toDate(notAfter)}`] as const,
+      ({ what, notAfter }) => ['', `${what} expires ${formatDate(notAfter)}`] as const,
     ),
     ...listUnreadableCertificates([...certificateFiles, ...unreadFiles]).map(({ text }) => ['unread', text] as const),
   ];
@@ -78,7 +79,7 @@ function formatJsonReport({ candidates, chosen }: Discovery, hostRoot: string): 
     chosen: chosen === undefined ? null : { distribution: chosen.distribution, path: chosen.path, ...chosen.found },
     certificates: readCertificateExpiries(chosen?.found.certificateFiles ?? []).map(({ what, notAfter }) => ({
       what,
-      notAfter: new Date(notAfter).toISOString(),
+      notAfter: formatIsoTime(notAfter),
     })),
     advice: chosen === undefined ? explainFailedDiscovery(candidates) : null,
     candidates: candidates.map(({ distribution, path, outcome }) => ({
@@ -92,4 +93,4 @@ function formatJsonReport({ candidates, chosen }: Discovery, hostRoot: string): 
   return formatJson(report, 2);
 }
 
-const toDate = (at: number): string => new Date(at).toISOString().slice(0, 10);
+const formatDate = (at: number): string => formatIsoTime(at).slice(0, 10);

@@ -17,12 +17,24 @@ import {
 } from '../../report/files/wal-entries.ts';
 import { clean, joinPrintable, type PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
-import { formatBytes } from '../../util/format.ts';
-import { dayMs, resolveTimeOfDay } from '../../util/time.ts';
+import { dayMs, hourMs, resolveTimeOfDay } from '../../util/time.ts';
 import { asEnum, asList, type TimeOrClock } from '../options/parsers.ts';
 import { checkReadable, getReadErrorHint } from '../options/readable-files.ts';
 import { print, printError } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
+
+type FilterFlags = {
+  readonly follow?: boolean | undefined;
+  readonly key?: string | undefined;
+  readonly prefix?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly writer?: string | undefined;
+  readonly from?: TimeOrClock | undefined;
+  readonly to?: TimeOrClock | undefined;
+  readonly fromIndex?: number | undefined;
+  readonly toIndex?: number | undefined;
+  readonly fromSnapshot?: boolean | undefined;
+};
 
 export type EntriesFlags = FilterFlags & { readonly output: 'text' | 'json'; readonly limit?: number | undefined };
 
@@ -43,8 +55,8 @@ async function printEntries(path: string, flags: EntriesFlags, textFormat: Entry
   const wal = findWal(path, follow);
   const filter = await buildEntryFilter(flags, wal);
   const { header, lines } = output === 'json' ? jsonFormat : textFormat;
-  const { show, clear } = openProgress();
-  const search = createWalSearch(wal, filter, (bytes) => show(`reading ${path}: ${formatBytes(bytes)} ...`));
+  const { trackRead, clear } = openProgress();
+  const search = createWalSearch(wal, filter, trackRead(path));
   const notes = createEntryNotes();
   const onGap = () =>
     printError('entries were replaced or skipped here, for example by a new leader: run again without --follow');
@@ -92,28 +104,16 @@ function readWalDirectory(directory: string, from: string): string[] {
   }
 }
 
-type FilterFlags = {
-  readonly follow?: boolean | undefined;
-  readonly key?: string | undefined;
-  readonly prefix?: string | undefined;
-  readonly kind?: string | undefined;
-  readonly writer?: string | undefined;
-  readonly from?: TimeOrClock | undefined;
-  readonly to?: TimeOrClock | undefined;
-  readonly fromIndex?: number | undefined;
-  readonly toIndex?: number | undefined;
-  readonly fromSnapshot?: boolean | undefined;
-};
-
 async function buildEntryFilter(flags: FilterFlags, wal: WalFiles): Promise<EntryFilter> {
   const { key, prefix, kind, writer, toIndex } = flags;
   if (toIndex !== undefined && (flags.fromIndex ?? 0) > toIndex)
     throw new UsageError('--to-index', 'it is before --from-index', 'swap the two');
-  const kinds = asList(asEnum(entryKinds.map((name) => name.replaceAll(' ', '-'))))('--kind');
+  const parseKinds = asList(asEnum(entryKinds.map((name) => name.replaceAll(' ', '-'))))('--kind');
   return {
     key: key === undefined ? undefined : unescapeKey(key),
     prefixes: prefix === undefined ? undefined : expandKeyPrefixes(prefix).map(unescapeKey),
-    kinds: kind === undefined ? undefined : kinds(kind.replaceAll(' ', '-')).map((name) => name.replaceAll('-', ' ')),
+    kinds:
+      kind === undefined ? undefined : parseKinds(kind.replaceAll(' ', '-')).map((name) => name.replaceAll('-', ' ')),
     writer,
     fromIndex: flags.fromSnapshot ? ((await findLastSnapshotIndex(wal)) ?? 0) + 1 : flags.fromIndex,
     toIndex,
@@ -122,12 +122,10 @@ async function buildEntryFilter(flags: FilterFlags, wal: WalFiles): Promise<Entr
 }
 
 /** A time of day up to this long after the end of the WAL refers to the same day, not the day before. */
-const slackMs = 3_600_000;
+const slackMs = hourMs;
 
-async function resolvePeriod(
-  { from, to, follow }: FilterFlags,
-  wal: WalFiles,
-): Promise<Pick<EntryFilter, 'from' | 'to'>> {
+async function resolvePeriod(flags: FilterFlags, wal: WalFiles): Promise<Pick<EntryFilter, 'from' | 'to'>> {
+  const { from, to, follow } = flags;
   if (from === undefined && to === undefined) return {};
   const end = from === undefined && follow ? Date.now() : await findLastObjectTime(wal);
   if (end === undefined)

@@ -20,6 +20,45 @@ import { print, printError } from '../process/standard-output.ts';
 
 export type EnvFlags = ConnectionFlags & { readonly shell?: keyof typeof shells | undefined };
 
+type Shell = {
+  readonly programs: readonly string[];
+  readonly set: (name: string, value: string) => string;
+  readonly unset: (name: string) => string;
+  readonly read: (flags: string) => string;
+};
+
+export const shells = {
+  sh: {
+    programs: ['sh', 'bash', 'dash', 'ash', 'busybox', 'zsh', 'ksh', 'mksh', 'yash'],
+    // The semicolon keeps an unquoted `eval $(etcdoc env)` working, which joins the lines.
+    set: (name, value) => `export ${name}=${quoteShellArg(value)};`,
+    unset: (name) => `unset ${name};`,
+    read: (flags) => `eval "$(etcdoc env${flags})"`,
+  },
+  fish: {
+    programs: ['fish'],
+    set: (name, value) => `set -gx ${name} '${value.replace(/[\\']/g, '\\$&')}';`,
+    unset: (name) => `set -e ${name};`,
+    read: (flags) => `etcdoc env${flags} | source`,
+  },
+} as const satisfies Readonly<Record<string, Shell>>;
+
+/** These variables must not be left over from another connection. */
+const connectionVariables = [
+  'ETCDCTL_ENDPOINTS',
+  'ETCDCTL_CACERT',
+  'ETCDCTL_CERT',
+  'ETCDCTL_KEY',
+  'ETCDCTL_INSECURE_SKIP_TLS_VERIFY',
+  'ETCDCTL_INSECURE_TRANSPORT',
+  'ETCDCTL_USER',
+  'ETCDCTL_PASSWORD',
+  'ETCDCTL_DISCOVERY_SRV',
+  'ETCDCTL_DISCOVERY_SRV_NAME',
+  // etcdctl rejects a flag whose variable is also set, and long-running commands need this flag.
+  'ETCDCTL_COMMAND_TIMEOUT',
+];
+
 export async function runEnvCommand(flags: EnvFlags): Promise<number> {
   const { plan } = await readPlan(flags);
   // With `--no-expand`, no member is contacted, so the password is not needed.
@@ -38,9 +77,8 @@ export async function runEnvCommand(flags: EnvFlags): Promise<number> {
   }
   if (problem !== undefined)
     printError(`all voters are unreachable, so the given or discovered endpoints are exported: ${problem}`);
-  const tlsProblems = endpoints.some((endpoint) => !endpoint.startsWith('http:'))
-    ? listEtcdctlPemWarnings(plan.tls)
-    : [];
+  const usesTls = endpoints.some((endpoint) => !endpoint.startsWith('http:'));
+  const tlsProblems = usesTls ? listEtcdctlPemWarnings(plan.tls) : [];
   for (const reason of tlsProblems) printError(reason);
   // With `--no-expand`, nothing is verified, and the files could be meant only for etcdoc.
   if (tlsProblems.length > 0 && plan.expand) return 2;
@@ -73,14 +111,12 @@ async function pickEndpoints(connection: Connection): Promise<ExportedEndpoints>
   if (refusal !== undefined) throw new UsageError(refusal);
   if (!expand) return { endpoints };
   const view: Partial<ClusterView> = (await sampleOnce(connection)) ?? {};
-  const voters = listVotersLeaderLast(view.members ?? []).flatMap((member) => getApiEndpoint(member) ?? []);
+  const { members = [] } = view;
+  const voters = listVotersLeaderLast(members).flatMap((member) => getApiEndpoint(member) ?? []);
   const allowed = voters.filter((endpoint) => findRefusal(new URL(endpoint)) === undefined);
-  const others = [
-    ...endpoints,
-    ...(view.members ?? []).flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls]),
-  ];
+  const others = [...endpoints, ...members.flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls])];
   if (allowed.length > 0) return { endpoints: [...new Set(allowed)], others };
-  const isLearner = view.members?.some(({ role }) => role === 'learner');
+  const isLearner = members.some(({ role }) => role === 'learner');
   const [failure = 'timed out'] = listFailures(view);
   return { endpoints, problem: isLearner ? 'a learner does not list the members: pass a voter' : failure };
 }
@@ -99,52 +135,12 @@ function listFailures({ endpoints = [], members = [] }: Partial<ClusterView>): s
 /** Returns '' if the parent process is hidden. */
 const readParentName = () => readFile(`/proc/${process.ppid}/comm`, 'utf8').catch(() => '');
 
-/** A shell's syntax. `read` formats the command that evaluates the output of `etcdoc env`. */
-type Shell = {
-  readonly programs: readonly string[];
-  readonly set: (name: string, value: string) => string;
-  readonly unset: (name: string) => string;
-  readonly read: (flags: string) => string;
-};
-
-export const shells = {
-  sh: {
-    programs: ['sh', 'bash', 'dash', 'ash', 'busybox', 'zsh', 'ksh', 'mksh', 'yash'],
-    // The semicolon keeps an unquoted `eval $(etcdoc env)` working, which joins the lines.
-    set: (name, value) => `export ${name}=${quoteShellArg(value)};`,
-    unset: (name) => `unset ${name};`,
-    read: (flags) => `eval "$(etcdoc env${flags})"`,
-  },
-  fish: {
-    programs: ['fish'],
-    set: (name, value) => `set -gx ${name} '${value.replace(/[\\']/g, '\\$&')}';`,
-    unset: (name) => `set -e ${name};`,
-    read: (flags) => `etcdoc env${flags} | source`,
-  },
-} as const satisfies Readonly<Record<string, Shell>>;
-
 /** Prefers the name of the parent process, because `SHELL` is not always the calling shell. */
 export function detectShell(parent: string, { SHELL = '' }: Environment): keyof typeof shells {
   const findShell = (program: string) =>
     (['sh', 'fish'] as const).find((id) => (shells[id].programs as readonly string[]).includes(program));
   return findShell(parent.trim()) ?? findShell(SHELL.replace(/.*\//, '')) ?? 'sh';
 }
-
-/** These variables must not be left over from another connection. */
-const connectionVariables = [
-  'ETCDCTL_ENDPOINTS',
-  'ETCDCTL_CACERT',
-  'ETCDCTL_CERT',
-  'ETCDCTL_KEY',
-  'ETCDCTL_INSECURE_SKIP_TLS_VERIFY',
-  'ETCDCTL_INSECURE_TRANSPORT',
-  'ETCDCTL_USER',
-  'ETCDCTL_PASSWORD',
-  'ETCDCTL_DISCOVERY_SRV',
-  'ETCDCTL_DISCOVERY_SRV_NAME',
-  // etcdctl rejects a flag whose variable is also set, and long-running commands need this flag.
-  'ETCDCTL_COMMAND_TIMEOUT',
-];
 
 /** Returns the lines that point etcdctl at this connection, in a shell whose variables are `env`. */
 export function formatExports(
@@ -154,13 +150,13 @@ export function formatExports(
   shell: Shell,
 ): readonly string[] {
   const values = toEtcdctlValues(reach, endpoints).map(([flag, value]) => [toEtcdctlVariable(flag), value] as const);
-  const set = new Map([['ETCDCTL_ENDPOINTS', endpoints.join()], ...values]);
+  const exported = new Map([['ETCDCTL_ENDPOINTS', endpoints.join()], ...values]);
   const kept = new Set<string>();
   // No user name here means that the shell exported it, possibly with a password in the same variable.
   if (user !== undefined && reach.user === undefined) kept.add('ETCDCTL_USER');
   if (user !== undefined && user.password === env.ETCDCTL_PASSWORD) kept.add('ETCDCTL_PASSWORD');
-  const unset = connectionVariables.filter((name) => env[name] !== undefined && !set.has(name) && !kept.has(name));
-  return [...[...set].map(([name, value]) => shell.set(name, value)), ...unset.map(shell.unset)];
+  const unset = connectionVariables.filter((name) => env[name] !== undefined && !exported.has(name) && !kept.has(name));
+  return [...[...exported].map(([name, value]) => shell.set(name, value)), ...unset.map(shell.unset)];
 }
 
 /** Exempts the endpoints from the proxy. Sets both variables, because programs differ in which they read. */
@@ -169,7 +165,7 @@ export function formatNoProxy(endpoints: readonly string[], env: Environment, sh
   const hosts = listProxiedHosts(proxy, endpoints);
   if (proxy === undefined || hosts.length === 0) return [];
   return ['NO_PROXY', 'no_proxy'].map((name) => {
-    const kept = (env[name] || proxy.exceptions).split(',').map((entry) => entry.trim());
-    return shell.set(name, [...new Set([...kept, ...hosts])].filter((entry) => entry !== '').join());
+    const existing = (env[name] || proxy.exceptions).split(',').map((entry) => entry.trim());
+    return shell.set(name, [...new Set([...existing, ...hosts])].filter((entry) => entry !== '').join());
   });
 }

@@ -15,7 +15,6 @@ import {
 import { standardInput } from '../../system/input/open-file.ts';
 import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
-import { formatBytes } from '../../util/format.ts';
 import { print } from '../process/standard-output.ts';
 import { shouldUseColor } from './color.ts';
 import { openProgress } from './progress.ts';
@@ -31,7 +30,7 @@ export async function runInspectCommand(paths: readonly string[], flags: Inspect
   if (flags.walDir !== undefined && paths.length > 1)
     throw new UsageError('--wal-dir', 'it applies to a single data directory', 'pass one path');
   for (const path of [...paths, flags.walDir]) if (path !== undefined) checkExists(path);
-  const files = await readAll(paths, flags.walDir);
+  const files = await inspectPaths(paths, flags.walDir);
   const comparison = files.length > 1 ? compareFiles(files) : undefined;
   const levels = files.map(({ judgement }) => judgement.level);
   // Exit code 0 requires that every file could be assessed.
@@ -65,13 +64,12 @@ function checkExists(path: string): void {
   }
 }
 
-async function readAll(paths: readonly string[], walDir: string | undefined): Promise<InspectedFile[]> {
-  const { show, clear } = openProgress();
+async function inspectPaths(paths: readonly string[], walDir: string | undefined): Promise<InspectedFile[]> {
+  const { trackRead, clear } = openProgress();
   const files: InspectedFile[] = [];
   try {
     for (const path of paths) {
-      const progress = (bytes: number) => show(`reading ${path}: ${formatBytes(bytes)} ...`);
-      const inspected = await inspectPath(path, { walDir, progress });
+      const inspected = await inspectPath(path, { walDir, progress: trackRead(path) });
       if (inspected === undefined)
         throw new UsageError(
           path,

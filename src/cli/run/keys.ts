@@ -13,7 +13,7 @@ import {
 import { wrapParagraph } from '../../report/text-layout.ts';
 import { clean, type PrintableText } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
-import { formatBytes, formatInteger, joinNames } from '../../util/format.ts';
+import { formatInteger, joinNames } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { resolveDatabaseFlag } from '../options/database-flag.ts';
 import type { ConnectionFlags } from '../options/shared-flags.ts';
@@ -32,6 +32,17 @@ export type KeysFlags = ConnectionFlags & {
   readonly bucket?: string | undefined;
 };
 
+type PagedList<Row> = {
+  readonly pages: AsyncIterable<readonly Row[]> | Iterable<readonly Row[]>;
+  /** The name that `--after` matches. */
+  readonly getName: (row: Row) => string;
+  /** Called at the end with the number of rows. */
+  readonly notes: (count: number) => readonly string[];
+  readonly problem: () => string | undefined;
+};
+
+type ListRange = { readonly after?: string | undefined; readonly limit?: number | undefined };
+
 const versionsNote =
   "A running etcd does not report the number or size of a key's versions. Use a snapshot: etcdoc keys --long --file FILE.";
 
@@ -45,9 +56,9 @@ export async function runKeysCommand(prefix: string | undefined, flags: KeysFlag
     after: order === 'key' && after !== undefined ? unescapeKey(after) : undefined,
     order,
   };
-  const { show, clear } = openProgress();
+  const { show, trackRead, clear } = openProgress();
   if (file !== undefined) {
-    const progress = (bytes: number) => show(`reading ${file}: ${formatBytes(bytes)} ...`);
+    const progress = trackRead(file);
     const list = await listKeysInFile(file, { ...query, withDeleted: flags.deleted === true }, progress).finally(clear);
     return printKeys(list, query, isLong ? 'file' : 'names', flags);
   }
@@ -79,43 +90,23 @@ function printKeys(list: KeyList, query: KeyListQuery, columns: 'names' | 'clust
 }
 
 async function printBuckets(source: string, flags: KeysFlags): Promise<number> {
-  const { show, clear } = openProgress();
-  const progress = (bytes: number) => show(`reading ${source}: ${formatBytes(bytes)} ...`);
-  using database = await openDatabase(source, { progress, allowForeign: true }).finally(clear);
+  const { trackRead, clear } = openProgress();
+  using database = await openDatabase(source, { progress: trackRead(source), allowForeign: true }).finally(clear);
   const { bucket } = flags;
   const isJson = flags.output === 'json';
   const list = { getName: ({ name }: { readonly name: string }) => name, problem: database.problem };
-  if (bucket === undefined)
-    return await printList<BucketSummary>(
-      { ...list, pages: [await listBuckets(database.bolt)], notes: () => [] },
-      isJson
-        ? createJsonListFormat({ schema: 'etcdoc.buckets/v1', source }, 'buckets')
-        : createTextListFormat(keyListColumns.buckets),
-      flags,
-    );
-  return await printList<BucketEntry>(
-    {
-      ...list,
-      pages: listBucketEntries(database.bolt, bucket),
-      notes: (count) => (count > 0 ? [] : ['The bucket is empty.']),
-    },
-    isJson
-      ? createJsonListFormat({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries')
-      : createTextListFormat(keyListColumns.bucket),
-    flags,
-  );
+  if (bucket === undefined) {
+    const format: ListFormat<BucketSummary> = isJson
+      ? createJsonListFormat({ schema: 'etcdoc.buckets/v1', source }, 'buckets')
+      : createTextListFormat(keyListColumns.buckets);
+    return await printList({ ...list, pages: [await listBuckets(database.bolt)], notes: () => [] }, format, flags);
+  }
+  const format: ListFormat<BucketEntry> = isJson
+    ? createJsonListFormat({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries')
+    : createTextListFormat(keyListColumns.bucket);
+  const notes = (count: number) => (count > 0 ? [] : ['The bucket is empty.']);
+  return await printList({ ...list, pages: listBucketEntries(database.bolt, bucket), notes }, format, flags);
 }
-
-type PagedList<Row> = {
-  readonly pages: AsyncIterable<readonly Row[]> | Iterable<readonly Row[]>;
-  /** The name that `--after` matches. */
-  readonly getName: (row: Row) => string;
-  /** Called at the end with the number of rows. */
-  readonly notes: (count: number) => readonly string[];
-  readonly problem: () => string | undefined;
-};
-
-type ListRange = { readonly after?: string | undefined; readonly limit?: number | undefined };
 
 /** Streams a list until stdout closes, and returns the exit code. Notes go to stderr. */
 async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, range: ListRange): Promise<number> {
@@ -128,17 +119,17 @@ async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, ran
     return hasReader;
   };
   let count = 0;
-  let last: string | undefined;
+  let lastName: string | undefined;
   let hasMore = false;
   let failure: string | undefined;
   try {
     for await (const page of skipThrough(list, range.after)) {
       const rows = page.slice(0, limit - count);
-      const final = rows.at(-1);
-      if (final !== undefined) {
+      const lastRow = rows.at(-1);
+      if (lastRow !== undefined) {
         if (!(await write(format.rows(rows, count)))) return 0;
         count += rows.length;
-        last = list.getName(final);
+        lastName = list.getName(lastRow);
       }
       hasMore = rows.length < page.length;
       if (hasMore) break;
@@ -147,7 +138,7 @@ async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, ran
     if (error instanceof UsageError) throw error;
     failure = errorMessage(error);
   }
-  const after = hasMore || failure !== undefined ? last : undefined;
+  const after = hasMore || failure !== undefined ? lastName : undefined;
   const problem = failure ?? list.problem();
   const notes = problem !== undefined && count === 0 ? [] : list.notes(count);
   if (!(await write(format.end({ count, after, problem, notes })))) return 0;
@@ -161,10 +152,7 @@ function printListNotes(notes: readonly string[], problem: string | undefined, a
   if (after !== undefined) process.stderr.write(`To continue: --after ${clean(quoteShellArg(after))}\n`);
 }
 
-async function* skipThrough<Row>(
-  { pages, getName }: PagedList<Row>,
-  after: string | undefined,
-): AsyncGenerator<readonly Row[]> {
+async function* skipThrough<Row>({ pages, getName }: PagedList<Row>, after?: string): AsyncGenerator<readonly Row[]> {
   let isPast = after === undefined;
   for await (const page of pages) {
     const index: number = isPast ? -1 : page.findIndex((row) => getName(row) === after);

@@ -79,11 +79,8 @@ export const runRescue = (problem: keyof typeof rescuePlanners, flags: RescueFla
 
 /** Finds a member by name or id. Returns undefined if the cluster is unreachable, so that no names are known. */
 function resolveMember({ members }: ClusterView, name: string): MemberView | undefined {
-  const [found, ...others] = selectMembersByName(members, name, ({ label, id, sample }) => ({
-    label,
-    id,
-    node: sample.node?.name,
-  }));
+  const getNames = ({ label, id, sample }: MemberView) => ({ label, id, node: sample.node?.name });
+  const [found, ...others] = selectMembersByName(members, name, getNames);
   if (members.length === 0 || (found !== undefined && others.length === 0)) return found;
   const problem = found === undefined ? `unknown member ${name}` : `${name} matches several members`;
   const choices = members.map(({ label, id }) => (found === undefined ? label : id));
@@ -99,7 +96,7 @@ export const runDisarm = (alarms: readonly KnownAlarm[], flags: ActionFlags): Pr
 async function connectAndRun(
   action: ActionId,
   flags: ActionFlags,
-  makePlan: (...args: [...Parameters<MakePlan>, sameCluster: string]) => ReturnType<MakePlan>,
+  makePlan: (...args: [...Parameters<MakePlan>, clusterFlags: string]) => ReturnType<MakePlan>,
   overrides: Pick<Parameters<typeof runActionCommand>[1], 'options' | 'outputIsData'> = {},
 ): Promise<number> {
   const { plan } = await readConnection(flags);
@@ -109,7 +106,6 @@ async function connectAndRun(
     action,
     connection,
     makePlan: (view, disk) => makePlan(view, disk, envFlags),
-    withoutTerminal: 'needs-yes',
     ...overrides,
   });
 }

@@ -1,36 +1,39 @@
 import { clean } from '../../text/clean.ts';
 import { fitText } from '../../text/width.ts';
+import { formatBytes } from '../../util/format.ts';
 
 /** A self-overwriting progress line on stderr. Does nothing unless stderr is a terminal. */
 export function openProgress() {
   const { stderr } = process;
   const isEnabled = stderr.isTTY && process.env.TERM !== 'dumb';
-  const columns = () => Math.max(1, (stderr.columns ?? 80) - 1);
-  let shown = false;
+  const getWidth = () => Math.max(1, (stderr.columns ?? 80) - 1);
+  let isVisible = false;
+  const show = (text: string) => {
+    if (!isEnabled) return;
+    isVisible = true;
+    stderr.write(`\r${fitText(clean(text), getWidth())}`);
+  };
   return {
-    show: (text: string) => {
-      if (!isEnabled) return;
-      shown = true;
-      stderr.write(`\r${fitText(clean(text), columns())}`);
-    },
+    show,
+    trackRead: (path: string) => (bytes: number) => show(`reading ${path}: ${formatBytes(bytes)} ...`),
     clear: () => {
-      if (shown) stderr.write(`\r${' '.repeat(columns())}\r`);
-      shown = false;
+      if (isVisible) stderr.write(`\r${' '.repeat(getWidth())}\r`);
+      isVisible = false;
     },
   };
 }
 
-/** Counts down the window, then shows `watched` if sampling is extended. */
-export function openCheckProgress(windowSeconds: number, watched: string, total = 2) {
+/** Counts down the window, then shows `label` if sampling is extended. */
+export function openCheckProgress(windowSeconds: number, label: string, total = 2) {
   const { show, clear } = openProgress();
   const endsAt = performance.now() + windowSeconds * 1000;
   let samples = 0;
   let isExtended = false;
   const update = () => {
     if (samples >= total && !isExtended) return;
-    const left = Math.max(0, Math.ceil((endsAt - performance.now()) / 1000));
-    const timeLeft = left > 0 ? `, ${left} s left` : '';
-    show(samples < total ? `measuring: sample ${samples + 1} of ${total}${timeLeft} ...` : `watching ${watched} ...`);
+    const secondsLeft = Math.max(0, Math.ceil((endsAt - performance.now()) / 1000));
+    const timeLeft = secondsLeft > 0 ? `, ${secondsLeft} s left` : '';
+    show(samples < total ? `measuring: sample ${samples + 1} of ${total}${timeLeft} ...` : `watching ${label} ...`);
   };
   update();
   const timer = setInterval(update, 500);

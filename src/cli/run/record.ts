@@ -55,7 +55,6 @@ export async function runRecordCommand(file: string, flags: RecordFlags): Promis
   recording.close();
   process.stderr.write(cleanLines(`${file}: ${monitor.newest + 1} samples, ${formatRecordingSize(bytes, files)}\n`));
   if (problem !== undefined) printError(problem);
-  return assessCluster(monitor.latest && { ...monitor.latest, unasked: undefined }).exitCode === 3 || !isComplete
-    ? 3
-    : 0;
+  const { exitCode } = assessCluster(monitor.latest && { ...monitor.latest, unasked: undefined });
+  return exitCode === 3 || !isComplete ? 3 : 0;
 }

@@ -6,7 +6,7 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { createPeriod } from '../../model/summary/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../report/period/period-report.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
-import { dayMs, formatDayTime, resolveTimeOfDay } from '../../util/time.ts';
+import { dayMs, formatDayTime, formatIsoTime, hourMs, resolveTimeOfDay } from '../../util/time.ts';
 import { readConfigFile } from '../options/config-file.ts';
 import type { TimeOrClock } from '../options/parsers.ts';
 import { readThresholds } from '../options/thresholds.ts';
@@ -42,13 +42,11 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
 }
 
 /** Users pick round times, which can be slightly before the first sample. */
-const slackMs = 3_600_000;
+const slackMs = hourMs;
 
 /** A time of day means its first occurrence in the recording, or after a `--from` that has a date. */
-async function resolveRange(
-  path: string,
-  { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY }: ReportFlags,
-): Promise<{ readonly from: number; readonly to: number }> {
+async function resolveRange(path: string, flags: ReportFlags): Promise<{ readonly from: number; readonly to: number }> {
+  const { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY } = flags;
   if (typeof from === 'number' && typeof to === 'number') return { from, to };
   const earliest = typeof from === 'number' && Number.isFinite(from) ? from : (await readStartTime(path)) - slackMs;
   const toEpochMs = (time: TimeOrClock) =>
@@ -79,7 +77,7 @@ async function* readWithProgress(path: string): AsyncGenerator<ClusterSample> {
 
 /** `lastAt` and `nextAt` are the times of the samples before and after the requested period. */
 function noSampleError(path: string, lastAt: number | undefined, nextAt: number | undefined): UsageError {
-  const [last, next] = [lastAt, nextAt].map((at) => (at === undefined ? undefined : new Date(at).toISOString()));
+  const [last, next] = [lastAt, nextAt].map((at) => (at === undefined ? undefined : formatIsoTime(at)));
   if (last && next)
     return new UsageError('--from', `there is no sample between ${last} and ${next}`, 'choose a longer period');
   if (last) return new UsageError('--from', `the recording ends at ${last}`, 'choose an earlier time');

@@ -4,15 +4,14 @@ import type { Session } from '../../loop/session.ts';
 import type { ActionEvent } from '../../model/actions/outcome.ts';
 import type { AskUser } from '../../model/core/consent.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../model/core/diagnostic.ts';
-import { buildMetricPages, familyWindowSeconds, type MetricPages } from '../../model/metrics/families.ts';
 import type { Monitor } from '../../model/monitor.ts';
-import type { ClusterSample } from '../../model/sample/sample.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
 import { copyToClipboard } from '../process/clipboard.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../process/output-file.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
+import { createMetricPages } from './screen-metrics.ts';
 import { createSeek, type Seek } from './seek.ts';
 
 type ScreenHostOptions = Pick<
@@ -33,14 +32,8 @@ type ScreenHostOptions = Pick<
 type ScreenHost = Host & { readonly waitForCleanup: () => Promise<readonly string[]> };
 
 export function createScreenHost(options: ScreenHostOptions): ScreenHost {
-  const {
-    session,
-    mode,
-    recording,
-    connect,
-    actionsDisabledReason,
-    seek = createSeek(options.monitor, undefined),
-  } = options;
+  const { session, mode, recording, connect, actionsDisabledReason } = options;
+  const seek = options.seek ?? createSeek(options.monitor, undefined);
   const { monitor } = seek;
   let { intervalSeconds, speed } = options;
   let isPaused = false;
@@ -106,7 +99,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     diagnostics: connect === undefined ? [] : diagnostics,
     runDiagnostic: (id, signal, ask) => {
       const writes = diagnostics.some((entry) => entry.id === id && entry.effect === 'write');
-      return trackRun(runById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
+      return trackRun(runDiagnosticById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
     ...createMetricPages(monitor, session, connect),
     actionsDisabledReason: mode === 'replay' ? 'not available in replay' : actionsDisabledReason,
@@ -134,20 +127,21 @@ async function writeSample(monitor: Monitor, number: number, screen: string): Pr
   const sample = monitor.sampleAt(number);
   if (sample === undefined) return 'there is no sample to write yet';
   const { openRecorder } = await import('../../collector/recording/recorder.ts');
-  const text = writeNewFile(buildOutputPath(sample.at, '.txt'), `${screen}\n`);
-  const recorder = openRecorder(text.replace(/\.txt$/, '.ndjson'));
+  const textPath = writeNewFile(buildOutputPath(sample.at, '.txt'), `${screen}\n`);
+  const recorder = openRecorder(textPath.replace(/\.txt$/, '.ndjson'));
   recorder.write(sample);
   recorder.close();
   const problem = recorder.problem();
   if (problem !== undefined) throw new Error(problem);
-  return `wrote ${shortenPath(text)} and a matching .ndjson`;
+  return `wrote ${shortenPath(textPath)} and a matching .ndjson`;
 }
 
 /** A terminal does not report whether it has copied the text, so the text is also written to a file. */
 async function copy(text: string): Promise<string> {
   const copied = await copyToClipboard(text, process.env, (sequence) => process.stdout.write(sequence));
   try {
-    return `${copied}, saved to ${shortenPath(writeNewFile(buildOutputPath(Date.now(), '-copy.txt'), cleanLines(`${text}\n`)))}`;
+    const path = writeNewFile(buildOutputPath(Date.now(), '-copy.txt'), cleanLines(`${text}\n`));
+    return `${copied}, saved to ${shortenPath(path)}`;
   } catch (error) {
     return `${copied}, not saved: ${errorMessage(error)}`;
   }
@@ -159,10 +153,8 @@ type RunOptions = Pick<ScreenHostOptions, 'monitor' | 'connect'> & {
   readonly firstResults: Map<string, DiagnosticResult>;
 };
 
-async function* runById(
-  id: string,
-  { monitor, connect, signal, ask, firstResults }: RunOptions,
-): AsyncGenerator<DiagnosticEvent> {
+async function* runDiagnosticById(id: string, options: RunOptions): AsyncGenerator<DiagnosticEvent> {
+  const { monitor, connect, signal, ask, firstResults } = options;
   const diagnostic = diagnostics.find((entry) => entry.id === id);
   if (diagnostic === undefined || connect === undefined) throw new Error(`there is no diagnostic ${id} here`);
   const [{ prepareDiagnostic }, { parseKeyspaceBaseline }, connection] = await Promise.all([
@@ -170,8 +162,8 @@ async function* runById(
     import('../../diagnostics/keyspace/baseline.ts'),
     connect(),
   ]);
-  const earlier = id === 'keyspace' ? parseKeyspaceBaseline(firstResults.get(id)?.data) : undefined;
-  const run = await prepareDiagnostic(diagnostic, { view: monitor.latest, connection, earlier }, ask);
+  const baseline = id === 'keyspace' ? parseKeyspaceBaseline(firstResults.get(id)?.data) : undefined;
+  const run = await prepareDiagnostic(diagnostic, { view: monitor.latest, connection, earlier: baseline }, ask);
   if (run === undefined || signal.aborted) return;
   for await (const event of run(signal)) {
     if (event.kind === 'result' && !firstResults.has(id)) firstResults.set(id, event.result);
@@ -183,73 +175,4 @@ async function* runById(
 function suspend(repaint: () => void): void {
   process.once('SIGCONT', repaint);
   process.kill(0, 'SIGTSTP');
-}
-
-/** Provides all metric families while the screen watches a live cluster, and otherwise those in the history. */
-function createMetricPages(
-  monitor: Monitor,
-  session: Pick<Session, 'subscribe'>,
-  connect: (() => Promise<Connection>) | undefined,
-): Pick<Host, 'watchMetricPages' | 'metricPages'> {
-  let live: MetricPages | undefined;
-  let cached: { readonly number: number; readonly pages: MetricPages } | undefined;
-
-  function readHistory(number: number): MetricPages {
-    const last = monitor.sampleAt(number);
-    const first = Math.max(monitor.oldest, monitor.numberAt((last?.at ?? 0) - familyWindowSeconds * 1000));
-    const samples = Array.from(
-      { length: number - first + 1 },
-      (_, index) => monitor.sampleAt(first + index) ?? [],
-    ).flat();
-    const partly = last?.members.flatMap(({ id, metrics }) => (metrics ? [id] : [])) ?? [];
-    return buildMetricPages(samples, new Map(), partly);
-  }
-
-  async function follow(connection: Connection, signal: AbortSignal, onChange: () => void): Promise<void> {
-    const read = (await import('../../collector/poll/full-pages.ts')).openFullPageReader(connection, signal);
-    let samples: readonly ClusterSample[] = [];
-    while (!signal.aborted) {
-      const newest = monitor.sampleAt(monitor.newest);
-      if (newest && newest.mono !== samples.at(-1)?.mono) {
-        const { sample, declared, partialIds } = await read(newest);
-        if (signal.aborted) return;
-        const recent = samples.filter(({ mono }) => sample.mono - mono <= familyWindowSeconds * 1000);
-        // A rate needs two samples, however long the interval is.
-        samples = [...(recent.length > 0 ? recent : samples.slice(-1)), sample];
-        live = buildMetricPages(samples, declared, partialIds);
-        onChange();
-      } else await waitForSample(session, signal);
-    }
-  }
-
-  return {
-    watchMetricPages(onChange, onError) {
-      const controller = new AbortController();
-      connect?.()
-        .then((connection) => follow(connection, controller.signal, onChange))
-        .catch(onError);
-      return () => {
-        controller.abort();
-        [live, cached] = [undefined, undefined];
-      };
-    },
-    metricPages(paused) {
-      if (paused === undefined && live) return live;
-      const number = paused ?? monitor.newest;
-      if (cached?.number !== number) cached = { number, pages: readHistory(number) };
-      return cached.pages;
-    },
-  };
-}
-
-function waitForSample(session: Pick<Session, 'subscribe'>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const finish = () => {
-      unsubscribe();
-      signal.removeEventListener('abort', finish);
-      resolve();
-    };
-    const unsubscribe = session.subscribe(finish);
-    signal.addEventListener('abort', finish);
-  });
 }

@@ -2,6 +2,7 @@ import type { Session } from '../../loop/session.ts';
 import type { Monitor } from '../../model/monitor.ts';
 import { canReadTwice } from '../../system/regular-file.ts';
 import type { SeekProgress } from '../../ui/host.ts';
+import { clamp } from '../../util/math.ts';
 
 /** Tracks a replay while it fast-forwards to `--at`. */
 export type Seek = {
@@ -19,6 +20,9 @@ export type Seek = {
   readonly subscribe: (session: Session, listener: () => void) => () => void;
 };
 
+/** `offset` is the number of the preview's first sample in the full replay. */
+type Preview = { readonly monitor: Monitor; readonly offset: number; isReady: boolean };
+
 const progressIntervalMs = 250;
 /** The longest window of a check. */
 const previewMs = 15 * 60_000;
@@ -27,8 +31,7 @@ const minSkippedSamples = 200;
 
 export function createSeek(full: Monitor, at: number | undefined): Seek {
   let target = at;
-  /** `offset` is the number of the preview's first sample in the full replay. */
-  let preview: { readonly monitor: Monitor; readonly offset: number; isReady: boolean } | undefined;
+  let preview: Preview | undefined;
   let startAt: number | undefined;
   let notifiedAt = Number.NEGATIVE_INFINITY;
   const listeners = new Set<() => void>();
@@ -50,7 +53,7 @@ export function createSeek(full: Monitor, at: number | undefined): Seek {
       if (target === undefined) return undefined;
       const now = full.latest?.at;
       const share = now === undefined || startAt === undefined ? 0 : (now - startAt) / (target - startAt);
-      return { target, share: Math.min(1, Math.max(0, share)), hasPreview: preview?.isReady === true };
+      return { target, share: clamp(share, 0, 1), hasPreview: preview?.isReady === true };
     },
     async loadPreview(path, monitor) {
       const until = target;
@@ -87,10 +90,7 @@ export function createSeek(full: Monitor, at: number | undefined): Seek {
 }
 
 /** A sample has the same number in both monitors, so a paused screen keeps its moment when the preview ends. */
-function switchMonitor(
-  full: Monitor,
-  getPreview: () => { readonly monitor: Monitor; readonly offset: number } | undefined,
-): Monitor {
+function switchMonitor(full: Monitor, getPreview: () => Preview | undefined): Monitor {
   const getActive = () => getPreview()?.monitor ?? full;
   const offset = () => getPreview()?.offset ?? 0;
   return {

@@ -1,6 +1,7 @@
 import { createFileSink } from '../../daemon/log/line-queue.ts';
 import { runDaemon } from '../../daemon/run.ts';
-import { listConfigFiles, readConfiguration, type ServeFlags } from '../options/daemon-configuration.ts';
+import { listConfigCandidates } from '../options/config-file.ts';
+import { readConfiguration, type ServeFlags } from '../options/daemon-configuration.ts';
 import { isOutputFile } from '../process/standard-output.ts';
 import { version } from '../process/version.ts';
 
@@ -8,7 +9,7 @@ export async function runServeCommand(flags: ServeFlags): Promise<number> {
   await runDaemon({
     version,
     read: () => readConfiguration(flags),
-    files: listConfigFiles(flags),
+    files: listConfigCandidates(flags.config, process.env).map(({ file }) => file),
     sink: isOutputFile() ? createFileSink(process.stdout.fd) : process.stdout,
   });
   return 0;

@@ -7,13 +7,12 @@ import {
   type GlyphChoice,
   type RulesOption,
 } from '../../model/core/option-values.ts';
-import { createMonitor, type Monitor } from '../../model/monitor.ts';
+import { createMonitor } from '../../model/monitor.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { SavedViewSettings } from '../../model/view/view-options.ts';
 import type { FormatId } from '../../report/format-id.ts';
 import { batchFormatters } from '../../report/formats.ts';
-import type { ViewFormatter } from '../../report/report-options.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
@@ -23,7 +22,8 @@ import { pickSettingsFile } from '../options/config-file.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { autoDiagnose, createConnector, readConnection } from '../options/read-connection.ts';
 import type { ConnectionFlags } from '../options/shared-flags.ts';
-import { print, printError } from '../process/standard-output.ts';
+import { printError } from '../process/standard-output.ts';
+import { runBatch } from './batch.ts';
 import { createQuickFeed } from './quick-feed.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 import type { ReportFile } from './report-file.ts';
@@ -47,6 +47,9 @@ export type TopFlags = ConnectionFlags & {
   readonly allowActions?: boolean | undefined;
 };
 
+/** The interval for a single status line. It is short because the user is waiting. */
+const fastIntervalSeconds = 0.5;
+
 export async function runTopCommand(flags: TopFlags): Promise<number> {
   if (flags.report === undefined) return runMonitor(flags);
   const report = (await import('./report-file.ts')).openReportFile(flags.report, flags.at);
@@ -58,7 +61,7 @@ export async function runTopCommand(flags: TopFlags): Promise<number> {
 }
 
 async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number> {
-  const { replay } = flags;
+  const { replay, quick = false } = flags;
   const { plan, thresholds, config } = await readConnection(flags);
   const view = applyFlags(config?.view ?? {}, flags);
   const terminal = detectTerminal({
@@ -68,7 +71,6 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     color: view.color,
     glyphs: view.glyphs,
   });
-  const { quick = false } = flags;
   if (quick) validateQuickFlags(flags);
   const onScreen = terminal.mode === 'screen' && flags.batch !== true && flags.output === undefined && !quick;
   // The saved screen preferences do not affect batch output.
@@ -174,10 +176,8 @@ function pickLiveFeed(flags: TopFlags, plan: ConnectionPlan, interval: number): 
   const { count, isSingleLine } = planBatch(flags);
   // A status bar requests the single line every few seconds, and has no space for diagnostic results.
   const enrich = isSingleLine ? undefined : autoDiagnose();
-  return createLiveFeed(createConnector(plan), isSingleLine ? fastIntervalSeconds : interval, {
-    followsPods: count !== 1,
-    enrich,
-  });
+  const intervalSeconds = isSingleLine ? fastIntervalSeconds : interval;
+  return createLiveFeed(createConnector(plan), intervalSeconds, { followsPods: count !== 1, enrich });
 }
 
 function validateQuickFlags({ output = 'line', count = 1 }: TopFlags): void {
@@ -230,53 +230,6 @@ async function showScreen(
   });
   throwFatal();
 }
-
-type BatchOptions = {
-  readonly session: Session;
-  readonly monitor: Monitor;
-  readonly format: ViewFormatter;
-  /** Blocks to print; undefined prints until the source ends. */
-  readonly count: number | undefined;
-  /** Samples before this time (ms since the epoch) are processed but not printed. */
-  readonly from?: number | undefined;
-  /** Whether to print the first sample, which has no rates. */
-  readonly fromFirstSample: boolean;
-  /** Whether a view has enough data to print. By default, every view does. */
-  readonly isReady?: ((view: ClusterView) => boolean) | undefined;
-};
-
-/** Prints a block per sample; returns the exit code. */
-async function runBatch(options: BatchOptions): Promise<number> {
-  const { session, monitor, format, count, from = 0, isReady = () => true } = options;
-  const first = options.fromFirstSample ? 0 : 1;
-  let blocks = 0;
-  let lastProblem: string | undefined;
-  let newest = -1;
-  let hasReader = true;
-  const printBlock = async () => {
-    const view = monitor.latest;
-    if (view === undefined || blocks === count) return;
-    blocks += 1;
-    hasReader = await print(format(view, { failOn: 'critical' }, blocks === 1));
-    if (!hasReader || blocks === count) session.stop();
-  };
-  session.subscribe(async () => {
-    const problem = session.problem();
-    if (problem !== undefined && problem !== lastProblem) printError(problem);
-    lastProblem = problem;
-    if (monitor.newest === newest) return;
-    newest = monitor.newest;
-    const view = monitor.latest;
-    if (view !== undefined && newest >= first && view.at >= from && isReady(view)) await printBlock();
-  });
-  await session.run();
-  if (blocks === 0) await printBlock();
-  // A closed pipe is not an error.
-  return hasReader ? assessCluster(monitor.latest).exitCode : 0;
-}
-
-/** The interval for a single status line. It is short because the user is waiting. */
-const fastIntervalSeconds = 0.5;
 
 /**
  * Returns a test for whether a view has enough disk data for the status line. A slow disk shows only after two slow

@@ -32,27 +32,27 @@ type ConnectionsOptions = {
  */
 export function limitConnections({ transport, http, limits, traffic }: ConnectionsOptions) {
   /** Keyed by client address and port, with the longest-idle connection first. */
-  const open = new Map<string, OpenConnection>();
+  const active = new Map<string, OpenConnection>();
   let closing = false;
 
   const tryAdmit = (address: string): boolean => {
-    const conns = [...open.values()];
+    const conns = [...active.values()];
     const sameIp = conns.filter((conn) => conn.address === address);
-    const full =
+    const evictable =
       sameIp.length >= limits.connectionsPerAddress ? sameIp : conns.length >= limits.connections ? conns : [];
-    if (full.length === 0) return true;
+    if (evictable.length === 0) return true;
     traffic.countRejection('connections');
-    const idle = full.find(({ inFlight }) => inFlight === 0);
+    const idle = evictable.find(({ inFlight }) => inFlight === 0);
     if (idle) destroy(idle);
     return idle !== undefined;
   };
   const destroy = (conn: OpenConnection) => {
-    open.delete(conn.key);
+    active.delete(conn.key);
     conn.socket.destroy();
   };
   const closeTimedOut = () => {
     const now = performance.now();
-    for (const conn of open.values()) {
+    for (const conn of active.values()) {
       // The TLS server times out handshakes, and `limitPendingResponses` times out slow readers.
       if (!conn.http || conn.inFlight > 0) continue;
       if (isIdle(conn)) {
@@ -81,15 +81,15 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
     }
     const key = getSocketKey(socket);
     const conn: OpenConnection = { key, address, socket, inFlight: 0, since: 0 };
-    open.set(key, conn);
-    traffic.openConnections = open.size;
+    active.set(key, conn);
+    traffic.openConnections = active.size;
     socket.once('close', () => {
-      if (open.get(key) === conn) open.delete(key);
-      traffic.openConnections = open.size;
+      if (active.get(key) === conn) active.delete(key);
+      traffic.openConnections = active.size;
     });
   });
   transport.onReady((socket) => {
-    const conn = open.get(getSocketKey(socket));
+    const conn = active.get(getSocketKey(socket));
     if (!conn) {
       socket.destroy();
       return;
@@ -99,16 +99,16 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
     http.emit('connection', socket);
   });
   http.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
-    const conn = open.get(getSocketKey(socket));
+    const conn = active.get(getSocketKey(socket));
     if (!conn) return;
     conn.inFlight += 1;
     response.once('close', () => {
       conn.inFlight -= 1;
       conn.bytesHandled = socket.bytesRead;
       conn.since = performance.now();
-      if (open.get(conn.key) !== conn) return;
-      open.delete(conn.key);
-      open.set(conn.key, conn);
+      if (active.get(conn.key) !== conn) return;
+      active.delete(conn.key);
+      active.set(conn.key, conn);
       if (closing && isIdle(conn)) destroy(conn);
     });
   });
@@ -120,9 +120,9 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
     close: async (deadlineMs: number): Promise<void> => {
       closing = true;
       const closed = new Promise<void>((resolve) => transport.server.close(() => resolve()));
-      for (const conn of [...open.values()].filter(isIdle)) destroy(conn);
+      for (const conn of [...active.values()].filter(isIdle)) destroy(conn);
       const deadline = setTimeout(() => {
-        for (const { socket } of open.values()) socket.destroy();
+        for (const { socket } of active.values()) socket.destroy();
       }, deadlineMs);
       await closed;
       clearTimeout(deadline);

@@ -39,13 +39,8 @@ export async function openListener(
   const token = options.tokenFile === undefined ? undefined : openToken(options.tokenFile, options.tokenFrom);
   const traffic = createTrafficCounter();
   const metrics = createMetricsPage(daemonState, { version: options.version, traffic });
-  const data: PageData = {
-    daemonState,
-    version: options.version,
-    pages: options.metrics === false ? daemonPages.filter(({ path }) => path !== '/metrics') : daemonPages,
-    exposition: metrics.text,
-    memberPage,
-  };
+  const pages = options.metrics === false ? daemonPages.filter(({ path }) => path !== '/metrics') : daemonPages;
+  const data: PageData = { daemonState, version: options.version, pages, exposition: metrics.text, memberPage };
   const http = createHttpServer(limits);
   const handleRequest = createRequestHandler({ data, token, limits, traffic });
   http.on('request', handleRequest);

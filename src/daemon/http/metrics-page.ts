@@ -16,6 +16,7 @@ import {
 } from '../../report/metrics/metric-family.ts';
 import { buildViewFamilies, toSubjectLabels } from '../../report/metrics/view-families.ts';
 import { repeatEvery } from '../../system/repeat.ts';
+import { sum } from '../../util/math.ts';
 import { type DaemonState, getHealthStatus, isLoopStalled, toAlertCountKey } from '../state/daemon-state.ts';
 import type { HttpTraffic } from './traffic.ts';
 
@@ -23,6 +24,16 @@ import type { HttpTraffic } from './traffic.ts';
 const cacheTtlMs = 1000;
 
 type CachedPage = { readonly at: number; readonly view: ClusterView | undefined; readonly text: Promise<Buffer> };
+
+type RuntimeInfo = {
+  readonly version: string;
+  readonly traffic: HttpTraffic;
+  readonly process: readonly ExportedFamily[];
+};
+
+const healthStatuses = ['initializing', 'healthy', 'unhealthy', 'unknown', 'stale'] as const;
+/** Info alerts are never reported, so they are not counted. */
+const alertSeverities = ['warning', 'critical'] as const;
 
 /** Renders /metrics at most once per sample, and at most once a second between samples. */
 export function createMetricsPage(daemonState: DaemonState, { version, traffic }: Omit<RuntimeInfo, 'process'>) {
@@ -51,86 +62,14 @@ export function createMetricsPage(daemonState: DaemonState, { version, traffic }
   };
 }
 
-/** A timer measures the lag, because the frequent wakeups of `monitorEventLoopDelay` cost more than polling. */
-const lagIntervalMs = 1000;
-const maxLagSamples = 120;
-
-/**
- * Uses the names of prom-client's default metrics, but not their implementation, whose counters start at creation,
- * whose start time is rounded, and whose event loop lag is reset by every scrape.
- */
-export function watchProcess() {
-  const startedAtSeconds = Date.now() / 1000 - process.uptime();
-  const maxFds = readFdLimit();
-  const lags: number[] = [];
-  const close = repeatEvery(lagIntervalMs, (delayMs) => {
-    if (lags.push(delayMs / 1000) > maxLagSamples) lags.shift();
-  });
-  return {
-    families: (): readonly ExportedFamily[] => {
-      const { user, system } = process.cpuUsage();
-      const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
-      const sorted = lags.toSorted((a, b) => a - b);
-      const getLag = (quantile: number) => sorted[Math.ceil(quantile * sorted.length) - 1] ?? 0;
-      return [
-        counterFamily('process_cpu_seconds_total', 'CPU time used by this process.', [[{}, (user + system) / 1e6]]),
-        scalarGauge('process_resident_memory_bytes', 'Resident memory of this process.', rss),
-        scalarGauge('process_start_time_seconds', 'Start time of this process, in Unix seconds.', startedAtSeconds),
-        scalarGauge('process_open_fds', 'Open file descriptors of this process.', countOpenFds()),
-        scalarGauge('process_max_fds', 'Limit of open file descriptors.', maxFds),
-        scalarGauge('nodejs_heap_size_used_bytes', 'Heap in use.', heapUsed),
-        scalarGauge('nodejs_heap_size_total_bytes', 'Heap reserved.', heapTotal),
-        scalarGauge('nodejs_external_memory_bytes', 'Memory held outside the heap.', external),
-        scalarGauge('nodejs_eventloop_lag_p99_seconds', 'Timer delay over the last two minutes, p99.', getLag(0.99)),
-        scalarGauge('nodejs_eventloop_lag_max_seconds', 'Timer delay over the last two minutes, maximum.', getLag(1)),
-      ];
-    },
-    close,
-  };
-}
-
-function countOpenFds(): number | undefined {
-  try {
-    // Exclude the descriptor of the directory being read.
-    return readdirSync('/proc/self/fd').length - 1;
-  } catch {
-    return undefined;
-  }
-}
-
-function readFdLimit(): number | undefined {
-  try {
-    const [, soft] = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8')) ?? [];
-    return soft === undefined ? undefined : Number(soft);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Info alerts are never reported, so they are not counted. */
-const alertSeverities = ['warning', 'critical'] as const;
-
-type RuntimeInfo = {
-  readonly version: string;
-  readonly traffic: HttpTraffic;
-  readonly process: readonly ExportedFamily[];
-};
-
 /** The metrics of the daemon itself: its alerts, loop, outputs, listener and process. */
 export function collectDaemonMetrics(daemonState: DaemonState, runtime: RuntimeInfo): readonly ExportedFamily[] {
+  const statusSeries = toStateSeries('status', healthStatuses, getHealthStatus(daemonState));
   return [
     gaugeFamily('etcdoc_build_info', 'Version of the running etcdoc; always 1.', [
       [{ version: runtime.version, node_version: process.version }, 1],
     ]),
-    gaugeFamily(
-      'etcdoc_status',
-      'The cluster status that /health reports.',
-      toStateSeries(
-        'status',
-        ['initializing', 'healthy', 'unhealthy', 'unknown', 'stale'],
-        getHealthStatus(daemonState),
-      ),
-    ),
+    gaugeFamily('etcdoc_status', 'The cluster status that /health reports.', statusSeries),
     ...collectAlertMetrics(daemonState),
     ...collectLoopMetrics(daemonState),
     ...collectOutputMetrics(daemonState),
@@ -232,20 +171,20 @@ function collectHttpMetrics({ answered, refused, openConnections }: HttpTraffic)
 
 /** The metrics of the Go etcdoc, which existing dashboards use. */
 function collectLegacyMetrics({ totals, view }: DaemonState): readonly ExportedFamily[] {
-  const raised = (check: CheckId) =>
+  const listAlertCounts = (check: CheckId) =>
     alertSeverities.map((level) => totals.alerts.get(toAlertCountKey(check, level)) ?? 0);
   const byMetric = Map.groupBy(listCheckIds(view), getCheckMetric);
   const respondedAt = (view?.members ?? []).flatMap(({ ageSeconds }) =>
     view === undefined || ageSeconds === undefined ? [] : [view.at / 1000 - ageSeconds],
   );
-  const scrapeErrors = [...totals.scrapeErrors.values()].reduce((sum, count) => sum + count, 0);
+  const scrapeErrors = sum([...totals.scrapeErrors.values()]);
   return [
     counterFamily('etcd_reliability_scrape_errors_total', 'Failed member polls.', [[{}, scrapeErrors]]),
     counterFamily('etcd_reliability_eval_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
     counterFamily(
       'etcd_reliability_alerts_dispatched_total',
       'Alerts raised, by metric, or by check if it has no single metric.',
-      [...byMetric].map(([metric, checks]) => [{ metric }, checks.flatMap(raised).reduce((sum, n) => sum + n, 0)]),
+      [...byMetric].map(([metric, checks]) => [{ metric }, sum(checks.flatMap(listAlertCounts))]),
     ),
     scalarGauge(
       'etcd_reliability_last_success_timestamp_seconds',
@@ -253,4 +192,60 @@ function collectLegacyMetrics({ totals, view }: DaemonState): readonly ExportedF
       respondedAt.length === 0 ? undefined : Math.max(...respondedAt),
     ),
   ];
+}
+
+/** A timer measures the lag, because the frequent wakeups of `monitorEventLoopDelay` cost more than polling. */
+const lagIntervalMs = 1000;
+const maxLagSamples = 120;
+
+/**
+ * Uses the names of prom-client's default metrics, but not their implementation, whose counters start at creation,
+ * whose start time is rounded, and whose event loop lag is reset by every scrape.
+ */
+export function watchProcess() {
+  const startedAtSeconds = Date.now() / 1000 - process.uptime();
+  const maxFds = readFdLimit();
+  const lags: number[] = [];
+  const close = repeatEvery(lagIntervalMs, (delayMs) => {
+    if (lags.push(delayMs / 1000) > maxLagSamples) lags.shift();
+  });
+  return {
+    families: (): readonly ExportedFamily[] => {
+      const { user, system } = process.cpuUsage();
+      const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
+      const sorted = lags.toSorted((a, b) => a - b);
+      const getLag = (quantile: number) => sorted[Math.ceil(quantile * sorted.length) - 1] ?? 0;
+      return [
+        counterFamily('process_cpu_seconds_total', 'CPU time used by this process.', [[{}, (user + system) / 1e6]]),
+        scalarGauge('process_resident_memory_bytes', 'Resident memory of this process.', rss),
+        scalarGauge('process_start_time_seconds', 'Start time of this process, in Unix seconds.', startedAtSeconds),
+        scalarGauge('process_open_fds', 'Open file descriptors of this process.', countOpenFds()),
+        scalarGauge('process_max_fds', 'Limit of open file descriptors.', maxFds),
+        scalarGauge('nodejs_heap_size_used_bytes', 'Heap in use.', heapUsed),
+        scalarGauge('nodejs_heap_size_total_bytes', 'Heap reserved.', heapTotal),
+        scalarGauge('nodejs_external_memory_bytes', 'Memory held outside the heap.', external),
+        scalarGauge('nodejs_eventloop_lag_p99_seconds', 'Timer delay over the last two minutes, p99.', getLag(0.99)),
+        scalarGauge('nodejs_eventloop_lag_max_seconds', 'Timer delay over the last two minutes, maximum.', getLag(1)),
+      ];
+    },
+    close,
+  };
+}
+
+function countOpenFds(): number | undefined {
+  try {
+    // Exclude the descriptor of the directory being read.
+    return readdirSync('/proc/self/fd').length - 1;
+  } catch {
+    return undefined;
+  }
+}
+
+function readFdLimit(): number | undefined {
+  try {
+    const [, soft] = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8')) ?? [];
+    return soft === undefined ? undefined : Number(soft);
+  } catch {
+    return undefined;
+  }
 }

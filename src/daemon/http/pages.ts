@@ -2,6 +2,7 @@ import type { AlertNotification, Heartbeat } from '../../model/alerts/notificati
 import { getCheckMetric } from '../../report/check-metric.ts';
 import { expositionTypes, negotiateFormat } from '../../report/metrics/exposition-format.ts';
 import { clean, formatJson, redactUrls } from '../../text/clean.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import { formatFiring } from '../log/daemon-log.ts';
 import { type DaemonState, getHealthStatus } from '../state/daemon-state.ts';
 import { contentTypes, type HttpPage, memberHeader, type PageData, type PageResponse, silentHeader } from './page.ts';
@@ -85,7 +86,7 @@ const maxListedMembers = 32;
 function renderIndex({ daemonState, version, pages }: PageData): string {
   const { view, scope, node, intervalSeconds } = daemonState;
   const members = (view?.members ?? []).slice(0, maxListedMembers);
-  const watched =
+  const clusterText =
     view === undefined
       ? 'waiting for the first sample'
       : `cluster ${view.clusterId ?? '(unknown id)'}, ${members.map(({ label }) => label).join(', ') || 'no member found'}`;
@@ -95,7 +96,7 @@ function renderIndex({ daemonState, version, pages }: PageData): string {
 <head><meta charset="utf-8"><title>etcdoc</title></head>
 <body>
 <h1>etcdoc ${toSafeHtml(version)}</h1>
-<p>On ${toSafeHtml(node)}, watching ${scopeText} every ${intervalSeconds} s: ${toSafeHtml(watched)}.</p>
+<p>On ${toSafeHtml(node)}, watching ${scopeText} every ${intervalSeconds} s: ${toSafeHtml(clusterText)}.</p>
 <ul>
 ${pages.map(({ path, description }) => `<li><a href="${path}">${path}</a>: ${description}</li>`).join('\n')}
 </ul>
@@ -116,7 +117,7 @@ function toSafeHtml(text: string): string {
 function renderHealth(status: Heartbeat['status'], { sample, firing }: DaemonState): string {
   const body = {
     status,
-    last_check: sample === undefined ? null : new Date(sample.at).toISOString(),
+    last_check: sample === undefined ? null : formatIsoTime(sample.at),
     alerts: firing.map(toHealthAlert),
   };
   return redactUrls(formatJson(body));
@@ -130,7 +131,7 @@ function toHealthAlert(notification: AlertNotification) {
     message: formatFiring(notification),
     severity,
     member: alert.subjectName,
-    since: new Date(alert.raisedAt).toISOString(),
+    since: formatIsoTime(alert.raisedAt),
     ...(cause && { cause: cause.cause }),
   };
 }

@@ -7,6 +7,9 @@ import { withUsageErrors } from '../../text/errors.ts';
 import { contentTypes, type HttpPage, type PageData, type PageResponse, serverName } from './page.ts';
 import type { ListenerLimits, RejectReason, TrafficCounter } from './traffic.ts';
 
+/** Only the hash of the bearer token stays in memory. */
+export type TokenHash = WatchedFiles<Buffer>;
+
 type HandlerOptions = {
   readonly data: PageData;
   readonly token: TokenHash | undefined;
@@ -150,9 +153,6 @@ export function limitPendingResponses(limits: ListenerLimits, onSlow: () => void
     },
   };
 }
-
-/** Only the hash of the bearer token stays in memory. */
-export type TokenHash = WatchedFiles<Buffer>;
 
 /** Throws a UsageError if the file is empty, because an empty token must not grant access. */
 export function openToken(path: string, from?: string): TokenHash {

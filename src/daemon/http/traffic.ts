@@ -13,7 +13,7 @@ const rejectReasons = [
 
 export type RejectReason = (typeof rejectReasons)[number];
 
-/** Counts since startup. `answered` is keyed by `PATH STATUS`. */
+/** Counts since startup. `responses` is keyed by `PATH STATUS`. */
 export type HttpTraffic = {
   readonly answered: ReadonlyMap<string, number>;
   readonly refused: ReadonlyMap<RejectReason, number>;

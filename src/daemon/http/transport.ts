@@ -23,16 +23,23 @@ export type ListenerTransport = {
   readonly renewTls: () => void;
 };
 
-export function createListenerTransport(
-  tls: ListenerTls | undefined,
-  { headersMs }: ListenerLimits,
-): ListenerTransport {
+/** Paths of the PEM certificate chain and key, and the settings that they came from. */
+export type ListenerTlsFiles = {
+  readonly cert: string;
+  readonly key: string;
+  readonly certFrom?: string | undefined;
+  readonly keyFrom?: string | undefined;
+};
+
+export type ListenerTls = WatchedFiles<{ readonly cert: string; readonly key: string; readonly minVersion: 'TLSv1.2' }>;
+
+export function createListenerTransport(tls: ListenerTls | undefined, limits: ListenerLimits): ListenerTransport {
   if (!tls) {
     // Like any HTTP server, let a client half-close after its request.
     const server = createServer({ allowHalfOpen: true, noDelay: true });
     return { server, onReady: (callback) => void server.on('connection', callback), renewTls: () => {} };
   }
-  const options = { ALPNProtocols: ['http/1.1'], handshakeTimeout: headersMs, noDelay: true };
+  const options = { ALPNProtocols: ['http/1.1'], handshakeTimeout: limits.headersMs, noDelay: true };
   const server = createTlsServer({ ...options, ...tls.current() });
   return {
     server,
@@ -75,16 +82,6 @@ const listenErrorHints: Readonly<Record<string, (host: string) => string>> = {
   ENOTFOUND: describeUnresolved,
   EAI_AGAIN: describeUnresolved,
 };
-
-/** Paths of the PEM certificate chain and key, and the settings that they came from. */
-export type ListenerTlsFiles = {
-  readonly cert: string;
-  readonly key: string;
-  readonly certFrom?: string | undefined;
-  readonly keyFrom?: string | undefined;
-};
-
-export type ListenerTls = WatchedFiles<{ readonly cert: string; readonly key: string; readonly minVersion: 'TLSv1.2' }>;
 
 /** Throws a UsageError if the certificate and key are unusable or do not match. */
 export function openListenerTls(files: ListenerTlsFiles): ListenerTls {

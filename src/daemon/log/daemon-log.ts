@@ -4,20 +4,33 @@ import { formatStep } from '../../model/core/step.ts';
 import { formatCause } from '../../model/view/cause.ts';
 import { getCheckMetric } from '../../report/check-metric.ts';
 import { clean, cleanLines, type PrintableText, redactUrls } from '../../text/clean.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import { type LogFormat, type LogLevel, logLevels, type ServeSettings } from '../state/settings.ts';
 import { createLineQueue, type LineQueue, type LineSink } from './line-queue.ts';
+
+type FieldValue = string | number | null;
+/** Undefined fields are omitted. Null means that the field has no value. */
+type LogFields = Readonly<Record<string, FieldValue | undefined>>;
+
+export type DaemonLogEntry = {
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  readonly level: LogLevel;
+  /** The line's type, such as ETCD_ALERT. */
+  readonly msg: string;
+  readonly fields: LogFields;
+  /** The message for the text format. */
+  readonly text: string;
+  /** An attached report. */
+  readonly lines?: readonly string[] | undefined;
+};
 
 /** The daemon's log on stdout. It follows reloads of the format and level. */
 export type DaemonLog = Pick<LineQueue, 'dropped' | 'stuckSeconds' | 'end' | 'flush'> & {
   readonly notifications: (notifications: readonly Notification[]) => void;
   readonly entry: (entry: DaemonLogEntry) => void;
   /** Logs a message about the daemon itself. */
-  readonly message: (
-    level: DaemonLogEntry['level'],
-    msg: string,
-    text: string,
-    fields?: DaemonLogEntry['fields'],
-  ) => void;
+  readonly message: (level: LogLevel, msg: string, text: string, fields?: LogFields) => void;
 };
 
 const isRoutine = (notification: Notification): boolean =>
@@ -29,12 +42,7 @@ export function createDaemonLog(
   getSettings: () => Pick<ServeSettings, 'logFormat' | 'logLevel'>,
 ): DaemonLog {
   const format = (entry: DaemonLogEntry) => formatLogLine(entry, getSettings().logFormat);
-  const createEntry = (
-    level: DaemonLogEntry['level'],
-    msg: string,
-    text: string,
-    extra: DaemonLogEntry['fields'],
-  ): DaemonLogEntry => {
+  const createEntry = (level: LogLevel, msg: string, text: string, extra: LogFields): DaemonLogEntry => {
     const fields = { ...extra, node, message: text };
     return { at: Date.now(), level, msg, fields, text };
   };
@@ -86,7 +94,7 @@ function toAlertEntry(notification: AlertNotification, node: string): DaemonLogE
       value: value ?? null,
       threshold: threshold ?? null,
       for: alert.forSeconds ?? 0,
-      since: new Date(alert.raisedAt).toISOString(),
+      since: formatIsoTime(alert.raisedAt),
       message,
       cause: cause?.cause,
       causeText: cause && formatCause(cause),
@@ -116,38 +124,16 @@ function pickLogLevel({ state, severity }: AlertNotification): LogLevel {
 }
 
 function toHeartbeatEntry({ at, status, firing, summary }: Heartbeat, node: string): DaemonLogEntry {
-  return {
-    at,
-    level: 'info',
-    msg: 'ETCD_HEARTBEAT',
-    fields: { status, firing, node, message: summary },
-    text: `${status}, ${firing} firing: ${summary}`,
-  };
+  const fields = { status, firing, node, message: summary };
+  return { at, level: 'info', msg: 'ETCD_HEARTBEAT', fields, text: `${status}, ${firing} firing: ${summary}` };
 }
 
-function toQuietEntry(
-  { at, alert: { check, subject, subjectName, finding } }: QuietNotification,
-  node: string,
-): DaemonLogEntry {
+function toQuietEntry({ at, alert }: QuietNotification, node: string): DaemonLogEntry {
+  const { check, subject, subjectName, finding } = alert;
   const message = `${subjectName} ${finding.text}`;
   const fields = { check, member: subjectName, memberId: subject, node, message };
   return { at, level: 'info', msg: 'ETCD_MAINTENANCE', fields, text: message };
 }
-
-type FieldValue = string | number | null | undefined;
-
-/** Undefined fields are omitted. Null means that the field has no value. */
-export type DaemonLogEntry = {
-  /** Milliseconds since the epoch. */
-  readonly at: number;
-  readonly level: LogLevel;
-  readonly msg: string;
-  readonly fields: Readonly<Record<string, FieldValue>>;
-  /** The message for the text format. */
-  readonly text: string;
-  /** An attached report. */
-  readonly lines?: readonly string[] | undefined;
-};
 
 /** Includes the line break, and redacts secrets in URLs. */
 export function formatLogLine(entry: DaemonLogEntry, format: LogFormat): PrintableText {
@@ -163,13 +149,13 @@ const formatters: Readonly<Record<LogFormat, (entry: DaemonLogEntry) => string>>
       .join(' '),
   text: ({ at, level, msg, text, lines = [] }) =>
     [
-      `${toIsoTime(at)} ${level.toUpperCase().padEnd(5)} ${msg} ${clean(text)}`,
+      `${formatIsoTime(at)} ${level.toUpperCase().padEnd(5)} ${msg} ${clean(text)}`,
       ...lines.map((line) => `  ${clean(line)}`.trimEnd()),
     ].join('\n'),
 };
 
-function toFields({ at, level, msg, fields }: DaemonLogEntry): Record<string, Exclude<FieldValue, undefined>> {
-  const line: Record<string, Exclude<FieldValue, undefined>> = { time: toIsoTime(at), level, msg };
+function toFields({ at, level, msg, fields }: DaemonLogEntry): Record<string, FieldValue> {
+  const line: Record<string, FieldValue> = { time: formatIsoTime(at), level, msg };
   for (const [key, value] of Object.entries(fields)) {
     if (value === undefined) continue;
     line[key] =
@@ -177,7 +163,5 @@ function toFields({ at, level, msg, fields }: DaemonLogEntry): Record<string, Ex
   }
   return line;
 }
-
-const toIsoTime = (at: number): string => new Date(at).toISOString();
 
 const quoteIfNeeded = (text: string): string => (/^[^\s"=]+$/.test(text) ? text : JSON.stringify(text));

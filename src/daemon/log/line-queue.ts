@@ -24,7 +24,7 @@ export function createLineQueue(
   let ended = false;
   let dropped = 0;
   let reportedDropped = 0;
-  let flushWaiters: (() => void)[] = [];
+  const flushWaiters: (() => void)[] = [];
 
   function send(line: string) {
     if (sink.write(line)) return;
@@ -49,8 +49,7 @@ export function createLineQueue(
       send(next.line);
     }
     if (isBlocked && !ended) return;
-    for (const done of flushWaiters) done();
-    flushWaiters = [];
+    for (const done of flushWaiters.splice(0)) done();
   }
 
   return {
@@ -85,7 +84,7 @@ export function createLineQueue(
 /** If the disk is full, retries later from the byte where the write stopped. */
 export function createFileSink(fd: number, retryMs = 1000): LineSink {
   let unwritten = Buffer.alloc(0);
-  let drainListeners: (() => void)[] = [];
+  const drainListeners: (() => void)[] = [];
 
   function tryFlush(): boolean {
     try {
@@ -99,9 +98,7 @@ export function createFileSink(fd: number, retryMs = 1000): LineSink {
 
   function retry() {
     if (!tryFlush()) return;
-    const listeners = drainListeners;
-    drainListeners = [];
-    for (const listener of listeners) listener();
+    for (const listener of drainListeners.splice(0)) listener();
   }
 
   return {

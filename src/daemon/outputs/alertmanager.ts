@@ -2,6 +2,8 @@ import * as z from 'zod';
 import type { AlertNotification } from '../../model/alerts/notification.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { formatCause } from '../../model/view/cause.ts';
+import { capitalize } from '../../util/strings.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import { formatFiring } from '../log/daemon-log.ts';
 import { sumDeliveries } from '../state/daemon-state.ts';
 import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
@@ -22,7 +24,7 @@ import {
 const urlSeparator = /[\s,](?=https?:\/\/)/;
 const trimCommas = (url: string): string => /[^\s,](?:.*[^\s,])?/s.exec(url)?.[0] ?? '';
 
-const hasValidLabels = (labels: Readonly<Record<string, string>>): boolean =>
+const hasValidLabels = (labels: Labels): boolean =>
   Object.entries(labels).every(([name, value]) => /^[a-zA-Z_][a-zA-Z0-9_]*$/.test(name) && value !== '');
 
 export const alertmanagerSchema = z
@@ -47,18 +49,23 @@ export type AlertmanagerConfig = z.infer<typeof alertmanagerSchema>;
 const expiryIntervals = 4;
 const batchSize = 64;
 
-/** Without `endsAt`, the alert is firing and expires unless it is resent. */
-type SentAlert = AlertmanagerAlert & { readonly endsAt?: string };
+type Labels = Readonly<Record<string, string>>;
+
+/** An alert for `POST /api/v2/alerts`. Alertmanager identifies it by its labels. */
+type SentAlert = {
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  readonly startsAt: string;
+  /** If unset, the alert is firing and expires unless it is resent. */
+  readonly endsAt?: string;
+};
 
 /** Sends alerts when they change, and periodically while they fire, because Alertmanager expires them otherwise. */
 export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): AlertOutput {
   checkReceiver('alertmanager', config);
   const { resend_seconds: resendSeconds = 60 } = config;
   // The Prometheus Operator restricts each route of an AlertmanagerConfig to alerts with its namespace label.
-  const extra: Readonly<Record<string, string>> = {
-    namespace: context.environment.POD_NAMESPACE ?? '',
-    ...config.labels,
-  };
+  const extraLabels: Labels = { namespace: context.environment.POD_NAMESPACE ?? '', ...config.labels };
   const resendMs = resendSeconds * 1000;
   const deliveries = config.urls.map((base) => {
     const url = toAlertsUrl(base);
@@ -72,15 +79,12 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   /** The last message for each firing alert, by alert key. Resolving an alert requires its original labels. */
   const sent = new Map<string, AlertMessage<SentAlert>>();
 
-  function toFiring(
-    notification: AlertNotification,
-    previous: AlertMessage<SentAlert> | undefined,
-  ): AlertMessage<SentAlert> {
+  function toFiring(notification: AlertNotification, previous?: AlertMessage<SentAlert>): AlertMessage<SentAlert> {
     const { node } = context;
     const labels = previous
-      ? { ...previous.content.labels, severity: extra.severity ?? notification.severity }
-      : buildAlertLabels(notification, { node, clusterId: context.daemonState().view?.clusterId }, extra);
-    const startsAt = new Date(notification.alert.raisedAt).toISOString();
+      ? { ...previous.content.labels, severity: extraLabels.severity ?? notification.severity }
+      : buildAlertLabels(notification, { node, clusterId: context.daemonState().view?.clusterId }, extraLabels);
+    const startsAt = formatIsoTime(notification.alert.raisedAt);
     const content = { labels, annotations: buildAnnotations(notification, node), startsAt };
     return { key: JSON.stringify(labels), state: 'firing', occasion: 'repeated', content };
   }
@@ -90,7 +94,7 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
     const previous = sent.get(alert.key);
     if (state === 'resolved') {
       sent.delete(alert.key);
-      return [toResolved(previous ?? toFiring(notification, undefined), alert.clearedAt ?? notification.at)];
+      return [toResolved(previous ?? toFiring(notification), alert.clearedAt ?? notification.at)];
     }
     const message = toFiring(notification, previous);
     sent.set(alert.key, message);
@@ -106,7 +110,7 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   const take = (notifications: readonly AlertNotification[]) => deliver(notifications.flatMap(toMessages));
 
   take(context.daemonState().firing);
-  const resend = setInterval(() => {
+  const resendTimer = setInterval(() => {
     const firing = new Set(context.daemonState().firing.map(({ alert }) => alert.key));
     // If an alert vanished without a notification, another daemon has taken it over and will resolve it.
     for (const key of sent.keys()) if (!firing.has(key)) sent.delete(key);
@@ -119,7 +123,7 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
     delivered: () => sumDeliveries(deliveries.map((delivery) => delivery.delivered())),
     problem: () => deliveries.map((delivery) => delivery.problem()).find((text) => text !== undefined),
     async close(deadlineMs) {
-      clearInterval(resend);
+      clearInterval(resendTimer);
       await Promise.all(deliveries.map((delivery) => delivery.close(deadlineMs)));
     },
   };
@@ -127,12 +131,12 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
 
 function toResolved(message: AlertMessage<SentAlert>, at: number): AlertMessage<SentAlert> {
   // Alertmanager refuses an alert that ends before it began.
-  const endsAt = new Date(Math.max(at, Date.parse(message.content.startsAt))).toISOString();
+  const endsAt = formatIsoTime(Math.max(at, Date.parse(message.content.startsAt)));
   return { ...message, state: 'resolved', occasion: 'cleared', content: { ...message.content, endsAt } };
 }
 
 function formatBody(alerts: readonly SentAlert[], resendMs: number): string {
-  const expiresAt = new Date(Date.now() + expiryIntervals * resendMs).toISOString();
+  const expiresAt = formatIsoTime(Date.now() + expiryIntervals * resendMs);
   return JSON.stringify(alerts.map((alert) => ({ ...alert, endsAt: alert.endsAt ?? expiresAt })));
 }
 
@@ -142,17 +146,9 @@ function toAlertsUrl(base: string): URL {
   return url;
 }
 
-/** An alert for `POST /api/v2/alerts`, without `endsAt`. */
-type AlertmanagerAlert = {
-  /** Alertmanager identifies an alert by its labels. */
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations: Readonly<Record<string, string>>;
-  readonly startsAt: string;
-};
-
 /** The name that routes and silences match: `EtcdWalFsyncP99` for `wal-fsync-p99`. */
 export function toAlertName(check: string): string {
-  const words = check.split('-').map((word) => `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`);
+  const words = check.split('-').map((word) => capitalize(word));
   return `Etcd${words.join('')}`;
 }
 
@@ -163,7 +159,7 @@ export function toAlertName(check: string): string {
 function buildAlertLabels(
   { alert, severity, memberId, endpoint }: AlertNotification,
   { node, clusterId }: { readonly node: string; readonly clusterId: string | undefined },
-  extra: Readonly<Record<string, string>>,
+  extraLabels: Labels,
 ) {
   const isClusterAlert = alert.subject === 'cluster';
   const isIdentified = clusterId !== undefined && (isClusterAlert || memberId !== undefined);
@@ -175,7 +171,7 @@ function buildAlertLabels(
     cluster: clusterId,
     node: isIdentified ? undefined : toSafeText(node),
     endpoint: isIdentified || endpoint === undefined ? undefined : toSafeText(endpoint),
-    ...extra,
+    ...extraLabels,
   });
 }
 

@@ -27,7 +27,7 @@ export type OutputContext = {
   readonly serviceAccount?: string | undefined;
 };
 
-/** `later` is retryable and `refused` is permanent. `why` contains no secrets. */
+/** `reason` contains no secrets. */
 export type AttemptResult =
   | { readonly kind: 'sent' }
   | { readonly kind: 'later'; readonly why: string; readonly afterMs?: number | undefined }
@@ -36,12 +36,10 @@ export type AttemptResult =
 export const deliveryLimits = {
   /** Per attempt, from the DNS lookup to the end of the response. */
   timeoutMs: 5_000,
-  /** The maximum number of queued messages. */
   queue: 256,
-  /** A message is given up after this many attempts, or at this age. */
+  /** A message fails for good after this many attempts, or at this age. */
   tries: 10,
   ageMs: 10 * 60_000,
-  /** The initial and maximum backoff. */
   firstMs: 1_000,
   maxMs: 60_000,
   maxRetryAfterMs: 120_000,
@@ -66,7 +64,7 @@ type DeliveryOptions<T> = {
 /** Sends messages in order, one attempt at a time, and retries transient failures with backoff. */
 export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): Delivery<T> {
   const queue = createMessageQueue<T>(limits.queue);
-  let [sent, failed, failures] = [0, 0, 0];
+  let [sent, failed, failureStreak] = [0, 0, 0];
   let problem: string | undefined;
   let retryTimer: NodeJS.Timeout | undefined;
   let attempt: AbortController | undefined;
@@ -91,7 +89,7 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
 
   function settle(outcome: AttemptResult): void {
     problem = outcome.kind === 'sent' ? undefined : outcome.why;
-    failures = outcome.kind === 'later' ? failures + 1 : 0;
+    failureStreak = outcome.kind === 'later' ? failureStreak + 1 : 0;
     if (outcome.kind === 'sent') sent += queue.end();
     else if (outcome.kind === 'refused') failed += queue.end();
     else {
@@ -110,7 +108,7 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
   }
 
   const getRetryDelayMs = (requestedMs = 0): number =>
-    Math.max(computeBackoffMs(failures, limits, Math.random()), Math.min(requestedMs, limits.maxRetryAfterMs));
+    Math.max(computeBackoffMs(failureStreak, limits, Math.random()), Math.min(requestedMs, limits.maxRetryAfterMs));
 
   return {
     take(messages) {

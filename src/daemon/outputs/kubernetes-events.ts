@@ -5,6 +5,7 @@ import type { AlertNotification } from '../../model/alerts/notification.ts';
 import { formatCause } from '../../model/view/cause.ts';
 import { UsageError } from '../../text/errors.ts';
 import { joinHostPort } from '../../util/address.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
 import { toAlertMessage } from './queue.ts';
 import { checkReceiver, postToReceiver, summarizeAlert, timeoutKeys, toSafeText, truncateToBytes } from './receiver.ts';
@@ -15,7 +16,7 @@ export const kubernetesEventsSchema = z.strictObject({ object: z.enum(['node', '
 
 export type KubernetesEventsConfig = z.infer<typeof kubernetesEventsSchema>;
 
-const serviceAccountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
+const defaultAccountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** The API server deletes an Event after an hour, so a firing alert gets a new one before then. */
 const repeatMs = 30 * 60_000;
@@ -30,7 +31,7 @@ const maxInstanceBytes = 128;
  */
 export function openKubernetesEvents(config: KubernetesEventsConfig, context: OutputContext): AlertOutput {
   const { node, version, environment } = context;
-  const directory = context.serviceAccount ?? serviceAccountDir;
+  const directory = context.serviceAccount ?? defaultAccountDir;
   const account = { bearer_token_file: join(directory, 'token'), ca_file: join(directory, 'ca.crt') };
   const server = getApiServerUrl(environment);
   const regarding = buildObjectRef(config.object ?? 'node', context);
@@ -55,16 +56,9 @@ export function openKubernetesEvents(config: KubernetesEventsConfig, context: Ou
     return true;
   }
 
-  return {
-    ...delivery,
-    id,
-    take: (notifications) =>
-      delivery.take(
-        notifications
-          .filter(needsEvent)
-          .map((notification) => toAlertMessage(notification, toKubeEvent(notification, regarding, reporter))),
-      ),
-  };
+  const toMessage = (notification: AlertNotification) =>
+    toAlertMessage(notification, toKubeEvent(notification, regarding, reporter));
+  return { ...delivery, id, take: (notifications) => delivery.take(notifications.filter(needsEvent).map(toMessage)) };
 }
 
 function getApiServerUrl(environment: OutputContext['environment']): URL {
@@ -115,21 +109,19 @@ export function toKubeEvent(
     .digest('hex');
   const firing = state === 'firing';
   const causeSuffix = firing && cause ? `; ${toSafeText(`${cause.cause}: ${formatCause(cause)}`)}` : '';
+  const note = `${notification.severity} ${alert.check}: ${summarizeAlert(notification, node)}${causeSuffix}`;
   return {
     apiVersion: 'events.k8s.io/v1',
     kind: 'Event',
     metadata: { name: `etcdoc.${hash.slice(0, 24)}`, namespace: getEventNamespace(regarding) },
     // The API requires exactly six fractional digits.
-    eventTime: new Date(at).toISOString().replace('Z', '000Z'),
+    eventTime: formatIsoTime(at).replace('Z', '000Z'),
     reportingController: 'etcdoc',
     reportingInstance: truncateToBytes(instance, maxInstanceBytes),
     action: firing ? 'Alert' : 'Resolve',
     reason: firing ? 'EtcdAlert' : 'EtcdAlertResolved',
     regarding,
-    note: truncateToBytes(
-      `${notification.severity} ${alert.check}: ${summarizeAlert(notification, node)}${causeSuffix}`,
-      maxNoteBytes,
-    ),
+    note: truncateToBytes(note, maxNoteBytes),
     type: firing ? 'Warning' : 'Normal',
   } as const;
 }

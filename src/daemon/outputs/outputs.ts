@@ -53,8 +53,8 @@ export function createOutputs(version: string) {
   const lastProblems = new Map<string, string>();
 
   const sumCounts = (output: AlertOutput): DeliveryCounts => {
-    const earlier = retiredCounts.get(output.id);
-    return sumDeliveries([...(earlier ? [earlier] : []), output.delivered()]);
+    const retired = retiredCounts.get(output.id);
+    return sumDeliveries([...(retired ? [retired] : []), output.delivered()]);
   };
 
   async function retire(output: AlertOutput, deadlineMs: number): Promise<void> {

@@ -12,7 +12,7 @@ export function toAlertMessage<T>({ alert, state, occasion }: AlertNotification,
   return { key: alert.key, state, occasion, content };
 }
 
-/** `first` means that the receiver has not been told about this alert yet. */
+/** `isFirst` means that the receiver does not know this alert yet. */
 type QueuedMessage<T> = AlertMessage<T> & { readonly since: number; readonly first: boolean; tries: number };
 
 /**
@@ -51,7 +51,7 @@ export function createMessageQueue<T>(limit: number) {
         dropped += 1;
         return;
       }
-      queue.push({ ...message, since: now, first: isUnannounced || isFirst(message), tries: 0 });
+      queue.push({ ...message, since: now, first: isUnannounced || startsAlert(message), tries: 0 });
       while (queue.length > Math.max(limit, inFlight)) {
         const repeat = queue.findIndex(({ occasion }, index) => index >= inFlight && occasion === 'repeated');
         const victim = repeat >= 0 ? repeat : inFlight;
@@ -73,10 +73,10 @@ export function createMessageQueue<T>(limit: number) {
       inFlight = 0;
       return count;
     },
-    /** Requeues the in-flight messages. Removes those that are out of tries or too old, and returns their count. */
-    requeue(tries: number, oldest: number): number {
+    /** Requeues the in-flight messages. Removes those that are out of attempts or too old, and returns their count. */
+    requeue(maxAttempts: number, oldest: number): number {
       inFlight = 0;
-      return remove((message) => message.tries >= tries || message.since < oldest);
+      return remove((message) => message.tries >= maxAttempts || message.since < oldest);
     },
     /** Removes the messages added before `oldest` and returns their count. */
     expire: (oldest: number) => remove(({ since }) => since < oldest),
@@ -85,5 +85,5 @@ export function createMessageQueue<T>(limit: number) {
   };
 }
 
-const isFirst = ({ occasion }: Pick<AlertNotification, 'occasion'>): boolean =>
+const startsAlert = ({ occasion }: Pick<AlertNotification, 'occasion'>): boolean =>
   occasion === 'raised' || occasion === 'returned';

@@ -59,13 +59,13 @@ export async function postToReceiver(
   receiver: ReceiverAuth,
   url: URL,
   content: { readonly body: string; readonly okStatuses?: readonly number[] | undefined },
-  agent: string,
+  userAgent: string,
   signal: AbortSignal,
 ): Promise<AttemptResult> {
   try {
     const ca = receiver.ca_file === undefined ? undefined : readTrustedCas({ path: receiver.ca_file });
     const { header, secrets } = readCredentials(receiver);
-    const headers = { 'user-agent': agent, ...(header !== undefined && { authorization: header }) };
+    const headers = { 'user-agent': userAgent, ...(header !== undefined && { authorization: header }) };
     const result = await postJsonOnce({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
     const hasSkippedCa = result.kind === 'later' && ca?.warning !== undefined;
     return hasSkippedCa ? { ...result, why: clean(`${result.why}; ${ca.warning}`) } : result;
@@ -103,30 +103,18 @@ const maxBodyBytes = 16 * 1024;
 const maxExcerptLength = 200;
 
 /** Posts JSON once; the signal is its only time limit. */
-export async function postJsonOnce(
-  { url, body, headers, ca, secrets = [], okStatuses = [] }: PostRequest,
-  signal: AbortSignal,
-) {
+export async function postJsonOnce(request: PostRequest, signal: AbortSignal) {
+  const { url, body, ca, secrets = [], okStatuses = [] } = request;
   // The path and query of a webhook are as secret as a token.
-  const hidden = [...secrets, `${url.pathname}${url.search}`, url.pathname, url.search].filter(
-    (text) => text.length > 1,
-  );
+  const hidden = [...secrets, url.pathname + url.search, url.pathname, url.search].filter((text) => text.length > 1);
   const describe = (text: string) => `${url.host}: ${toExcerpt(text, hidden)}`;
-  const allHeaders = { ...headers, 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-  const reply = sendHttpRequest({
-    method: 'POST',
-    url,
-    headers: allHeaders,
-    body,
-    ca,
-    bodyBytes: maxBodyBytes,
-    signal,
-  });
+  const headers = { ...request.headers, 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
+  const reply = sendHttpRequest({ method: 'POST', url, headers, body, ca, bodyBytes: maxBodyBytes, signal });
   try {
     return classifyResponse(await reply, okStatuses, describe);
   } catch (error) {
-    const why = signal.aborted ? 'timed out' : describeFailure(error as Error);
-    return { kind: 'later', why: describe(why) } as const;
+    const reason = signal.aborted ? 'timed out' : describeFailure(error as Error);
+    return { kind: 'later', why: describe(reason) } as const;
   }
 }
 

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { AlertNotification } from '../../model/alerts/notification.ts';
 import { formatLogLine, toDaemonLogEntry } from '../log/daemon-log.ts';
 import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
 import { toAlertMessage } from './queue.ts';
@@ -26,14 +27,7 @@ export function openWebhook(config: WebhookConfig, { node, version }: OutputCont
     limits: getDeliveryLimits(config.timeout_seconds),
     send: ([line = ''], signal) => postToReceiver(config, url, { body: line }, `etcdoc/${version}`, signal),
   });
-  return {
-    ...delivery,
-    id: 'webhook',
-    take: (notifications) =>
-      delivery.take(
-        notifications.map((item) =>
-          toAlertMessage(item, formatLogLine(toDaemonLogEntry(item, node), 'json').trimEnd()),
-        ),
-      ),
-  };
+  const toMessage = (notification: AlertNotification) =>
+    toAlertMessage(notification, formatLogLine(toDaemonLogEntry(notification, node), 'json').trimEnd());
+  return { ...delivery, id: 'webhook', take: (notifications) => delivery.take(notifications.map(toMessage)) };
 }

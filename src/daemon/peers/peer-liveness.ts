@@ -9,6 +9,20 @@ import { isLocalName } from './local-member.ts';
 
 export type PeerLiveness = ReturnType<typeof watchPeerLiveness>;
 
+/** All daemons of a cluster are assumed to use the same port and TLS setting. */
+type PeerProbeOptions = {
+  readonly listen: ListenAddress;
+  readonly secure: boolean;
+  /** The names and addresses of this host. */
+  readonly localNames: ReadonlySet<string>;
+  readonly timeoutMs?: number | undefined;
+};
+
+export type DnsPeersOptions = PeerProbeOptions & {
+  readonly everyMs?: number | undefined;
+  readonly resolveHosts?: ((name: string) => Promise<readonly string[]>) | undefined;
+};
+
 type PeerLivenessOptions = PeerProbeOptions &
   Pick<DnsPeersOptions, 'everyMs' | 'resolveHosts'> & {
     /** A DNS name for all daemons, used if the member list cannot be read. */
@@ -16,6 +30,13 @@ type PeerLivenessOptions = PeerProbeOptions &
   };
 
 type PeerState = { isAlive?: boolean | undefined; failures: number; probedMono: number };
+
+/** A peer counts as down after this many failures in a row. One failure would cause premature takeovers. */
+const failureThreshold = 2;
+export const probeIntervalMs = 4000;
+
+/** No etcd cluster is larger, so more addresses indicate a wrong name. */
+const maxHosts = 16;
 
 /** Probes `/livez` on the other members' hosts, at this daemon's own port. */
 export function watchPeerLiveness(options: PeerLivenessOptions) {
@@ -65,14 +86,6 @@ function getMemberHost({ sample }: MemberView): string | undefined {
   return [...sample.peerUrls, ...sample.clientUrls].map((url) => URL.parse(url)?.hostname).find(Boolean);
 }
 
-export type DnsPeersOptions = PeerProbeOptions & {
-  readonly everyMs?: number | undefined;
-  readonly resolveHosts?: ((name: string) => Promise<readonly string[]>) | undefined;
-};
-
-/** No etcd cluster is larger, so more addresses indicate a wrong name. */
-const maxHosts = 16;
-
 /** Probes the daemons behind a DNS name, such as a headless Service. Keeps the last addresses if DNS fails. */
 function watchDnsPeers(options: DnsPeersOptions) {
   const { everyMs = probeIntervalMs, resolveHosts = lookUpAddresses } = options;
@@ -97,10 +110,10 @@ function watchDnsPeers(options: DnsPeersOptions) {
     const others = hosts.filter((host) => !isSelf(host, options));
     const responses = await Promise.all(others.map((host) => probeDaemon(host, options)));
     const ids = new Set(responses.flatMap((response) => response?.memberId ?? []));
-    for (const [id, failed] of failures) {
+    for (const [id, count] of failures) {
       if (ids.has(id)) continue;
-      if (failed + 1 >= failureThreshold) failures.delete(id);
-      else failures.set(id, failed + 1);
+      if (count + 1 >= failureThreshold) failures.delete(id);
+      else failures.set(id, count + 1);
     }
     for (const id of ids) failures.set(id, 0);
   }
@@ -111,7 +124,7 @@ function watchDnsPeers(options: DnsPeersOptions) {
       if (performance.now() - probedMono < everyMs) return;
       probedMono = performance.now();
       if (hosts.length > 0) void probeAll();
-      // A lookup can hang.
+      // A lookup can hang, so only one runs at a time.
       if (resolving) return;
       resolving = true;
       const isFirst = hosts.length === 0;
@@ -124,19 +137,6 @@ function watchDnsPeers(options: DnsPeersOptions) {
 
 const lookUpAddresses = async (name: string): Promise<readonly string[]> =>
   (await resolveHostName(name)).map(({ address }) => address);
-
-/** All daemons of a cluster are assumed to use the same port and TLS setting. */
-type PeerProbeOptions = {
-  readonly listen: ListenAddress;
-  readonly secure: boolean;
-  /** The names and addresses of this host. */
-  readonly localNames: ReadonlySet<string>;
-  readonly timeoutMs?: number | undefined;
-};
-
-/** A peer counts as down after this many failures in a row. One failure would cause premature takeovers. */
-const failureThreshold = 2;
-export const probeIntervalMs = 4000;
 
 /** Whether this daemon itself listens on that host, so that no peer can. */
 function isSelf(host: string, { listen, localNames }: PeerProbeOptions): boolean {

@@ -3,6 +3,7 @@ import type { Severity } from '../../model/core/severity.ts';
 import type { ClusterSample, ErrorKind } from '../../model/sample/sample.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { sumBy } from '../../util/math.ts';
 
 /** The loop writes this state. Pages and outputs only read it. */
 export type DaemonState = {
@@ -17,7 +18,7 @@ export type DaemonState = {
   readonly localId: string | undefined;
   /** Whether the host has just booted and etcd has not responded yet. */
   readonly waitsForEtcd?: boolean | undefined;
-  /** Seconds since the newest sample, or since the start before the first one, by the monotonic clock. */
+  /** Counts from startup before the first sample. Uses the monotonic clock. */
   readonly silentSeconds: () => number;
   /** Firing alerts, worst first, including those about the daemon itself. */
   readonly firing: readonly AlertNotification[];
@@ -45,30 +46,24 @@ export const toAlertCountKey = (check: string, severity: Severity): string => `$
 export type DeliveryCounts = { readonly sent: number; readonly failed: number; readonly dropped: number };
 
 export function sumDeliveries(counts: readonly DeliveryCounts[]): DeliveryCounts {
-  const total = { sent: 0, failed: 0, dropped: 0 };
-  for (const { sent, failed, dropped } of counts) {
-    total.sent += sent;
-    total.failed += failed;
-    total.dropped += dropped;
-  }
-  return total;
+  const total = (key: keyof DeliveryCounts) => sumBy(counts, (count) => count[key]);
+  return { sent: total('sent'), failed: total('failed'), dropped: total('dropped') };
 }
 
 /** The cluster status for /health and the heartbeat. */
 export function getHealthStatus(daemonState: DaemonState): Heartbeat['status'] {
+  const { view, firing, waitsForEtcd } = daemonState;
   // Check this first, because the alerts and causes of a stale sample are out of date.
   if (isLoopStalled(daemonState)) return 'stale';
-  if (daemonState.view === undefined || daemonState.waitsForEtcd) return 'initializing';
-  if (daemonState.view.freshness.state === 'stale') return 'stale';
+  if (view === undefined || waitsForEtcd) return 'initializing';
+  if (view.freshness.state === 'stale') return 'stale';
   // Automation acts on this status, while warnings are for people. As in `check`, only critical alerts count.
-  const hasAlert = daemonState.firing.some(({ severity }) => severity === 'critical');
+  const hasAlert = firing.some(({ severity }) => severity === 'critical');
   // A cause can be critical even if its alerts are warnings. Without `since`, it has not lasted long enough to alert.
-  const hasCause = daemonState.view.causes.some(
-    ({ severity, since }) => severity === 'critical' && since !== undefined,
-  );
+  const hasCause = view.causes.some(({ severity, since }) => severity === 'critical' && since !== undefined);
   if (hasAlert || hasCause) return 'unhealthy';
   // If this user cannot read etcd's status, the absence of alerts does not mean that it is healthy.
-  return assessCluster(daemonState.view).verdict === 'unknown' ? 'unknown' : 'healthy';
+  return assessCluster(view).verdict === 'unknown' ? 'unknown' : 'healthy';
 }
 
 export function isLoopStalled(daemonState: DaemonState): boolean {
