@@ -30,28 +30,26 @@ export type DiskActivity = {
 
 const sectorBytes = 512;
 
-/** Reads the counters by device name. `only` selects one device, because a node can have hundreds. */
-export function readDiskCounters(host: HostFiles, only?: string): ReadonlyMap<string, DiskCounters> {
+/** Reads the counters by device name. Pass `device` to parse only that one, because a node can have hundreds. */
+export function readDiskCounters(host: HostFiles, device?: string): ReadonlyMap<string, DiskCounters> {
   const allLines = host.text('/proc/diskstats')?.trim().split('\n') ?? [];
-  const lines = only === undefined ? allLines : allLines.filter((line) => line.includes(` ${only} `));
+  const lines = device === undefined ? allLines : allLines.filter((line) => line.includes(` ${device} `));
   return new Map(
     lines.map((line) => {
       const [, , name = '', ...rest] = line.trim().split(/\s+/);
       const field = (index: number) => Number(rest[index] ?? 0);
-      return [
-        name,
-        {
-          reads: field(0),
-          readSeconds: field(3) / 1000,
-          writes: field(4),
-          bytes: field(6) * sectorBytes,
-          writeSeconds: field(7) / 1000,
-          busySeconds: field(9) / 1000,
-          queueSeconds: field(10) / 1000,
-          flushes: field(15),
-          flushSeconds: field(16) / 1000,
-        },
-      ];
+      const counters = {
+        reads: field(0),
+        readSeconds: field(3) / 1000,
+        writes: field(4),
+        bytes: field(6) * sectorBytes,
+        writeSeconds: field(7) / 1000,
+        busySeconds: field(9) / 1000,
+        queueSeconds: field(10) / 1000,
+        flushes: field(15),
+        flushSeconds: field(16) / 1000,
+      };
+      return [name, counters];
     }),
   );
 }

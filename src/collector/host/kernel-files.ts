@@ -1,5 +1,6 @@
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { memoizeRecent } from '../../util/collections.ts';
+import { sum } from '../../util/math.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 
 /** Opens the host root, or `/` if the host root was mounted without `/proc`. */
@@ -35,9 +36,7 @@ const getLinePattern = memoizeRecent((name: string) => new RegExp(`^${name}:?[ \
 /** Returns undefined if the list is empty or any count is unknown. */
 export function sumProcCounts(counts: readonly (number | undefined)[]): number | undefined {
   const defined = counts.filter((count) => count !== undefined);
-  return defined.length === 0 || defined.length < counts.length
-    ? undefined
-    : defined.reduce((sum, count) => sum + count);
+  return defined.length === 0 || defined.length < counts.length ? undefined : sum(defined);
 }
 
 export const ticksToSeconds = (ticks: number | undefined): number | undefined => ticks && ticks / ticksPerSecond;
@@ -46,9 +45,8 @@ type OpenFile = { readonly handle: number; isUsed: boolean };
 
 const openFiles = new Map<string, OpenFile>();
 const maxOpenFiles = 256;
-/** Idle time after which a file is closed. */
-const sweepMs = 60_000;
-setInterval(closeUnused, sweepMs).unref();
+const idleTimeoutMs = 60_000;
+setInterval(closeUnused, idleTimeoutMs).unref();
 
 /** Keeps the file open, so that the next read takes one system call instead of four. */
 export function readPolledFile(path: string): string | undefined {

@@ -35,7 +35,7 @@ type MemberRun = {
   readonly startedAt: number | undefined;
   local: LocalProcessMatch | undefined;
   disk?: MemberDisk | undefined;
-  space?: SlowValue<HostStats>;
+  space?: CachedRead<HostStats>;
   listed?: { readonly mono: number; readonly threads: number | undefined; readonly files: ProcessFiles };
   readStartFiles?: () => Promise<StartFiles | undefined>;
   inspected?: { readonly mono: number; readonly files: StartFiles | undefined };
@@ -49,7 +49,7 @@ const inspectEverySeconds = 60;
 export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 'dataDir' | 'walDir' | 'searchLocal'>) {
   const host = openKernelFiles(connection.hostRoot);
   const runs = new Map<string, MemberRun>();
-  const disks = createOfflineDisks(connection, host);
+  const offlineDisks = createOfflineDisks(connection, host);
   let devices: readonly string[] | undefined;
   let lastMachine: HostSample | undefined;
 
@@ -72,12 +72,12 @@ export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 
 
   const watchSpace = (run: MemberRun, id: string) => {
     const readSpace = createSpaceReader();
-    return createSlowValue(measureEverySeconds, async () => {
+    return createCachedRead(measureEverySeconds, async () => {
       const pid = run.local?.process?.pid;
       run.disk ??=
         (pid === undefined ? undefined : findDiskByProcess(host, pid)) ??
         (await findDiskByPath(toDataLocation(connection), id));
-      if (run.disk?.location !== undefined) disks.remember(id, run.disk.location);
+      if (run.disk?.location !== undefined) offlineDisks.remember(id, run.disk.location);
       return run.disk && readSpace(run.disk);
     });
   };
@@ -133,7 +133,7 @@ export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 
   const addRunningHosts = async (sample: ClusterSample): Promise<ClusterSample> => {
     await detectNewRuns(sample);
     if (![...runs.values()].some(({ local }) => local)) return sample;
-    // A quick check reads no metrics, and skips this too.
+    // Status-only polls read no metrics, and skip this too.
     if (!sample.members.every(isScrapeSkipped)) await inspectStartFiles(sample);
     await measureSpace(sample);
     devices ??= listNetworkDevices(host);
@@ -148,7 +148,7 @@ export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 
   };
 
   return async (sample: ClusterSample): Promise<ClusterSample> =>
-    addHungFileSystems(await disks.add(await addRunningHosts(sample)));
+    addHungFileSystems(await offlineDisks.add(await addRunningHosts(sample)));
 }
 
 function addHungFileSystems(sample: ClusterSample): ClusterSample {
@@ -170,7 +170,7 @@ const searchWaitMs = 200;
 /** Adds disk usage to members that have local files but no visible process. The WAL identifies the member. */
 function createOfflineDisks(connection: Pick<LocalConnection, 'dataDir' | 'walDir' | 'searchLocal'>, files: HostFiles) {
   const locations = new Map<string, DataLocation>();
-  const usageById = new Map<string, SlowValue<HostSample>>();
+  const usageById = new Map<string, CachedRead<HostSample>>();
   let searchedMono: number | undefined;
 
   const search = async () => {
@@ -185,7 +185,7 @@ function createOfflineDisks(connection: Pick<LocalConnection, 'dataDir' | 'walDi
 
   const watchDisk = (id: string) => {
     const readSpace = createSpaceReader();
-    return createSlowValue(measureOfflineEverySeconds, async (): Promise<HostSample | undefined> => {
+    return createCachedRead(measureOfflineEverySeconds, async (): Promise<HostSample | undefined> => {
       const disk =
         (await findDiskByPath(toDataLocation(connection), id)) ?? (await findDiskByPath(locations.get(id), id));
       const upSeconds = disk && readUptime(files);
@@ -223,22 +223,20 @@ function createOfflineDisks(connection: Pick<LocalConnection, 'dataDir' | 'walDi
         return { ...sample, members };
       searchedMono = mono;
       // If this fails, the disk usage is unknown.
-      await waitAtMost(
-        search().catch(() => {}),
-        searchWaitMs,
-      );
+      const searching = search().catch(() => {});
+      await waitAtMost(searching, searchWaitMs);
       return { ...sample, members: await addDisks(sample) };
     },
   };
 }
 
-/** How long a sample waits for a read. The first can be the only sample; a slow result goes into the next. */
+/** How long a sample waits for a read. A one-shot command has no later sample to receive a slow result. */
 const waitMs = { first: 2500, later: 200 };
 
-type SlowValue<T> = ReturnType<typeof createSlowValue<T>>;
+type CachedRead<T> = ReturnType<typeof createCachedRead<T>>;
 
 /** Caches a periodic disk read, so that a slow disk cannot delay samples. A failed read makes the value unknown. */
-function createSlowValue<T>(everySeconds: number, read: () => Promise<T | undefined>) {
+function createCachedRead<T>(everySeconds: number, read: () => Promise<T | undefined>) {
   let value: T | undefined;
   let readMono: number | undefined;
   let isReading = false;

@@ -25,15 +25,13 @@ export function findDiskByProcess(host: HostFiles, pid: number): MemberDisk | un
   const walFile = files.find((path) => /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(path));
   if (walFile === undefined) return undefined;
   const database = files.find((path) => path.endsWith('/member/snap/db'));
+  const walDir = join(host.root, dirname(walFile));
   const toLocalDirectory = (file: string) => join(host.root, 'proc', String(pid), 'root', dirname(file));
   return {
     walDirectory: toLocalDirectory(walFile),
     databaseDirectory: database && toLocalDirectory(database),
     device: findDeviceName(host, pid, walFile),
-    location:
-      database === undefined
-        ? undefined
-        : { dataDir: join(host.root, database, '../../..'), walDir: join(host.root, dirname(walFile)) },
+    location: database === undefined ? undefined : { dataDir: join(host.root, database, '../../..'), walDir },
   };
 }
 
@@ -48,9 +46,8 @@ export async function findDiskByPath(
   for (const path of [join(location.dataDir, 'member', 'snap'), join(location.dataDir, 'snap')])
     databaseDirectory ??= (await guardedFs.exists(path)) ? path : undefined;
   const realPath = await guardedFs.realpath(walDirectory).catch(() => undefined);
-  return realPath === undefined
-    ? undefined
-    : { walDirectory, databaseDirectory, device: findDeviceName(openHost(), 'self', realPath) };
+  if (realPath === undefined) return undefined;
+  return { walDirectory, databaseDirectory, device: findDeviceName(openHost(), 'self', realPath) };
 }
 
 function findDeviceName(host: HostFiles, pid: number | 'self', path: string): string | undefined {
@@ -74,14 +71,14 @@ const recount = { ms: 60_000, bytes: 16 * 1024 * 1024 };
 
 /** Returns a function that measures a member's files and their file systems. Unreadable values are omitted. */
 export function createSpaceReader() {
-  let counted: { readonly mono: number; readonly usedBytes: number; readonly bytes: number } | undefined;
+  let cached: { readonly mono: number; readonly usedBytes: number; readonly bytes: number } | undefined;
 
   const countBytes = async (directories: readonly string[], usedBytes: number) => {
     const mono = performance.now();
-    if (counted && mono - counted.mono < recount.ms && Math.abs(usedBytes - counted.usedBytes) < recount.bytes)
-      return counted.bytes;
+    if (cached && mono - cached.mono < recount.ms && Math.abs(usedBytes - cached.usedBytes) < recount.bytes)
+      return cached.bytes;
     const bytes = await sumFileSizes(directories).catch(() => undefined);
-    counted = bytes === undefined ? undefined : { mono, usedBytes, bytes };
+    cached = bytes === undefined ? undefined : { mono, usedBytes, bytes };
     return bytes;
   };
 

@@ -12,6 +12,10 @@ export type ProcessStat = {
   readonly threads?: number | undefined;
 };
 
+type ProcessContext = ProcessFiles & { readonly swapUsedBytes: number | undefined };
+
+export type ProcessFiles = { readonly cpuStatFile: string | undefined; readonly threadFiles: readonly string[] };
+
 /** Returns undefined if the process has exited or is hidden. */
 export function readProcessStat(host: HostFiles, pid: number): ProcessStat | undefined {
   // The name can contain spaces and parentheses.
@@ -34,20 +38,16 @@ export function readStallStats(host: HostFiles, { pid, majorFaults }: ProcessSta
     timeslices += Number(count);
   }
   // A kernel that does not count this writes zeros, and an unknown format gives NaN.
-  const etcdTurns = timeslices || undefined;
+  const hasTimeslices = timeslices > 0;
   return {
-    etcdWaitSeconds: etcdTurns && waitedNs / 1e9,
-    etcdTurns,
+    etcdWaitSeconds: hasTimeslices ? waitedNs / 1e9 : undefined,
+    etcdTurns: hasTimeslices ? timeslices : undefined,
     etcdThrottles:
       context.cpuStatFile === undefined ? undefined : findProcCount(host.text(context.cpuStatFile), 'nr_throttled'),
     etcdMajorFaults: majorFaults,
     etcdSwappedBytes: context.swapUsedBytes === 0 ? 0 : findProcCount(host.text(`/proc/${pid}/status`), 'VmSwap'),
   };
 }
-
-type ProcessContext = ProcessFiles & { readonly swapUsedBytes: number | undefined };
-
-export type ProcessFiles = { readonly cpuStatFile: string | undefined; readonly threadFiles: readonly string[] };
 
 /** Finds the files for `readStallStats`. They change only with the threads and the CPU limit of the process. */
 export const findProcessFiles = (host: HostFiles, pid: number): ProcessFiles => ({
@@ -66,10 +66,10 @@ export function findCpuStatFile(host: HostFiles, pid: number): string | undefine
   const names = group.split('/').filter((name) => name !== '');
   const ancestors = names.map((_, up) => [root, ...names.slice(0, names.length - up)].join('/'));
   const limited = ancestors.flatMap((directory) => {
-    const share = readCpuLimit(host, directory, v1Group !== undefined);
-    return share === undefined ? [] : { directory, share };
+    const cores = readCpuLimit(host, directory, v1Group !== undefined);
+    return cores === undefined ? [] : { directory, cores };
   });
-  const [smallest] = limited.toSorted((a, b) => a.share - b.share);
+  const [smallest] = limited.toSorted((a, b) => a.cores - b.cores);
   return `${smallest?.directory ?? ancestors[0] ?? root}/cpu.stat`;
 }
 

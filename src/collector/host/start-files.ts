@@ -34,13 +34,9 @@ export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Pr
   };
 }
 
-async function classifyStorage(
-  host: HostFiles,
-  pid: number,
-  file: string,
-): Promise<VolatileData['storage'] | undefined> {
+async function classifyStorage(host: HostFiles, pid: number, file: string) {
   const path = file.replace(/ \(deleted\)$/, '');
-  // A snapshot from the leader replaces the open database, so the kernel's mark alone is no proof.
+  // A snapshot from the leader replaces the open database, so the "(deleted)" suffix alone is no proof.
   if (path !== file && (await guardedFs.exists(join(host.root, `proc/${pid}/root`, path))) === false) return 'deleted';
   const mount = findMountForPath(readProcessMounts(host, pid), path);
   if (mount === undefined) return undefined;

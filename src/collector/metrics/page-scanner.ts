@@ -54,7 +54,10 @@ const commentStart = Buffer.from('\n# ');
 const hash = 35;
 const newline = 10;
 const space = 32;
-const brace = 123;
+const openBrace = 123;
+const closeBrace = 125;
+const quote = 34;
+const backslash = 92;
 const maxLineBytes = 64 * 1024;
 const suffixes = ['', '_bucket', '_count', '_sum'];
 
@@ -67,7 +70,7 @@ function readDeclaredFamily(page: Buffer, offset: number, previous: string): str
   return decodePageText(page, offset + 7, end);
 }
 
-/** Finds the only requested series of a family, between `start` and the next comment. */
+/** For a family of which only one series is requested, finds that series between `start` and the `next` comment. */
 function findSingleSeries(
   page: Buffer,
   start: number,
@@ -94,7 +97,7 @@ function splitLine(page: Buffer, start: number, stop: number, line: SeriesLine):
   let nameEnd = start;
   while (isNameCharacter(page[nameEnd])) nameEnd += 1;
   if (nameEnd === start) return false;
-  const keyEnd = page[nameEnd] === brace ? findLabelsEnd(page, nameEnd, end) : nameEnd;
+  const keyEnd = page[nameEnd] === openBrace ? findLabelsEnd(page, nameEnd, end) : nameEnd;
   let valueStart = keyEnd;
   while (valueStart < end && isBlank(page[valueStart])) valueStart += 1;
   line.start = start;
@@ -110,9 +113,9 @@ function findLabelsEnd(page: Buffer, open: number, end: number): number {
   let quoted = false;
   for (let offset = open + 1; offset < end; offset += 1) {
     const code = page[offset];
-    if (code === 92 && quoted) offset += 1;
-    else if (code === 34) quoted = !quoted;
-    else if (code === 125 && !quoted) return offset + 1;
+    if (code === backslash && quoted) offset += 1;
+    else if (code === quote) quoted = !quoted;
+    else if (code === closeBrace && !quoted) return offset + 1;
   }
   return end;
 }

@@ -20,8 +20,8 @@ const hash = 35;
 const maxValueLength = 1024;
 
 /**
- * `valueStarts` has the offsets of the requested values. Returns undefined if the page is truncated. The other series
- * of `sparseFamily` are fixed with their value, so the template stops matching when one of them leaves 0.
+ * `valueStarts` has the offsets of the requested values. Returns undefined if the page is truncated. The skipped series
+ * of `sparseFamily` keep their zeros in the template, so it stops matching when one of them is incremented.
  */
 export function createPageTemplate(
   page: Buffer,
@@ -55,10 +55,8 @@ export function createPageTemplate(
 }
 
 /** Returns the values of a page in the order of the shape, or undefined if the page does not match the template. */
-export function matchPageTemplate(
-  page: Buffer,
-  { text, ends, indexes, valueCount }: PageTemplate,
-): Float64Array | undefined {
+export function matchPageTemplate(page: Buffer, template: PageTemplate): Float64Array | undefined {
+  const { text, ends, indexes, valueCount } = template;
   const values = new Float64Array(valueCount);
   const { length } = page;
   let offset = 0;

@@ -12,7 +12,7 @@ import { createPageTemplate, matchPageTemplate, type PageTemplate } from './page
  * Throws an EtcdError if the page is not etcd's metrics page, has no values, or has a duplicate series.
  */
 export function parseMetrics(page: Buffer, families: ReadonlySet<string>, previous?: PageShape | undefined): MetricSet {
-  const set = (previous && readSamePage(page, families, previous)) ?? readNewPage(page, families, previous);
+  const set = (previous && parseWithTemplate(page, families, previous)) ?? parseNewPage(page, families, previous);
   if (set.values.every(Number.isNaN)) throw new EtcdError('parse', 'the etcd metrics page has no values');
   return set;
 }
@@ -20,7 +20,7 @@ export function parseMetrics(page: Buffer, families: ReadonlySet<string>, previo
 /** The template of each member's last page, by its shape. */
 const templates = new WeakMap<PageShape, { readonly families: ReadonlySet<string>; readonly template: PageTemplate }>();
 
-function readSamePage(page: Buffer, families: ReadonlySet<string>, shape: PageShape): MetricSet | undefined {
+function parseWithTemplate(page: Buffer, families: ReadonlySet<string>, shape: PageShape): MetricSet | undefined {
   const last = templates.get(shape);
   const values = last && isSameSet(last.families, families) ? matchPageTemplate(page, last.template) : undefined;
   return values && { shape, values };
@@ -29,10 +29,10 @@ function readSamePage(page: Buffer, families: ReadonlySet<string>, shape: PageSh
 const isSameSet = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   a === b || (a.size === b.size && [...a].every((family) => b.has(family)));
 
-function readNewPage(page: Buffer, families: ReadonlySet<string>, previous: PageShape | undefined): MetricSet {
+function parseNewPage(page: Buffer, families: ReadonlySet<string>, previous: PageShape | undefined): MetricSet {
   rejectOtherPages(page);
   const { set, valueStarts } = readSeries(page, families, previous);
-  // The history keeps old shapes alive.
+  // The history keeps old shapes alive, so the WeakMap would not free their templates.
   if (previous) templates.delete(previous);
   const template = createPageTemplate(page, valueStarts, sparseFamily);
   if (template) templates.set(set.shape, { families, template });
@@ -55,11 +55,11 @@ function readSeries(page: Buffer, families: ReadonlySet<string>, previous: PageS
       throw new EtcdError('too-large', `the page has a series whose labels are longer than ${maxTextLength} bytes`);
     const key = decodePageText(page, line.start, line.keyEnd);
     if (line.family === sparseFamily) {
-      const code = parseGrpcCode(key);
+      const code = /grpc_code="([^"]*)"/.exec(key)?.[1] ?? '';
       if (codes.has(code) && isZero(page, line)) continue;
       codes.add(code);
     }
-    if (seen.has(key)) throw new EtcdError('parse', `the page has a duplicate series: ${shorten(key)}`);
+    if (seen.has(key)) throw new EtcdError('parse', `the page has a duplicate series: ${toExcerpt(key)}`);
     seen.add(key);
     keys.push(key);
     valueStarts.push(line.valueStart);
@@ -101,14 +101,10 @@ function isZero(page: Buffer, { valueStart, end }: SeriesLine): boolean {
   return end - valueStart === 1 && page[valueStart] === 48;
 }
 
-function parseGrpcCode(key: string): string {
-  return /grpc_code="([^"]*)"/.exec(key)?.[1] ?? '';
-}
-
 function requireValue(page: Buffer, { valueStart, end, start }: SeriesLine): number {
   const value = parseSeriesValue(page, valueStart, end);
   if (value === undefined)
-    throw new EtcdError('parse', `not a metrics line: ${shorten(decodePageText(page, start, end))}`);
+    throw new EtcdError('parse', `not a metrics line: ${toExcerpt(decodePageText(page, start, end))}`);
   return value;
 }
 
@@ -121,6 +117,6 @@ function belongsTo(key: string, family: string): boolean {
   return key.startsWith(family) && /^(?:_bucket|_sum|_count)?(?:\{|$)/.test(key.slice(family.length));
 }
 
-function shorten(text: string): string {
+function toExcerpt(text: string): string {
   return text.length > 80 ? `${text.slice(0, 80)}...` : text;
 }

@@ -41,16 +41,14 @@ export function createScraper({ families, urls, ...options }: ScraperOptions) {
       releasePage(body);
       return text;
     },
-    /** Closes the connections. The next read reconnects with the current TLS files. */
     drop: pages.drop,
   };
 }
 
 export function parseDeclarations(page: Buffer): FamilyDeclarations {
   const declared = new Map<string, Record<string, string>>();
-  for (const [, keyword = '', name = '', text = ''] of page
-    .toString()
-    .matchAll(/^# (HELP|TYPE) ([\w:]+) ?(.{0,500})/gm))
+  const comments = page.toString().matchAll(/^# (HELP|TYPE) ([\w:]+) ?(.{0,500})/gm);
+  for (const [, keyword = '', name = '', text = ''] of comments)
     getOrCreate(declared, name, (): Record<string, string> => ({}))[keyword.toLowerCase()] = text.trim();
   return declared;
 }

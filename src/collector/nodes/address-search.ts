@@ -1,16 +1,14 @@
 import type { MemberSample } from '../../model/sample/sample.ts';
-import { shorten } from '../../text/shorten.ts';
 import { isLoopback } from '../../util/address.ts';
+import { hourMs } from '../../util/time.ts';
 import { parseNodeAddresses } from '../etcd-files/kubernetes-objects.ts';
-import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
-import { getKeyBasename, type ReadValues, toNodeRange } from './node-keys.ts';
+import { decodeObjectName, type ReadValues, toNodeRange } from './node-keys.ts';
 
 export type MemberAddresses = Pick<MemberSample, 'id' | 'name' | 'peerUrls' | 'clientUrls'>;
 
 /** A paginated scan of all nodes for the addresses of members. */
 export type AddressSearch = {
   readonly hosts: readonly string[];
-  /** The number of nodes when the search started. */
   readonly count: number;
   /** Monotonic ms. */
   readonly startedAt: number;
@@ -28,11 +26,11 @@ export type AddressSearch = {
 export const nodesPerPage = 25;
 export const maxScannedNodes = 1000;
 const tooManyNodes = `clusters with more than ${maxScannedNodes} nodes are not searched by address`;
-/** The first sample can be the only one. Later samples read one page each, to avoid a burst of reads. */
+/** The first sample reads several pages, for one-shot commands. Later ones read one each, to avoid bursts. */
 const initialBudget = { pages: 8, ms: 1000 };
-const backoff = { minMs: 5000, maxMs: 3_600_000 };
+const backoff = { minMs: 5000, maxMs: hourMs };
 
-/** Lists the hosts in a member's URLs that can identify its node, so neither loopback nor shared ones. */
+/** Lists the hosts in a member's URLs that can identify its node. Loopback and shared hosts cannot. */
 export function listUniqueHosts(member: MemberAddresses, members: readonly MemberAddresses[]): string[] {
   const others = members.filter(({ id }) => id !== member.id).flatMap(listHosts);
   return listHosts(member).filter((host) => host !== '' && !isLoopback(host) && !others.includes(host));
@@ -47,21 +45,17 @@ export async function advanceAddressSearch(
   last: AddressSearch | undefined,
   now: number,
 ): Promise<AddressSearch> {
-  const isSame = last !== undefined && hosts.every((host) => last.hosts.includes(host));
-  if (isSame && last.next !== undefined) return readNextPage(read, prefix, last);
-  if (isSame && now - last.startedAt < (count === last.count ? backoff.maxMs : last.pauseMs)) return last;
-  const pauseMs = isSame ? Math.min(2 * last.pauseMs, backoff.maxMs) : backoff.minMs;
-  const next = toNodeRange(prefix).key;
-  let search: AddressSearch = { hosts, count, startedAt: now, pauseMs, next, pages: 0, matches: [] };
+  const hasSameHosts = last !== undefined && hosts.every((host) => last.hosts.includes(host));
+  if (hasSameHosts && last.next !== undefined) return readNextPage(read, prefix, last);
+  if (hasSameHosts && now - last.startedAt < (count === last.count ? backoff.maxMs : last.pauseMs)) return last;
+  const pauseMs = hasSameHosts ? Math.min(2 * last.pauseMs, backoff.maxMs) : backoff.minMs;
+  const nextKey = toNodeRange(prefix).key;
+  let search: AddressSearch = { hosts, count, startedAt: now, pauseMs, next: nextKey, pages: 0, matches: [] };
   if (count > maxScannedNodes) return { ...search, next: undefined, problem: tooManyNodes };
   const deadline = performance.now() + initialBudget.ms;
+  const hasBudget = () => last === undefined && search.pages < initialBudget.pages && performance.now() < deadline;
   do search = await readNextPage(read, prefix, search);
-  while (
-    last === undefined &&
-    search.next !== undefined &&
-    search.pages < initialBudget.pages &&
-    performance.now() < deadline
-  );
+  while (search.next !== undefined && hasBudget());
   return search;
 }
 
@@ -83,16 +77,16 @@ async function readNextPage(read: ReadValues, prefix: string, search: AddressSea
   const range = toNodeRange(prefix);
   const { kvs, more } = await read({ ...range, key: search.next ?? range.key, limit: nodesPerPage });
   const matches = [...search.matches];
-  let next: Uint8Array | undefined;
+  let nextKey: Uint8Array | undefined;
   for (const { key, value } of kvs.slice(0, nodesPerPage)) {
     const addresses = parseNodeAddresses(value)?.map(toUrlHost);
     if (addresses === undefined)
       return { ...search, next: undefined, problem: 'node addresses are encrypted or unreadable' };
-    const node = shorten(getKeyBasename(decodeUtf8(key)));
+    const node = decodeObjectName(key);
     for (const host of search.hosts) if (addresses.includes(host)) matches.push({ host, node });
-    if (more) next = Uint8Array.from([...key, 0]);
+    if (more) nextKey = Uint8Array.from([...key, 0]);
   }
-  return { ...search, next, pages: search.pages + 1, matches };
+  return { ...search, next: nextKey, pages: search.pages + 1, matches };
 }
 
 const listHosts = ({ peerUrls, clientUrls }: MemberAddresses): string[] => [

@@ -1,25 +1,28 @@
 import { seesLeader } from '../../model/sample/access.ts';
-import type {
-  ComponentKind,
-  ComponentLease,
-  ControlPlaneSample,
-  RoleNodes,
-} from '../../model/sample/kubernetes-sample.ts';
+import type { ComponentKind, ComponentLease, ControlPlaneSample } from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
-import { type LeaseState, parseLeaseState, parseNodeRoles } from '../etcd-files/kubernetes-objects.ts';
+import { type LeaseState, parseLeaseState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import { isDenied } from '../transport/grpc/rpc-errors.ts';
-import { maxScannedNodes, nodesPerPage } from './address-search.ts';
-import { getKeyBasename, type ReadValues, toNodeKey, toNodeRange } from './node-keys.ts';
+import { decodeObjectName, type ReadValues } from './node-keys.ts';
 import { guardReader, type NodeReaders } from './node-reads.ts';
+import { createNodeRoles } from './node-roles.ts';
 import { deniedBackoffMs } from './read-nodes.ts';
 
+type StoredLeases = {
+  /** Wall clock, in ms. */
+  readonly readAt: number;
+  /** By etcd key, each with its mod revision. */
+  readonly leases: ReadonlyMap<string, { readonly lease: ComponentLease; readonly revision: bigint }>;
+  readonly hasUnreadable: boolean;
+};
+
 const intervalMs = 15_000;
-/** How long a sample waits for its read. The first sample can be the only one. */
+/** How long a sample waits for its read. The first waits longer, because one-shot commands take no other. */
 const waitMs = { first: 1000, later: 100 };
 /** A result is dropped when its refresh is this much overdue. */
 const staleAfterMs = 30_000;
@@ -76,19 +79,10 @@ function pickReader(sample: ClusterSample, readers: NodeReaders): ReadValues | u
   return reader && guardReader(reader, sample.clusterId, best.status?.revision ?? 0n);
 }
 
-export type StoredLeases = {
-  /** Wall clock, in ms. */
-  readonly readAt: number;
-  /** By etcd key, each with its mod revision. */
-  readonly leases: ReadonlyMap<string, { readonly lease: ComponentLease; readonly revision: bigint }>;
-  readonly hasUnreadable: boolean;
-};
-
 const maxApiServers = 30;
 /** An API server renews its lease every ten seconds, but declares a duration of an hour. */
 const apiServerSeconds = 40;
-/** The default duration of a leader election lease. */
-const defaultLeaderSeconds = 15;
+const defaultLeaseSeconds = 15;
 
 /** Reads the leases of the API servers, scheduler and controller manager. Rejects if a call fails. */
 async function readComponentLeases(
@@ -116,24 +110,23 @@ async function readComponentLeases(
     }
   };
 
-  const system = `${prefix}/leases/kube-system`;
-  await readKind('apiserver', { ...toPrefixRange(`${system}/apiserver-`), limit: maxApiServers });
+  const leasePrefix = `${prefix}/leases/kube-system`;
+  await readKind('apiserver', { ...toPrefixRange(`${leasePrefix}/apiserver-`), limit: maxApiServers });
   if (leases.size === 0) {
-    // Fallback before Kubernetes 1.27 and for encrypted Leases: each API server keeps a short-lived key with its
-    // address.
+    // Before Kubernetes 1.27, or with encrypted Leases, fall back to each API server's short-lived address key.
     const { kvs } = await read({ ...toPrefixRange(`${prefix}/masterleases/`), limit: maxApiServers, want: 'keys' });
     for (const { key, modRevision } of kvs.slice(0, maxApiServers)) {
-      const host = shorten(getKeyBasename(decodeUtf8(key)));
+      const host = decodeObjectName(key);
       addLease(decodeUtf8(key), modRevision, { kind: 'apiserver', host, renewedAt: readAt, seconds: apiServerSeconds });
     }
   }
   for (const kind of ['scheduler', 'controller-manager'] as const)
-    await readKind(kind, { key: Buffer.from(`${system}/kube-${kind}`), limit: 1 });
+    await readKind(kind, { key: Buffer.from(`${leasePrefix}/kube-${kind}`), limit: 1 });
   return { readAt, leases, hasUnreadable };
 }
 
 function toComponentLease(kind: ComponentKind, state: LeaseState): ComponentLease | undefined {
-  const { holder, acquiredAt, renewedAt, seconds = defaultLeaderSeconds, host, program } = state;
+  const { holder, acquiredAt, renewedAt, seconds = defaultLeaseSeconds, host, program } = state;
   if (renewedAt === undefined) return undefined;
   if (kind === 'apiserver')
     return program === 'kube-apiserver'
@@ -142,75 +135,4 @@ function toComponentLease(kind: ComponentKind, state: LeaseState): ComponentLeas
   // The holder identity is the host name and a UUID.
   const leader = holder === '' ? {} : { host: holder.replace(/_[0-9a-f-]{36}$/, ''), since: acquiredAt };
   return { kind, ...leader, renewedAt, seconds };
-}
-
-/**
- * The first role that a member's node has applies. RKE2, K3s and RKE have a separate etcd role, and their control plane
- * nodes need not run a member.
- */
-const memberRoles = [['etcd'], ['control-plane', 'master']] as const;
-
-/** The first sample can be the only one. Later reads fetch one page each, to avoid a burst. */
-const initialPages = 4;
-/** The pause between scans grows with the number of nodes. */
-const scanPauseMs = { perPage: 300_000, max: 3_600_000 };
-const maxRereads = 10;
-
-type RolesByNode = Map<string, { readonly roles: readonly string[]; readonly revision: bigint }>;
-
-/** Scans all nodes periodically to find the ones that should run an etcd member. */
-function createNodeRoles(prefix: string) {
-  let nodes: RolesByNode | undefined;
-  let scan: { readonly found: RolesByNode; next: Uint8Array; pages: number } | undefined;
-  let nextScanAt = 0;
-
-  const readPage = async (read: ReadValues, mono: number) => {
-    const range = toNodeRange(prefix);
-    scan ??= { found: new Map(), next: range.key, pages: 0 };
-    const { kvs, more, count } = await read({ ...range, key: scan.next, limit: nodesPerPage });
-    let isUsable = count <= maxScannedNodes && scan.pages * nodesPerPage < maxScannedNodes;
-    for (const { key, value, modRevision } of kvs.slice(0, nodesPerPage)) {
-      const roles = parseNodeRoles(value);
-      if (roles === undefined) isUsable = false;
-      else scan.found.set(shorten(getKeyBasename(decodeUtf8(key))), { roles, revision: modRevision });
-      scan.next = Uint8Array.from([...key, 0]);
-    }
-    scan.pages += 1;
-    if (more && isUsable) return;
-    nodes = isUsable ? scan.found : undefined;
-    nextScanAt = mono + (isUsable ? Math.min(scan.pages * scanPauseMs.perPage, scanPauseMs.max) : scanPauseMs.max);
-    scan = undefined;
-  };
-
-  const rereadNode = async (read: ReadValues, cached: RolesByNode, name: string) => {
-    const minModRevision = (cached.get(name)?.revision ?? 0n) + 1n;
-    const { count, kvs } = await read({ key: toNodeKey(prefix, name), limit: 1, minModRevision });
-    if (count === 0) cached.delete(name);
-    for (const { value, modRevision } of kvs)
-      cached.set(name, { roles: parseNodeRoles(value) ?? [], revision: modRevision });
-  };
-
-  return {
-    /** Rereads nodes whose role disagrees with `memberNodes`, so that a mismatch is never reported from stale data. */
-    read: async (read: ReadValues, memberNodes: readonly string[], mono: number): Promise<RoleNodes | undefined> => {
-      const pages = nextScanAt === 0 && scan === undefined ? initialPages : 1;
-      for (let page = 0; page < pages && mono >= nextScanAt; page++) await readPage(read, mono);
-      if (nodes === undefined) return undefined;
-      const { names } = selectRoleNodes(nodes, memberNodes);
-      const mismatched = [...names, ...memberNodes].filter(
-        (name) => names.includes(name) !== memberNodes.includes(name),
-      );
-      for (const name of mismatched.slice(0, maxRereads)) await rereadNode(read, nodes, name);
-      return selectRoleNodes(nodes, memberNodes);
-    },
-  };
-}
-
-function selectRoleNodes(nodes: RolesByNode, memberNodes: readonly string[]): RoleNodes {
-  const groups = memberRoles.map((aliases) => ({
-    role: aliases[0],
-    names: [...nodes].flatMap(([name, { roles }]) => (aliases.some((role) => roles.includes(role)) ? [name] : [])),
-  }));
-  const used = groups.find(({ names }) => names.some((name) => memberNodes.includes(name)));
-  return used ?? { role: 'control-plane', names: [] };
 }

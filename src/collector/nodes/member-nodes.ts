@@ -7,8 +7,9 @@ import type { WalListener } from '../wal/write-counter.ts';
 import { createControlPlane } from './control-plane.ts';
 import { createNodePods } from './node-pods.ts';
 import { createNodeReads, guardReader, type NodeReaders } from './node-reads.ts';
+import { createNodeWalTracker } from './node-wal-tracker.ts';
 import type { StoredNode } from './read-nodes.ts';
-import { createNodeWalTracker, createReadSchedule } from './read-schedule.ts';
+import { createReadSchedule } from './read-schedule.ts';
 
 /** Adds the WAL writes since the previous sample, if a WAL is being followed. */
 type AddWrites = (sample: ClusterSample, listener: WalListener) => Promise<ClusterSample>;
@@ -22,9 +23,7 @@ export type NodeOptions = {
 
 /** Adds each member's Kubernetes node to a sample. */
 export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {}) {
-  let current:
-    | { readonly clusterId: string | undefined; readonly add: ReturnType<typeof createClusterNodes> }
-    | undefined;
+  let current: { clusterId: string | undefined; add: ReturnType<typeof createClusterNodes> } | undefined;
   let isForced = false;
   return {
     add: (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
@@ -35,7 +34,6 @@ export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {
       isForced = false;
       return added;
     },
-    /** Requests up-to-date nodes for the next sample. */
     readNext: (): void => {
       isForced = true;
     },
@@ -43,7 +41,7 @@ export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {
 }
 
 function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }: NodeOptions) {
-  const reads = createNodeReads();
+  const cache = createNodeReads();
   const schedule = createReadSchedule();
   const walTracker = createNodeWalTracker();
   let addControlPlane: ReturnType<typeof createControlPlane> | undefined;
@@ -51,7 +49,7 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
   let pods: ReturnType<typeof createNodePods> | undefined;
 
   const listNodeStates = ({ id, name }: MemberSample): [string, NodeState | undefined][] => {
-    const stored = reads.last()?.nodes.get(id);
+    const stored = cache.last()?.nodes.get(id);
     return stored?.name === undefined
       ? guessNodeNames(name).map((nodeName) => [nodeName, undefined])
       : [[stored.name, stored.state]];
@@ -65,7 +63,7 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
 
   /** Reads pods from the member that the nodes came from, so that they are at least as recent as the cordon. */
   const updatePods = async ({ at, clusterId }: ClusterSample, readers: NodeReaders): Promise<void> => {
-    const last = reads.last();
+    const last = cache.last();
     if (!followsPods || last?.prefix === undefined) return;
     const nodes = [...last.nodes.values()];
     // Some clusters keep their control plane cordoned, and that is not maintenance.
@@ -82,17 +80,13 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
   };
 
   const addNode = (member: MemberSample): MemberSample => {
-    const stored: StoredNode = reads.last()?.nodes.get(member.id) ?? { problem: reads.problem() };
+    const stored: StoredNode = cache.last()?.nodes.get(member.id) ?? { problem: cache.problem() };
     const node = toMemberNode(stored);
-    if (node === undefined)
-      return stored.problem === undefined
-        ? member
-        : {
-            ...member,
-            nodeProblem: stored.problem,
-            nodePending: reads.isPending(),
-            ...(stored.isEncrypted && { isNodeEncrypted: true }),
-          };
+    if (node === undefined) {
+      if (stored.problem === undefined) return member;
+      const encryption = stored.isEncrypted && { isNodeEncrypted: true };
+      return { ...member, nodeProblem: stored.problem, nodePending: cache.isPending(), ...encryption };
+    }
     const previous = previousMembers.find(({ id }) => id === member.id)?.node;
     return { ...member, node: isDeepStrictEqual(node, previous) ? previous : node };
   };
@@ -100,12 +94,12 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
   return async (polled: ClusterSample, readers: NodeReaders, isForced: boolean): Promise<ClusterSample> => {
     const listener = walTracker.listen(new Map(polled.members.flatMap(listNodeStates)));
     const sample = await addWrites(polled, listener);
-    const due = schedule.planRead(sample, listener.activity, reads.last(), isForced);
-    if (due !== undefined) await reads.read(sample, readers, due.isFull, due.waitMs);
+    const due = schedule.planRead(sample, listener.activity, cache.last(), isForced);
+    if (due !== undefined) await cache.read(sample, readers, due.isFull, due.waitMs);
     await updatePods(sample, readers);
     const members = sample.members.map(addNode);
     previousMembers = members;
-    const prefix = reads.last()?.prefix;
+    const prefix = cache.last()?.prefix;
     if (prefix === undefined || controlPlane === undefined) return { ...sample, members };
     addControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers);
     return addControlPlane({ ...sample, members }, readers);

@@ -1,3 +1,5 @@
+import { shorten } from '../../text/shorten.ts';
+import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import type { EtcdClient, ValuesRequest } from '../transport/grpc/etcd-client.ts';
 import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../transport/grpc/rpcs.ts';
@@ -18,3 +20,5 @@ export const toNodeLeaseKey = (prefix: string, name: string): Uint8Array =>
 export const toNodeRange = (prefix: string): KeyRange => toPrefixRange(`${prefix}/minions/`);
 
 export const getKeyBasename = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+
+export const decodeObjectName = (key: Uint8Array): string => shorten(getKeyBasename(decodeUtf8(key)));

@@ -27,11 +27,10 @@ export function createNodePods(prefix: string) {
   const drains = new Map<string, Drain>();
 
   return {
-    /** `cordoned` has the nodes to follow, by name. */
-    async update(cordoned: ReadonlyMap<string, NodeState>, read: ReadValues | undefined, at: number): Promise<void> {
-      for (const name of drains.keys()) if (!cordoned.has(name)) drains.delete(name);
+    async update(cordonedNodes: ReadonlyMap<string, NodeState>, read: ReadValues | undefined, at: number) {
+      for (const name of drains.keys()) if (!cordonedNodes.has(name)) drains.delete(name);
       if (read === undefined) return;
-      for (const [name, { cordonedAt = at }] of cordoned) {
+      for (const [name, { cordonedAt = at }] of cordonedNodes) {
         const existing = drains.get(name);
         if (existing?.work !== undefined) continue;
         const drain = existing ?? {};

@@ -27,7 +27,7 @@ export function createNodeReads() {
   /** Responses below this revision are stale. */
   let minRevision = 0n;
   let failure: { count: number; memberId: string; retryAt: number; text: string; isTransient: boolean } | undefined;
-  const busy = new Set<string>();
+  const busyIds = new Set<string>();
 
   const readFrom = async (from: MemberSample, reader: ReadValues, sample: ClusterSample, isFull: boolean) => {
     const guarded = guardReader(reader, sample.clusterId, minRevision);
@@ -38,7 +38,7 @@ export function createNodeReads() {
       return response;
     };
     const isNewest = () => last === undefined || last.sample.mono < sample.mono;
-    busy.add(from.id);
+    busyIds.add(from.id);
     try {
       const stored = await readNodes({ read, members: sample.members, isFull, now: sample.mono }, last);
       if (!isNewest() || revision < minRevision) return;
@@ -48,7 +48,7 @@ export function createNodeReads() {
     } catch (error) {
       if (isNewest()) recordFailure(error, from.id, sample.mono);
     } finally {
-      busy.delete(from.id);
+      busyIds.delete(from.id);
     }
   };
 
@@ -77,11 +77,13 @@ export function createNodeReads() {
     Number(isLeader(b)) - Number(isLeader(a));
 
   return {
-    /** Waits up to `waitMs`; a slower response goes into the next sample. A full read tries a second member halfway. */
+    /**
+     * Waits up to `waitMs`, and leaves a slower response to the next sample. A full read is hedged on a second member.
+     */
     read: async (sample: ClusterSample, readers: NodeReaders, isFull: boolean, waitMs: number): Promise<void> => {
       if (isFull) detectRestore(sample);
       const eligible = sample.members.filter(
-        ({ id, status }) => readers.has(id) && !busy.has(id) && (status?.revision ?? minRevision) >= minRevision,
+        ({ id, status }) => readers.has(id) && !busyIds.has(id) && (status?.revision ?? minRevision) >= minRevision,
       );
       let inFlight: Promise<void>[] = [];
       const [first, second] = eligible.sort(compareReaders);
@@ -94,10 +96,10 @@ export function createNodeReads() {
     },
     last: (): LastNodeRead | undefined => last,
     /** Whether the first response or a search by address is still outstanding. */
-    isPending: (): boolean => (last ? last.search?.next !== undefined : (failure?.isTransient ?? busy.size > 0)),
+    isPending: (): boolean => (last ? last.search?.next !== undefined : (failure?.isTransient ?? busyIds.size > 0)),
     /** Explains why there is no result. */
     problem: (): string | undefined =>
-      last ? undefined : (failure?.text ?? (busy.size > 0 ? 'the nodes have not been read yet' : undefined)),
+      last ? undefined : (failure?.text ?? (busyIds.size > 0 ? 'the nodes have not been read yet' : undefined)),
   };
 }
 

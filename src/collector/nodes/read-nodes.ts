@@ -109,13 +109,9 @@ async function readNode(
   cached: StoredNode | undefined,
 ): Promise<StoredNode | undefined> {
   const node = await readKey(request, toNodeKey(prefix, name), cached, decodeNode);
-  return (
-    node && {
-      ...node,
-      name,
-      lease: node.state && (await readLease(request, toNodeLeaseKey(prefix, name), cached?.lease)),
-    }
-  );
+  if (node === undefined) return undefined;
+  const lease = node.state && (await readLease(request, toNodeLeaseKey(prefix, name), cached?.lease));
+  return { ...node, name, lease };
 }
 
 function decodeNode(value: Uint8Array): StoredNode {

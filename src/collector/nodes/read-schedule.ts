@@ -1,12 +1,8 @@
-import { isDeepStrictEqual } from 'node:util';
 import { seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus } from '../../model/sample/raft-status.ts';
-import type { ClusterSample } from '../../model/sample/sample.ts';
-import { type NodeState, parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
-import type { KeyWrite } from '../transport/key-write.ts';
-import type { WalListener } from '../wal/write-counter.ts';
-import { getKeyBasename, leaseNamespace } from './node-keys.ts';
+import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { LastNodeRead } from './node-reads.ts';
+import type { NodeWalActivity } from './node-wal-tracker.ts';
 
 /** Minimum time between reads. While one node is cordoned, a second cordon must be seen immediately. */
 const intervalMs = { cordoned: 900, normal: 2900, withoutNodes: 7900 };
@@ -14,7 +10,7 @@ const intervalMs = { cordoned: 900, normal: 2900, withoutNodes: 7900 };
 /** Every sample reads for this long after a change, because a lost leader's last writes apply after the election. */
 const afterChangeMs = 2500;
 
-/** How long a sample waits for its read. The first sample can be the only one. */
+/** How long a sample waits for its read. The first waits longer, because one-shot commands take no other. */
 const waitMs = { first: 1500, urgent: 800, normal: 150 };
 
 /** See `NodeRequest` for `isFull`. */
@@ -27,22 +23,15 @@ export function createReadSchedule() {
   let changedAt = 0;
   /** The WAL is trusted only after a read at or after this time, from a member that has applied this index. */
   let barrier = { mono: 0, index: 0 };
-  let awaitsChange = false;
+  let isChangePending = false;
 
   const isConfirmed = (last: LastNodeRead | undefined): boolean =>
     last !== undefined &&
     last.sample.mono >= barrier.mono &&
     (last.from.status?.appliedIndex ?? barrier.index) >= barrier.index;
 
-  const trackChanges = (
-    sample: ClusterSample,
-    wal: NodeWalActivity,
-    last: LastNodeRead | undefined,
-    hasChanged: boolean,
-  ) => {
+  const moveBarrier = (sample: ClusterSample, wal: NodeWalActivity, hasChanged: boolean, last?: LastNodeRead) => {
     const { mono, writes } = sample;
-    if (hasChanged) changedAt = mono;
-    awaitsChange = wal.changed || (awaitsChange && !isConfirmed(last));
     const lacksNode = sample.members.some(({ id }) => last?.nodes.get(id)?.name === undefined);
     if (hasChanged || wal.changed || wal.missed || (wal.written && lacksNode) || !isWalCaughtUp(sample))
       barrier = { mono, index: writes?.index ?? 0 };
@@ -54,7 +43,7 @@ export function createReadSchedule() {
     const isUnchanged = isConfirmed(last) || (!isFull && isStillEmpty(sample, last));
     if (isUnchanged && last.search?.next === undefined) return false;
     const isUrgent = hasNodes && (isForced || sample.mono - changedAt < afterChangeMs);
-    return awaitsChange || isUrgent || sample.mono - last.sample.mono >= pickIntervalMs(last);
+    return isChangePending || isUrgent || sample.mono - last.sample.mono >= pickIntervalMs(last);
   };
 
   return {
@@ -66,9 +55,11 @@ export function createReadSchedule() {
       isForced: boolean,
     ): DueRead | undefined => {
       const previous = fingerprint;
-      fingerprint = fingerprintMembers(sample);
+      fingerprint = sample.members.map(fingerprintMember).join();
       const hasChanged = fingerprint !== previous;
-      trackChanges(sample, wal, last, hasChanged);
+      if (hasChanged) changedAt = sample.mono;
+      isChangePending = wal.changed || (isChangePending && !isConfirmed(last));
+      moveBarrier(sample, wal, hasChanged, last);
       if (last === undefined) return { isFull: true, waitMs: previous === undefined ? waitMs.first : waitMs.normal };
       const isFull = last.sample.mono < changedAt;
       const hasNodes = last.prefix !== undefined;
@@ -79,17 +70,8 @@ export function createReadSchedule() {
   };
 }
 
-const fingerprintMembers = ({ members }: ClusterSample): string =>
-  members
-    .map(({ id, name, status, statusError }) => [
-      id,
-      name,
-      status?.term,
-      status?.leaderId,
-      status?.connectedMono,
-      statusError?.kind === 'auth',
-    ])
-    .join();
+const fingerprintMember = ({ id, name, status, statusError }: MemberSample): string =>
+  [id, name, status?.term, status?.leaderId, status?.connectedMono, statusError?.kind === 'auth'].join();
 
 /** Whether all committed entries have been read from the WAL of a member that has a leader. */
 function isWalCaughtUp(sample: ClusterSample): boolean {
@@ -102,11 +84,8 @@ function isWalCaughtUp(sample: ClusterSample): boolean {
 
 /** Whether etcd had no nodes, and nothing has been written since. */
 function isStillEmpty(sample: ClusterSample, { from, nodes }: LastNodeRead): boolean {
-  return (
-    nodes.size === 0 &&
-    from.status !== undefined &&
-    findHighestStatus(sample, 'revision')?.revision === from.status.revision
-  );
+  if (nodes.size > 0 || from.status === undefined) return false;
+  return findHighestStatus(sample, 'revision')?.revision === from.status.revision;
 }
 
 function pickIntervalMs({ nodes, search }: LastNodeRead): number {
@@ -116,52 +95,4 @@ function pickIntervalMs({ nodes, search }: LastNodeRead): number {
   // Some clusters keep all of these nodes cordoned permanently.
   const cordoned = states.filter((state) => state.cordoned).length;
   return cordoned > 0 && cordoned < states.length ? intervalMs.cordoned : intervalMs.normal;
-}
-
-/** Node writes seen in the WAL since the previous sample. */
-export type NodeWalActivity = {
-  /** A member's node was written with a new state. The write may have failed. */
-  changed: boolean;
-  /** Any node was written. */
-  written: boolean;
-  missed: boolean;
-};
-
-/** Tracks WAL writes to the members' nodes and their leases. */
-export function createNodeWalTracker() {
-  const renewals = new Map<string, number | undefined>();
-
-  /** Returns a listener for one sample. `states` has every known or possible name of a member's node. */
-  const listen = (states: ReadonlyMap<string, NodeState | undefined>): WalListener & { activity: NodeWalActivity } => {
-    const names = new Set(states.keys());
-    const activity: NodeWalActivity = { changed: false, written: false, missed: false };
-    for (const name of renewals.keys()) if (!names.has(name)) renewals.delete(name);
-
-    const onNode = (name: string, write: KeyWrite): void => {
-      activity.written = true;
-      // An empty name is a range delete of all nodes.
-      activity.changed ||= name === '';
-      if (!names.has(name)) return;
-      const state = write.kind === 'put' ? parseNodeState(write.value) : undefined;
-      activity.changed ||= !isDeepStrictEqual(state, states.get(name));
-    };
-
-    const onLease = (name: string, write: KeyWrite): void => {
-      if (names.has(name)) renewals.set(name, write.kind === 'put' ? parseLeaseRenewal(write.value) : undefined);
-    };
-
-    return {
-      activity,
-      onWrite: (key, { kubernetes, resource, namespace }, write) => {
-        if (!kubernetes) return;
-        if (resource === 'nodes') onNode(getKeyBasename(key), write);
-        else if (resource === 'leases' && namespace === leaseNamespace) onLease(getKeyBasename(key), write);
-      },
-      onMissed: () => {
-        activity.missed = true;
-      },
-    };
-  };
-
-  return { listen, getRenewalTime: (name: string): number | undefined => renewals.get(name) };
 }

@@ -43,13 +43,9 @@ export function openMemberPage(now: () => number = () => performance.now()) {
 function toLocalSample(sample: ClusterSample, localId: string | undefined): ClusterSample | undefined {
   const { at, mono, intervalSeconds, clusterId } = sample;
   const member = sample.members.find(({ id }) => id === localId);
-  const local = member && {
-    ...dropRelayedData(member),
-    node: undefined,
-    nodeProblem: undefined,
-    nodePending: undefined,
-  };
-  return local && { at, mono, intervalSeconds, clusterId, members: [local], endpoints: [] };
+  if (member === undefined) return undefined;
+  const local = { ...dropRelayedData(member), node: undefined, nodeProblem: undefined, nodePending: undefined };
+  return { at, mono, intervalSeconds, clusterId, members: [local], endpoints: [] };
 }
 
 /** A daemon serves only the metrics and host data that it has read itself. */
@@ -108,8 +104,7 @@ export function readMemberPage(text: string, expected: ExpectedMember): MemberPa
   const shapes = page.shapes.map((keys) => internPageShape(keys, expected.shape));
   const toMetricSet = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes[id];
-    if (shape?.keys.length !== values.length)
-      throw new EtcdError('parse', `${formatBadPage(host)} (values without series)`);
+    if (shape?.keys.length !== values.length) throw createPageError(host, 'values without series');
     return { shape, values };
   };
   const samples = page.samples.map((recorded) => fromRecordedSample(recorded, toMetricSet));
@@ -126,7 +121,7 @@ export function readMemberPage(text: string, expected: ExpectedMember): MemberPa
     }
   }
   if (entries.some(({ mono, member }) => Math.max(mono, member.metrics?.mono ?? mono) > page.mono)) {
-    throw new EtcdError('parse', `${formatBadPage(host)} (the sample is newer than the response)`);
+    throw createPageError(host, 'the sample is newer than the response');
   }
   return { instance: page.instance, mono: page.mono, samples: entries };
 }
@@ -136,15 +131,16 @@ function parsePage(text: string, host: string): z.infer<typeof schema> {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new EtcdError('parse', formatBadPage(host), { cause: error });
+    throw createPageError(host, undefined, error);
   }
   const result = schema.safeParse(value);
   if (result.success) return result.data;
   const { path = [], message } = result.error.issues[0] ?? {};
   const version = (value as { etcdoc?: unknown } | null)?.etcdoc;
-  if (path[0] !== 'etcdoc') throw new EtcdError('parse', `${formatBadPage(host)} (${path.join('.')}: ${message})`);
-  if (typeof version !== 'string' || !version.startsWith('etcdoc/')) throw new EtcdError('parse', formatBadPage(host));
+  if (path[0] !== 'etcdoc') throw createPageError(host, `${path.join('.')}: ${message}`);
+  if (typeof version !== 'string' || !version.startsWith('etcdoc/')) throw createPageError(host);
   throw new EtcdError('parse', `the etcdoc daemon at ${host} runs an incompatible release (${version.slice(0, 40)})`);
 }
 
-const formatBadPage = (host: string) => `${host} did not respond like an etcdoc daemon`;
+const createPageError = (host: string, detail?: string, cause?: unknown) =>
+  new EtcdError('parse', `${host} did not respond like an etcdoc daemon${detail ? ` (${detail})` : ''}`, { cause });

@@ -34,12 +34,10 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
       const polled = URL.parse(endpoint ?? '')?.hostname;
       const peers = member.peerUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
       // Loopback is the member's host only if the member has responded there.
-      const hosts = [polled, ...peers].filter(
-        (host) => host && (!isLoopback(host) || (host === polled && isReachable)),
-      );
+      const isMemberHost = (host: string) => !isLoopback(host) || (host === polled && isReachable);
+      const hosts = [polled, ...peers].filter((host) => host && isMemberHost(host));
       return [...new Set(hosts)].map((host) => `${scheme}://${host}:${port}/member`);
     },
-    /** Reloads the TLS files if they have changed. */
     refresh: () => {
       if (tls.refresh()) pages.drop();
     },

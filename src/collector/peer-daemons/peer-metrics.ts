@@ -96,10 +96,7 @@ type DaemonSample = {
   readonly host: HostSample | undefined;
 };
 
-function extractSamples(
-  { mono, samples }: MemberPageContent,
-  host: string,
-): { newest: DaemonSample; before: DaemonSample | undefined } {
+function extractSamples({ mono, samples }: MemberPageContent, host: string) {
   const last = samples.at(-1);
   const { metrics, metricsError } = last?.member ?? {};
   const ageSeconds = (mono - Math.min(last?.mono ?? mono, metrics?.mono ?? mono)) / 1000;
@@ -107,11 +104,8 @@ function extractSamples(
     throw new EtcdError('other', `the etcdoc daemon at ${host} last sampled ${formatDuration(ageSeconds)} ago`);
   }
   if (metrics === undefined) {
-    const reason = metricsError?.text ?? 'no reason given';
-    throw new EtcdError(
-      metricsError?.kind ?? 'other',
-      `the etcdoc daemon at ${host} cannot read them either: ${reason}`,
-    );
+    const { kind = 'other', text = 'no reason given' } = metricsError ?? {};
+    throw new EtcdError(kind, `the etcdoc daemon at ${host} cannot read them either: ${text}`);
   }
   const { everySeconds } = last;
   const [first] = samples;
@@ -133,12 +127,8 @@ function computeDueTime({ metrics, everySeconds }: DaemonSample, offset: number,
 }
 
 /** Converts a sample as if it had been scraped at `url`. The daemon shares the member's host, and so its clock. */
-function toLocalTime(
-  { metrics, everySeconds }: DaemonSample,
-  url: string,
-  offset: number,
-  { clock }: FetchedPage,
-): MetricsSample {
+function toLocalTime(remote: DaemonSample, url: string, offset: number, { clock }: FetchedPage): MetricsSample {
+  const { metrics, everySeconds } = remote;
   const relay = { from: metrics.from, everySeconds };
   return { ...metrics, from: url, mono: metrics.mono + offset, relay, clock };
 }

@@ -1,6 +1,7 @@
 import type { CertificateSample } from '../../model/sample/sample.ts';
 import { readCertificates, readTrustedCas, type TrustedCas } from '../../system/pem/pem-files.ts';
 import { errorMessage } from '../../text/errors.ts';
+import { hourMs } from '../../util/time.ts';
 import type { CertificateFile } from '../discovery/candidate.ts';
 import { openHost } from '../discovery/host-files.ts';
 
@@ -14,9 +15,7 @@ export function readCertificateExpiries(files: readonly CertificateFile[]): Cert
   });
 }
 
-export function listUnreadableCertificates(
-  files: readonly CertificateFile[],
-): { readonly path: string; readonly text: string }[] {
+export function listUnreadableCertificates(files: readonly CertificateFile[]): { path: string; text: string }[] {
   return files.flatMap(({ what, path }) => {
     const { problem } = readExpiries({ what, path });
     return problem === undefined ? [] : [{ path, text: `${what} ${problem}` }];
@@ -44,19 +43,13 @@ export function watchCertificates(files: readonly CertificateFile[]) {
       return expiries.length > 0 ? expiries : undefined;
     },
     problems: () => problems,
-    /** Call when a file has changed. */
     invalidate: () => {
       dueAt = Number.NEGATIVE_INFINITY;
     },
   };
 }
 
-const hourMs = 3_600_000;
-
-function readExpiries({ what, path }: CertificateFile): {
-  readonly expiries: readonly number[];
-  readonly problem?: string;
-} {
+function readExpiries({ what, path }: CertificateFile): { expiries: readonly number[]; problem?: string } {
   // Another user's process can name any path, so only a small regular file is read.
   const file = openHost().read(path);
   if (file.state !== 'text')

@@ -18,13 +18,8 @@ type FullPages = {
 export function openFullPageReader(connection: Connection, signal: AbortSignal) {
   const { dialTimeoutMs, commandTimeoutMs } = connection;
   const urls = indexByRedactedUrl(connection.metricsUrls.map(toMetricsUrl));
-  const scraper = createScraper({
-    tls: openTlsStore(connection.tls),
-    dialTimeoutMs,
-    families: new Set(),
-    urls,
-    signal,
-  });
+  const tls = openTlsStore(connection.tls);
+  const scraper = createScraper({ tls, dialTimeoutMs, families: new Set(), urls, signal });
   signal.addEventListener('abort', scraper.drop);
   const shapes = new Map<string, PageShape>();
 

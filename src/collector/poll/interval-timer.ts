@@ -6,15 +6,15 @@ export function createIntervalTimer<T>(task: (intervalSeconds: number) => Promis
   let seconds = intervalSeconds;
   let stopped = false;
   /** The trigger of the next run, or undefined for a scheduled run. */
-  let next: 'now' | 'soon' | undefined;
-  let last: typeof next;
+  let trigger: 'now' | 'soon' | undefined;
+  let lastTrigger: typeof trigger;
   let wake = () => {};
 
-  const sleepUntil = async (due: () => number) => {
-    while (!stopped && performance.now() < due()) {
+  const sleepUntil = async (getDueTime: () => number) => {
+    while (!stopped && performance.now() < getDueTime()) {
       const woken = Promise.withResolvers<void>();
       wake = woken.resolve;
-      const timer = setTimeout(wake, Math.max(0, due() - performance.now()));
+      const timer = setTimeout(wake, Math.max(0, getDueTime() - performance.now()));
       await woken.promise;
       clearTimeout(timer);
     }
@@ -23,18 +23,18 @@ export function createIntervalTimer<T>(task: (intervalSeconds: number) => Promis
   async function* results(): AsyncGenerator<T, void> {
     let start = performance.now();
     while (!stopped) {
-      last = next;
-      next = undefined;
+      lastTrigger = trigger;
+      trigger = undefined;
       const result = await task(seconds);
       if (stopped) return;
       yield result;
       const ended = performance.now();
       await sleepUntil(() => {
-        if (next === 'now') return 0;
+        if (trigger === 'now') return 0;
         const scheduled = findNextStart(start, ended, seconds * 1000);
-        return next === 'soon' ? Math.min(scheduled, start + minGapMs) : scheduled;
+        return trigger === 'soon' ? Math.min(scheduled, start + minGapMs) : scheduled;
       });
-      start = next === undefined ? findNextStart(start, ended, seconds * 1000) : performance.now();
+      start = trigger === undefined ? findNextStart(start, ended, seconds * 1000) : performance.now();
     }
   }
 
@@ -45,13 +45,13 @@ export function createIntervalTimer<T>(task: (intervalSeconds: number) => Promis
       wake();
     },
     runNow: () => {
-      next = 'now';
+      trigger = 'now';
       wake();
     },
     /** Runs the task early, but never twice in a row, so calling this can at most double the rate. */
     runSoon: () => {
-      if (last === 'soon') return;
-      next ??= 'soon';
+      if (lastTrigger === 'soon') return;
+      trigger ??= 'soon';
       wake();
     },
     stop: () => {

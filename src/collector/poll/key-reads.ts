@@ -1,19 +1,16 @@
 import { slowReadSeconds } from '../../model/metrics/evaluate-query.ts';
 import { findHighestStatus } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, LinearizableSample } from '../../model/sample/sample.ts';
-import { createMemberNodes } from '../nodes/member-nodes.ts';
-import type { ReadValues } from '../nodes/node-keys.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { grpcCodes } from '../transport/grpc/grpc-call.ts';
 import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
 import { StalledConnectionError } from '../transport/hedged-request.ts';
 import { decodeLock, lockKey } from '../transport/lock-key.ts';
-import type { LocalConnection } from '../wal/local-connection.ts';
-import { createLocalWalSampler } from '../wal/wal-sampler.ts';
-import type { WalListener } from '../wal/write-counter.ts';
 
 export type VoterClient = { readonly id: string; readonly client: EtcdClient };
+
+const retrySeconds = 5;
 
 /**
  * Runs linearizable reads on their own schedule and deadline. Each costs the leader a round of heartbeats (but no raft
@@ -22,7 +19,7 @@ export type VoterClient = { readonly id: string; readonly client: EtcdClient };
 export function createLinearizableReads(everySeconds: number, deadlineMs: number, signal: AbortSignal) {
   const last = new Map<string, LinearizableSample>();
   /** The members whose last read failed or was slow, the oldest read first. */
-  const toRepeat = new Set<string>();
+  const retryIds = new Set<string>();
   let readAt = Number.NEGATIVE_INFINITY;
   let busy = false;
   let nextIndex = 0;
@@ -45,8 +42,8 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       last.set(id, denied ? { at, seconds } : { at, error: toSampleError(error) });
     } finally {
       const { seconds = Number.POSITIVE_INFINITY } = last.get(id) ?? {};
-      const wasSlow = toRepeat.delete(id);
-      if (seconds > slowReadSeconds) toRepeat.add(id);
+      const wasSlow = retryIds.delete(id);
+      if (seconds > slowReadSeconds) retryIds.add(id);
       // The first slow read is confirmed or refuted with the next sample.
       if (seconds > slowReadSeconds && Number.isFinite(seconds) && !wasSlow) readAt = Number.NEGATIVE_INFINITY;
       busy = false;
@@ -56,9 +53,9 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   return {
     /** Starts a read in the background if one is due and none is running. */
     readIfDue: (readers: readonly VoterClient[]) => {
-      const [retry] = [...toRepeat].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
+      const [retry] = [...retryIds].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
       const reader = retry ?? readers[nextIndex % Math.max(1, readers.length)];
-      const waitSeconds = retry === undefined ? everySeconds : Math.min(repeatSeconds, everySeconds);
+      const waitSeconds = retry === undefined ? everySeconds : Math.min(retrySeconds, everySeconds);
       if (busy || reader === undefined || performance.now() < readAt + waitSeconds * 1000) return;
       busy = true;
       if (retry === undefined) nextIndex += 1;
@@ -66,32 +63,6 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       void read(reader);
     },
     getLast: (id: string) => last.get(id),
-  };
-}
-
-const repeatSeconds = 5;
-
-/** Adds the members' Kubernetes nodes to a sample. With `readsAll`, also adds WAL writes and the control plane. */
-export function createClusterContent(connection: LocalConnection, readsAll: boolean, followsPods?: boolean) {
-  const wal = readsAll ? createLocalWalSampler(connection) : undefined;
-
-  const addWrites = async (sample: ClusterSample, listener?: WalListener): Promise<ClusterSample> => {
-    const writes = await wal?.read(sample.intervalSeconds, sample.clusterId, listener);
-    return writes === undefined ? sample : { ...sample, writes };
-  };
-
-  const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
-  const nodes = connection.withoutNodes ? undefined : createMemberNodes(addWrites, { controlPlane, followsPods });
-  const toNodeReader = ({ id, client }: VoterClient): [string, ReadValues] => [
-    id,
-    (request) => client.values(request, connection.commandTimeoutMs),
-  ];
-
-  return {
-    add: (sample: ClusterSample, readers: readonly VoterClient[]): Promise<ClusterSample> =>
-      nodes?.add(sample, new Map(readers.map(toNodeReader))) ?? addWrites(sample),
-    readNext: (): void => nodes?.readNext(),
-    close: (): void => wal?.close(),
   };
 }
 

@@ -10,6 +10,7 @@ import {
   type MemberSample,
   maxPolledMembers,
   type OtherCluster,
+  type SampleError,
   type UnpolledMember,
 } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -118,13 +119,8 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
       configured.flatMap((endpoint): EndpointSample[] => {
         if (isOtherCluster(endpoint)) {
           const text = `${endpoint} belongs to another cluster (${getClusterId(endpoint)}, this one is ${clusterId})`;
-          return [
-            {
-              endpoint,
-              error: { kind: 'cluster-mismatch', text: shorten(text) },
-              cluster: describeOtherCluster(endpoint),
-            },
-          ];
+          const error: SampleError = { kind: 'cluster-mismatch', text: shorten(text) };
+          return [{ endpoint, error, cluster: describeOtherCluster(endpoint) }];
         }
         if (findOwner(endpoint) !== undefined) return [];
         const failure = failures.get(toEndpointKey(endpoint));

@@ -57,12 +57,10 @@ function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, dead
 
 /** Finds out which member responds at each endpoint. */
 export async function identifyEndpoints(endpoints: readonly string[], query: Query): Promise<void> {
-  await Promise.all(
-    endpoints.map(async (endpoint) => {
-      if ((await identify(endpoint, query)) && query.cluster.hasMultipleClusters())
-        await fetchRevision(endpoint, query);
-    }),
-  );
+  const requests = endpoints.map(async (endpoint) => {
+    if ((await identify(endpoint, query)) && query.cluster.hasMultipleClusters()) await fetchRevision(endpoint, query);
+  });
+  await Promise.all(requests);
 }
 
 /** Takes the member list from the first of `sources` that responds for this cluster. */

@@ -84,13 +84,13 @@ export function createMemberPoll(context: MemberPollContext) {
         markReachable(endpoint);
         return { status };
       } catch (error) {
-        const thrown = toSampleError(error);
+        const sampleError = toSampleError(error);
         if (isDenied(error)) {
           markReachable(endpoint);
-          return { statusError: thrown };
+          return { statusError: sampleError };
         }
-        failure = pickError(failure, thrown);
-        if (!failoverErrors.has(thrown.kind) || !hasTimeLeft(request.deadlineAt)) break;
+        failure = pickError(failure, sampleError);
+        if (!failoverErrors.has(sampleError.kind) || !hasTimeLeft(request.deadlineAt)) break;
       }
     }
     activeEndpoint = undefined;
@@ -117,20 +117,12 @@ export function createMemberPoll(context: MemberPollContext) {
         const local = addresses.map((url) => new URL(url).hostname).filter(isLoopback);
         derived.push(...local.map((name) => `http://${name}:2381/metrics`));
         const hosts = collectMemberHosts(member, addresses);
-        return [
-          ...new Set([...metricsUrls.listForMember(member.id, hosts), ...derived, ...metricsUrls.listUnread(hosts)]),
-        ];
+        const configured = metricsUrls.listForMember(member.id, hosts);
+        return [...new Set([...configured, ...derived, ...metricsUrls.listUnread(hosts)])];
       };
       const daemonUrls = () => peerDaemons?.listUrls(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
       const isUp = pendingStatus.then((result) => 'status' in result || result.statusError.kind === 'auth');
-      const metricsRequest = {
-        id: member.id,
-        clusterId,
-        directUrls,
-        daemonUrls,
-        isUp,
-        deadlineAt,
-      };
+      const metricsRequest = { id: member.id, clusterId, directUrls, daemonUrls, isUp, deadlineAt };
       const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
       const endpoint = preferred ?? addresses[0] ?? '';
       const learner = 'status' in result ? result.status.learner : member.learner;

@@ -9,7 +9,8 @@ import { createEtcdClient, type EtcdClient, type ListedMember } from '../transpo
 import type { KnownCluster } from './known-cluster.ts';
 import { createMemberPoll, type MemberPoll } from './member-poll.ts';
 import type { MetricsUrls } from './metrics-urls.ts';
-import { createSharedAddresses, createSharedPages } from './shared-addresses.ts';
+import { createSharedAddresses } from './shared-addresses.ts';
+import { createSharedPages } from './shared-pages.ts';
 
 type MemberPollsContext = {
   readonly cluster: KnownCluster;
@@ -62,9 +63,9 @@ export function createMemberPolls(context: MemberPollsContext) {
   });
 
   /** Polls the members that are missing from `samples`, and adds them. */
-  const poll = async (limits: RoundLimits, samples: Map<string, MemberSample>): Promise<void> => {
+  const poll = async (deadlines: RoundLimits, samples: Map<string, MemberSample>): Promise<void> => {
     const members = cluster.members().filter(({ id }) => !samples.has(id));
-    for (const sample of await rounds.poll(members, limits)) samples.set(sample.id, sample);
+    for (const sample of await rounds.poll(members, deadlines)) samples.set(sample.id, sample);
   };
 
   const resetMember = (id: string) => {
@@ -126,12 +127,12 @@ export type RoundLimits = { readonly deadlineAt: number; readonly shortDeadlineA
 export function createPollRounds(pollMember: (member: ListedMember, deadlineAt: number) => Promise<MemberSample>) {
   const inFlight = new Map<string, Promise<MemberSample>>();
   const timedOut = new Map<string, MemberSample>();
-  let carried = false;
+  let hasReusedPoll = false;
 
   const startPoll = (member: ListedMember, deadlineAt: number): Promise<MemberSample> => {
     const running = inFlight.get(member.id);
     if (running !== undefined) {
-      carried = true;
+      hasReusedPoll = true;
       return running;
     }
     const pending: Promise<MemberSample> = pollMember(member, deadlineAt)
@@ -155,16 +156,15 @@ export function createPollRounds(pollMember: (member: ListedMember, deadlineAt: 
       });
       await Promise.all(pending.filter((_, index) => !timedOutBefore.has(members[index]?.id ?? '')));
       await waitAtMost(Promise.all(pending), getRemainingMs(shortDeadlineAt));
-      return members.flatMap((member) => {
-        const sample = results.get(member.id) ?? reuseFailure(timedOutBefore.get(member.id), member);
-        return sample === undefined ? [] : [sample];
-      });
+      const getSample = (member: ListedMember) =>
+        results.get(member.id) ?? reuseFailure(timedOutBefore.get(member.id), member);
+      return members.flatMap((member) => getSample(member) ?? []);
     },
     /** Whether a round has reused a poll of an earlier round since the last call. */
     takeCarryOver: () => {
-      const wasCarried = carried;
-      carried = false;
-      return wasCarried;
+      const wasReused = hasReusedPoll;
+      hasReusedPoll = false;
+      return wasReused;
     },
     /** Makes the next round start a new poll of this member and wait for it. */
     resetMember: (id: string) => {

@@ -29,14 +29,16 @@ export type MetricsSource = { readonly read: (request: MetricsRequest) => Promis
 
 type FailedUrl = { readonly url: string; readonly error: SampleError };
 
+const retryDirectMs = 300_000;
+const maxTimeoutStreak = 3;
+
 /** If all URLs fail, they are retried after `pauseMs`. */
 export function createMetricsSource(
   scraper: Pick<Scraper, 'scrape'>,
   daemon?: Pick<PeerMetrics, 'read'>,
   pauseMs = 30_000,
 ): MetricsSource {
-  /** The URL that worked last. */
-  let current: string | undefined;
+  let workingUrl: string | undefined;
   let shape: PageShape | undefined;
   let failed: FailedUrl[] = [];
   let pausedUntil = 0;
@@ -46,10 +48,10 @@ export function createMetricsSource(
   /** Undefined while the member is reachable. */
   let unreachableSince: number | undefined;
 
-  const readUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample> => {
-    if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, limitMs, shape);
+  const readUrl = async (url: string, request: MetricsRequest, timeoutMs: number): Promise<MetricsSample> => {
+    if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, timeoutMs, shape);
     const { id: memberId, clusterId, isUp } = request;
-    const sample = await daemon.read(url, { memberId, clusterId }, limitMs);
+    const sample = await daemon.read(url, { memberId, clusterId }, timeoutMs);
     // A sample from before the member became unreachable does not prove that it is running.
     if (!(await isUp) && sample.mono <= (unreachableSince ?? Number.POSITIVE_INFINITY)) {
       throw new EtcdError('other', 'the daemon has not sampled since the member stopped responding');
@@ -57,9 +59,13 @@ export function createMetricsSource(
     return sample;
   };
 
-  const tryUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample | undefined> => {
+  const tryUrl = async (
+    url: string,
+    request: MetricsRequest,
+    timeoutMs: number,
+  ): Promise<MetricsSample | undefined> => {
     try {
-      const sample = await readUrl(url, request, limitMs);
+      const sample = await readUrl(url, request, timeoutMs);
       const owner = findPageMemberId(sample.set);
       if (owner !== undefined && owner !== request.id) {
         throw new EtcdError('other', `the page belongs to member ${owner}`, { code: 'other-member' });
@@ -72,8 +78,8 @@ export function createMetricsSource(
   };
 
   const remember = (url: string, { set, relay }: MetricsSample) => {
-    if (relay && current !== url) retryDirectAt = performance.now() + retryDirectMs;
-    current = url;
+    if (relay && workingUrl !== url) retryDirectAt = performance.now() + retryDirectMs;
+    workingUrl = url;
     if (!relay) shape = set.shape;
     failed = [];
     timeouts = 0;
@@ -94,10 +100,10 @@ export function createMetricsSource(
   const nextUrl = (request: MetricsRequest) => request.directUrls().find(isUntried) ?? nextDaemonUrl(request);
 
   const expireAttempts = (request: MetricsRequest) => {
-    const usesDaemon = current !== undefined && request.daemonUrls().includes(current);
-    if (usesDaemon && performance.now() >= retryDirectAt) current = undefined;
-    if (current !== undefined) failed = [];
-    if (timeouts < maxTimeouts) failed = failed.filter(({ error }) => error.kind !== 'timeout');
+    const usesDaemon = workingUrl !== undefined && request.daemonUrls().includes(workingUrl);
+    if (usesDaemon && performance.now() >= retryDirectAt) workingUrl = undefined;
+    if (workingUrl !== undefined) failed = [];
+    if (timeouts < maxTimeoutStreak) failed = failed.filter(({ error }) => error.kind !== 'timeout');
   };
 
   /** A busy member can be slow, so its URL is abandoned only after several timeouts. */
@@ -105,17 +111,19 @@ export function createMetricsSource(
     timeouts += 1;
     const daemonUrl = hasFallback && hasTimeLeft(request.deadlineAt) ? nextDaemonUrl(request) : undefined;
     const metrics = daemonUrl && (await tryUrl(daemonUrl, request, getRemainingMs(request.deadlineAt)));
-    if (!daemonUrl || !metrics) return timeouts < maxTimeouts ? { metricsError: combineErrors(failed) } : undefined;
-    if (timeouts >= maxTimeouts) remember(daemonUrl, metrics);
+    if (!daemonUrl || !metrics)
+      return timeouts < maxTimeoutStreak ? { metricsError: combineErrors(failed) } : undefined;
+    if (timeouts >= maxTimeoutStreak) remember(daemonUrl, metrics);
     return { metrics };
   };
 
   /** Returns undefined if the next URL should be tried. */
   const readCandidate = async (url: string, request: MetricsRequest, isUp: Promise<boolean>) => {
-    const leftMs = getRemainingMs(request.deadlineAt);
+    const remainingMs = getRemainingMs(request.deadlineAt);
     // A new URL gets half of the time, so that the daemon can still be queried after a timeout.
-    const hasFallback = url !== current && !request.daemonUrls().includes(url) && nextDaemonUrl(request) !== undefined;
-    const metrics = await tryUrl(url, request, hasFallback ? leftMs / 2 : leftMs);
+    const hasFallback =
+      url !== workingUrl && !request.daemonUrls().includes(url) && nextDaemonUrl(request) !== undefined;
+    const metrics = await tryUrl(url, request, hasFallback ? remainingMs / 2 : remainingMs);
     if (metrics !== undefined) {
       remember(url, metrics);
       return { metrics };
@@ -136,10 +144,10 @@ export function createMetricsSource(
         pausedUntil = 0;
       }
       expireAttempts(request);
-      for (let url = current ?? nextUrl(request); url !== undefined; url = nextUrl(request)) {
+      for (let url = workingUrl ?? nextUrl(request); url !== undefined; url = nextUrl(request)) {
         const result = await readCandidate(url, request, isUp);
         if (result !== undefined) return result;
-        current = undefined;
+        workingUrl = undefined;
         if (!hasTimeLeft(request.deadlineAt)) break;
       }
       if (nextUrl(request) === undefined) pausedUntil = performance.now() + pauseMs;
@@ -147,10 +155,6 @@ export function createMetricsSource(
     },
   };
 }
-
-const retryDirectMs = 300_000;
-/** A URL counts as unreachable after this many consecutive timeouts. */
-const maxTimeouts = 3;
 
 /** Combines the errors of all URLs into one, which has the kind of the first. */
 function combineErrors(failed: readonly FailedUrl[]): SampleError {

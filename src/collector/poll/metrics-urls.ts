@@ -7,6 +7,8 @@ import { collectMemberHosts } from '../transport/member-addresses.ts';
 
 export type MetricsUrls = ReturnType<typeof createMetricsUrls>;
 
+const retryMs = 30_000;
+
 /** Maps configured metrics URLs to members by the ID on each page, so the order of the URLs does not matter. */
 export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
   const owners = new Map<string, string | undefined>();
@@ -86,5 +88,3 @@ export const listDefaultMetricsUrls = (endpoint: string): readonly string[] => [
   toMetricsUrl(endpoint),
   `http://${new URL(endpoint).hostname}:2381/metrics`,
 ];
-
-const retryMs = 30_000;

@@ -5,6 +5,7 @@ import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
+import { clamp } from '../../util/math.ts';
 import { describeClosed } from '../transport/connection-errors.ts';
 import {
   guessPeerPort,
@@ -15,6 +16,15 @@ import {
 } from '../transport/port-probe.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
 
+type PeerProbe = {
+  /** A member ID or an endpoint. */
+  readonly target: string;
+  /** A partitioned member lacks a leader or a peer. A healthy member is probed for comparison. */
+  readonly reason: 'unresponsive' | 'partitioned' | 'comparison';
+  readonly url: string;
+  readonly run: (options: PeerPortOptions) => Promise<PeerPortSample | undefined>;
+};
+
 /** Kept for as long as the reason for the probe lasts. Times are monotonic ms. */
 type ProbeState = { readonly since: number; dueAt: number; isRunning?: boolean; port?: PeerPortSample | undefined };
 
@@ -22,15 +32,15 @@ type ProbeState = { readonly since: number; dueAt: number; isRunning?: boolean; 
 const initialDelayMs = { unresponsive: 0, partitioned: 1500, comparison: 3000 } as const;
 /** etcd logs each handshake without a certificate, so the pause grows with the age of the problem. */
 const pauseMs = { min: 4000, max: 30_000 };
-const silenceMs = { first: 100, later: 1000 };
+const clientWaitMs = { first: 100, later: 1000 };
 /** An overdue sample waits only briefly, unless it is the only sample. */
 const waitMs = { max: 1200, overdue: 200 };
 
 /**
  * Adds peer port probes to a sample. They run in the background, and their results go into later samples. Only the
- * first sample waits for them, because it can be the only one.
+ * first sample waits for them, because one-shot commands take no other.
  */
-export function createPeerPorts({ dialTimeoutMs, tls }: LocalConnection, closing: AbortSignal, isOnlySample = false) {
+export function createPeerPorts({ dialTimeoutMs, tls }: LocalConnection, signal: AbortSignal, isOnlySample = false) {
   const states = new Map<string, ProbeState>();
   let isFirst = true;
 
@@ -40,11 +50,11 @@ export function createPeerPorts({ dialTimeoutMs, tls }: LocalConnection, closing
     const state = getOrCreate(states, toProbeKey(probe), (): ProbeState => ({ since: now, dueAt }));
     if (state.isRunning || now < state.dueAt) return;
     state.isRunning = true;
-    const silence = isFirst ? silenceMs.first : silenceMs.later;
-    const options = { timeoutMs: dialTimeoutMs, silenceMs: silence, caFile: tls.ca, signal: closing };
+    const clientWait = isFirst ? clientWaitMs.first : clientWaitMs.later;
+    const options = { timeoutMs: dialTimeoutMs, silenceMs: clientWait, caFile: tls.ca, signal };
     state.port = await probe.run(options).catch(() => undefined);
     state.isRunning = false;
-    state.dueAt = performance.now() + Math.min(pauseMs.max, Math.max(pauseMs.min, now - state.since));
+    state.dueAt = performance.now() + clamp(now - state.since, pauseMs.min, pauseMs.max);
   };
 
   const getResult = (probe: PeerProbe | undefined) => probe && states.get(toProbeKey(probe))?.port;
@@ -110,15 +120,6 @@ function dropFalseTlsHints(sample: ClusterSample): ClusterSample {
   return { ...sample, members: members.map((member) => (isPlainFailure(member) ? dropHint(member) : member)) };
 }
 
-export type PeerProbe = {
-  /** A member ID or an endpoint. */
-  readonly target: string;
-  /** A partitioned member lacks a leader or a peer. A healthy member is probed for comparison. */
-  readonly reason: 'unresponsive' | 'partitioned' | 'comparison';
-  readonly url: string;
-  readonly run: (options: PeerPortOptions) => Promise<PeerPortSample | undefined>;
-};
-
 /** Returns no probes for a healthy cluster. */
 function planPeerProbes({ clusterId, members, endpoints }: ClusterSample): PeerProbe[] {
   if (clusterId === undefined)
@@ -137,12 +138,12 @@ function planPeerProbes({ clusterId, members, endpoints }: ClusterSample): PeerP
     const run = (options: PeerPortOptions) =>
       hasTimedOut
         ? probeBothPorts(endpoint, () => probePeerPort(url, options), options)
-        : probeEither(url, findFallbackUrl(member, url, members), options);
+        : probeWithFallback(url, findFallbackUrl(member, url, members), options);
     return { target: member.id, reason: hasTimedOut ? 'unresponsive' : 'partitioned', url: url.origin, run };
   });
 }
 
-/** The certificates of reachable members can be why another is rejected, and show what its own should look like. */
+/** Probes reachable members, because comparing their certificates can explain why a peer is rejected. */
 const planComparisonProbes = ({ members }: ClusterSample): PeerProbe[] =>
   members.flatMap(({ id, status, peerUrls }): PeerProbe | [] => {
     const url = status && parseHttpUrl(peerUrls[0]);
@@ -153,22 +154,25 @@ const planComparisonProbes = ({ members }: ClusterSample): PeerProbe[] =>
 /** Whether a reachable member has no leader, or has lost its connection to another reachable member. */
 function isPartitioned(member: MemberSample, members: readonly MemberSample[]): boolean {
   if (member.status === undefined) return false;
-  return (
-    seesLeader(member) === false ||
-    members.some((other) => other !== member && other.status && (hasLost(other, member) || hasLost(member, other)))
-  );
+  if (seesLeader(member) === false) return true;
+  const reachable = members.filter((other) => other !== member && other.status);
+  return reachable.some((other) => hasLostPeer(other, member) || hasLostPeer(member, other));
 }
 
 /** A peer that was never reached has no series. */
-function hasLost({ metrics }: MemberSample, { id }: MemberSample): boolean {
+function hasLostPeer({ metrics }: MemberSample, { id }: MemberSample): boolean {
   const links = metrics ? listSeries(metrics.set, 'etcd_network_active_peers') : [];
   return links.length > 0 && !links.some(({ labels, value }) => labels.Remote === id && value > 0);
 }
 
-async function probeEither(listed: URL, other: URL | undefined, options: PeerPortOptions): Promise<PeerPortSample> {
+async function probeWithFallback(
+  listed: URL,
+  fallback: URL | undefined,
+  options: PeerPortOptions,
+): Promise<PeerPortSample> {
   const port = await probePeerPort(listed, options);
-  if (port.state === 'answers' || other === undefined) return port;
-  return isEtcdPeerPort(await probePeerPort(other, options)) ? { ...port, foundAt: other.origin } : port;
+  if (port.state === 'answers' || fallback === undefined) return port;
+  return isEtcdPeerPort(await probePeerPort(fallback, options)) ? { ...port, foundAt: fallback.origin } : port;
 }
 
 /** Returns the listed peer port on the member's API host, if that is a different host that its peers could use. */

@@ -3,6 +3,7 @@ import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
+import { hourMs } from '../../util/time.ts';
 import type { Connection } from '../transport/connection.ts';
 import { describeCertificate } from '../transport/peer-certificate.ts';
 import { internalErrorAlert, listChainNames, readServerHello } from '../transport/server-hello.ts';
@@ -10,16 +11,16 @@ import { internalErrorAlert, listChainNames, readServerHello } from '../transpor
 /** etcd logs each probe, so they are frequent only while somebody is likely to be replacing a certificate. */
 const intervalMs = { normal: 900_000, atRisk: 15_000, min: 5000 };
 /** A certificate is probed often before it expires, so that a timely renewal never shows as an expiry. */
-const lookAheadMs = 3_600_000;
+const lookAheadMs = hourMs;
 
 type Probe = { result: PeerTlsSample; startedMono: number; trigger?: string; isRunning?: boolean };
 
 /** Adds the peer certificate of each responding member. No sample waits for a probe. */
-export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTimeoutMs' | 'tls'>, closing: AbortSignal) {
+export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTimeoutMs' | 'tls'>, signal: AbortSignal) {
   const probes = new Map<string, Probe>();
 
   const read = async (url: URL): Promise<PeerTlsSample> => {
-    const { chain, trustedNames, alert } = await readServerHello(url, dialTimeoutMs, closing);
+    const { chain, trustedNames, alert } = await readServerHello(url, dialTimeoutMs, signal);
     const certificate = chain[0] && describeCertificate(chain[0], url, tls.ca);
     const at = Date.now();
     if (certificate === undefined)
@@ -31,7 +32,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
   const run = async (probe: Probe, url: URL) => {
     probe.isRunning = true;
     const result = await read(url).catch((): PeerTlsSample => ({ at: Date.now(), state: 'unreachable' }));
-    // One lost probe must not clear a known fault.
+    // One failed probe must not clear a known problem.
     const isRecent = probe.result.state !== 'pending' && result.at - probe.result.at < 2 * intervalMs.normal;
     if (result.state !== 'unreachable' || !isRecent) probe.result = result;
     probe.isRunning = false;
@@ -52,10 +53,9 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
     const cordons = members.filter(({ node }) => node?.cordoned).map(({ id }) => id);
     const idle = members.flatMap((member) => {
       const probe = member.peerTls && probes.get(member.id);
+      if (!probe || probe.isRunning) return [];
       // A new connection can follow a restart, and a cordon announces one.
-      return probe && !probe.isRunning
-        ? { member, probe, trigger: `${member.status?.connectedMono} ${member.peerUrls[0]} ${cordons}` }
-        : [];
+      return { member, probe, trigger: `${member.status?.connectedMono} ${member.peerUrls[0]} ${cordons}` };
     });
     const regularMs = isAtRisk ? intervalMs.atRisk : intervalMs.normal;
     const isDue = idle.some(

@@ -11,8 +11,9 @@ import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { openTlsStore } from '../transport/tls-store.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
 import { watchCertificates } from './certificate-expiry.ts';
+import { createClusterContent } from './cluster-content.ts';
 import { createIntervalTimer } from './interval-timer.ts';
-import { createClusterContent, createLinearizableReads, createLockReader, type VoterClient } from './key-reads.ts';
+import { createLinearizableReads, createLockReader, type VoterClient } from './key-reads.ts';
 import { createKnownCluster } from './known-cluster.ts';
 import { findCluster, identifyEndpoints, refreshMemberList } from './member-list.ts';
 import { createMemberPolls } from './member-polls.ts';
@@ -112,9 +113,9 @@ function startRound({ connection, options, cluster, polls }: PollContext, interv
   const minMs = options.minDeadlineMs ?? defaultMinDeadlineMs;
   const timeoutMs = Math.min(Math.max(intervalSeconds * 900, minMs), commandTimeoutMs);
   const deadlineAt = time.mono + (options.statusOnly ? commandTimeoutMs : timeoutMs);
-  const limits = { deadlineAt, shortDeadlineAt: time.mono + Math.max(150, intervalSeconds * 250) };
+  const deadlines = { deadlineAt, shortDeadlineAt: time.mono + Math.max(150, intervalSeconds * 250) };
   const query = { client: polls.client, cluster, deadlineAt };
-  return { time, timeoutMs, limits, query, samples: new Map<string, MemberSample>() };
+  return { time, timeoutMs, limits: deadlines, query, samples: new Map<string, MemberSample>() };
 }
 
 function reloadTlsFiles(context: PollContext): void {
@@ -160,11 +161,11 @@ async function locateUnreachableMembers(context: PollContext, { samples, timeout
 function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {
   const { cluster, linearizable } = context;
   const unassigned = cluster.listUnassigned();
-  const unasked = cluster.listUnpolled();
+  const unpolled = cluster.listUnpolled();
   return {
     ...time,
     clusterId: cluster.clusterId(),
-    ...(unasked.length > 0 && { unasked }),
+    ...(unpolled.length > 0 && { unasked: unpolled }),
     members: context.addFlags(members).map((member) => ({ ...member, linearizable: linearizable.getLast(member.id) })),
     endpoints: unassigned,
     given: context.connection.hasExplicitEndpoints && unassigned.length > 0 ? context.endpoints : undefined,
@@ -173,9 +174,12 @@ function assembleSample(context: PollContext, { time }: Round, members: readonly
 }
 
 /** Samples only the configured metrics URLs, for when no endpoint returns a member list. */
-async function sampleWithoutCluster(context: PollContext, { time, limits, timeoutMs }: Round): Promise<ClusterSample> {
+async function sampleWithoutCluster(
+  context: PollContext,
+  { time, limits: deadlines, timeoutMs }: Round,
+): Promise<ClusterSample> {
   const { connection, cluster, metricsUrls, certificates, readMetricsOnly } = context;
-  const deadlineAt = Math.max(limits.deadlineAt, performance.now() + timeoutMs / 2);
+  const deadlineAt = Math.max(deadlines.deadlineAt, performance.now() + timeoutMs / 2);
   const failures = cluster.listUnassigned().map((failure) => appendOrigin(failure, connection.origin));
   const pages = metricsUrls.listIdentified();
   const members = await Promise.all(pages.map((page) => readMetricsOnly(page, failures[0]?.error, deadlineAt)));
@@ -215,7 +219,6 @@ const listReachableVoters = ({ cluster, polls }: PollContext): VoterClient[] =>
     return client === undefined ? [] : [{ id, client }];
   });
 
-/** Says in the error where a discovered endpoint came from. */
 function appendOrigin({ endpoint, error }: EndpointSample, origin: string | undefined): EndpointSample {
   return { endpoint, error: origin === undefined ? error : { ...error, text: `${error.text} (from ${origin})` } };
 }
@@ -251,7 +254,7 @@ function createContext(connection: LocalConnection, options: PollerOptions, sign
     metricsUrls,
     peerDaemons,
   });
-  const readPages = statusOnly ? { scraper, urls: [...urls.keys()] } : undefined;
+  const pageSources = statusOnly ? { scraper, urls: [...urls.keys()] } : undefined;
   return {
     connection,
     options,
@@ -276,6 +279,6 @@ function createContext(connection: LocalConnection, options: PollerOptions, sign
     addPeerPorts: createPeerPorts(connection, signal, statusOnly),
     addPeerTls: statusOnly ? undefined : createPeerTls(connection, signal),
     explainRejections: createRejectionExplainer(connection, signal),
-    markUnknownAddresses: createUnknownAddresses({ ...polls, readPages }),
+    markUnknownAddresses: createUnknownAddresses({ ...polls, readPages: pageSources }),
   };
 }

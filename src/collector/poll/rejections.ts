@@ -19,7 +19,7 @@ type Options = Pick<Connection, 'dialTimeoutMs' | 'hostRoot'>;
 type Probe = { readonly mono: number; readonly tls: TlsMaterial; error?: SampleError | undefined };
 
 /** Replaces "client certificate rejected" with a more exact error where the evidence points at the server's CA file. */
-export function createRejectionExplainer(options: Options, closing: AbortSignal) {
+export function createRejectionExplainer(options: Options, signal: AbortSignal) {
   const probes = new Map<string, Probe>();
 
   return async (sample: ClusterSample, tls: TlsMaterial): Promise<ClusterSample> => {
@@ -35,7 +35,7 @@ export function createRejectionExplainer(options: Options, closing: AbortSignal)
       if (last !== undefined && mono - last.mono < intervalMs) return;
       const probe: Probe = { ...last, mono, tls };
       probes.set(endpoint, probe);
-      probe.error = await findStaleCa(endpoint, error, tls, options, closing).catch(() => undefined);
+      probe.error = await findStaleCa(endpoint, error, tls, options, signal).catch(() => undefined);
     });
     await waitAtMost(Promise.all(running), waitMs);
     const explain = (endpoint: string, error: SampleError) =>
@@ -58,22 +58,21 @@ async function findStaleCa(
   error: SampleError | undefined,
   { clientCertificate: clientCert, files }: TlsMaterial,
   { dialTimeoutMs, hostRoot }: Options,
-  closing: AbortSignal,
+  signal: AbortSignal,
 ): Promise<SampleError | undefined> {
   if (clientCert === undefined || files.ca === undefined) return undefined;
   const cas = readTrustedCas({ path: files.ca }).certificates;
   const ca = cas.find(({ publicKey }) => clientCert.verify(publicKey));
   if (ca === undefined) return undefined;
-  const { chain, trustedNames } = await readServerHello(new URL(endpoint), dialTimeoutMs, closing);
+  const { chain, trustedNames } = await readServerHello(new URL(endpoint), dialTimeoutMs, signal);
   if (!chain[0]?.verify(ca.publicKey)) return undefined;
   const isUnlisted = trustedNames && listChainNames([ca])?.every((name) => !trustedNames.includes(name));
-  const only = isUnlisted ? ` and accepts only ${joinNames(trustedNames.map((name) => `CN=${name}`))}` : '';
-  const text = shorten(`the server rejects its own issuer ${formatDn(ca.subject)}${only}`);
+  const acceptedHint = isUnlisted ? ` and accepts only ${joinNames(trustedNames.map((name) => `CN=${name}`))}` : '';
+  const text = shorten(`the server rejects its own issuer ${formatDn(ca.subject)}${acceptedHint}`);
   if (await hasNewCaFile(endpoint, hostRoot)) return { kind: 'tls', code: 'ca-not-reloaded', text };
   // Older Go releases send "bad certificate" for every reason, including a common name that is not allowed.
-  return isUnlisted || error?.code === 'client-ca-unknown'
-    ? { kind: 'tls', code: 'shared-ca-unknown', text }
-    : undefined;
+  const isCaUnknown = isUnlisted || error?.code === 'client-ca-unknown';
+  return isCaUnknown ? { kind: 'tls', code: 'shared-ca-unknown', text } : undefined;
 }
 
 async function hasNewCaFile(endpoint: string, hostRoot: string | undefined): Promise<boolean> {

@@ -3,13 +3,16 @@ import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
-import type { Scraper } from '../metrics/scrape.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
-import { retryOnReset } from '../transport/etcd-error.ts';
 import type { ClientContext } from '../transport/grpc/caller.ts';
 import { createEtcdClient, type EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { listExclusiveAddresses } from '../transport/member-addresses.ts';
-import { findPageMemberId } from './metrics-urls.ts';
+
+type Search = {
+  readonly members: readonly MemberSample[];
+  readonly clusterId: string | undefined;
+  readonly deadlineAt: number;
+};
 
 /** If this many parallel connections all reach one member, the address is assumed to be that member's. */
 const batchSize = 6;
@@ -74,7 +77,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
     return found;
   };
 
-  /** Skips members that their peers have lost. A reachable member is missing if it got another member's metrics. */
+  /** Whether to search for a member: it is unreachable but not known to be down, or its metrics URL served another. */
   const isMissing = (member: MemberSample, members: readonly MemberSample[]): boolean => {
     if (pinned.has(member.id) || isUnstarted(member)) return false;
     if (isUp(member))
@@ -83,10 +86,8 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
       );
     // If others respond at their own addresses, this member will too when it is back.
     const isListUsable = members.some((other) => isUp(other) && !endpoints.includes(toEndpointKey(other.endpoint)));
-    return (
-      (!isListUsable || wasPinned.get(member.id) === true) &&
-      getPeerLinkState(member.id, listMetricSets(members)) !== 'lost'
-    );
+    if (isListUsable && !wasPinned.get(member.id)) return false;
+    return getPeerLinkState(member.id, listMetricSets(members)) !== 'lost';
   };
 
   /** Runs in the background, so that an unresponsive address cannot delay a sample. */
@@ -152,12 +153,6 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
   };
 }
 
-type Search = {
-  readonly members: readonly MemberSample[];
-  readonly clusterId: string | undefined;
-  readonly deadlineAt: number;
-};
-
 const isUp = (member: MemberSample): boolean => member.status !== undefined || isStatusDenied(member);
 
 /** Whether a member responds at the endpoint without being the only one to advertise it. */
@@ -178,57 +173,6 @@ export const listMetricSets = (members: readonly MemberSample[]): readonly Metri
 /** A peer that was never connected has no series, and counts as lost. */
 export function getPeerLinkState(id: string, pages: readonly MetricSet[]): PeerLinkState {
   if (pages.length === 0) return 'unknown';
-  return pages.some((page) => (sumSeries(page, 'etcd_network_active_peers', { Remote: id }) ?? 0) > 0)
-    ? 'connected'
-    : 'lost';
-}
-
-/** How many connections are opened to find one member's page. */
-const maxScrapeAttempts = 16;
-
-/** Scrapes through a shared address, pinning each connection to the member whose page it returns. */
-export function createSharedPages(openScraper: () => Scraper) {
-  const pinned = new Map<string, Scraper>();
-
-  const pin = (scraper: Scraper, owner: string) => {
-    if (pinned.get(owner) === scraper) return;
-    if (pinned.has(owner)) scraper.drop();
-    else pinned.set(owner, scraper);
-  };
-
-  const createScrape =
-    (id: string): Scraper['scrape'] =>
-    async (url, timeoutMs, shape) => {
-      const deadlineAt = performance.now() + timeoutMs;
-      for (let attempt = 1; ; attempt += 1) {
-        const scraper = pinned.get(id) ?? openScraper();
-        const page = await retryOnReset(() => scraper.scrape(url, getRemainingMs(deadlineAt), shape)).catch(
-          (error: unknown) => {
-            scraper.drop();
-            throw error;
-          },
-        );
-        const owner = findPageMemberId(page.set) ?? id;
-        if (owner !== id && pinned.get(id) === scraper) pinned.delete(id);
-        pin(scraper, owner);
-        if (owner === id || attempt === maxScrapeAttempts) return page;
-      }
-    };
-
-  return {
-    /** Returns a scraper that reads this member's page at `address`, and uses `fallback` for other URLs. */
-    createScraper: (id: string, address: string, fallback: Scraper): Scraper => ({
-      ...fallback,
-      scrape: (url, ...rest) =>
-        (toEndpointKey(url) === toEndpointKey(address) ? createScrape(id) : fallback.scrape)(url, ...rest),
-    }),
-    /** Closes the connections of members that are no longer known. */
-    forget: (isKnown: (id: string) => boolean): void => {
-      for (const [id, scraper] of pinned) {
-        if (isKnown(id)) continue;
-        scraper.drop();
-        pinned.delete(id);
-      }
-    },
-  };
+  const isConnected = pages.some((page) => (sumSeries(page, 'etcd_network_active_peers', { Remote: id }) ?? 0) > 0);
+  return isConnected ? 'connected' : 'lost';
 }

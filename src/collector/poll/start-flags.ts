@@ -1,13 +1,14 @@
 import type { MemberSample, StartFlags } from '../../model/sample/sample.ts';
+import { isRecord, tryParseJson } from '../../util/json.ts';
 import { readFlags } from '../discovery/command-line.ts';
 
-const deadlineMs = 2000;
+const timeoutMs = 2000;
 
 /**
  * Adds selected command line flags to each member, from `/debug/vars`. The page is read in the background, once per
  * connection, and nothing else from it is retained.
  */
-export function createStartFlags(readText: (url: string, deadlineMs: number) => Promise<string>) {
+export function createStartFlags(readText: (url: string, timeoutMs: number) => Promise<string>) {
   const cache = new Map<string, { readonly connectedMono: number | undefined; flags?: StartFlags | undefined }>();
 
   const addFlags = (member: MemberSample, members: readonly MemberSample[]): MemberSample => {
@@ -19,7 +20,7 @@ export function createStartFlags(readText: (url: string, deadlineMs: number) => 
     if (!hasDirectHttp(member, members)) return member;
     const entry: NonNullable<typeof cached> = { connectedMono: status.connectedMono };
     cache.set(id, entry);
-    readText(`${member.endpoint}/debug/vars`, deadlineMs).then(
+    readText(`${member.endpoint}/debug/vars`, timeoutMs).then(
       (page) => {
         entry.flags = parseStartFlags(page);
       },
@@ -55,19 +56,15 @@ export function parseStartFlags(page: string): StartFlags | undefined {
 }
 
 function parseCmdline(page: string): readonly string[] {
-  try {
-    const { cmdline } = JSON.parse(page);
-    return Array.isArray(cmdline) ? cmdline.map(String) : [];
-  } catch {
-    return [];
-  }
+  const vars = tryParseJson(page);
+  return isRecord(vars) && Array.isArray(vars.cmdline) ? vars.cmdline.map(String) : [];
 }
 
 const maxTuningFlags = 50;
 
-/** Leaves out flags that can hold a secret, that differ between members by design, or that have their own check. */
+/** Flags that can hold a secret, that differ between members by design, or that have their own check. */
+const ignoredFlag =
+  /^initial-|(name|token|password|user|key|dir|file|id|cn)$|^force-new-cluster$|^quota-backend-bytes$|.{80}/;
+
 const isTuningFlag = ([name, value]: [string, string]): boolean =>
-  /^(true|false|(\d{1,15}(ms|s|m|h)){1,3}|-?\d{1,15})$/.test(value) &&
-  !/^initial-|(name|token|password|user|key|dir|file|id|cn)$|^force-new-cluster$|^quota-backend-bytes$|.{80}/.test(
-    name,
-  );
+  /^(true|false|(\d{1,15}(ms|s|m|h)){1,3}|-?\d{1,15})$/.test(value) && !ignoredFlag.test(name);

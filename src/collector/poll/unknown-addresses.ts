@@ -14,7 +14,14 @@ import { listExclusiveAddresses } from '../transport/member-addresses.ts';
 import { findPageMemberId, listDefaultMetricsUrls } from './metrics-urls.ts';
 import { getPeerLinkState, listMetricSets, type PeerLinkState } from './shared-addresses.ts';
 
-type Context = ClientLookup & {
+type Clients = {
+  readonly client: (endpoint: string) => EtcdClient;
+  readonly findClient: (id: string) => EtcdClient | undefined;
+};
+
+type PageSources = { readonly scraper: Scraper; readonly urls: readonly string[] };
+
+type Context = Clients & {
   readonly wasShared: (id: string) => boolean;
   /** Set if the polls read no metrics. One page is then read when a member is unreachable. */
   readonly readPages: PageSources | undefined;
@@ -25,7 +32,7 @@ type Outage = {
   /** The endpoint and time (monotonic ms) of that response, or undefined if there never was one. */
   readonly last?: { readonly endpoint: string; readonly mono: number };
   firstError?: SampleError | undefined;
-  /** Whether its addresses are proven to be the cause. */
+  /** Whether the member's addresses are confirmed as the cause. This holds until the member responds. */
   isProven?: boolean;
   triedMono?: number;
   /** When its peers last had no connection to it. */
@@ -43,32 +50,30 @@ const readWaitMs = 200;
 export function createUnknownAddresses(context: Context) {
   const outages = new Map<string, Outage>();
 
-  /** A proof that the addresses are the cause holds until the member responds. */
-  const runProofs = async (member: MemberSample, members: readonly MemberSample[], quorum: () => Promise<boolean>) => {
+  const checkAddresses = async (
+    member: MemberSample,
+    members: readonly MemberSample[],
+    checkQuorum: () => Promise<boolean>,
+  ) => {
     const outage = getOrCreate(outages, member.id, (): Outage => ({}));
     outage.firstError ??= member.statusError;
     const now = performance.now();
     if (outage.isProven || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
     outage.triedMono = now;
-    const applyProof = async (proof: Promise<boolean>) => {
-      if (await proof) outage.isProven = true;
+    const confirmIf = async (check: Promise<boolean>) => {
+      if (await check) outage.isProven = true;
     };
     await Promise.all([
-      waitAtMost(applyProof(quorum()), readWaitMs),
-      outage.last ?? applyProof(isMemberListUnusable(member, members, context)),
+      waitAtMost(confirmIf(checkQuorum()), readWaitMs),
+      outage.last ?? confirmIf(isMemberListUnusable(member, members, context)),
     ]);
   };
 
-  const classifyError = (
-    member: MemberSample,
-    error: SampleError,
-    link: PeerLinkState,
-    members: readonly MemberSample[],
-  ) => {
-    const outage = outages.get(member.id) ?? {};
+  const classifyError = (id: string, error: SampleError, link: PeerLinkState, members: readonly MemberSample[]) => {
+    const outage = outages.get(id) ?? {};
     const { last, firstError = error, isProven } = outage;
     const hasMoved =
-      context.wasShared(member.id) || members.some((other) => other.status && other.endpoint === last?.endpoint);
+      context.wasShared(id) || members.some((other) => other.status && other.endpoint === last?.endpoint);
     if (link === 'lost') {
       outage.lostMono = performance.now();
       return isProven || hasMoved ? lostByPeers : error;
@@ -94,26 +99,17 @@ export function createUnknownAddresses(context: Context) {
     };
     const [pages] = await Promise.all([
       context.readPages ? readAnyPage(members, context.readPages) : listMetricSets(members),
-      ...unreachable.map((member) => runProofs(member, members, checkQuorumOnce)),
+      ...unreachable.map((member) => checkAddresses(member, members, checkQuorumOnce)),
     ]);
-    return members.map((member) =>
-      member.statusError && unreachable.includes(member)
-        ? {
-            ...member,
-            statusError: classifyError(member, member.statusError, getPeerLinkState(member.id, pages), members),
-          }
-        : member,
-    );
+    return members.map((member) => {
+      const { id, statusError } = member;
+      if (statusError === undefined || !unreachable.includes(member)) return member;
+      return { ...member, statusError: classifyError(id, statusError, getPeerLinkState(id, pages), members) };
+    });
   };
 }
 
-const networkErrors: ReadonlySet<ErrorKind | undefined> = new Set([
-  'refused',
-  'dns',
-  'timeout',
-  'reset',
-  'other',
-] as const);
+const networkErrors = new Set<ErrorKind | undefined>(['refused', 'dns', 'timeout', 'reset', 'other']);
 
 /** Includes TLS errors, because a certificate need not be valid for a guessed address. */
 const canBeAddressProblem = (member: MemberSample): boolean =>
@@ -128,18 +124,10 @@ const toAddressError = ({ text }: SampleError): SampleError => ({ kind: 'address
 
 const lostByPeers: SampleError = { kind: 'other', text: 'the reachable members have no connection to it' };
 
-/** Clients by endpoint, and by the ID of a reachable member. */
-type ClientLookup = {
-  readonly client: (endpoint: string) => EtcdClient;
-  readonly findClient: (id: string) => EtcdClient | undefined;
-};
-
-type PageSources = { readonly scraper: Scraper; readonly urls: readonly string[] };
-
 const probeTimeoutMs = 1_000;
 
 /** A linearizable read that succeeds without a reachable quorum proves that unreachable members are running. */
-async function hasHiddenQuorum(members: readonly MemberSample[], { findClient }: ClientLookup): Promise<boolean> {
+async function hasHiddenQuorum(members: readonly MemberSample[], { findClient }: Clients): Promise<boolean> {
   const voters = members.filter((member) => !isLearner(member));
   if (voters.filter((member) => !hasNoData(member)).length > voters.length / 2) return false;
   const [reader] = voters.flatMap((member) => (seesLeader(member) === true ? (findClient(member.id) ?? []) : []));
@@ -151,7 +139,7 @@ async function hasHiddenQuorum(members: readonly MemberSample[], { findClient }:
 async function isMemberListUnusable(
   target: MemberSample,
   members: readonly MemberSample[],
-  { client }: ClientLookup,
+  { client }: Clients,
 ): Promise<boolean> {
   const reachable = members.filter(({ status }) => status !== undefined);
   if (reachable.length === 0) return false;
@@ -172,9 +160,7 @@ async function isMemberListUnusable(
 
 /** Returns the first readable metrics page of any of these members, or an empty list. */
 function readAnyPage(members: readonly MemberSample[], { scraper, urls }: PageSources): Promise<MetricSet[]> {
-  const defaults = members.flatMap(({ status, endpoint }) =>
-    status === undefined ? [] : listDefaultMetricsUrls(endpoint),
-  );
+  const defaults = members.flatMap(({ status, endpoint }) => (status ? listDefaultMetricsUrls(endpoint) : []));
   const reads = [...new Set([...urls, ...defaults])].map(async (url) => {
     const { set } = await retryOnReset(() => scraper.scrape(url, probeTimeoutMs));
     if (!members.some(({ id, status }) => status && id === findPageMemberId(set))) throw new Error('another member');

@@ -26,7 +26,6 @@ export function watchMembers(connection: Connection, { windowSeconds, bounds, si
   };
   return {
     next,
-    /** Takes a sample at once. */
     now: () => {
       poller.sampleNow();
       return next();

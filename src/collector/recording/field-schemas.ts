@@ -43,18 +43,18 @@ function toNumbers(values: unknown): Float64Array | undefined {
 }
 
 /** A later release may add codes. An unknown code is dropped, and the error keeps its kind. */
-const code = z.enum(errorCodes).optional().catch(undefined);
-const attempts = z
-  .array(z.object({ url: zText, code }))
+const zErrorCode = z.enum(errorCodes).optional().catch(undefined);
+const zAttempts = z
+  .array(z.object({ url: zText, code: zErrorCode }))
   .max(1000)
   .readonly();
 
 export const recordedError = z
   .object({
     kind: z.enum(errorKinds),
-    code,
+    code: zErrorCode,
     text: zText,
-    attempts: attempts.optional(),
+    attempts: zAttempts.optional(),
   } satisfies FieldSchemas<SampleError>)
   .overwrite((error) => {
     const legacy = error.code === undefined ? inferLegacyCode(error) : undefined;

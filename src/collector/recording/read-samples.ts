@@ -2,6 +2,7 @@ import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
 import { plural } from '../../util/format.ts';
+import { dayMs } from '../../util/time.ts';
 import { internPageShape } from '../metrics/parse-metrics.ts';
 import {
   damagedLineAdvice,
@@ -31,10 +32,7 @@ export async function* readSamples(path: string, skip?: SkipLine): AsyncGenerato
 
 type SkipLine = (text: string) => boolean;
 
-/**
- * The samples from about `from` (ms since epoch), each with its position in the recording. Earlier samples are only
- * counted, not parsed.
- */
+/** Yields the samples from about `from` (wall ms), with their positions. Earlier ones are counted but not parsed. */
 export async function* readSamplesFrom(
   path: string,
   from: number,
@@ -134,7 +132,7 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
 
 /** Detects timestamps that another program converted to seconds. No real clock jumps back that far. */
 const isInSeconds = (at: number, { startedAt }: RecordingHeader): boolean =>
-  startedAt > 1e12 && Math.abs(at * 1000 - startedAt) < 365 * 86_400_000;
+  startedAt > 1e12 && Math.abs(at * 1000 - startedAt) < 365 * dayMs;
 
 type Issue = { readonly path: readonly PropertyKey[]; readonly message: string; readonly errors?: readonly Issue[][] };
 

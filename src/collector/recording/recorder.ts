@@ -14,6 +14,7 @@ import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, Mark } from '../../model/sample/sample.ts';
 import { formatJson } from '../../text/clean.ts';
 import { describeWriteError } from '../../text/errors.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { recordingFormat, toRecordedSample } from './recording-format.ts';
 
 export type RecorderOptions = {
@@ -40,7 +41,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
   let isOpen = true;
   let part = 0;
   let bytes = 0;
-  let bytesBefore = 0;
+  let rotatedBytes = 0;
   /** Oldest first. */
   const rotatedFiles: RotatedFile[] = [];
   let problem: string | undefined;
@@ -50,14 +51,14 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
   const writeLine = (line: object) => {
     // One gzip member per line keeps the file readable at any moment, even after a crash.
     const data = path.endsWith('.gz') ? gzipSync(formatJson(line)) : Buffer.from(formatJson(line));
-    for (let done = 0; done < data.length; ) {
-      const count = writeSync(file, data, done);
-      done += count;
+    for (let offset = 0; offset < data.length; ) {
+      const count = writeSync(file, data, offset);
+      offset += count;
       bytes += count;
     }
   };
   const startFile = () => {
-    bytesBefore += bytes;
+    rotatedBytes += bytes;
     bytes = 0;
     part += 1;
     shapes = new Map();
@@ -65,11 +66,10 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
   };
   const rotate = () => {
     const { ino } = fstatSync(file);
-    isOpen = false;
-    closeSync(file);
-    const full = { path: renameToFree(path, part), ino };
+    closeFile();
+    const full = { path: renameWithSuffix(path, part), ino };
     try {
-      file = openNew(path);
+      file = openExclusive(path);
     } catch (error) {
       renameSync(full.path, path);
       throw error;
@@ -85,14 +85,11 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
     rmSync(oldest.path);
     notify(`${oldest.path} was deleted: a recording keeps its newest ${maxFiles} files`);
   };
-  const shapeId = ({ shape }: MetricSet): number => {
-    const existing = shapes.get(shape);
-    if (existing !== undefined) return existing;
-    const id = shapes.size;
-    writeLine({ shape: id, keys: shape.keys });
-    shapes.set(shape, id);
-    return id;
-  };
+  const shapeId = ({ shape }: MetricSet): number =>
+    getOrCreate(shapes, shape, () => {
+      writeLine({ shape: shapes.size, keys: shape.keys });
+      return shapes.size;
+    });
   const closeFile = () => {
     if (!isOpen) return;
     isOpen = false;
@@ -120,9 +117,8 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
         if (!isOpen) return;
         if (bytes >= maxBytes) rotate();
         const allMarks = [...(sample.marks ?? []), ...marks];
-        writeLine({
-          sample: toRecordedSample(allMarks.length === 0 ? sample : { ...sample, marks: allMarks }, shapeId),
-        });
+        const marked = allMarks.length === 0 ? sample : { ...sample, marks: allMarks };
+        writeLine({ sample: toRecordedSample(marked, shapeId) });
         marks = [];
       }),
     /** Puts a mark into the next sample. */
@@ -135,7 +131,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
         closeFile();
       }),
     /** The total across all files. */
-    bytes: () => bytesBefore + bytes,
+    bytes: () => rotatedBytes + bytes,
     files: () => rotatedFiles.length + 1,
     /** Why the recording stopped, or undefined while it is running. */
     problem: () => problem,
@@ -146,24 +142,24 @@ type RotatedFile = { readonly path: string; readonly ino: number };
 
 function createFile(path: string): number {
   try {
-    return openNew(path);
+    return openExclusive(path);
   } catch (error) {
     throw new Error(`cannot record to ${path}: ${describeWriteError(error)}`, { cause: error });
   }
 }
 
-function openNew(path: string): number {
+function openExclusive(path: string): number {
   const { O_CREAT, O_EXCL, O_NOFOLLOW, O_WRONLY } = constants;
   return openSync(path, O_CREAT | O_EXCL | O_NOFOLLOW | O_WRONLY, 0o600);
 }
 
 /** Appends the first free number from `minNumber` to the file's name, and returns the new name. */
-function renameToFree(path: string, minNumber: number): string {
+function renameWithSuffix(path: string, minNumber: number): string {
   for (let number = minNumber; ; number += 1) {
     const name = `${path}.${number}`;
     try {
       // A rename overwrites its target, so the name is claimed first with an exclusive create.
-      closeSync(openNew(name));
+      closeSync(openExclusive(name));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
       throw error;

@@ -38,10 +38,8 @@ async function* openInOrder(path: string, parts: readonly PartLocation[]): Async
     for await (const content of openContents(from)) {
       if (parts[next]?.index !== index++) continue;
       // The recorder deletes the oldest files itself, so only a file missing between two others is a gap.
-      yield {
-        content,
-        missingBefore: next === 0 ? 0 : Math.max(0, getPartNumber(parts[next]) - getPartNumber(parts[next - 1]) - 1),
-      };
+      const gap = getPartNumber(parts[next]) - getPartNumber(parts[next - 1]) - 1;
+      yield { content, missingBefore: next === 0 ? 0 : Math.max(0, gap) };
       next += 1;
       if (parts[next]?.path !== from) break;
     }
@@ -73,12 +71,7 @@ async function findParts(path: string): Promise<readonly PartLocation[] | undefi
   const earlier: PartLocation[] = [];
   for (const file of await listRotatedFiles(await realpath(path))) {
     const found = await listEntries(file).catch(() => []);
-    earlier.push(
-      ...found.filter(
-        (location) =>
-          location.header?.run === run && location.header.part !== undefined && getPartNumber(location) < part,
-      ),
-    );
+    earlier.push(...found.filter(({ header }) => header?.run === run && (header.part ?? part) < part));
   }
   return sortParts([...earlier, current]);
 }
@@ -183,9 +176,9 @@ const toRecordingReadError = (name: string, cause: unknown): Error =>
 
 export const damagedLineAdvice = 'it was edited or damaged: use the unmodified recording, or delete this line';
 
-function explainMissingHeader(line: string, beginning: Buffer): string {
+function explainMissingHeader(line: string, head: Buffer): string {
   if (line.trim() === '[') return jsonArrayAdvice;
-  if (line.trim() === '{' && beginning.includes('etcdoc/recording/'))
+  if (line.trim() === '{' && head.includes('etcdoc/recording/'))
     return 'its JSON spans several lines: compact it with jq -c . FILE > NEW';
   if (/^(?:etcd|go|process)_\w+[{ ]/.test(line))
     return 'not an etcdoc recording, but a /metrics page: create a recording with etcdoc record FILE';

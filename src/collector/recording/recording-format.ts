@@ -3,8 +3,8 @@ import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import { maxTextLength } from '../../text/shorten.ts';
 import {
-  recordedError as error,
   type FieldSchemas,
+  recordedError,
   zBigInt,
   zSeconds,
   zSeriesValues,
@@ -69,7 +69,7 @@ const metrics = z.object({
 const linearizable = z.object({
   at: zTime,
   seconds: zSeconds.optional(),
-  error: error.optional(),
+  error: recordedError.optional(),
 } satisfies FieldSchemas<samples.LinearizableSample>);
 
 const member = z.object({
@@ -80,9 +80,9 @@ const member = z.object({
   clientUrls: zTexts,
   learner: z.boolean(),
   status: status.optional(),
-  statusError: error.optional(),
+  statusError: recordedError.optional(),
   metrics: metrics.optional(),
-  metricsError: error.optional(),
+  metricsError: recordedError.optional(),
   linearizable: linearizable.optional(),
   servingCertNotAfter: zTime.optional(),
   peerPort: peerPortSchema.optional(),
@@ -104,7 +104,7 @@ const otherCluster = z.object({
 } satisfies FieldSchemas<samples.OtherCluster>);
 const endpoint = z.object({
   endpoint: zText,
-  error,
+  error: recordedError,
   cluster: otherCluster.optional(),
   peerPort: peerPortSchema.optional(),
 } satisfies FieldSchemas<samples.EndpointSample>);
@@ -112,7 +112,7 @@ const certificate = z.object({ what: zText, notAfter: zTime } satisfies FieldSch
 
 const mark = z.object({ at: zTime, text: zText } satisfies FieldSchemas<samples.Mark>);
 
-const reservation = z.object({
+const maintenanceLock = z.object({
   action: zText,
   by: zText,
   since: zTime,
@@ -123,7 +123,7 @@ const reservation = z.object({
   isPermanent: z.boolean().optional(),
 } satisfies FieldSchemas<samples.MaintenanceLock>);
 
-const unasked = z.object({
+const unpolledMember = z.object({
   id: zText,
   name: zText,
   learner: z.boolean(),
@@ -136,8 +136,8 @@ export const sampleSchema = z.object({
   clusterId: zText.optional(),
   members: z.array(member).max(samples.maxPolledMembers),
   endpoints: z.array(endpoint),
-  unasked: z.array(unasked).max(samples.maxPolledMembers).readonly().optional(),
-  reservation: reservation.optional(),
+  unasked: z.array(unpolledMember).max(samples.maxPolledMembers).readonly().optional(),
+  reservation: maintenanceLock.optional(),
   lockProblem: z.enum(['denied', 'unreadable']).optional(),
   given: zTexts.optional(),
   notices: zTexts.optional(),
@@ -201,20 +201,12 @@ export function fromRecordedSample(
   recorded: z.output<typeof sampleSchema>,
   toMetricSet: (shape: number, values: Float64Array) => MetricSet,
 ): samples.ClusterSample {
-  const members = recorded.members.map(
-    (entry): samples.MemberSample => ({
-      ...entry,
-      metrics: entry.metrics && fromRecordedMetrics(entry.metrics, toMetricSet),
-    }),
-  );
+  const toMetrics = ({ shape, values, ...rest }: z.infer<typeof metrics>): samples.MetricsSample => ({
+    ...rest,
+    set: toMetricSet(shape, values),
+  });
+  const members = recorded.members.map((entry) => ({ ...entry, metrics: entry.metrics && toMetrics(entry.metrics) }));
   return { ...recorded, members };
-}
-
-function fromRecordedMetrics(
-  { shape, values, ...rest }: z.infer<typeof metrics>,
-  toMetricSet: Parameters<typeof fromRecordedSample>[1],
-): samples.MetricsSample {
-  return { ...rest, set: toMetricSet(shape, values) };
 }
 
 function stringifyCounters({ term, raftIndex, appliedIndex, revision }: samples.StatusSample) {

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { readSamples } from './read-samples.ts';
 
@@ -11,6 +11,12 @@ export type ReplayOptions = {
   readonly speed?: number | undefined;
 };
 
+/** How often a paused replay wakes up. */
+const idleMs = 60_000;
+
+/** Caps long gaps, such as from a suspended machine. */
+const maxGapMs = 60_000;
+
 /** A source that can be iterated once. Iterating throws, with the line number, if the recording is invalid. */
 export function createReplay(path: string, options: ReplayOptions = {}) {
   let speed = options.speed ?? 1;
@@ -20,13 +26,13 @@ export function createReplay(path: string, options: ReplayOptions = {}) {
 
   /** Waits for `gapMs` of the recording's time. The speed may change during the wait. */
   const waitFor = async (gapMs: number) => {
-    let leftMs = Math.min(gapMs, maxGapMs);
-    while (leftMs > 0 && !closed && Number.isFinite(speed)) {
+    let remainingMs = Math.min(gapMs, maxGapMs);
+    while (remainingMs > 0 && !closed && Number.isFinite(speed)) {
       const rate = speed;
       const started = performance.now();
       waiting = new AbortController();
-      await pause(rate > 0 ? leftMs / rate : idleMs, undefined, { signal: waiting.signal }).catch(() => undefined);
-      leftMs -= (performance.now() - started) * rate;
+      await sleep(rate > 0 ? remainingMs / rate : idleMs, undefined, { signal: waiting.signal }).catch(() => undefined);
+      remainingMs -= (performance.now() - started) * rate;
     }
   };
 
@@ -57,9 +63,3 @@ export function createReplay(path: string, options: ReplayOptions = {}) {
     [Symbol.asyncIterator]: samples,
   };
 }
-
-/** How often a paused replay wakes up. */
-const idleMs = 60_000;
-
-/** Caps long gaps, such as from a suspended machine. */
-const maxGapMs = 60_000;

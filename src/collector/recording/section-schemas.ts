@@ -35,7 +35,7 @@ import {
   portStates,
 } from '../../model/sample/peer-port-sample.ts';
 import { maxPolledMembers, type StartFlags } from '../../model/sample/sample.ts';
-import * as written from '../../model/sample/writes-sample.ts';
+import * as writes from '../../model/sample/writes-sample.ts';
 import { type FieldSchemas, zNumber, zSeconds, zText, zTexts, zTime, zUnsigned } from './field-schemas.ts';
 
 // Schemas for the optional sections of a sample: nodes, hosts, diagnostics, peer ports and WAL writes.
@@ -192,12 +192,12 @@ export const peerPortSchema = z.object({
   foundAt: zText.optional(),
 } satisfies FieldSchemas<PeerPortSample>);
 
-const writeCount = { puts: zUnsigned, deletes: zUnsigned, bytes: zUnsigned } satisfies FieldSchemas<written.WriteCount>;
+const writeCount = { puts: zUnsigned, deletes: zUnsigned, bytes: zUnsigned } satisfies FieldSchemas<writes.WriteCount>;
 const writtenKey = z.object({
   key: zText,
   writes: zUnsigned,
   bytes: zUnsigned,
-} satisfies FieldSchemas<written.WrittenKey>);
+} satisfies FieldSchemas<writes.WrittenKey>);
 const writer = z.object({
   ...writeCount,
   resource: zText,
@@ -206,12 +206,12 @@ const writer = z.object({
   owner: zText.optional(),
   objects: zUnsigned,
   keys: z.array(writtenKey).max(100).readonly(),
-} satisfies FieldSchemas<written.WriterSample>);
+} satisfies FieldSchemas<writes.WriterSample>);
 const node = z.object({
   name: zText,
-  state: z.enum(written.nodeStates),
+  state: z.enum(writes.nodeStates),
   cordonedAt: zTime.optional(),
-} satisfies FieldSchemas<written.NodeSample>);
+} satisfies FieldSchemas<writes.NodeSample>);
 export const writesSchema = z.object({
   seconds: zSeconds,
   memberId: zText.optional(),
@@ -221,4 +221,4 @@ export const writesSchema = z.object({
   nodes: z.array(node).max(1000).readonly().optional(),
   unread: z.object({ entries: zUnsigned, bytes: zUnsigned }).optional(),
   problem: zText.optional(),
-} satisfies FieldSchemas<written.WritesSample>);
+} satisfies FieldSchemas<writes.WritesSample>);

@@ -9,7 +9,7 @@ export type Connection = {
   /** Where to get the member list while none of `endpoints` responds. */
   readonly peers?: ConfiguredPeers | undefined;
   readonly tls: TlsFiles;
-  /** `doubt` describes a likely typing mistake, and is shown if etcd rejects the credentials. */
+  /** `pitfall` describes a likely typing mistake, and is shown if etcd rejects the credentials. */
   readonly user?: { readonly name: string; readonly password: string; readonly doubt?: string | undefined } | undefined;
   readonly dialTimeoutMs: number;
   readonly commandTimeoutMs: number;
@@ -33,7 +33,7 @@ export type Connection = {
   readonly dataDir?: string | undefined;
   /** Certificates whose expiry is monitored, each with a display label. */
   readonly certificateFiles?: readonly { readonly what: string; readonly path: string }[] | undefined;
-  /** Whether to poll every member in the member list, rather than only `endpoints`. */
+  /** Whether to poll every listed member. With `--no-expand`, only those at `endpoints` are polled. */
   readonly expand: boolean;
   /** Disables reading Kubernetes nodes, both from etcd and from the WAL. */
   readonly withoutNodes?: boolean | undefined;

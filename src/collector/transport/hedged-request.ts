@@ -32,10 +32,7 @@ export async function sendHedged<T>(
 ): Promise<T> {
   const deadlineAt = performance.now() + deadlineMs;
   const primary = send();
-  const settled = primary.then(
-    () => undefined,
-    () => undefined,
-  );
+  const settled = Promise.allSettled([primary]);
   if ((await waitAtMost(settled, Math.min(deadlineMs / 2, maxHedgeDelayMs))) || isResponding()) return primary;
   const ended = new AbortController();
   const hedge = sendHedge(getRemainingMs(deadlineAt), ended.signal).then((response) => {

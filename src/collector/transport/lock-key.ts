@@ -1,6 +1,7 @@
 import { lockKeyName } from '../../model/maintenance/lock.ts';
 import type { MaintenanceLock } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
+import { tryParseJson } from '../../util/json.ts';
 import type { KeyWithValue } from './grpc/etcd-client.ts';
 
 export const lockKey = new TextEncoder().encode(lockKeyName);
@@ -9,7 +10,8 @@ export const encodeLock = (lock: MaintenanceLock): Uint8Array => new TextEncoder
 
 /** Decodes the lock key. A value that another program wrote still locks the cluster. */
 export function decodeLock({ value, lease }: Pick<KeyWithValue, 'value' | 'lease'>): MaintenanceLock {
-  const { action, by, since, memberId, phase, expiresAt, restartAfter } = parseFields(value);
+  const fields: Record<string, unknown> = Object(tryParseJson(new TextDecoder().decode(value)));
+  const { action, by, since, memberId, phase, expiresAt, restartAfter } = fields;
   return {
     action: toText(action) ?? 'maintenance',
     by: toText(by) ?? 'an unknown host',
@@ -29,11 +31,3 @@ const toTime = (value: unknown): number | undefined =>
 
 const toText = (value: unknown): string | undefined =>
   typeof value === 'string' && value !== '' ? shorten(value) : undefined;
-
-function parseFields(value: Uint8Array): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(new TextDecoder().decode(value)));
-  } catch {
-    return {};
-  }
-}

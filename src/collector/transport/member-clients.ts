@@ -65,12 +65,11 @@ function toTargetMember(view: KnownMembers, id: string, { endpoints, commandTime
   // A configured endpoint without a known member can also belong to this one.
   const unowned = endpoints.filter((address) => !owners.has(toEndpointKey(address)));
   const urls = [endpoint, ...(sample === undefined ? [] : listMemberAddresses(sample, known)), ...unowned];
+  const keys = urls.map(toEndpointKey);
   return {
     id,
     clusterId,
-    addresses: urls.filter(
-      (url, index) => urls.findIndex((other) => toEndpointKey(other) === toEndpointKey(url)) === index,
-    ),
+    addresses: urls.filter((url, index) => keys.indexOf(toEndpointKey(url)) === index),
     getLabel: (other) => members.find((member) => member.id === other)?.label ?? `the unknown member ${other}`,
     timeoutMs: commandTimeoutMs,
   };

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { startDeadline } from '../../system/deadline.ts';
 import { createDnsLookup } from '../../system/host-addresses.ts';
@@ -26,8 +26,7 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
   const { tls, timeoutMs, protocol, signal, onDial } = options;
   onDial?.(true);
   return new Promise((resolve, reject) => {
-    const host = stripBrackets(url.hostname);
-    const target = { host, port: getUrlPort(url), lookup: createDnsLookup(timeoutMs) };
+    const target = toSocketTarget(url, timeoutMs);
     const socket =
       url.protocol === 'https:' ? openTlsSocket(target, tls, protocol) : connectTcp({ ...target, noDelay: true });
     let connected = false;
@@ -36,9 +35,8 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
         const problem = connected
           ? 'accepts connections but did not complete the TLS handshake'
           : 'did not accept a connection';
-        return new EtcdError('timeout', `${url.host} ${problem} within ${timeoutMs} ms`, {
-          code: connected ? undefined : 'connect-timeout',
-        });
+        const code = connected ? undefined : 'connect-timeout';
+        return new EtcdError('timeout', `${url.host} ${problem} within ${timeoutMs} ms`, { code });
       },
       stopped: (reason) =>
         reason instanceof EtcdError ? reason : new EtcdError('other', `${url.host} is no longer needed`),
@@ -59,7 +57,7 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
     const onError = (error: NodeJS.ErrnoException) => (error.code === 'ECONNRESET' ? onClose() : fail(error));
     const onReady = () => {
       const certificate = 'getPeerX509Certificate' in socket ? socket.getPeerX509Certificate() : undefined;
-      const rejection = verifyServer(socket, url, certificate, tls);
+      const rejection = verifyServer(socket, url, tls, certificate);
       if (rejection !== undefined) return fail(rejection);
       settle();
       resolve({ socket, certificate });
@@ -76,9 +74,11 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
   });
 }
 
-type Target = { readonly host: string; readonly port: number; readonly lookup: LookupFunction };
+export function toSocketTarget(url: URL, dnsTimeoutMs: number) {
+  return { host: stripBrackets(url.hostname), port: getUrlPort(url), lookup: createDnsLookup(dnsTimeoutMs) };
+}
 
-function openTlsSocket(target: Target, tls: TlsMaterial, protocol: string): TLSSocket {
+function openTlsSocket(target: ReturnType<typeof toSocketTarget>, tls: TlsMaterial, protocol: string): TLSSocket {
   const socket = connectTls({
     ...target,
     ...(isIP(target.host) === 0 ? { servername: target.host } : {}),
@@ -91,12 +91,7 @@ function openTlsSocket(target: Target, tls: TlsMaterial, protocol: string): TLSS
   return socket;
 }
 
-function verifyServer(
-  socket: Socket | TLSSocket,
-  url: URL,
-  certificate: X509Certificate | undefined,
-  tls: TlsMaterial,
-): EtcdError | undefined {
+function verifyServer(socket: Socket | TLSSocket, url: URL, tls: TlsMaterial, certificate?: X509Certificate) {
   if (!('authorized' in socket) || socket.authorized || tls.files.insecureSkipVerify) return undefined;
   const reason: unknown = socket.authorizationError;
   const code = reason instanceof Error ? ((reason as NodeJS.ErrnoException).code ?? reason.message) : String(reason);

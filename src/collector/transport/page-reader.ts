@@ -36,12 +36,8 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   const { label, maxMiB, headers } = options;
   const grpcOnlyHosts = new Set<string>();
   const connect: OpenSocket = (url, done) => {
-    openSocket(url, {
-      tls: tls.current(),
-      timeoutMs: dialTimeoutMs,
-      protocol: 'http/1.1',
-      signal: connecting.signal,
-    }).then(
+    const { signal } = connecting;
+    openSocket(url, { tls: tls.current(), timeoutMs: dialTimeoutMs, protocol: 'http/1.1', signal }).then(
       ({ socket }) => {
         // After a TLS alert the socket emits an error and then ends normally. undici would report only the end.
         socket.once('error', (error) => socket.destroy(error));
@@ -56,12 +52,12 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   let connecting = new AbortController();
   const loadAgent = async () => (await import('./page-agent.ts')).openPageAgent(connect);
 
-  const fetchPage = async (url: URL, signal: AbortSignal, via: Promise<PageAgent>, onHead: () => void) => {
+  const fetchPage = async (url: URL, signal: AbortSignal, pageAgent: Promise<PageAgent>, onHead: () => void) => {
     const requestHeaders = headers();
-    const { get } = await via;
+    const { get } = await pageAgent;
     const sentAt = Date.now();
     let receivedAt = sentAt;
-    const accept: PageRequest['accept'] = (head, bytes) => {
+    const onProgress: PageRequest['accept'] = (head, bytes) => {
       if (bytes === 0) {
         onHead();
         receivedAt = Date.now();
@@ -70,7 +66,7 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
         throw new EtcdError('too-large', `the ${label} of ${url.host} is larger than ${maxMiB} MiB`);
       }
     };
-    const { head, body } = await get(url, { headers: requestHeaders, signal, accept });
+    const { head, body } = await get(url, { headers: requestHeaders, signal, accept: onProgress });
     return { body, clock: estimateClockOffset(head.headers.date, sentAt, receivedAt) };
   };
 
@@ -135,9 +131,9 @@ function validateHead({ statusCode, headers }: ResponseHead, url: URL): void {
 
 /** The Date header has whole seconds, and was written between `sentAt` and `receivedAt` (wall clock ms). */
 export function estimateClockOffset(date: unknown, sentAt: number, receivedAt: number): ClockSample | undefined {
-  const stated = typeof date === 'string' ? Date.parse(date) : Number.NaN;
-  if (Number.isNaN(stated) || receivedAt < sentAt) return undefined;
-  const [minMs, maxMs] = [stated - receivedAt, stated + 1000 - sentAt];
+  const serverTime = typeof date === 'string' ? Date.parse(date) : Number.NaN;
+  if (Number.isNaN(serverTime) || receivedAt < sentAt) return undefined;
+  const [minMs, maxMs] = [serverTime - receivedAt, serverTime + 1000 - sentAt];
   return { offsetSeconds: (minMs + maxMs) / 2000, errorSeconds: (maxMs - minMs) / 2000 };
 }
 

@@ -7,11 +7,7 @@ import { stripBrackets } from '../../util/address.ts';
 import { formatDn, listKeyUsages } from './tls-errors.ts';
 
 /** Extracts the fields that matter to etcd. Returns undefined if the dates are unreadable. `caFile` is --cacert. */
-export function describeCertificate(
-  cert: X509Certificate,
-  url: URL,
-  caFile: string | undefined,
-): PeerCertificate | undefined {
+export function describeCertificate(cert: X509Certificate, url: URL, caFile?: string): PeerCertificate | undefined {
   const host = stripBrackets(url.hostname);
   const [notBefore, notAfter] = [Date.parse(cert.validFrom), Date.parse(cert.validTo)];
   if (Number.isNaN(notBefore + notAfter)) return undefined;

@@ -4,9 +4,9 @@ import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { KnownPeer, PeerPortSample, PortState } from '../../model/sample/peer-port-sample.ts';
 import { maxPolledMembers } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { createDnsLookup } from '../../system/host-addresses.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
-import { getUrlPort, stripBrackets } from '../../util/address.ts';
+import { getUrlPort } from '../../util/address.ts';
+import { toSocketTarget } from './open-socket.ts';
 import { describeCertificate } from './peer-certificate.ts';
 
 export type PeerPortOptions = {
@@ -110,16 +110,19 @@ const maxResponseBytes = 65_536;
 export function probePort(
   url: URL,
   timeoutMs: number,
-  stop: AbortSignal,
+  signal: AbortSignal,
   onConnect?: () => void,
 ): Promise<PortProbeResult> {
-  if (stop.aborted) return Promise.resolve({ state: 'unreachable', text: '' });
+  if (signal.aborted) return Promise.resolve({ state: 'unreachable', text: '' });
   return new Promise((resolve) => {
-    const host = stripBrackets(url.hostname);
-    const target = { host, port: getUrlPort(url), lookup: createDnsLookup(timeoutMs) };
+    const target = toSocketTarget(url, timeoutMs);
     const isSecure = url.protocol === 'https:';
     const socket = isSecure
-      ? connectTls({ ...target, ...(isIP(host) === 0 && { servername: host }), rejectUnauthorized: false })
+      ? connectTls({
+          ...target,
+          ...(isIP(target.host) === 0 && { servername: target.host }),
+          rejectUnauthorized: false,
+        })
       : connectTcp(target);
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -128,7 +131,7 @@ export function probePort(
     let isClosed = false;
     const end = () => {
       clearTimeout(timer);
-      stop.removeEventListener('abort', end);
+      signal.removeEventListener('abort', end);
       resolve({ state, certificate, isClosed, text: Buffer.concat(chunks).toString() });
       socket.destroy();
     };
@@ -138,7 +141,7 @@ export function probePort(
       end();
     };
     const timer = setTimeout(end, timeoutMs);
-    stop.addEventListener('abort', end);
+    signal.addEventListener('abort', end);
     socket.once('connect', () => {
       if (state === 'unreachable') state = 'silent';
       onConnect?.();

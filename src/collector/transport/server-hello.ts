@@ -1,7 +1,6 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { connect, isIP } from 'node:net';
-import { createDnsLookup } from '../../system/host-addresses.ts';
-import { getUrlPort, stripBrackets } from '../../util/address.ts';
+import { toSocketTarget } from './open-socket.ts';
 import { probePort } from './port-probe.ts';
 
 export type ServerHello = {
@@ -61,8 +60,8 @@ const maxNames = 16;
 
 function exchangeHellos(url: URL, timeoutMs: number, signal: AbortSignal): Promise<ServerHello> {
   return new Promise((resolve) => {
-    const host = stripBrackets(url.hostname);
-    const socket = connect({ host, port: getUrlPort(url), lookup: createDnsLookup(timeoutMs) });
+    const target = toSocketTarget(url, timeoutMs);
+    const socket = connect(target);
     let received = Buffer.alloc(0);
     let hello: ServerHello | undefined;
     const end = () => {
@@ -74,7 +73,7 @@ function exchangeHellos(url: URL, timeoutMs: number, signal: AbortSignal): Promi
     const timer = setTimeout(end, timeoutMs);
     signal.addEventListener('abort', end);
     socket.on('error', end).on('close', end);
-    socket.once('connect', () => socket.write(buildClientHello(host)));
+    socket.once('connect', () => socket.write(buildClientHello(target.host)));
     socket.on('data', (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
       hello = parseServerHello(received);
@@ -84,11 +83,11 @@ function exchangeHellos(url: URL, timeoutMs: number, signal: AbortSignal): Promi
 }
 
 function buildClientHello(host: string): Buffer {
-  const sized = (lengthBytes: number, hex: string) =>
+  const withLength = (lengthBytes: number, hex: string) =>
     (hex.length / 2).toString(16).padStart(2 * lengthBytes, '0') + hex;
-  const listExtension = (type: string, hex: string) => type + sized(2, sized(2, hex));
+  const listExtension = (type: string, hex: string) => type + withLength(2, withLength(2, hex));
   const extensions = [
-    isIP(host) === 0 ? listExtension('0000', `00${sized(2, Buffer.from(host).toString('hex'))}`) : '', // server_name
+    isIP(host) === 0 ? listExtension('0000', `00${withLength(2, Buffer.from(host).toString('hex'))}`) : '', // server_name
     listExtension('000a', '001d001700180019'), // supported_groups: X25519 and the NIST curves
     listExtension('000d', '0403050306030807080408050806040105010601'), // signature_algorithms: ECDSA, Ed25519, RSA
     '000b00020100', // ec_point_formats: uncompressed
@@ -98,11 +97,11 @@ function buildClientHello(host: string): Buffer {
     '0303', // TLS 1.2
     randomBytes(32).toString('hex'),
     '00', // no session
-    sized(2, 'c02bc02fc02cc030cca9cca8'), // ECDHE with AES-GCM or ChaCha20
+    withLength(2, 'c02bc02fc02cc030cca9cca8'), // ECDHE with AES-GCM or ChaCha20
     '0100', // no compression
-    sized(2, extensions.join('')),
+    withLength(2, extensions.join('')),
   ];
-  return Buffer.from(`160301${sized(2, `01${sized(3, hello.join(''))}`)}`, 'hex');
+  return Buffer.from(`160301${withLength(2, `01${withLength(3, hello.join(''))}`)}`, 'hex');
 }
 
 /** Splits items that consist of a header, a length and a body. An incomplete last item is dropped. */
@@ -128,15 +127,13 @@ const commonNameOid = Buffer.from('0603550403', 'hex');
 
 function findCommonName(der: Buffer): string | undefined {
   const offset = der.indexOf(commonNameOid);
-  return offset < 0
-    ? undefined
-    : splitItems(der.subarray(offset + commonNameOid.length), 1, 1)[0]?.body.toString('latin1');
+  if (offset < 0) return undefined;
+  return splitItems(der.subarray(offset + commonNameOid.length), 1, 1)[0]?.body.toString('latin1');
 }
 
 /** A mismatch proves something only if the list is complete, and no name depends on escaping or encoding. */
 function keepIfComparable(names: readonly (string | undefined)[]): readonly string[] | undefined {
   const plain = names.flatMap((name) => (name && /^[\w .:@*/()-]{1,64}$/.test(name) ? name : []));
-  return plain.length === names.length && plain.length > 0 && plain.length <= maxNames
-    ? [...new Set(plain)]
-    : undefined;
+  const isComparable = plain.length === names.length && plain.length > 0 && plain.length <= maxNames;
+  return isComparable ? [...new Set(plain)] : undefined;
 }

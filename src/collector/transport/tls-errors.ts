@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { certificateUsages, type PeerCertificate, type TlsErrorCode } from '../../model/sample/peer-port-sample.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import { EtcdError } from './etcd-error.ts';
 import type { TlsMaterial } from './tls-store.ts';
 
@@ -27,20 +28,12 @@ export function explainServerCertError(
     const issuer = certificate === undefined ? '' : `; it was issued by ${formatDn(certificate.issuer)}`;
     return tlsError('server-ca-unknown', `${label} is not signed by ${trustedCa}${issuer}: pass that CA with --cacert`);
   }
-  if (code === 'CERT_HAS_EXPIRED') {
-    const isExpired = certificate !== undefined && Date.parse(certificate.validTo) < Date.now();
-    return isExpired
-      ? tlsError(
-          'server-cert-expired',
-          `${label} expired on ${formatDay(certificate.validTo)}: renew it on that member`,
-        )
+  const { validFrom = '', validTo = '' } = certificate ?? {};
+  if (code === 'CERT_HAS_EXPIRED')
+    return Date.parse(validTo) < Date.now()
+      ? tlsError('server-cert-expired', `${label} expired on ${formatDay(validTo)}: renew it on that member`)
       : tlsError('server-ca-expired', `a CA certificate in the chain of ${label} has expired: renew the CA`);
-  }
-  if (code === 'CERT_NOT_YET_VALID')
-    return tlsError(
-      'server-cert-not-yet-valid',
-      `${label} is not valid before ${formatDay(certificate?.validFrom ?? '')}: check the clocks`,
-    );
+  if (code === 'CERT_NOT_YET_VALID') return tlsError('server-cert-not-yet-valid', formatNotYetValid(label, validFrom));
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = certificate?.subjectAltName?.replaceAll(/IP Address:|DNS:/g, '');
     return tlsError(
@@ -69,25 +62,17 @@ export function explainTlsAlert(code: string, message: string, tls: TlsMaterial 
       'client-cert-missing',
       `the server requires a client certificate: pass one with --cert and --key (${formatAlert(name)})`,
     );
-  if (Date.parse(clientCert.validTo) < Date.now())
-    return tlsError(
-      'client-cert-expired',
-      `the client certificate ${files.cert} expired on ${formatDay(clientCert.validTo)}: renew it`,
-    );
-  if (Date.parse(clientCert.validFrom) > Date.now()) {
-    return tlsError(
-      'client-cert-not-yet-valid',
-      `the client certificate ${files.cert} is not valid before ${formatDay(clientCert.validFrom)}: check the clocks`,
-    );
-  }
+  const { validFrom, validTo, issuer } = clientCert;
+  const label = `the client certificate ${files.cert}`;
+  if (Date.parse(validTo) < Date.now())
+    return tlsError('client-cert-expired', `${label} expired on ${formatDay(validTo)}: renew it`);
+  if (Date.parse(validFrom) > Date.now())
+    return tlsError('client-cert-not-yet-valid', formatNotYetValid(label, validFrom));
   if (!listKeyUsages(clientCert).includes('clientAuth'))
-    return tlsError(
-      'client-cert-usage',
-      `the client certificate ${files.cert} lacks the key usage clientAuth: pass one that has it`,
-    );
+    return tlsError('client-cert-usage', `${label} lacks the key usage clientAuth: pass one that has it`);
   return tlsError(
     name === 'UNKNOWN_CA' ? 'client-ca-unknown' : 'client-cert-rejected',
-    `the server rejects the client certificate ${files.cert}, issued by ${formatDn(clientCert.issuer)} (${formatAlert(name)}): use one signed by a CA that it trusts`,
+    `the server rejects ${label}, issued by ${formatDn(issuer)} (${formatAlert(name)}): use one signed by a CA that it trusts`,
   );
 }
 
@@ -107,13 +92,14 @@ const alertNames: Readonly<Record<string, string>> = {
   116: 'CERTIFICATE_REQUIRED',
 };
 
-function formatAlert(name: string): string {
-  return name.toLowerCase().replaceAll('_', ' ');
-}
+const formatAlert = (name: string): string => name.toLowerCase().replaceAll('_', ' ');
+
+const formatNotYetValid = (label: string, validFrom: string): string =>
+  `${label} is not valid before ${formatDay(validFrom)}: check the clocks`;
 
 function formatDay(date: string): string {
   const timestamp = Date.parse(date);
-  return Number.isNaN(timestamp) ? 'an unknown date' : new Date(timestamp).toISOString().slice(0, 10);
+  return Number.isNaN(timestamp) ? 'an unknown date' : formatIsoTime(timestamp).slice(0, 10);
 }
 
 /** Formats a distinguished name on one line. */

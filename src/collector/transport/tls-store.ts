@@ -48,11 +48,9 @@ export function openTlsStore(files: TlsFiles): TlsStore {
 
 /** A CA bundle that was intact is read strictly, because a broken block suggests a half-written file. */
 function loadTls(files: TlsFiles, { caFrom, certFrom, keyFrom }: Partial<TlsFiles>, wasIntact: boolean): TlsMaterial {
-  const [ca, cert, key] = [
-    toCredentialFile(files.ca, caFrom),
-    toCredentialFile(files.cert, certFrom),
-    toCredentialFile(files.key, keyFrom),
-  ];
+  const ca = toCredentialFile(files.ca, caFrom);
+  const cert = toCredentialFile(files.cert, certFrom);
+  const key = toCredentialFile(files.key, keyFrom);
   const trusted: TrustedCas | undefined = ca && (wasIntact ? readCertificates(ca) : readTrustedCas(ca));
   const pair = cert && key && readKeyPair(cert, key);
   const errorFile = cert ?? ca;

@@ -10,10 +10,9 @@ export type LocalConnection = Connection & {
   readonly searchLocal?: (() => Promise<LocalEtcdSearch>) | undefined;
 };
 
-export const toDataLocation = ({
-  dataDir,
-  walDir,
-}: Pick<LocalConnection, 'dataDir' | 'walDir'>): DataLocation | undefined =>
+type Directories = Pick<LocalConnection, 'dataDir' | 'walDir'>;
+
+export const toDataLocation = ({ dataDir, walDir }: Directories): DataLocation | undefined =>
   dataDir === undefined ? undefined : { dataDir, walDir };
 
 /** Runs the search, and fills in the directories if it finds exactly one etcd. */
@@ -42,9 +41,7 @@ export async function findQueriedEtcd(
   clusterId: string | undefined,
 ): Promise<LocalEtcdSearch> {
   const location = toDataLocation(connection);
-  const search: LocalEtcdSearch = (await connection.searchLocal?.()) ?? {
-    found: location === undefined ? [] : [location],
-  };
+  const search: LocalEtcdSearch = (await connection.searchLocal?.()) ?? { found: location ? [location] : [] };
   if (clusterId === undefined) return search;
   const { found, others = [], reason, couldBeLocal } = search;
   const readOwner = async (etcd: LocalEtcdSearch['found'][number]) =>

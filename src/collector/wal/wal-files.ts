@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { toDisposable } from '../../system/disposable.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
+import { clamp } from '../../util/math.ts';
 import { createRecordParser, walChunkBytes } from '../etcd-files/record-parser.ts';
 import { isWalFile, readWalOwner, type WalOwner } from '../etcd-files/wal-file.ts';
 
@@ -18,7 +19,7 @@ export async function openSegment(directory: string, name: string) {
   const file = await guardedFs.open(join(directory, name));
   const { next, at, isPartial, erase, ...parser } = createRecordParser();
   let isAtEof = false;
-  let [loadedAt, readBytes] = [0, 0];
+  let [lastOffset, readBytes] = [0, 0];
 
   /** Whether the last chunk ended before the records did. */
   const hasMore = () => parser.needed() > 0 && !isAtEof;
@@ -27,10 +28,10 @@ export async function openSegment(directory: string, name: string) {
     // A damaged length can be any number.
     const fitsInFile = parser.needed() <= walChunkBytes || at() + parser.needed() <= (await file.stat()).size;
     // The size follows the write rate, so that one read per poll is usually enough.
-    readBytes = Math.min(Math.max(2 * (at() - loadedAt), Math.floor(0.75 * readBytes), minReadBytes), walChunkBytes);
+    readBytes = clamp(Math.max(2 * (at() - lastOffset), Math.floor(0.75 * readBytes)), minReadBytes, walChunkBytes);
     const buffer = parser.reserve(Math.max(readBytes, fitsInFile ? parser.needed() : 0));
-    loadedAt = at();
-    const count = await file.read(buffer, loadedAt);
+    lastOffset = at();
+    const count = await file.read(buffer, lastOffset);
     parser.setFilled(count);
     isAtEof = count < buffer.length || !fitsInFile;
   };

@@ -13,7 +13,7 @@ export function createWalFollower(directory: string) {
    * A new leader can overwrite uncommitted entries. Only the first version of each index is counted, so a few counted
    * writes can differ from the committed ones.
    */
-  let highest = 0;
+  let highestIndex = 0;
   let gaps = 0;
   let stuck = { offset: -1, reads: 0 };
   let owner: WalOwner | undefined;
@@ -28,9 +28,9 @@ export function createWalFollower(directory: string) {
       if (record.type === 'metadata') owner = readWalOwner(record.data);
       if (record.type !== 'entry') continue;
       const entry = readRaftEntry(record.data);
-      if (highest > 0 && entry.index !== highest + 1) gaps += 1;
-      if (entry.index <= highest) continue;
-      highest = entry.index;
+      if (highestIndex > 0 && entry.index !== highestIndex + 1) gaps += 1;
+      if (entry.index <= highestIndex) continue;
+      highestIndex = entry.index;
       return entry;
     }
     return undefined;
@@ -47,7 +47,7 @@ export function createWalFollower(directory: string) {
     const newest = (await listSegments(directory)).at(-1);
     if (newest === undefined) throw new Error(`there is no WAL in ${directory}`);
     current = await openSegment(directory, newest);
-    highest = 0;
+    highestIndex = 0;
     for await (const _ of loadChunks(current)) skipChunk();
     return true;
   };
@@ -91,7 +91,7 @@ export function createWalFollower(directory: string) {
     next,
     skipChunk,
     /** The highest raft index seen. */
-    index: () => highest,
+    index: () => highestIndex,
     /** Counts index discontinuities, which come from a snapshot or from a new leader overwriting entries. */
     gaps: () => gaps,
     owner: () => owner,

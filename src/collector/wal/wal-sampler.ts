@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { WritesSample } from '../../model/sample/writes-sample.ts';
 import { HungError } from '../../system/guarded-fs/call-queue.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
@@ -25,22 +25,22 @@ export const emptyWrites: WritesSample = { seconds: 0, writers: [], others: { pu
 type Follower = ReturnType<typeof createWalFollower>;
 
 /** Counts writes by writer in a local WAL, which is opened on the first `read`. */
-export function createWalSampler(location: DataLocation, withoutNodes = false) {
+export function createWalSampler(location: DataLocation, skipNodes = false) {
   let wal: { readonly directory: string; readonly follower: Follower } | undefined;
-  const counter = createWriteCounter(withoutNodes);
+  const counter = createWriteCounter(skipNodes);
   let readAt: number | undefined;
   let [isReading, closed] = [false, false];
 
   const readNew = async (follower: Follower, budgetMs: number, listener?: WalListener) => {
     const unread = { entries: 0, bytes: 0 };
-    let [count, leftMs, waitedMs] = [0, budgetMs, 0];
+    let [count, remainingMs, waitedMs] = [0, budgetMs, 0];
 
     /** Returns whether entries of the chunk are left. */
     const readSlice = (): boolean => {
       const start = performance.now();
       let spentMs = 0;
       for (; spentMs < sliceMs; spentMs = performance.now() - start) {
-        const hasBudget = count < minDecodedEntries || spentMs < leftMs;
+        const hasBudget = count < minDecodedEntries || spentMs < remainingMs;
         const entry = follower.next(hasBudget);
         if (entry === undefined) break;
         count += 1;
@@ -49,7 +49,7 @@ export function createWalSampler(location: DataLocation, withoutNodes = false) {
         if (hasBudget) addRequest(entry.data, listener);
         else [unread.entries, unread.bytes] = [unread.entries + 1, unread.bytes + entry.data.length];
       }
-      leftMs -= spentMs;
+      remainingMs -= spentMs;
       return spentMs >= sliceMs;
     };
 
@@ -57,7 +57,7 @@ export function createWalSampler(location: DataLocation, withoutNodes = false) {
     for await (const _ of follower.loadNew()) {
       const loadMs = performance.now() - loadStartedAt;
       if (loadMs > slowLoadMs) waitedMs += loadMs;
-      while (readSlice()) await nextTurn();
+      while (readSlice()) await yieldToEventLoop();
       if (waitedMs > maxWaitMs) break;
       loadStartedAt = performance.now();
     }
@@ -72,15 +72,11 @@ export function createWalSampler(location: DataLocation, withoutNodes = false) {
     }
   };
 
-  const openWal = async () => {
-    const directory = await resolveWalDirectory(location);
-    return { directory, follower: createWalFollower(directory) };
-  };
-
   const readSample = async (intervalSeconds: number, clusterId: string | undefined, listener?: WalListener) => {
     const now = performance.now();
-    wal ??= await openWal();
-    const { directory, follower } = wal;
+    const directory = wal?.directory ?? (await resolveWalDirectory(location));
+    wal ??= { directory, follower: createWalFollower(directory) };
+    const { follower } = wal;
     const isForeign = () => clusterId !== undefined && (follower.owner()?.clusterId ?? clusterId) !== clusterId;
     const gaps = follower.gaps();
     let unread: WritesSample['unread'];

@@ -35,7 +35,7 @@ export type WalListener = {
 };
 
 /** Adds up writes between two samples. */
-export function createWriteCounter(withoutNodes = false) {
+export function createWriteCounter(skipNodes = false) {
   const findAuthor = createAuthorFinder();
   const rows = new Map<string, WriterTotals>();
   /** Most keys are written repeatedly. The cache also lets samples share one copy of each key string. */
@@ -64,7 +64,7 @@ export function createWriteCounter(withoutNodes = false) {
   const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined) => {
     const { key, scope } = parseCached(formatKey(write.key));
     const { writer, owner } = findAuthor(write, scope, user);
-    if (scope.resource === 'nodes' && !withoutNodes) addNode(key, write);
+    if (scope.resource === 'nodes' && !skipNodes) addNode(key, write);
     listener?.onWrite(key, scope, write);
     const row = getRow(scope, writer, owner);
     const count = row ?? others;
@@ -126,10 +126,8 @@ function formatKey(key: Uint8Array): string {
 
 const weigh = ({ puts, deletes, bytes }: WriteCount) => weighWrites(puts + deletes, bytes);
 
-function toWriterSample(
-  { scope, writer, owner, puts, deletes, bytes, keys }: WriterTotals,
-  withKeys: boolean,
-): WriterSample {
+function toWriterSample(totals: WriterTotals, withKeys: boolean): WriterSample {
+  const { scope, writer, owner, puts, deletes, bytes, keys } = totals;
   const heaviest = [...(withKeys ? keys : [])]
     .map(([key, count]): WrittenKey => ({ key, ...count }))
     .sort((a, b) => b.writes - a.writes || b.bytes - a.bytes)

@@ -3,7 +3,7 @@ import type { Connection } from '../connection.ts';
 import { parseEndpoint } from '../endpoint.ts';
 import { createDeadlineErrors, EtcdError } from '../etcd-error.ts';
 import type { TlsStore } from '../tls-store.ts';
-import type { Authenticate, TokenCache } from './credentials.ts';
+import type { Authenticate, PasswordRule, TokenCache } from './credentials.ts';
 import { type CallOptions, type GrpcCall, type GrpcCallOptions, grpcCodes, RpcFailure } from './grpc-call.ts';
 import { createHttp2Link, type Http2Connection, type Http2Link } from './http2-link.ts';
 import { type Responder, toResponder } from './responses.ts';
@@ -17,7 +17,6 @@ export type ClientContext = {
   readonly tokens: TokenCache;
   /** Aborts every call that has no signal of its own. */
   readonly signal?: AbortSignal | undefined;
-  /** Called when a connection closes unexpectedly. */
   readonly onLost?: (() => void) | undefined;
 };
 
@@ -50,13 +49,14 @@ type Caller = { readonly link: Http2Link; readonly send: SendCall };
 export function createCaller(endpoint: string, context: ClientContext): Caller {
   const url = parseEndpoint(endpoint);
   const link = createHttp2Link(url, context.tls, context);
-  /** Decided again for each connection, because a different process can be listening by then. */
-  let decision:
-    | { readonly mono: number | undefined; readonly reason: ReturnType<TokenCache['getWithholdReason']> }
-    | undefined;
+  /** Cached per connection, because a different process can be listening when the next one opens. */
+  let withholding: { readonly mono: number | undefined; readonly reason: ReturnType<PasswordRule> } | undefined;
   const servers = new WeakMap<Http2Connection, Responder>();
 
-  const explain = (error: unknown) => {
+  const startTimer = (timeoutMs: number, signal: AbortSignal | undefined) =>
+    startDeadline(timeoutMs, signal, createDeadlineErrors(`${url.host} did not respond within ${timeoutMs} ms`));
+
+  const toEtcdError = (error: unknown) => {
     if (error instanceof EtcdError) return error;
     const status = error instanceof RpcFailure ? error : new RpcFailure(grpcCodes.unknown, String(error), error);
     return explainRpcFailure(status, { url, tls: context.tls.current(), hasReceivedData: link.hasReceivedData() });
@@ -65,32 +65,27 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   /** Returns the reason to withhold credentials on this connection, or undefined if they are safe to send. */
   const getWithholdReason = async (): Promise<string | undefined> => {
     const mono = link.connectedMono();
-    if (decision === undefined || decision.mono !== mono)
-      decision = { mono, reason: context.tokens.getWithholdReason(url, link.localAddress()) };
-    return decision.reason;
+    if (withholding === undefined || withholding.mono !== mono)
+      withholding = { mono, reason: context.tokens.getWithholdReason(url, link.localAddress()) };
+    return withholding.reason;
   };
 
   /** Throws if the connection leads to the wrong server. */
-  const expectServer = async (
-    { timeoutMs, findMismatch }: ServerCheck,
-    connection: Http2Connection,
-    options: GrpcCallOptions,
-  ) => {
-    const from = servers.get(connection) ?? (await identify(connection, timeoutMs, options));
+  const expectServer = async (check: ServerCheck, connection: Http2Connection, options: GrpcCallOptions) => {
+    const from = servers.get(connection) ?? (await identify(connection, check.timeoutMs, options));
     servers.set(connection, from);
-    const other = findMismatch(from);
+    const other = check.findMismatch(from);
     if (other !== undefined) throw new WrongServerError('other', `${url.origin} is served by ${other}`);
   };
 
   const identify = async (connection: Http2Connection, timeoutMs: number, { headers, signal }: GrpcCallOptions) => {
-    const errors = createDeadlineErrors(`${url.host} did not respond within ${timeoutMs} ms`);
-    const { deadline, done } = startDeadline(timeoutMs, signal, errors);
+    const { deadline, done } = startTimer(timeoutMs, signal);
     try {
       const options = { headers, signal: deadline };
       const request = rpcs.status(connection, options).catch((error: unknown) => {
         // Some releases allow Status only for the root role, but MemberList for every user.
-        const explained = explain(error);
-        if (isDenied(explained) && !needsNewToken(explained)) return rpcs.memberList(connection, options);
+        const etcdError = toEtcdError(error);
+        if (isDenied(etcdError) && !needsNewToken(etcdError)) return rpcs.memberList(connection, options);
         throw error;
       });
       return toResponder((await raceAbort(deadline, request)).header);
@@ -120,19 +115,17 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
       const message = await raceAbort(deadline, call(connection, options));
       return { message, seconds: (performance.now() - started) / 1000 };
     } catch (error) {
-      if (deadline.aborted) {
-        if (!(deadline.reason instanceof EtcdError) || deadline.reason.kind !== 'timeout') {
-          link.drop();
-          throw deadline.reason;
-        }
-        const timeout = link.isDialing()
-          ? new EtcdError('timeout', deadline.reason.message, { code: 'connect-timeout' })
-          : deadline.reason;
-        // The other calls on this connection wait for the same member, so they get the same error.
-        link.drop(timeout);
-        throw timeout;
+      if (!deadline.aborted) throw toEtcdError(error);
+      if (!(deadline.reason instanceof EtcdError) || deadline.reason.kind !== 'timeout') {
+        link.drop();
+        throw deadline.reason;
       }
-      throw explain(error);
+      const timeout = link.isDialing()
+        ? new EtcdError('timeout', deadline.reason.message, { code: 'connect-timeout' })
+        : deadline.reason;
+      // The other calls on this connection wait for the same member, so they get the same error.
+      link.drop(timeout);
+      throw timeout;
     }
   };
 
@@ -152,10 +145,10 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   };
 
   const authenticate =
-    (time: Parameters<typeof attempt>[1]): Authenticate =>
+    (timer: Parameters<typeof attempt>[1]): Authenticate =>
     async (user) => {
       try {
-        return (await attempt(rpcs.authenticate(user), time, async () => undefined)).message.token;
+        return (await attempt(rpcs.authenticate(user), timer, async () => undefined)).message.token;
       } catch (error) {
         if (error instanceof EtcdError && /authentication is not enabled/.test(error.message)) return undefined;
         throw error;
@@ -163,34 +156,28 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     };
 
   const send: SendCall = async (call, deadlineMs, signal, check) => {
-    const time = startDeadline(
-      deadlineMs,
-      signal ?? context.signal,
-      createDeadlineErrors(`${url.host} did not respond within ${deadlineMs} ms`),
-    );
+    const timer = startTimer(deadlineMs, signal ?? context.signal);
     let token: string | undefined;
     const getToken = async () => {
-      token = (await getWithholdReason()) === undefined ? await context.tokens.get(authenticate(time)) : undefined;
+      token = (await getWithholdReason()) === undefined ? await context.tokens.get(authenticate(timer)) : undefined;
       return token;
     };
     try {
-      try {
-        return await trackAttempt(false, call, time, getToken, check);
-      } catch (error) {
-        if (!needsNewToken(error)) throw error;
-        if (rejectedAt !== undefined && performance.now() - rejectedAt < renewalBackoffMs) throw error;
-        const { message, grpcCode } = error;
-        const reason = await getWithholdReason();
-        if (reason !== undefined)
-          throw new EtcdError('auth', `${message}: ${reason}`, { cause: error, code: 'password-withheld', grpcCode });
-        const rejected = token;
-        context.tokens.invalidate(rejected);
-        const renewed = await context.tokens.get(authenticate(time));
-        if (renewed === undefined || renewed === rejected) throw error;
-        return await trackAttempt(true, call, time, getToken, check);
-      }
+      return await trackAttempt(false, call, timer, getToken, check);
+    } catch (error) {
+      if (!needsNewToken(error)) throw error;
+      if (rejectedAt !== undefined && performance.now() - rejectedAt < renewalBackoffMs) throw error;
+      const { message, grpcCode } = error;
+      const reason = await getWithholdReason();
+      if (reason !== undefined)
+        throw new EtcdError('auth', `${message}: ${reason}`, { cause: error, code: 'password-withheld', grpcCode });
+      const rejected = token;
+      context.tokens.invalidate(rejected);
+      const renewed = await context.tokens.get(authenticate(timer));
+      if (renewed === undefined || renewed === rejected) throw error;
+      return await trackAttempt(true, call, timer, getToken, check);
     } finally {
-      time.done();
+      timer.done();
     }
   };
 

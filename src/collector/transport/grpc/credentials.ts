@@ -13,38 +13,38 @@ export type Authenticate = (user: { name: string; password: string }) => Promise
  */
 export type TokenCache = ReturnType<typeof createTokenCache>;
 
-const wrongPasswordMs = 30_000;
+const loginBackoffMs = 30_000;
 
 export function createTokenCache(
   user: Connection['user'],
   rule: PasswordRule = () => undefined,
   now: () => number = () => performance.now(),
 ) {
-  let current: Promise<string | undefined> | undefined;
-  let value: string | undefined;
+  let tokenRequest: Promise<string | undefined> | undefined;
+  let lastToken: string | undefined;
   let rejection: { readonly error: EtcdError; readonly at: number } | undefined;
   return {
     /** Returns undefined if credentials are safe to send to the endpoint, or if there is no user. */
     getWithholdReason: user === undefined ? () => undefined : rule,
     get: async (authenticate: Authenticate) => {
       if (user === undefined) return undefined;
-      if (rejection !== undefined && now() - rejection.at < wrongPasswordMs) throw rejection.error;
-      const pending = current ?? authenticate(user);
-      current = pending;
+      if (rejection !== undefined && now() - rejection.at < loginBackoffMs) throw rejection.error;
+      const pending = tokenRequest ?? authenticate(user);
+      tokenRequest = pending;
       try {
-        value = await pending;
+        lastToken = await pending;
         rejection = undefined;
-        return value;
+        return lastToken;
       } catch (caught) {
         const error = addHint(caught, user.doubt);
-        if (current === pending) current = undefined;
+        if (tokenRequest === pending) tokenRequest = undefined;
         if (error instanceof EtcdError && error.kind === 'auth') rejection = { error, at: now() };
         throw error;
       }
     },
     /** Call when a server has rejected this token, so that the next `get` fetches a new one. */
     invalidate: (token: string | undefined) => {
-      if (token === value) current = undefined;
+      if (token === lastToken) tokenRequest = undefined;
     },
   };
 }
@@ -67,7 +67,7 @@ export type PasswordRule = (endpoint: URL, local?: TcpAddress) => WithholdReason
  * leaves this machine only if a configured endpoint is remote too.
  */
 export function createPasswordRule(connection: Pick<Connection, 'endpoints'> & Partial<Connection>): PasswordRule {
-  const { endpoints, origin: foundBy, untrustedUser, hostRoot, tls } = connection;
+  const { endpoints, untrustedUser, hostRoot, tls } = connection;
   const trustHint = 'if you trust it, pass it with --endpoints';
   if (untrustedUser !== undefined)
     return () => `the password is not sent to an address taken from a process of ${untrustedUser}: ${trustHint}`;
@@ -80,7 +80,7 @@ export function createPasswordRule(connection: Pick<Connection, 'endpoints'> & P
     if (isAllPlain && (hasRemote || isLoopback(hostname))) return undefined;
     return `the password is not sent to ${origin} without TLS: make the member advertise https, or pass that URL with --endpoints`;
   };
-  if (foundBy === undefined) return checkAddress;
+  if (connection.origin === undefined) return checkAddress;
   // Loaded lazily. Like discovery, it reads the settings of a running etcd.
   const portOwner = import('../../discovery/port-owner.ts');
   const checkListener = async (endpoint: URL, local: TcpAddress): Promise<WithholdReason> => {

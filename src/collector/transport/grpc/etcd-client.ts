@@ -100,19 +100,19 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       const found: KeyWithValue | undefined = message.kvs[0];
       return { seconds, found };
     },
-    /** Streams the writes to a range for `forMs`. Keep that short, because the member sends every value. */
+    /** Streams the writes to a range for `durationMs`. Keep that short, because the member sends every value. */
     watch: async (
       range: KeyRange,
       onWrites: (writes: readonly KeyWrite[]) => void,
-      { forMs, deadlineMs, signal }: { forMs: number; deadlineMs: number; signal?: AbortSignal | undefined },
+      { forMs, deadlineMs, signal }: WatchOptions,
     ) => {
       const watch = rpcs.watch(range, forMs, (response) => onWrites(toWrites(response)));
       await send(watch, forMs + deadlineMs, signal);
     },
     /**
      * Streams the member's database, followed by its 32-byte SHA-256. While `onPart` is pending, the member waits and
-     * cannot reuse freed database pages. There is no overall deadline, only the idle timeout `silenceMs`. An EtcdError
-     * from `onPart` aborts the call and is rethrown.
+     * cannot reuse freed database pages. There is no overall deadline, only an idle timeout. An EtcdError from `onPart`
+     * aborts the call and is rethrown.
      */
     snapshot: async (
       onPart: (part: SnapshotPart) => Promise<void>,
@@ -146,7 +146,8 @@ export type ValuesRequest = Pick<RangeRequest, 'key' | 'end' | 'revision' | 'min
   readonly want?: RangeRequest['want'];
 };
 
-type KeysRequest = KeyRange & { readonly limit: number; readonly want: 'count' | 'keys' | 'sizes' };
+type WatchOptions = { forMs: number; deadlineMs: number; signal?: AbortSignal | undefined };
+type KeysRequest = KeyRange & { readonly limit: number; readonly want: RangeRequest['want'] };
 
 function toWrites({ events, canceled, cancelReason }: WatchResponse): readonly KeyWrite[] {
   if (canceled) throw new RpcFailure(grpcCodes.unknown, cancelReason || 'the member closed the watch');

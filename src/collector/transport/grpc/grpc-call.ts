@@ -10,6 +10,18 @@ export type CallOptions = GrpcCallOptions & { readonly suspend: SuspendDeadline;
 /** A call that is bound to its request, but not yet to a connection. */
 export type GrpcCall<T> = (connection: Http2Connection, options: CallOptions) => Promise<T>;
 
+export const grpcCodes = {
+  canceled: 1,
+  unknown: 2,
+  permissionDenied: 7,
+  resourceExhausted: 8,
+  internal: 13,
+  unavailable: 14,
+  unauthenticated: 16,
+} as const;
+const maxUnaryBytes = 4 * 1024 * 1024;
+const prefixBytes = 5;
+
 /** Has the server's gRPC status, or the transport error as its cause. */
 export class RpcFailure extends Error {
   readonly code: number;
@@ -84,18 +96,6 @@ function collectMetadata(stream: ClientHttp2Stream, fail: (failure: RpcFailure) 
   stream.on('error', (error) => fail(new RpcFailure(grpcCodes.unavailable, error.message, error)));
   return metadata;
 }
-
-export const grpcCodes = {
-  canceled: 1,
-  unknown: 2,
-  permissionDenied: 7,
-  resourceExhausted: 8,
-  internal: 13,
-  unavailable: 14,
-  unauthenticated: 16,
-} as const;
-const maxUnaryBytes = 4 * 1024 * 1024;
-const prefixBytes = 5;
 
 function cancel(stream: ClientHttp2Stream): void {
   if (!stream.destroyed) stream.close(constants.NGHTTP2_CANCEL);

@@ -3,6 +3,7 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect, type Outgoing
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { awaitWithTimeout } from '../../../system/deadline.ts';
+import { dayMs } from '../../../util/time.ts';
 import type { TcpAddress } from '../../discovery/tcp-table.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { openSocket } from '../open-socket.ts';
@@ -16,8 +17,7 @@ export type Http2Connection = {
 /** An HTTP/2 connection to an endpoint that is opened on demand, and reopened after a loss. */
 export type Http2Link = ReturnType<typeof createHttp2Link>;
 
-/** A certificate that expires within this time can be renewed any day. */
-const renewalWindowMs = 90 * 86_400_000;
+const renewalWindowMs = 90 * dayMs;
 
 /** The flow control window. The default of 64 KiB limits a response to 10 MB/s at 5 ms RTT. */
 const windowBytes = 4 * 1024 * 1024;
@@ -39,11 +39,11 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   let hasReceivedData = false;
   let isDialing = false;
   let certificate: X509Certificate | undefined;
-  let seenMono = 0;
+  let certReadMono = 0;
   let connectedMono: number | undefined;
   let localServer: TcpAddress | undefined;
 
-  const newSocket = (onDial?: (isDialing: boolean) => void) =>
+  const dial = (onDial?: (isDialing: boolean) => void) =>
     openSocket(url, {
       tls: tls.current(),
       timeoutMs: dialTimeoutMs,
@@ -52,12 +52,12 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
       onDial,
     });
 
-  /** Only a new connection sees a renewed certificate, and the current one can last for months. */
+  /** Polls a certificate that is due for renewal. Only a new connection sees it, and ours can last for months. */
   const refreshCertificate = () => {
-    const leftMs = Date.parse(certificate?.validTo ?? '') - Date.now();
-    if (!(leftMs < renewalWindowMs) || performance.now() - seenMono < certRefreshMs) return;
-    seenMono = performance.now();
-    newSocket().then(
+    const validForMs = Date.parse(certificate?.validTo ?? '') - Date.now();
+    if (!(validForMs < renewalWindowMs) || performance.now() - certReadMono < certRefreshMs) return;
+    certReadMono = performance.now();
+    dial().then(
       (opened) => {
         certificate = opened.certificate;
         opened.socket.on('error', () => undefined).end();
@@ -71,36 +71,36 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   const open = async (): Promise<OpenSession> => {
     const dropped = connecting.signal;
     hasReceivedData = false;
-    const { socket, certificate: presented } = await newSocket((value) => {
+    const { socket, certificate: presented } = await dial((value) => {
       isDialing = value;
     });
     certificate = presented;
-    seenMono = performance.now();
-    connectedMono = seenMono;
+    certReadMono = performance.now();
+    connectedMono = certReadMono;
     localServer = findLocalServer(socket);
     if (url.protocol === 'https:' && (socket as TLSSocket).alpnProtocol !== 'h2') {
       socket.destroy();
       throw new EtcdError('rpc', `${url.host} speaks TLS but not HTTP/2, so it is not an etcd client port`);
     }
-    const opened = connect(url, { createConnection: () => socket, settings: { initialWindowSize: windowBytes } });
-    opened.once('connect', () => opened.setLocalWindowSize(windowBytes));
+    const http2 = connect(url, { createConnection: () => socket, settings: { initialWindowSize: windowBytes } });
+    http2.once('connect', () => http2.setLocalWindowSize(windowBytes));
     // The streams report errors. Without a listener here, they would also crash the process.
-    opened.on('error', () => undefined);
-    opened.once('remoteSettings', () => {
+    http2.on('error', () => undefined);
+    http2.once('remoteSettings', () => {
       hasReceivedData = true;
     });
-    opened.once('close', () => {
+    http2.once('close', () => {
       if (!dropped.aborted) onLost?.();
     });
-    opened.unref();
+    http2.unref();
     const request: Http2Connection['request'] = (method, path, headers) => {
       refreshCertificate();
-      opened.ref();
-      const stream = opened.request({ ...headers, ':method': method, ':path': path });
-      stream.once('close', () => opened.unref());
+      http2.ref();
+      const stream = http2.request({ ...headers, ':method': method, ':path': path });
+      stream.once('close', () => http2.unref());
       return stream;
     };
-    return { http2: opened, connection: { request } };
+    return { http2, connection: { request } };
   };
 
   const getSession = async (): Promise<OpenSession> => {

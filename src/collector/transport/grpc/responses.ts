@@ -30,7 +30,7 @@ export const uint64 = field(Varint, 0n, (reader) => BigInt(reader.uint64()));
 const int64 = field(Varint, 0n, (reader) => BigInt(reader.int64()));
 export const uint32 = field(Varint, 0, (reader) => reader.uint32());
 export const bool = field(Varint, false, (reader) => reader.bool());
-const text = field(LengthDelimited, '', (reader) => reader.string());
+const string = field(LengthDelimited, '', (reader) => reader.string());
 export const bytesField = field<Uint8Array>(LengthDelimited, new Uint8Array(), (reader) => reader.bytes());
 /** Reads only the length of a value. */
 const lengthOnly = field(LengthDelimited, 0, (reader) => {
@@ -38,7 +38,7 @@ const lengthOnly = field(LengthDelimited, 0, (reader) => {
   reader.pos += length;
   return length;
 });
-const texts = (number: number): FieldDecoder<readonly string[]> => repeated(number, (reader) => reader.string());
+const strings = (number: number): FieldDecoder<readonly string[]> => repeated(number, (reader) => reader.string());
 const message = <F extends MessageSchema>(number: number, fields: F): FieldDecoder<Decoded<F> | undefined> =>
   field<Decoded<F> | undefined>(LengthDelimited, undefined, (reader) => readFrom(reader, reader.uint32(), fields))(
     number,
@@ -78,18 +78,18 @@ const header = { clusterId: uint64(1), memberId: uint64(2), revision: int64(3), 
 
 export const statusResponse = {
   header: message(1, header),
-  version: text(2),
+  version: string(2),
   dbSize: int64(3),
   leader: uint64(4),
   raftIndex: uint64(5),
   raftTerm: uint64(6),
   raftAppliedIndex: uint64(7),
-  errors: texts(8),
+  errors: strings(8),
   dbSizeInUse: int64(9),
   isLearner: bool(10),
-  storageVersion: text(11),
+  storageVersion: string(11),
   dbSizeQuota: int64(12),
-  downgradeInfo: message(13, { enabled: bool(1), targetVersion: text(2) }),
+  downgradeInfo: message(13, { enabled: bool(1), targetVersion: string(2) }),
 };
 
 export const hashKVResponse = {
@@ -106,7 +106,7 @@ export const alarmResponse = {
 
 export const snapshotResponse = { remainingBytes: uint64(2), blob: bytesField(3) };
 
-const member = { ID: uint64(1), name: text(2), peerURLs: texts(3), clientURLs: texts(4), isLearner: bool(5) };
+const member = { ID: uint64(1), name: string(2), peerURLs: strings(3), clientURLs: strings(4), isLearner: bool(5) };
 
 export const memberListResponse = { header: message(1, header), members: messages(2, member) };
 
@@ -135,7 +135,7 @@ export const watchResponse = {
   header: message(1, header),
   created: bool(3),
   canceled: bool(4),
-  cancelReason: text(6),
+  cancelReason: string(6),
   events: messages(11, { type: uint32(1), kv: message(2, { key: bytesField(1), value: bytesField(5) }) }),
 };
 
@@ -148,7 +148,7 @@ export const leaseKeepAliveResponse = { header: message(1, header), ID: int64(2)
 
 export const txnResponse = { header: message(1, header), succeeded: bool(2) };
 
-export const authenticateResponse = { header: message(1, header), token: text(2) };
+export const authenticateResponse = { header: message(1, header), token: string(2) };
 
 export type ResponseHeader = Decoded<typeof header>;
 export type StatusResponse = Decoded<typeof statusResponse>;

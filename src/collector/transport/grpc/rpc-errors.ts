@@ -7,12 +7,8 @@ import { grpcCodes, type RpcFailure } from './grpc-call.ts';
 export function explainRpcFailure(status: RpcFailure, context: FailureContext): EtcdError {
   const { code, message, cause } = status;
   if (cause instanceof EtcdError) return cause;
-  if (
-    /stream closed with error code|session has been destroyed|receiving a GOAWAY/i.test(message) ||
-    code === grpcCodes.canceled
-  ) {
-    return createClosedError(context, cause);
-  }
+  const isClosed = /stream closed with error code|session has been destroyed|receiving a GOAWAY/i.test(message);
+  if (isClosed || code === grpcCodes.canceled) return createClosedError(context, cause);
   if (cause instanceof Error) {
     if (/PROTOCOL_ERROR|Protocol error|FRAME_SIZE/i.test(`${message} ${cause.message}`)) {
       const hint = context.url.protocol === 'http:' ? ` (TLS? try https://${context.url.host})` : '';
@@ -21,11 +17,8 @@ export function explainRpcFailure(status: RpcFailure, context: FailureContext): 
     return toConnectionError(cause, context);
   }
   if (/^HTTP \d+/.test(message)) return new EtcdError('rpc', `${context.url.host} does not speak gRPC (${message})`);
-  return new EtcdError(isAuthFailure(status) ? 'auth' : 'rpc', message, {
-    cause,
-    grpcCode: code,
-    code: parseAuthCode(message),
-  });
+  const kind = isAuthFailure(status) ? 'auth' : 'rpc';
+  return new EtcdError(kind, message, { cause, grpcCode: code, code: parseAuthCode(message) });
 }
 
 /** etcd's gRPC status codes do not distinguish these cases, so its own messages are parsed here, once. */
@@ -74,6 +67,6 @@ export async function withRootHint<T>(call: Promise<T>): Promise<T> {
     if (!isDenied(error)) throw error;
     const { message, grpcCode } = error;
     const text = `this requires a user with the root role (--user): ${message}`;
-    throw new EtcdError('auth', text, { cause: error, ...(grpcCode !== undefined && { grpcCode }) });
+    throw new EtcdError('auth', text, { cause: error, grpcCode });
   }
 }

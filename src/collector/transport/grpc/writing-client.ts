@@ -1,11 +1,11 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { KnownAlarm } from '../../../model/sample/alarms.ts';
 import { EtcdError } from '../etcd-error.ts';
 import type { GrpcCall } from './grpc-call.ts';
 import type { Http2Link } from './http2-link.ts';
 import { createMemberCaller, type MemberContext } from './member-caller.ts';
 import { withRootHint } from './rpc-errors.ts';
-import { type PutRequest, writingRpcs as rpcs } from './rpcs.ts';
+import { type PutRequest, writingRpcs } from './rpcs.ts';
 
 /**
  * Calls that write data or change a member's state, for use only after the user has confirmed. Each has its own
@@ -19,42 +19,42 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
   return {
     /** Returns the lease ID. */
     grantLease: async (seconds: number, deadlineMs: number, signal?: AbortSignal) =>
-      (await send(rpcs.grantLease({ seconds }), deadlineMs, signal)).message.ID,
+      (await send(writingRpcs.grantLease({ seconds }), deadlineMs, signal)).message.ID,
     /** Returns the latency in seconds. */
     put: async (put: PutRequest, deadlineMs: number, signal?: AbortSignal) =>
-      (await send(rpcs.put(put), deadlineMs, signal)).seconds,
+      (await send(writingRpcs.put(put), deadlineMs, signal)).seconds,
     /** Puts a key unless it has changed since `modRevision`. Returns whether it was put. */
     putIf: async (put: PutRequest, modRevision: bigint, deadlineMs: number) =>
-      (await send(rpcs.putIf({ ...put, modRevision }), deadlineMs)).message.succeeded,
-    delete: async (key: Uint8Array, deadlineMs: number) => void (await send(rpcs.delete({ key }), deadlineMs)),
+      (await send(writingRpcs.putIf({ ...put, modRevision }), deadlineMs)).message.succeeded,
+    delete: async (key: Uint8Array, deadlineMs: number) => void (await send(writingRpcs.delete({ key }), deadlineMs)),
     /** Returns whether the lease still existed. */
     renewLease: async (lease: bigint, deadlineMs: number) =>
-      (await send(rpcs.keepAlive({ lease }), deadlineMs)).message.TTL > 0n,
+      (await send(writingRpcs.keepAlive({ lease }), deadlineMs)).message.TTL > 0n,
     /**
      * Commits a raft entry that changes nothing, by deleting a nonexistent key. etcd accepts this with a full database,
      * and checks permissions and the CORRUPT alarm only after the commit.
      */
     commitNoop: (deadlineMs: number) =>
-      ignoreError(/permission denied|corrupt cluster/, send(rpcs.delete({ key: missingKey }), deadlineMs)),
+      ignoreError(/permission denied|corrupt cluster/, send(writingRpcs.delete({ key: missingKey }), deadlineMs)),
     /** Also succeeds if the lease has already expired. */
     revokeLease: (lease: bigint, deadlineMs: number, signal?: AbortSignal) =>
-      ignoreError(/lease not found/, send(rpcs.revokeLease({ lease }), deadlineMs, signal)),
+      ignoreError(/lease not found/, send(writingRpcs.revokeLease({ lease }), deadlineMs, signal)),
     /** Resolves when this member has removed the older revisions, or if they were already compacted. */
     compact: (revision: bigint, deadlineMs: number, keepAlive: KeepAlive) => {
-      const compacted = withRootHint(sendToMember(withKeepAlive(rpcs.compact({ revision }), keepAlive), deadlineMs));
-      return ignoreError(/required revision has been compacted/, compacted);
+      const call = withKeepAlive(writingRpcs.compact({ revision }), keepAlive);
+      return ignoreError(/required revision has been compacted/, withRootHint(sendToMember(call, deadlineMs)));
     },
     /** Blocks all other requests to the member, and continues even if the call is canceled. */
     defragment: async (deadlineMs: number, keepAlive: KeepAlive) => {
-      await withRootHint(sendToMember(withKeepAlive(rpcs.defragment, keepAlive), deadlineMs));
+      await withRootHint(sendToMember(withKeepAlive(writingRpcs.defragment, keepAlive), deadlineMs));
     },
     /** Must be sent to the leader. */
     moveLeader: async (to: string, deadlineMs: number) => {
-      await withRootHint(sendToMember(rpcs.moveLeader({ to: BigInt(`0x${to}`) }), deadlineMs));
+      await withRootHint(sendToMember(writingRpcs.moveLeader({ to: BigInt(`0x${to}`) }), deadlineMs));
     },
     /** Disarms one alarm of one member. ID 0 selects an alarm that belongs to no member. */
     disarm: async (type: KnownAlarm, id: string, deadlineMs: number) => {
-      await withRootHint(send(rpcs.disarm({ type, memberId: BigInt(`0x${id}`) }), deadlineMs));
+      await withRootHint(send(writingRpcs.disarm({ type, memberId: BigInt(`0x${id}`) }), deadlineMs));
     },
     close,
   };
@@ -94,7 +94,7 @@ const withKeepAlive =
 
 async function pingUntilLost(link: Http2Link, { everyMs, timeoutMs }: KeepAlive, ended: AbortSignal): Promise<never> {
   while (true) {
-    await pause(Math.max(everyMs, minKeepAliveMs), undefined, { signal: ended });
+    await sleep(Math.max(everyMs, minKeepAliveMs), undefined, { signal: ended });
     if (await link.ping(timeoutMs)) continue;
     const timeout = new EtcdError('timeout', `the member has not responded to a ping for ${timeoutMs} ms`);
     link.drop(timeout);

@@ -1,0 +1,52 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type NodeState, parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
+import type { KeyWrite } from '../transport/key-write.ts';
+import type { WalListener } from '../wal/write-counter.ts';
+import { getKeyBasename, leaseNamespace } from './node-keys.ts';
+
+/** Node writes seen in the WAL since the previous sample. */
+export type NodeWalActivity = {
+  /** A member's node was written with a new state. The write may have failed. */
+  changed: boolean;
+  written: boolean;
+  missed: boolean;
+};
+
+/** Tracks WAL writes to the members' nodes and their leases. */
+export function createNodeWalTracker() {
+  const renewals = new Map<string, number | undefined>();
+
+  /** Returns a listener for one sample. `states` has every known or possible name of a member's node. */
+  const listen = (states: ReadonlyMap<string, NodeState | undefined>): WalListener & { activity: NodeWalActivity } => {
+    const names = new Set(states.keys());
+    const activity: NodeWalActivity = { changed: false, written: false, missed: false };
+    for (const name of renewals.keys()) if (!names.has(name)) renewals.delete(name);
+
+    const onNode = (name: string, write: KeyWrite): void => {
+      activity.written = true;
+      // An empty name is a range delete of all nodes.
+      activity.changed ||= name === '';
+      if (!names.has(name)) return;
+      const state = write.kind === 'put' ? parseNodeState(write.value) : undefined;
+      activity.changed ||= !isDeepStrictEqual(state, states.get(name));
+    };
+
+    const onLease = (name: string, write: KeyWrite): void => {
+      if (names.has(name)) renewals.set(name, write.kind === 'put' ? parseLeaseRenewal(write.value) : undefined);
+    };
+
+    return {
+      activity,
+      onWrite: (key, { kubernetes, resource, namespace }, write) => {
+        if (!kubernetes) return;
+        if (resource === 'nodes') onNode(getKeyBasename(key), write);
+        else if (resource === 'leases' && namespace === leaseNamespace) onLease(getKeyBasename(key), write);
+      },
+      onMissed: () => {
+        activity.missed = true;
+      },
+    };
+  };
+
+  return { listen, getRenewalTime: (name: string): number | undefined => renewals.get(name) };
+}

@@ -1,0 +1,31 @@
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import { createMemberNodes } from '../nodes/member-nodes.ts';
+import type { ReadValues } from '../nodes/node-keys.ts';
+import type { LocalConnection } from '../wal/local-connection.ts';
+import { createLocalWalSampler } from '../wal/wal-sampler.ts';
+import type { WalListener } from '../wal/write-counter.ts';
+import type { VoterClient } from './key-reads.ts';
+
+/** Adds the members' Kubernetes nodes to a sample. With `readsAll`, also adds WAL writes and the control plane. */
+export function createClusterContent(connection: LocalConnection, readsAll: boolean, followsPods?: boolean) {
+  const wal = readsAll ? createLocalWalSampler(connection) : undefined;
+
+  const addWrites = async (sample: ClusterSample, listener?: WalListener): Promise<ClusterSample> => {
+    const writes = await wal?.read(sample.intervalSeconds, sample.clusterId, listener);
+    return writes === undefined ? sample : { ...sample, writes };
+  };
+
+  const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
+  const nodes = connection.withoutNodes ? undefined : createMemberNodes(addWrites, { controlPlane, followsPods });
+  const toNodeReader = ({ id, client }: VoterClient): [string, ReadValues] => [
+    id,
+    (request) => client.values(request, connection.commandTimeoutMs),
+  ];
+
+  return {
+    add: (sample: ClusterSample, readers: readonly VoterClient[]): Promise<ClusterSample> =>
+      nodes?.add(sample, new Map(readers.map(toNodeReader))) ?? addWrites(sample),
+    readNext: (): void => nodes?.readNext(),
+    close: (): void => wal?.close(),
+  };
+}
