@@ -7,6 +7,7 @@ import {
   useState,
   useSyncExternalStore,
 } from 'react';
+import { clamp } from '../util/math.ts';
 import { Dashboard } from './dashboard.tsx';
 import { getMsUntilStale } from './header/freshness.ts';
 import { createPasteDetector, parseKeyNames } from './keys/terminal-input.ts';
@@ -50,11 +51,11 @@ export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): R
   useLayoutEffect(() => {
     // Each frame restarts the watchdog, so it never wakes the process while samples arrive.
     const freshMs = frame.view ? getMsUntilStale(frame.view, frame.facts) : 0;
-    const watch = () => {
-      watchdog = setTimeout(watch, watchdogMs.min);
+    const checkStale = () => {
+      watchdog = setTimeout(checkStale, watchdogMs.min);
       screen.refreshIfStale();
     };
-    let watchdog = setTimeout(watch, Math.min(Math.max(freshMs + 1, watchdogMs.min), watchdogMs.max));
+    let watchdog = setTimeout(checkStale, clamp(freshMs + 1, watchdogMs.min, watchdogMs.max));
     return () => clearTimeout(watchdog);
   }, [screen, frame]);
   return (

@@ -6,7 +6,8 @@ import { Chart } from './charts/chart.tsx';
 import { selectTimeAxis, TimeAxis } from './charts/time-axis.tsx';
 import { Pane } from './error-boundaries.tsx';
 import { createPaneContext, type Frame } from './frame.ts';
-import { Connecting, Header, Status, selectHeader } from './header/header.tsx';
+import { Header, selectHeader } from './header/header.tsx';
+import { Connecting, Status } from './header/status.tsx';
 import { gutter, hasFooter, type Layout, type Stack } from './layout.ts';
 import { Members, selectMembers } from './members/members.tsx';
 import { Overlay } from './overlays/overlays.tsx';
@@ -49,7 +50,7 @@ function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): Reac
   const { host, columns, view = blankView } = frame;
   if (frame.view === undefined && layout.overlay === 0) return <Connecting frame={frame} maxRows={frame.rows - 1} />;
   const area = (rows: number) => createPaneContext(frame, columns, rows);
-  const showsLoad = layout.stacks.some(({ slots }) => slots.some(({ hasAxis }) => hasAxis));
+  const showsCharts = layout.stacks.some(hasCharts);
   return (
     <>
       <Pane name="header" context={area(layout.header)}>
@@ -72,7 +73,7 @@ function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): Reac
       </Pane>
       <Box flexDirection="column" marginTop={layout.gap} marginBottom={layout.alertsGap}>
         <Pane name="alerts" context={area(layout.alerts)}>
-          {(context) => <Alerts {...selectAlerts(context, !showsLoad)} />}
+          {(context) => <Alerts {...selectAlerts(context, !showsCharts)} />}
         </Pane>
         <Pane name={frame.state.overlay.kind} context={area(layout.overlay)}>
           {(context) => <Overlay {...context} host={host} />}
@@ -80,16 +81,14 @@ function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): Reac
       </Box>
       <Box columnGap={gutter}>
         {layout.stacks.map((stack) => (
-          <PaneStack
-            key={stack.slots.some(({ hasAxis }) => hasAxis) ? 'charts' : 'lists'}
-            frame={frame}
-            stack={stack}
-          />
+          <PaneStack key={hasCharts(stack) ? 'charts' : 'lists'} frame={frame} stack={stack} />
         ))}
       </Box>
     </>
   );
 }
+
+const hasCharts = ({ slots }: Stack): boolean => slots.some(({ hasAxis }) => hasAxis);
 
 function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly stack: Stack }): ReactElement {
   return (

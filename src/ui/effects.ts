@@ -15,7 +15,6 @@ export type ScreenTools = {
   readonly repaint: () => void;
   readonly suspend: () => void;
   readonly notify: (text: string, tone: 'ok' | 'warning') => void;
-  /** The screen as plain text. */
   readonly text: () => string;
   readonly dispatch: (action: UiAction) => void;
 };
@@ -34,28 +33,26 @@ export function performEffects(
   else if (action.kind === 'sampleNow') host.sampleNow();
   else if (action.kind === 'interval') {
     if (host.mode === 'replay') changeSpeed(host, action.by, tools);
-    else changeInterval(pickNextStep(intervals, host.intervalSeconds, action.by), host, tools);
+    else changeInterval(pickNextStep(intervalSteps, host.intervalSeconds, action.by), host, tools);
   } else if (action.kind === 'window') host.monitor.setWindow(after.windowSeconds);
   else if (action.kind === 'submit') submitPrompt(before, host, tools);
   else if (action.kind === 'write')
     notifyResult(host.writeSample(before.paused ?? host.monitor.newest, tools.text()), tools);
   else if (action.kind === 'copy')
-    notifyResult(host.copy(getConfigSnippet(after, host)?.join('\n') ?? tools.text()), tools);
+    notifyResult(host.copy(getOverlaySnippet(after, host)?.join('\n') ?? tools.text()), tools);
   else if (action.kind === 'record') notifyResult(host.toggleRecording(), tools);
   else if (action.kind === 'report') writeReport(host, tools);
 }
 
-/** Returns the config snippet that the open overlay shows, if any. */
-function getConfigSnippet(state: UiState, host: Host): readonly string[] | undefined {
+function getOverlaySnippet(state: UiState, host: Host): readonly string[] | undefined {
   if (state.overlay.kind === 'view') return getViewSnippet(state, host);
   if (state.overlay.kind !== 'metrics') return undefined;
   const { rows, cursor } = listFamilyRows(host.metricPages(state.paused), state);
   return rows[cursor] && formatFamilyConfig(rows[cursor]);
 }
 
-const intervals: readonly number[] = [0.5, 1, 2, 5, 10, 30];
-
-const speeds: readonly number[] = [0.5, 1, 2, 5, 10, 30, 60];
+const intervalSteps: readonly number[] = [0.5, 1, 2, 5, 10, 30];
+const speedSteps: readonly number[] = [0.5, 1, 2, 5, 10, 30, 60];
 
 /** Returns the next step up or down, or the current value at either end. */
 function pickNextStep(steps: readonly number[], current: number, by: 1 | -1): number {
@@ -63,7 +60,7 @@ function pickNextStep(steps: readonly number[], current: number, by: 1 | -1): nu
 }
 
 function changeSpeed(host: Host, by: 1 | -1, tools: ScreenTools): void {
-  const speed = pickNextStep(speeds, host.replay?.speed ?? 1, by);
+  const speed = pickNextStep(speedSteps, host.replay?.speed ?? 1, by);
   host.setSpeed?.(speed);
   tools.notify(`speed x${formatSpeed(speed)}`, 'ok');
 }
@@ -179,10 +176,10 @@ function startTask<Event>(
 ): Task {
   const controller = new AbortController();
   const { signal } = controller;
-  let answer: ((isConfirmed: boolean) => void) | undefined;
+  let resolvePrompt: ((isConfirmed: boolean) => void) | undefined;
   const confirm: AskUser = (question) =>
     new Promise((resolve) => {
-      answer = resolve;
+      resolvePrompt = resolve;
       if (signal.aborted) resolve(false);
       else handlers.onPrompt(question);
     });
@@ -193,10 +190,10 @@ function startTask<Event>(
     .catch((error: unknown) => handlers.onError(errorMessage(error), signal.aborted))
     .finally(() => handlers.onEnd(signal.aborted));
   return {
-    confirm: () => answer?.(true),
+    confirm: () => resolvePrompt?.(true),
     cancel() {
       controller.abort();
-      answer?.(false);
+      resolvePrompt?.(false);
     },
   };
 }

@@ -15,7 +15,7 @@ import type { UiState } from './state.ts';
 /** Everything that one frame is drawn from. The same frame always looks the same. */
 export type Frame = ReturnType<typeof buildFrame> & Pick<PaneContext, 'onScrolled'>;
 
-export function buildFrame(host: Host, state: UiState, look: TerminalLook, columns: number, rows: number) {
+export function buildFrame(host: Host, state: UiState, display: TerminalLook, columns: number, rows: number) {
   const { monitor } = host;
   const pausedSample = state.paused;
   const fullView = pausedSample === undefined ? monitor.latest : monitor.viewAt(pausedSample);
@@ -36,7 +36,7 @@ export function buildFrame(host: Host, state: UiState, look: TerminalLook, colum
     diagnosis,
     trend: (request) => monitor.trend(request, pausedSample),
     state,
-    look,
+    look: display,
     columns,
     rows,
     now: facts.paused ? shown.at : Math.max(facts.now, shown.at),
@@ -52,7 +52,7 @@ export function buildFrame(host: Host, state: UiState, look: TerminalLook, colum
     writers: rankWriters(context),
   };
   const layout = computeLayout(columns, rows, needs, state);
-  return { view, diagnosis, state, facts, columns, rows, look, context, needs, layout, host };
+  return { view, diagnosis, state, facts, columns, rows, look: display, context, needs, layout, host };
 }
 
 /** With more members, the table scrolls. */

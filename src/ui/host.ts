@@ -27,7 +27,6 @@ export type Host = {
   writeReport(): Promise<string>;
   copy(text: string): Promise<string>;
   toggleRecording(): Promise<string>;
-  /** Bytes written so far, while recording. */
   readonly recording: { readonly path: string; readonly bytes: number } | undefined;
   readonly diagnostics: readonly DiagnosticEntry[];
   /** If the diagnostic needs confirmation, it calls `confirm` before it runs. */

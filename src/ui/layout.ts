@@ -1,4 +1,5 @@
 import type { AnyChart } from '../model/view/cause.ts';
+import { clamp } from '../util/math.ts';
 import { minRowsForReads } from './charts/chart.tsx';
 import type { PlacedChart } from './charts/charts.ts';
 import type { PaneId, UiState } from './state.ts';
@@ -18,7 +19,43 @@ export type Layout = {
   readonly stacks: readonly Stack[];
 };
 
-/** Below this size, the table, the counter and the alerts do not all fit. */
+/** The rows that each pane needs for its content. */
+export type LayoutNeeds = {
+  readonly members: number;
+  /** Whether the header has the GO, WAIT or STOP line of a maintenance. */
+  readonly hasProceedLine: boolean;
+  /** `min` holds the first step, `compact` all advice, and `full` also one line per breach. */
+  readonly alerts: { readonly min: number; readonly compact: number; readonly full: number };
+  /** The main chart comes first. */
+  readonly charts: readonly PlacedChart[];
+  readonly maintenance: number;
+  /** Writers are `urgent` when they explain the current problem. */
+  readonly writers: 'none' | 'normal' | 'urgent';
+};
+
+/** A column of panes, separated by blank lines. */
+export type Stack = { readonly columns: number; readonly slots: readonly Slot[] };
+
+/** The time axis takes one more row below the last chart. */
+type Slot = { readonly pane: PaneId; readonly rows: number; readonly hasAxis: boolean };
+
+/** Asks for a pane to be at least `min` and at most `max` rows high. Later requests can make it higher. */
+type RowRequest = readonly [pane: PaneId, min: number, max?: number];
+
+/** Blank columns between stacks. */
+export const gutter = 3;
+
+const minTwoStackColumns = 100;
+const minLineRows = 5;
+const minEventRows = 3;
+const minWriterRows = 4;
+
+/** These charts keep their order, whichever is the main one. Any other main chart goes above them. */
+const fixedOrder: readonly AnyChart[] = ['fsync', 'commit', 'load'];
+
+const textPanes: readonly PaneId[] = ['events', 'may', 'writers'];
+
+/** Below this size, the table, the leader-change counter and the alerts do not all fit. */
 const minSize = { columns: 56, rows: 9 };
 
 /** From this size on, a terminal has a footer and can show overlays, even if it has no room for the table. */
@@ -27,8 +64,8 @@ export const hasFooter = (columns: number, rows: number): boolean => columns >= 
 const minDiagnosticRows = 4;
 
 /**
- * Allocates rows to the header, the table and the first step, then to the other advice, the events and the charts. The
- * table starts on the same line in every state. Returns undefined if only a status line fits.
+ * Allocates rows to the header, the table and the first advice step, then to the other advice, the events and the
+ * charts. The table starts on the same line in every state. Returns undefined if only a status line fits.
  */
 export function computeLayout(columns: number, rows: number, needs: LayoutNeeds, state: UiState): Layout | undefined {
   const { overlay } = state;
@@ -51,13 +88,13 @@ export function computeLayout(columns: number, rows: number, needs: LayoutNeeds,
   return { ...empty, ...layOutPanes(columns, rows, body, needs, state) };
 }
 
-const fitTable = ({ members }: LayoutNeeds, maxRows: number): number => 1 + Math.max(1, Math.min(members, maxRows - 1));
+const fitTable = ({ members }: LayoutNeeds, maxRows: number): number => 1 + clamp(members, 1, maxRows - 1);
 
 function layOutPanes(columns: number, rows: number, body: number, needs: LayoutNeeds, state: UiState) {
   const isHidden = (pane: PaneId) => state.hidden.includes(pane);
   const requested = isHidden('advice') ? { min: 0, compact: 0, full: 0 } : needs.alerts;
   const table = isHidden('members') ? 1 : fitTable(needs, body - requested.min);
-  const gap = Number(body - table > Math.max(1, Math.min(requested.compact, 4)));
+  const gap = Number(body - table > clamp(requested.compact, 1, 4));
   const available = body - table - gap;
   const alerts = Math.min(available, rows >= 30 ? requested.full : requested.compact);
   const alertsGap = Number(alerts > 0 && available - alerts > (alerts > 1 ? 1 : 4));
@@ -76,37 +113,9 @@ export function listVisiblePanes(layout: Layout | undefined, { hidden, zoomed }:
   ];
 }
 
-/** The rows that each pane needs for its content. */
-export type LayoutNeeds = {
-  readonly members: number;
-  /** Whether the header has the GO, WAIT or STOP line of a maintenance. */
-  readonly hasProceedLine: boolean;
-  /** `min` holds the first step, `compact` all advice, and `full` also one line per breach. */
-  readonly alerts: { readonly min: number; readonly compact: number; readonly full: number };
-  /** The main chart comes first. */
-  readonly charts: readonly PlacedChart[];
-  readonly maintenance: number;
-  /** Writers are `urgent` when they explain the current problem. */
-  readonly writers: 'none' | 'normal' | 'urgent';
-};
-
-/** A column of panes, separated by blank lines. */
-export type Stack = { readonly columns: number; readonly slots: readonly Slot[] };
-
-/** The time axis takes one more row below the last chart. */
-type Slot = { readonly pane: PaneId; readonly rows: number; readonly hasAxis: boolean };
-
-/** Blank columns between stacks. */
-export const gutter = 3;
-
-const minColumnsForTwo = 100;
-const minLineRows = 5;
-const minEventRows = 3;
-const minWriterRows = 4;
-
 /** Returns the width of the stack that holds the events. */
 export const getSideColumns = (columns: number): number =>
-  columns < minColumnsForTwo ? columns : Math.max(40, Math.floor(columns / 3));
+  columns < minTwoStackColumns ? columns : Math.max(40, Math.floor(columns / 3));
 
 function layOutZoomed(columns: number, rows: number, { charts }: LayoutNeeds, pane: PaneId): Stack {
   const hasAxis = charts.some((placed) => placed.pane === pane);
@@ -126,7 +135,7 @@ function layOutStacks(columns: number, rows: number, needs: LayoutNeeds, state: 
   ];
   const maintenance: RowRequest = ['may', needs.maintenance];
   const last: RowRequest = ['events', 1, rows];
-  if (columns < minColumnsForTwo) {
+  if (columns < minTwoStackColumns) {
     const moreEvents: RowRequest = ['events', 1, 4];
     const wide = state.density === 'wide' ? growth : [];
     const requests = [...first, ...main, maintenance, moreEvents, ...wide, ...others, ...writers(minWriterRows, 6)];
@@ -142,36 +151,30 @@ function layOutStacks(columns: number, rows: number, needs: LayoutNeeds, state: 
   ];
 }
 
-/** Asks for a pane to be at least `min` and at most `max` rows high. Later requests can make it higher. */
-type RowRequest = readonly [pane: PaneId, min: number, max?: number];
-
 function requestCharts(charts: readonly PlacedChart[], members: number, rows: number, { density }: UiState) {
   const isLine = ({ chart }: PlacedChart) => chart === 'load' || chart === 'database';
   const strips = ({ pane }: PlacedChart, height: number): RowRequest => [pane, 1 + height * members];
-  const open = (placed: PlacedChart): RowRequest[] =>
+  const requestMin = (placed: PlacedChart): RowRequest[] =>
     isLine(placed) ? [[placed.pane, minLineRows]] : [strips(placed, 1), strips(placed, 2)];
-  const named = (chart: AnyChart) => charts.filter((placed) => placed.chart === chart);
-  const commit = named('commit').map((placed) => strips(placed, 2));
-  const reads = named('load').map(({ pane }): RowRequest => [pane, minRowsForReads]);
+  const findCharts = (chart: AnyChart) => charts.filter((placed) => placed.chart === chart);
+  const commit = findCharts('commit').map((placed) => strips(placed, 2));
+  const reads = findCharts('load').map(({ pane }): RowRequest => [pane, minRowsForReads]);
   const rest = charts.filter(({ chart }) => !fixedOrder.includes(chart));
-  const grow = (placed: PlacedChart): RowRequest[] => {
+  const requestGrowth = (placed: PlacedChart): RowRequest[] => {
     if (!isLine(placed))
       return density === 'wide' ? [4, 6, 8].map((height) => strips(placed, height)) : [strips(placed, 4)];
     return [[placed.pane, minLineRows, density === 'wide' ? rows : placed.chart === 'load' ? 17 : 9]];
   };
   return {
-    main: charts.slice(0, 1).flatMap(open),
+    main: charts.slice(0, 1).flatMap(requestMin),
     others: [
-      ...[...named('fsync'), ...named('load')].flatMap(open),
+      ...[...findCharts('fsync'), ...findCharts('load')].flatMap(requestMin),
       ...(members > 3 ? [...reads, ...commit] : [...commit, ...reads]),
       ...rest.map((placed) => (isLine(placed) ? ([placed.pane, minLineRows] as const) : strips(placed, 2))),
     ],
-    growth: charts.flatMap(grow),
+    growth: charts.flatMap(requestGrowth),
   };
 }
-
-/** These charts keep their order, whichever is the main one. Any other main chart goes above them. */
-const fixedOrder: readonly AnyChart[] = ['fsync', 'commit', 'load'];
 
 /** Serves the requests in order, and skips those that do not fit. */
 function allocateRows(
@@ -196,9 +199,7 @@ function allocateRows(
     const index = fixedOrder.indexOf(placed.chart);
     return index < 0 && placed !== charts[0] ? fixedOrder.length : index;
   };
-  const order = [...charts.toSorted((a, b) => rank(a) - rank(b)).map(({ pane }) => pane), ...listPanes];
+  const order = [...charts.toSorted((a, b) => rank(a) - rank(b)).map(({ pane }) => pane), ...textPanes];
   const panes = order.filter((pane) => heights.has(pane));
   return panes.map((pane) => ({ pane, rows: heights.get(pane) ?? 0, hasAxis: pane === panes.findLast(isChart) }));
 }
-
-const listPanes: readonly PaneId[] = ['events', 'may', 'writers'];

@@ -56,7 +56,7 @@ export type Span = { readonly text: PrintableText; readonly tone: Tone };
 /** One row of the screen, exactly as wide as its pane. */
 export type Line = readonly Span[];
 
-/** The terminal's display capabilities. */
+/** The glyphs and colors that the terminal can show. */
 export type TerminalLook = {
   readonly glyphs: 'ascii' | 'block';
   /** `none` keeps bold and inverse, `16` uses the terminal's own palette, and `256` uses fixed colors. */

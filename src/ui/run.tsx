@@ -10,7 +10,7 @@ import { initialState, type UiState } from './state.ts';
 
 export type RunScreenOptions = {
   readonly look: TerminalLook;
-  /** Whether to read keys from stdin, which must be a terminal. */
+  /** Requires stdin to be a terminal. */
   readonly keys: boolean;
   readonly queriesBackground?: boolean | undefined;
   readonly alternateScreen: boolean;

@@ -27,7 +27,7 @@ export type ScreenOptions = {
 export function createScreen(host: Host, options: ScreenOptions) {
   let { state, look, columns, rows } = options;
   let version = 0;
-  let paints = 0;
+  let repaintCount = 0;
   let cached: { readonly version: number; readonly frame: Frame } | undefined;
   const listeners = new Set<() => void>();
   const emitChange = () => {
@@ -96,10 +96,9 @@ export function createScreen(host: Host, options: ScreenOptions) {
       else tools.notify('pasted text is ignored outside a prompt such as /', 'warning');
     },
     dispatch,
-    /** Increases whenever a full repaint is needed. */
-    paints: () => paints,
+    paints: () => repaintCount,
     repaint() {
-      paints += 1;
+      repaintCount += 1;
       emitChange();
     },
     setBackground(background: Background) {

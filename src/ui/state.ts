@@ -17,7 +17,7 @@ export type UiState = {
   readonly focus: PaneId;
   readonly hidden: readonly PaneId[];
   readonly zoomed: boolean;
-  /** A member ID, so that the selection survives sorting and membership changes. */
+  /** Holds a member ID, so that the selection survives sorting and membership changes. */
   readonly selected?: string | undefined;
   readonly sort: { readonly column: SortColumn; readonly inverted: boolean };
   readonly writers: { readonly sort: WriterSort; readonly inverted: boolean };
@@ -45,24 +45,6 @@ export type UiState = {
   readonly message?: { readonly text: string; readonly tone: 'ok' | 'warning' | 'critical' } | undefined;
 };
 
-export const initialState: UiState = {
-  focus: 'members',
-  hidden: [],
-  zoomed: false,
-  sort: { column: 'given', inverted: false },
-  writers: { sort: 'weight', inverted: false },
-  columns: {},
-  windowSeconds: 60,
-  autoScale: false,
-  density: 'normal',
-  header: true,
-  filter: '',
-  scroll: {},
-  acknowledged: [],
-  ongoingOnly: false,
-  overlay: { kind: 'none' },
-};
-
 /** `given` keeps the view's own order, which is by name. */
 export type SortColumn = 'given' | 'health' | 'role' | 'id' | 'version' | 'age' | AnyMetricId;
 
@@ -75,7 +57,6 @@ export type ActionRunState = {
   /** Increases with each run. */
   readonly number: number;
   readonly id: ActionId;
-  /** The ID of the target member. */
   readonly member?: string | undefined;
   readonly planned?: ActionPlan | NoPlan | undefined;
   /** The pending confirmation. `typed` is the user's input so far. */
@@ -93,33 +74,20 @@ export type PromptState = {
   readonly text: string;
 };
 
-/** The event log. */
 export type LogOverlay = {
   readonly kind: 'log';
-  /** The key of the selected row. `expanded` lists the rows whose children are shown. */
   readonly chosen?: string | undefined;
+  /** The keys of the rows whose children are shown. */
   readonly expanded?: readonly string[] | undefined;
   /** Nested here so that the overlay stays open while the user types a filter. */
   readonly prompt?: PromptState | undefined;
 };
 
-/** The metrics browser. */
 export type MetricsOverlay = Omit<LogOverlay, 'kind'> & {
   readonly kind: 'metrics';
   /** Independent of `UiState.filter`. */
   readonly filter?: string | undefined;
 };
-
-const canNestPrompt = (overlay: OverlayState): overlay is LogOverlay | MetricsOverlay =>
-  overlay.kind === 'log' || overlay.kind === 'metrics';
-
-export const getOpenPrompt = ({ overlay }: UiState): PromptState | undefined =>
-  overlay.kind === 'prompt' ? overlay : canNestPrompt(overlay) ? overlay.prompt : undefined;
-
-export const withPrompt = (state: UiState, prompt: PromptState | undefined): UiState => ({
-  ...state,
-  overlay: canNestPrompt(state.overlay) ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
-});
 
 export type OverlayState =
   | { readonly kind: 'none' }
@@ -141,3 +109,40 @@ export type OverlayState =
       /** The pending confirmation. */
       readonly question?: string | undefined;
     };
+
+export const initialState: UiState = {
+  focus: 'members',
+  hidden: [],
+  zoomed: false,
+  sort: { column: 'given', inverted: false },
+  writers: { sort: 'weight', inverted: false },
+  columns: {},
+  windowSeconds: 60,
+  autoScale: false,
+  density: 'normal',
+  header: true,
+  filter: '',
+  scroll: {},
+  acknowledged: [],
+  ongoingOnly: false,
+  overlay: { kind: 'none' },
+};
+
+const canNestPrompt = (overlay: OverlayState): overlay is LogOverlay | MetricsOverlay =>
+  overlay.kind === 'log' || overlay.kind === 'metrics';
+
+export const getOpenPrompt = ({ overlay }: UiState): PromptState | undefined =>
+  overlay.kind === 'prompt' ? overlay : canNestPrompt(overlay) ? overlay.prompt : undefined;
+
+export const withPrompt = (state: UiState, prompt: PromptState | undefined): UiState => ({
+  ...state,
+  overlay: canNestPrompt(state.overlay) ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
+});
+
+export function withOverlay(state: UiState, overlay: OverlayState): UiState {
+  return { ...state, overlay, overlayScroll: 0 };
+}
+
+export function withMessage(state: UiState, text: string, tone: 'ok' | 'warning' = 'ok'): UiState {
+  return { ...state, message: { text, tone } };
+}

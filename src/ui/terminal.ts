@@ -9,7 +9,7 @@ export type TerminalFacts = {
   readonly glyphs?: GlyphChoice | undefined;
 };
 
-/** How `etcdoc top` uses the terminal. `keys` is whether it can read key presses. */
+/** How `etcdoc top` uses the terminal. */
 export type TerminalSetup = {
   readonly mode: 'screen' | 'batch';
   readonly look: TerminalLook;

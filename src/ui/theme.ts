@@ -78,6 +78,13 @@ function createExtendedTheme(palette: Palette): Styles {
   };
 }
 
+const palettes: Readonly<Record<Background, Palette>> = {
+  dark: { dim: 246, ok: 78, warning: 215, critical: 203, accent: 75, calm: 65, spike: 242, series: 38 },
+  light: { dim: 242, ok: 28, warning: 130, critical: 160, accent: 26, calm: 65, spike: 245, series: 31 },
+  // Mid-tones are readable on any background. They slightly favor a dark one, which is more common.
+  unknown: { dim: 244, ok: 65, warning: 166, critical: 197, accent: 32, calm: 65, spike: 243, series: 32 },
+};
+
 const themes: Readonly<Record<'16' | '256', Readonly<Record<Background, Styles>>>> = {
   '16': {
     dark: createBasicTheme('yellow', 'cyan'),
@@ -86,36 +93,8 @@ const themes: Readonly<Record<'16' | '256', Readonly<Record<Background, Styles>>
     unknown: createBasicTheme('yellow', 'cyan'),
   },
   '256': {
-    dark: createExtendedTheme({
-      dim: 246,
-      ok: 78,
-      warning: 215,
-      critical: 203,
-      accent: 75,
-      calm: 65,
-      spike: 242,
-      series: 38,
-    }),
-    light: createExtendedTheme({
-      dim: 242,
-      ok: 28,
-      warning: 130,
-      critical: 160,
-      accent: 26,
-      calm: 65,
-      spike: 245,
-      series: 31,
-    }),
-    // Mid-tones are readable on any background. They slightly favor a dark one, which is more common.
-    unknown: createExtendedTheme({
-      dim: 244,
-      ok: 65,
-      warning: 166,
-      critical: 197,
-      accent: 32,
-      calm: 65,
-      spike: 243,
-      series: 32,
-    }),
+    dark: createExtendedTheme(palettes.dark),
+    light: createExtendedTheme(palettes.light),
+    unknown: createExtendedTheme(palettes.unknown),
   },
 };

@@ -2,9 +2,8 @@ import type { DistributionId } from '../../model/commands/distributions.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles, HostReadFailure } from './host-files.ts';
 
-/** Connection details of a local etcd, from its config or process. Paths already include the host root. */
+/** Connection details of a local etcd. Endpoints have a scheme, host and port, and paths include the host root. */
 export type DiscoveredEtcd = {
-  /** URLs with scheme, host and port. */
   readonly endpoints: readonly string[];
   readonly peers?: ConfiguredPeers | undefined;
   /** URLs of metrics pages, best first. */

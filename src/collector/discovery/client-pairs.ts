@@ -24,7 +24,6 @@ const clientCertNames = [
 
 export const toClientPair = (basePath: string): ClientPair => ({ cert: `${basePath}.crt`, key: `${basePath}.key` });
 
-/** Returns an empty list unless both files are configured. */
 export function listConfiguredPair(cert: string | undefined, key: string | undefined): ClientPair[] {
   return cert !== undefined && key !== undefined ? [{ cert, key }] : [];
 }

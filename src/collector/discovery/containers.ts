@@ -14,12 +14,21 @@ export type ContainerRun = {
   readonly args: readonly string[];
   /** Only the variables that are passed into the container. */
   readonly environment: Variables;
-  /** The values of `--env-file`. */
   readonly environmentFiles: readonly string[];
   /** Maps a container path to the host. An unmounted path gets the prefix `container:`, so it cannot be opened. */
   readonly hostPath: (path: string) => string;
   /** Rewrites the listen URLs to the addresses where their ports are published. */
   readonly publishPorts: (settings: EtcdSettings) => EtcdSettings;
+};
+
+type ContainerMount = readonly [containerPath: string, hostPath: string];
+
+type PodContainer = {
+  /** The command and its arguments. A shell script is a single argument. */
+  readonly args: readonly string[];
+  readonly environment: Variables;
+  /** Maps a container path to the host. An unmounted path is returned unchanged. */
+  readonly hostPath: (path: string) => string;
 };
 
 /** Runtimes with a Docker-compatible `run` command, and the directory of their named volumes. */
@@ -38,10 +47,10 @@ export function parseContainerRun(
   command: readonly string[],
   hostEnv: Variables,
 ): ContainerRun | undefined {
-  const program = command.findIndex((arg) => Object.hasOwn(volumeDirs, basename(arg)));
-  const run = program < 0 ? -1 : command.indexOf('run', program);
-  if (run < 0) return undefined;
-  const { options, words } = splitRunArgs(command.slice(run + 1));
+  const programIndex = command.findIndex((arg) => Object.hasOwn(volumeDirs, basename(arg)));
+  const runIndex = programIndex < 0 ? -1 : command.indexOf('run', programIndex);
+  if (runIndex < 0) return undefined;
+  const { options, args } = splitRunArgs(command.slice(runIndex + 1));
   const getValues = (...names: readonly string[]) =>
     options.flatMap(([name, value]) => (names.includes(name) ? value : []));
   const environmentFiles = getValues('--env-file');
@@ -51,18 +60,18 @@ export function parseContainerRun(
     const [, name, value = hostEnv[name ?? '']] = /^\s*([A-Za-z_]\w*)(?:=(.*))?$/s.exec(line) ?? [];
     return name === undefined || value === undefined ? [] : [[name, value] as const];
   });
-  const volumes = volumeDirs[basename(command[program] ?? '')];
+  const volumeDir = volumeDirs[basename(command[programIndex] ?? '')];
   const mounts = [
     ...getValues('-v', '--volume').map((text) => text.split(':')),
     ...getValues('--mount').map(parseMountOption),
   ].flatMap(([source, inside]): ContainerMount[] => {
     if (!source || !inside) return [];
-    const outside = source.startsWith('/') ? source : `${volumes}/${source}/_data`;
+    const outside = source.startsWith('/') ? source : `${volumeDir}/${source}/_data`;
     return [[inside, outside === source || existsOnHost(host, outside) ? outside : `container:${inside}`]];
   });
   const usesHostNetwork = getValues('--net', '--network').includes('host');
   return {
-    args: words,
+    args,
     environment: Object.fromEntries(variables),
     environmentFiles,
     hostPath: (path) => resolveMountedPath(mounts, path) ?? `container:${path}`,
@@ -82,7 +91,7 @@ function splitRunArgs(runArgs: readonly string[]) {
     if (value === undefined && !arg.endsWith('=')) index += 1;
     options.push([name, value ?? (arg.endsWith('=') ? '' : (runArgs[index] ?? ''))]);
   }
-  return { options, words: runArgs.slice(index + 1) };
+  return { options, args: runArgs.slice(index + 1) };
 }
 
 /** Returns the source and target of `type=bind,source=/a,target=/b`. */
@@ -108,9 +117,6 @@ function mapPublishedPorts(settings: EtcdSettings, published: readonly string[])
   };
 }
 
-/** A path in a container, and the host path that is mounted there. */
-type ContainerMount = readonly [inside: string, outside: string];
-
 /** Maps a container path to the host. Returns undefined if no mount covers it. */
 function resolveMountedPath(mounts: readonly ContainerMount[], path: string): string | undefined {
   // Where mounts are nested, the container sees the innermost one.
@@ -124,15 +130,7 @@ function resolveMountedPath(mounts: readonly ContainerMount[], path: string): st
 
 const trimTrailingSlashes = (path: string): string => path.replace(/(?<!\/)\/+$/, '');
 
-type PodContainer = {
-  /** The command and its arguments. A shell script is a single argument. */
-  readonly args: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-  /** Maps a container path to the host. An unmounted path is returned unchanged. */
-  readonly hostPath: (path: string) => string;
-};
-
-/** Evaluates the first container of a static pod that has a matching argument. `otherwise` is the error if none has. */
+/** Evaluates the first container of a static pod that has an argument matching `pattern`. */
 export function evaluatePod(
   host: HostFiles,
   path: string,

@@ -109,11 +109,11 @@ export const distributionProbes: readonly DistributionProbe[] = [
 
 /** Compares by path, then by inode. A path can also name the `member` subdirectory. */
 export function isSameDataDir(left: string, right: string): boolean {
-  const [a, b] = [left, right].map((path) => path.replace(/\/+(member\/*)?$/, ''));
+  const [a = '', b = ''] = [left, right].map((path) => path.replace(/\/+(member\/*)?$/, ''));
   if (a === b) return true;
-  if (!canBlockOn(a ?? '') || !canBlockOn(b ?? '')) return false;
+  if (!canBlockOn(a) || !canBlockOn(b)) return false;
   try {
-    const [first, second] = [statSync(a ?? ''), statSync(b ?? '')];
+    const [first, second] = [statSync(a), statSync(b)];
     return first.ino === second.ino && first.dev === second.dev;
   } catch {
     return false;

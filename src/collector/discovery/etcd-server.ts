@@ -1,10 +1,11 @@
 import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
 import type { HostFiles } from './host-files.ts';
+import type { TcpAddress } from './tcp-table.ts';
 import { splitUrls } from './urls.ts';
 
 /** An etcd server as configured, running or not. Paths already include the host root. */
 export type EtcdServer = {
-  /** The listen and advertise client URLs, as configured. */
+  /** Both lists hold client URLs, as configured. */
   readonly listenUrls: readonly URL[];
   readonly advertiseUrls: readonly URL[];
   /** Whether the server shares our network namespace. */
@@ -16,9 +17,6 @@ export type EtcdServer = {
   /** Set only if the settings come from a process. */
   readonly pid?: number | undefined;
 };
-
-/** An address and port of this machine, as a client dials it. */
-export type DialedAddress = { readonly address: string; readonly port: number };
 
 type ServerOptions = { readonly endpoints?: readonly string[] | undefined; readonly sameNetwork?: boolean | undefined };
 
@@ -41,10 +39,10 @@ export function toEtcdServer(
   };
 }
 
-/** Returns how the server's listen URLs match an address, or undefined if they do not. */
+/** Returns how the listen URLs match an address of this machine, or undefined if they do not. */
 export function matchListenAddress(
   server: EtcdServer,
-  { address, port }: DialedAddress,
+  { address, port }: TcpAddress,
 ): 'exact' | 'wildcard' | undefined {
   if (!server.sameNetwork) return undefined;
   const hosts = server.listenUrls.filter((url) => getUrlPort(url) === port).map((url) => stripBrackets(url.hostname));

@@ -6,6 +6,13 @@ import { existsOnHost, type HostFiles } from './host-files.ts';
 import { pickReachableUrls, splitUrls, toConnectableUrl } from './urls.ts';
 import { getNested, readHostYaml, toFlagValues } from './yaml-values.ts';
 
+/** etcd's settings, keyed by flag name. */
+export type EtcdSettings = Readonly<Record<string, string>>;
+
+export type SettingsRead =
+  | { readonly state: 'settings'; readonly settings: EtcdSettings }
+  | { readonly state: 'none'; readonly outcome: DiscoveryOutcome };
+
 type EvaluateOptions = {
   /** The distribution's client certificates, which are tried before those next to the server certificate. */
   readonly pairs?: readonly ClientPair[] | undefined;
@@ -34,25 +41,25 @@ function resolveConnection(
 ): DiscoveryOutcome {
   const endpoints = options.endpoints ?? pickClientUrls(settings, options.sameNetwork ?? true);
   if (endpoints.length === 0) return { state: 'unusable', reason: 'it has no usable client URL' };
-  const secure = endpoints.some((url) => url.startsWith('https:'));
+  const usesTls = endpoints.some((url) => url.startsWith('https:'));
   const ca = options.ca ?? nonEmpty(settings['trusted-ca-file']);
-  const caFailure = secure && ca !== undefined ? checkFile(host, ca) : undefined;
+  const caFailure = usesTls && ca !== undefined ? checkFile(host, ca) : undefined;
   if (caFailure !== undefined) return caFailure;
   const pairs = [
     ...(options.pairs ?? []),
     ...listSiblingPairs(nonEmpty(settings['cert-file']), nonEmpty(settings['key-file'])),
   ];
-  const choice = secure ? pickClientPair(host, pairs) : undefined;
+  const choice = usesTls ? pickClientPair(host, pairs) : undefined;
   if (choice?.state === 'denied') return { state: 'denied', reason: `permission denied: ${choice.path}` };
   // etcd requires client certificates whenever it has a trusted CA.
-  const needsClientCert = secure && (settings['client-cert-auth'] === 'true' || ca !== undefined);
+  const needsClientCert = usesTls && (settings['client-cert-auth'] === 'true' || ca !== undefined);
   if (choice?.state === 'none' && needsClientCert) return { state: 'unusable', reason: choice.reason };
   const pair = choice?.state === 'pair' ? choice.pair : undefined;
   const { sameNetwork } = options;
   const metrics = [settings['listen-metrics-urls'], settings['listen-client-http-urls']];
   const resolvePath = (path: string | undefined) => (path === undefined ? undefined : host.path(path));
   const labeled: readonly LabeledPath[] = [
-    ['CA', secure ? ca : undefined],
+    ['CA', usesTls ? ca : undefined],
     ['client certificate', pair?.cert],
     ['server certificate', settings['cert-file']],
     ['peer CA', settings['peer-trusted-ca-file']],
@@ -64,7 +71,7 @@ function resolveConnection(
       endpoints,
       ...parsePeers(settings),
       metricsUrls: metrics.flatMap((urls) => pickReachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
-      tls: secure ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
+      tls: usesTls ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
       ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
       ...(server?.walDir !== undefined && { walDir: server.walDir }),
       certificateFiles: listReadableCerts(host, labeled),
@@ -134,34 +141,25 @@ function parsePeers(settings: EtcdSettings): Pick<DiscoveredEtcd, 'peers'> {
   return { peers: { endpoints, localPeerUrl: local.peerUrl.origin } };
 }
 
-function nonEmpty(text: string | undefined): string | undefined {
-  return text === '' ? undefined : text;
-}
-
-/** etcd's settings, keyed by flag name. */
-export type EtcdSettings = Readonly<Record<string, string>>;
-
-export type SettingsRead =
-  | { readonly state: 'settings'; readonly settings: EtcdSettings }
-  | { readonly state: 'none'; readonly outcome: DiscoveryOutcome };
+const nonEmpty = (text: string | undefined): string | undefined => (text === '' ? undefined : text);
 
 /** Merges flags and environment. If either names a config file, etcd uses only that file. */
 export function resolveEtcdSettings(
   host: HostFiles,
   flags: EtcdSettings,
   environment: Readonly<Record<string, string>> = {},
-  hostPath: (path: string) => string = (path) => path,
+  toHostPath: (path: string) => string = (path) => path,
 ): SettingsRead {
   const file = nonEmpty(flags['config-file'] ?? environment.ETCD_CONFIG_FILE);
-  if (file !== undefined && !existsOnHost(host, hostPath(file)))
-    return { state: 'none', outcome: toMissingOutcome(`the config file ${hostPath(file)}`) };
+  if (file !== undefined && !existsOnHost(host, toHostPath(file)))
+    return { state: 'none', outcome: toMissingOutcome(`the config file ${toHostPath(file)}`) };
   const read: SettingsRead =
     file === undefined
       ? { state: 'settings', settings: { ...fromEnvironment(environment), ...flags } }
-      : readEtcdConfigFile(host, hostPath(file));
+      : readEtcdConfigFile(host, toHostPath(file));
   if (read.state === 'none') return read;
   const { name = 'default' } = read.settings;
-  return { state: 'settings', settings: mapPaths({ 'data-dir': `${name}.etcd`, ...read.settings }, hostPath) };
+  return { state: 'settings', settings: mapPaths({ 'data-dir': `${name}.etcd`, ...read.settings }, toHostPath) };
 }
 
 /** Reads an etcd config file, which is YAML keyed by flag name. */
@@ -183,9 +181,9 @@ function fromEnvironment(environment: Readonly<Record<string, string>>): EtcdSet
   );
 }
 
-function mapPaths(settings: EtcdSettings, hostPath: (path: string) => string): EtcdSettings {
+function mapPaths(settings: EtcdSettings, toHostPath: (path: string) => string): EtcdSettings {
   const isPath = (name: string) => /-file$|^(data|wal)-dir$/.test(name);
   return Object.fromEntries(
-    Object.entries(settings).map(([name, value]) => [name, isPath(name) && value !== '' ? hostPath(value) : value]),
+    Object.entries(settings).map(([name, value]) => [name, isPath(name) && value !== '' ? toHostPath(value) : value]),
   );
 }

@@ -36,7 +36,8 @@ export function openHost(root = '/') {
     return canBlockOn(file) ? readBounded(file, decodeText) : hungFailure;
   };
   /** Throws for a file on a hung file system, which then counts as absent. */
-  const guardedPath = (hostPath: string, file = path(hostPath)) => (isKernelFile(hostPath) ? file : throwIfHung(file));
+  const toGuardedPath = (hostPath: string, file = path(hostPath)) =>
+    isKernelFile(hostPath) ? file : throwIfHung(file);
   return {
     root,
     /** Maps a host path to one that this process can open. Symlinks are resolved within the host. */
@@ -51,24 +52,37 @@ export function openHost(root = '/') {
     /** Checks read permission without opening the file, as private keys require. */
     check: (hostPath: string) => {
       try {
-        accessSync(guardedPath(hostPath), constants.R_OK);
+        accessSync(toGuardedPath(hostPath), constants.R_OK);
         return 'readable';
       } catch (error) {
         return toReadFailure(error).state === 'denied' ? 'denied' : 'absent';
       }
     },
     /** Returns an empty list if the directory is absent or unreadable. */
-    list: (hostPath: string) => orUndefined(() => readdirSync(guardedPath(hostPath))) ?? [],
+    list: (hostPath: string) => orUndefined(() => readdirSync(toGuardedPath(hostPath))) ?? [],
     stat: (hostPath: string): Pick<Stats, 'uid' | 'mode'> | undefined =>
-      orUndefined(() => statSync(guardedPath(hostPath))),
+      orUndefined(() => statSync(toGuardedPath(hostPath))),
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
-    link: (hostPath: string) => orUndefined(() => readlinkSync(guardedPath(hostPath, join(root, hostPath)))),
+    link: (hostPath: string) => orUndefined(() => readlinkSync(toGuardedPath(hostPath, join(root, hostPath)))),
   };
 }
 
 /** Whether a file or directory exists, readable or not. */
 export function existsOnHost(host: HostFiles, path: string): boolean {
   return host.check(path) !== 'absent';
+}
+
+/** Expands `*`, `?` and `[...]` to sorted paths. A path without wildcards is returned even if it does not exist. */
+export function globHostFiles(host: HostFiles, pattern: string): string[] {
+  let paths = [''];
+  for (const part of pattern.split('/').slice(1)) {
+    const matcher = /[*?[]/.test(part) ? globToRegExp(part) : undefined;
+    paths = paths.flatMap((path) => {
+      const names = matcher ? host.list(path || '/').filter((name) => matcher.test(name)) : [part];
+      return names.toSorted().map((name) => `${path}/${name}`);
+    });
+  }
+  return paths;
 }
 
 const isKernelFile = (path: string): boolean => /^\/(?:proc|sys)\/(?!\d+\/root\/)/.test(path);
@@ -145,22 +159,7 @@ function resolveInRoot(root: string, path: string): string {
   }
 }
 
-function splitPath(path: string): string[] {
-  return path.split('/').filter((part) => part !== '' && part !== '.');
-}
-
-/** Expands `*`, `?` and `[...]` to sorted paths. A path without wildcards is returned even if it does not exist. */
-export function globHostFiles(host: HostFiles, pattern: string): string[] {
-  let paths = [''];
-  for (const part of pattern.split('/').slice(1)) {
-    const matcher = /[*?[]/.test(part) ? globToRegExp(part) : undefined;
-    paths = paths.flatMap((path) => {
-      const names = matcher ? host.list(path || '/').filter((name) => matcher.test(name)) : [part];
-      return names.toSorted().map((name) => `${path}/${name}`);
-    });
-  }
-  return paths;
-}
+const splitPath = (path: string): string[] => path.split('/').filter((part) => part !== '' && part !== '.');
 
 /** As in a shell, dotfiles match only a pattern that starts with a dot. */
 function globToRegExp(part: string): RegExp {

@@ -1,9 +1,9 @@
 import { listLocalAddresses, resolveHostName } from '../../system/host-addresses.ts';
 import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
-import type { DialedAddress } from './etcd-server.ts';
+import type { TcpAddress } from './tcp-table.ts';
 
 /** Resolves a URL and returns only the addresses that belong to this machine. */
-export async function resolveToLocalAddresses(url: URL, timeoutMs: number): Promise<readonly DialedAddress[]> {
+export async function resolveToLocalAddresses(url: URL, timeoutMs: number): Promise<readonly TcpAddress[]> {
   const name = stripBrackets(url.hostname);
   const port = getUrlPort(url);
   // A connection to the wildcard address goes to loopback.

@@ -5,11 +5,12 @@ import { getUrlPort } from '../../util/address.ts';
 import type { DiscoveryOutcome } from './candidate.ts';
 import { distributionProbes, isSameDataDir } from './discover.ts';
 import { probeProcesses } from './distributions/process.ts';
-import { type DialedAddress, type EtcdServer, isAdvertised, matchListenAddress } from './etcd-server.ts';
+import { type EtcdServer, isAdvertised, matchListenAddress } from './etcd-server.ts';
 import { type HostFiles, openHost } from './host-files.ts';
 import { resolveToLocalAddresses } from './local-addresses.ts';
 import { isUntrusted } from './process-owner.ts';
 import { isInSameNamespace } from './processes.ts';
+import type { TcpAddress } from './tcp-table.ts';
 
 /** An etcd on this host. Paths already include the host root. */
 type LocalEtcd = {
@@ -38,7 +39,6 @@ export type LocalEtcdQuery = {
   /** URLs with scheme, host and port. */
   readonly endpoints: readonly string[];
   readonly hostRoot?: string | undefined;
-  /** Set if already known. */
   readonly dataDir?: string | undefined;
   readonly walDir?: string | undefined;
   /** The timeout for DNS lookups. */
@@ -55,7 +55,7 @@ export async function findLocalEtcd(query: LocalEtcdQuery): Promise<LocalEtcdSea
 function searchFiles(
   { endpoints, hostRoot, dataDir, walDir }: LocalEtcdQuery,
   urls: readonly URL[],
-  localAddresses: readonly DialedAddress[],
+  localAddresses: readonly TcpAddress[],
 ): LocalEtcdSearch {
   const host = openHost(hostRoot);
   const discovered = listServers(host);
@@ -64,8 +64,8 @@ function searchFiles(
     const entry = discovered.servers.find(
       ({ server }) => server.dataDir !== undefined && isSameDataDir(server.dataDir, dataDir),
     );
-    const others = discovered.servers.length > 0 ? { logs: [] } : {};
-    return { found: [{ ...(entry ? describe(entry) : others), dataDir, ...(walDir !== undefined && { walDir }) }] };
+    const fallback = discovered.servers.length > 0 ? { logs: [] } : {};
+    return { found: [{ ...(entry ? describe(entry) : fallback), dataDir, ...(walDir !== undefined && { walDir }) }] };
   }
   // Any user can start an etcd that advertises any URL, but cannot listen on a port that is taken.
   const trusted = discovered.servers.filter(({ isTrusted }) => isTrusted);
@@ -110,17 +110,17 @@ function listServers(host: HostFiles) {
 }
 
 /** Finds the servers that listen at an address. Prefers trusted processes, then config files, then untrusted ones. */
-function findListeners(entries: readonly ServerEntry[], address: DialedAddress): readonly ServerEntry[] {
+function findListeners(entries: readonly ServerEntry[], address: TcpAddress): readonly ServerEntry[] {
   const listeners = entries.flatMap((entry) => {
     const match = matchListenAddress(entry.server, address);
     return match === undefined ? [] : [{ entry, match }];
   });
-  const ranks = [
+  const tiers = [
     listeners.filter(({ entry }) => entry.server.pid !== undefined && entry.isTrusted),
     listeners.filter(({ entry }) => entry.server.pid === undefined),
     listeners,
   ];
-  const best = ranks.find((rank) => rank.length > 0) ?? [];
+  const best = tiers.find((tier) => tier.length > 0) ?? [];
   const exact = best.filter(({ match }) => match === 'exact');
   return (exact.length > 0 ? exact : best).map(({ entry }) => entry);
 }

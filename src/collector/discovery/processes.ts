@@ -41,12 +41,12 @@ export function openProcessRoot(host: HostFiles, { pid }: Process): HostFiles {
 
 /** Whether a process shares our mount or network namespace. Assumes so if that cannot be determined. */
 export function isInSameNamespace(host: HostFiles, pid: number, kind: 'mnt' | 'net'): boolean {
-  const theirs = host.link(`/proc/${pid}/ns/${kind}`);
+  const namespace = host.link(`/proc/${pid}/ns/${kind}`);
   // In a container, /proc/self belongs to the container, so compare with the host's PID 1.
-  const ours = openHost().link(
+  const ownNamespace = openHost().link(
     kind === 'mnt' && host.root !== '/' ? join(host.root, 'proc/1/ns/mnt') : `/proc/self/ns/${kind}`,
   );
-  return theirs === undefined || ours === undefined || theirs === ours;
+  return namespace === undefined || ownNamespace === undefined || namespace === ownNamespace;
 }
 
 const readNullSeparated = (host: HostFiles, path: string): string[] | undefined =>

@@ -1,4 +1,5 @@
 import { load } from 'js-yaml';
+import { isRecord } from '../../util/json.ts';
 import type { FileRead, HostFiles } from './host-files.ts';
 
 type YamlRead = { readonly state: 'value'; readonly value: unknown } | Exclude<FileRead, { state: 'text' }>;
@@ -36,7 +37,7 @@ export function toYamlList(value: unknown): readonly unknown[] {
 
 /** Converts each value of a mapping with `toFlagValue`, and skips nested mappings. */
 export function toFlagValues(value: unknown): Record<string, string> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return {};
+  if (!isRecord(value)) return {};
   const texts = Object.entries(value).flatMap(([key, item]): [string, string][] => {
     const text = toFlagValue(item);
     return text === undefined ? [] : [[key, text]];

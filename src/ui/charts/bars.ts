@@ -6,6 +6,7 @@ import { findBreachedLevel, getMetricLevels, hasThresholds } from '../../model/m
 import type { Trend, TrendRequest } from '../../model/metrics/trends.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import { clamp } from '../../util/math.ts';
 import type { PaneContext, Span, TerminalLook, Tone } from '../pane.ts';
 import { span } from '../widgets/row.ts';
 import { countBuckets, scaleValue, type TimeScale, type ValueScale } from './scales.ts';
@@ -58,8 +59,7 @@ export function drawBars(
     const tone = eighths > 0 || failed[bucket] ? pickBucketTone(bars, bucket, time) : 'plain';
     for (let row = 0; row < rows; row++) {
       const below = (rows - 1 - row) * 8;
-      const glyph =
-        failed[bucket] && below === 0 ? failedGlyph : ramps[glyphs].charAt(Math.max(0, Math.min(8, eighths - below)));
+      const glyph = failed[bucket] && below === 0 ? failedGlyph : ramps[glyphs].charAt(clamp(eighths - below, 0, 8));
       const run = lines[row]?.at(-1);
       // A blank has no color, so it never splits a run.
       if (run && (glyph === ' ' || run.tone === tone)) run.text += glyph.repeat(columns);
@@ -89,7 +89,7 @@ const forever = Number.POSITIVE_INFINITY;
 
 function listBreaches(view: ClusterView, member: MemberView, source: BarSource, time: TimeScale): Breach[] {
   const checks = listMetricChecks(source.metric);
-  // Alerts that the config delays do not show when the member was slow.
+  // An alert with a configured delay does not mark when the breach began, so every bar over the threshold counts.
   if (checks.some((check) => view.waits?.[check])) return [{ since: 0, until: forever, isCritical: true }];
   const alerted = view.alerts
     .filter(({ subject, check }) => (subject === member.id || subject === source.memberId) && checks.includes(check))
@@ -101,7 +101,7 @@ function listBreaches(view: ClusterView, member: MemberView, source: BarSource, 
     }));
   const { level } = getReading(member, source.metric);
   if (!isBreached(level)) return alerted;
-  // The current level decides the newest bars: its alert can still be pending, or can have been worse.
+  // The current level colors the newest bars, because the alert can still be pending or have a higher severity.
   const since = view.at - (view.at % (time.bucketSeconds * 1000)) - view.windowSeconds * 1000;
   return [{ since, until: forever, isCritical: level === 'critical' }, ...alerted];
 }

@@ -42,13 +42,21 @@ export type PlacedChart = { readonly pane: PaneId; readonly chart: AnyChart };
 const chartPanes: readonly PaneId[] = ['chart', 'chart-2', 'chart-3', 'chart-4'];
 
 /** The order decides which digit each chart gets, so it must stay the same between releases. */
-const defaults: readonly ChartId[] = ['load', 'fsync', 'database', 'commit', 'round-trip', 'answer-time', 'behind'];
+const defaultCharts: readonly ChartId[] = [
+  'load',
+  'fsync',
+  'database',
+  'commit',
+  'round-trip',
+  'answer-time',
+  'behind',
+];
 
 /** Assigns charts to the four chart panes. The main chart is the user's choice, or else follows the current problem. */
 export function placeCharts(view: ClusterView, diagnosis: Diagnosis, state: UiState): readonly PlacedChart[] {
   const hasMetrics = view.members.some(({ access }) => access === 'full' || access === 'metrics-only');
   const main = state.chart ?? diagnosis.chart;
-  const others = defaults.filter((id) => id !== main && (hasMetrics || charts[id].withoutMetrics));
+  const others = defaultCharts.filter((id) => id !== main && (hasMetrics || charts[id].withoutMetrics));
   return chartPanes.map((pane, index) => ({ pane, chart: others[index - 1] ?? main }));
 }
 

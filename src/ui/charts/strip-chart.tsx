@@ -20,13 +20,9 @@ export type MetricChart = { readonly pane: PaneId; readonly metric: AnyMetricId;
 
 type StripChartProps = { readonly area: Area; readonly title: readonly Span[]; readonly plot: StripPlot };
 
-type StripPlot = {
-  readonly strips: readonly Strip[];
-  readonly time: TimeScale;
-  readonly scale: ValueScale;
-};
+type StripPlot = { readonly strips: readonly Strip[]; readonly time: TimeScale; readonly scale: ValueScale };
 
-/** `note` says why a strip has no bars. */
+/** `note` explains why a strip has no bars. */
 type Strip = { readonly label: string; readonly bars: Bars; readonly note: string | undefined };
 
 /** One strip per member, all on the same scale. The strips are redrawn only when a bucket closes. */
@@ -61,7 +57,7 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
   const { metric } = chart;
   const { title, sources } = selectLeaderLinks(view, chart) ?? {
     title: chart.title,
-    sources: view.members.map((member): Source => ({ member, reading: getReading(member, metric) })),
+    sources: view.members.map((member): StripSource => ({ member, reading: getReading(member, metric) })),
   };
   const time = selectTimeScale(context);
   const strips = pickVisibleMembers(view, state, rows - 1).flatMap((member) => {
@@ -87,7 +83,7 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
 }
 
 /** `link` is set if the strip shows what another member measures. */
-type Source = {
+type StripSource = {
   readonly member: MemberView;
   readonly reading: Reading;
   readonly link?: Pick<BarSource, 'memberId' | 'peerId'>;
@@ -97,7 +93,7 @@ type Source = {
 function selectLeaderLinks(view: ClusterView, { metric }: MetricChart) {
   const leader = view.members.find(({ id }) => id === view.leader.id);
   if (metric !== 'peerRttP99' || leader?.access !== 'full') return undefined;
-  const sources = view.members.flatMap((member): Source[] => {
+  const sources = view.members.flatMap((member): StripSource[] => {
     const reading = view.rtt[leader.id]?.[member.id];
     return reading ? [{ member, reading, link: { memberId: leader.id, peerId: member.id } }] : [];
   });
@@ -107,8 +103,8 @@ function selectLeaderLinks(view: ClusterView, { metric }: MetricChart) {
   return sources.length === 0 || hidesProblem ? undefined : { title: `RTT from ${leader.label}`, sources };
 }
 
-/** Compares the members' readings with the threshold. If a value is over it and no alert fires, this says why. */
-function describeReadings(context: PaneContext, metric: AnyMetricId, sources: readonly Source[]): TitleDetail {
+/** Compares the members' readings with the threshold, and explains a value that exceeds it without an alert. */
+function describeReadings(context: PaneContext, metric: AnyMetricId, sources: readonly StripSource[]): TitleDetail {
   const { view, look } = context;
   const levels = getMetricLevels(view, metric) ?? {};
   const format = (value: number) => formatRounded(value, getMetric(view, metric).unit);
@@ -124,22 +120,23 @@ function describeReadings(context: PaneContext, metric: AnyMetricId, sources: re
   const name = sanitize(member.label, look);
   const threshold = levels.warning ?? levels.critical;
   if (threshold === undefined) return { forms: [`highest ${format(value)} (${name})`], tone: 'dim' };
-  const limit = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
+  const breachText = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
   if (isBreached(reading.level)) {
     const breach = `${name}: ${format(value)} ${levels.below ? '<' : '>'} ${format(threshold)}`;
     return { forms: [breach, `${name}: ${format(value)}`], tone: reading.level };
   }
-  if (findBreachedLevel(value, levels)) return { forms: explainExcess(reading, name, limit), tone: 'dim' };
+  if (findBreachedLevel(value, levels)) return { forms: explainExcess(reading, name, breachText), tone: 'dim' };
   const unknown = sources.length - measured.length;
-  const bound = `now ${levels.below ? 'over' : 'under'} ${format(threshold)}`;
-  const within = unknown === 0 ? `OK: ${bound}` : `${bound}, ${unknown} not measured`;
-  return { forms: [within], tone: 'dim' };
+  const withinText = `now ${levels.below ? 'over' : 'under'} ${format(threshold)}`;
+  const summary = unknown === 0 ? `OK: ${withinText}` : `${withinText}, ${unknown} not measured`;
+  return { forms: [summary], tone: 'dim' };
 }
 
-function explainExcess({ slow, observations }: Reading, name: string, limit: string): string[] {
-  if (slow === undefined || observations === undefined) return [`${name} is ${limit}, not confirmed`, 'not confirmed'];
+function explainExcess({ slow, observations }: Reading, name: string, breachText: string): string[] {
+  if (slow === undefined || observations === undefined)
+    return [`${name} is ${breachText}, not confirmed`, 'not confirmed'];
   // The threshold can lie inside a histogram bucket, whose observations can be on either side.
-  const share = `${slow.count} of ${formatCount(observations)} ${slow.isExact ? '' : 'confirmed '}${limit}`;
+  const share = `${slow.count} of ${formatCount(observations)} ${slow.isExact ? '' : 'confirmed '}${breachText}`;
   const rule = `(warns at ${slow.needed})`;
   return [`OK: ${share} on ${name} ${rule}`, `OK: ${share} ${rule}`, `OK: ${slow.count} slow ${rule}`];
 }

@@ -23,7 +23,7 @@ export function selectTimeAxis(context: PaneContext): TimeAxisProps {
   const time = selectTimeScale(context);
   const toBucket = (at: number) => Math.floor(at / time.bucketSeconds / 1000);
   const marks = listMarks(view).flatMap(({ at, text, tone }) => {
-    // The open bucket is not drawn, so its marks wait in the last column.
+    // The open bucket is not drawn, so its marks go in the last column.
     const column = time.columns - 1 - Math.max(0, toBucket(view.at) - 1 - toBucket(at)) * time.stretch;
     return column >= 0 && at <= view.at ? { column, text, tone } : [];
   });
@@ -36,7 +36,7 @@ const minTickColumns = 20;
 /** Labels that would overlap an earlier one are left out. */
 export function drawAxis({ area: { columns, look }, time, marks }: TimeAxisProps): Line {
   const placed: Label[] = [];
-  const place = (label: Label, gap: number) => {
+  const tryPlace = (label: Label, gap: number) => {
     const end = label.column + measureWidth(label.text);
     const isFree = placed.every(
       ({ column, text }) => end + gap <= column || column + measureWidth(text) + gap <= label.column,
@@ -45,13 +45,13 @@ export function drawAxis({ area: { columns, look }, time, marks }: TimeAxisProps
   };
   const tick = look.glyphs === 'ascii' ? '^' : '▴';
   const times = listTimes(time);
-  for (const label of times.slice(0, 1)) place(label, 1);
+  for (const label of times.slice(0, 1)) tryPlace(label, 1);
   for (const mark of marks) {
     const text = `${sanitize(mark.text, look)} ${tick}`;
-    place({ ...mark, text, column: mark.column + 1 - measureWidth(text) }, 1);
+    tryPlace({ ...mark, text, column: mark.column + 1 - measureWidth(text) }, 1);
   }
-  for (const mark of marks) place({ ...mark, text: tick }, 0);
-  for (const label of [{ column: time.columns - 3, text: 'now', tone: 'dim' } as const, ...times]) place(label, 1);
+  for (const mark of marks) tryPlace({ ...mark, text: tick }, 0);
+  for (const label of [{ column: time.columns - 3, text: 'now', tone: 'dim' } as const, ...times]) tryPlace(label, 1);
   let end = time.columns - columns;
   const spans = placed
     .toSorted((a, b) => a.column - b.column)

@@ -7,11 +7,10 @@ import type { MaintenanceSignal } from '../../model/maintenance/stage.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { fitText, measureWidth, splitSentences, wrapText } from '../../text/width.ts';
-import { formatClock } from '../../util/time.ts';
-import type { Frame } from '../frame.ts';
+import { formatClock, formatIsoTime } from '../../util/time.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, drawText, joinSpans, measureSpans, row, sanitize, span } from '../widgets/row.ts';
+import { cell, joinSpans, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 import { type FrameFacts, type FreshnessProps, selectFreshness } from './freshness.ts';
 
 type HeaderProps = {
@@ -22,22 +21,26 @@ type HeaderProps = {
   readonly summary: Summary | undefined;
 };
 
-type Summary = {
-  readonly message: Message;
-  readonly tone: Tone;
-  readonly counter: string;
-  readonly counterTone: Tone;
+type Summary = { readonly message: Message; readonly tone: Tone; readonly counter: string; readonly counterTone: Tone };
+
+type VerdictProps = {
+  readonly badge: Span;
+  /** Variants of the headline, longest first. */
+  readonly headlines: readonly string[];
+  /** The subject and the name of the problem. */
+  readonly short: string | undefined;
+  /** Shown if no headline fits, because truncating a sentence can change its meaning. */
+  readonly fallback: string;
+  readonly clusterId: string | undefined;
+  readonly versions: readonly string[];
+  readonly freshness: FreshnessProps;
 };
 
-const combine = (texts: readonly string[], corners: readonly (Line | undefined)[]): Choice[] =>
-  corners.flatMap((corner) => (corner ? texts.map((text) => ({ text, corner })) : []));
+type VerdictLayout = { readonly text: string; readonly corner: readonly Span[] };
 
 /** During a maintenance both badges are as wide as the longest word, so that nothing moves from step to step. */
 const badgeColumns = 'MAINTENANCE'.length;
 const minColumnsForPadding = 72;
-
-const padBadge = (word: string, columns: number): string =>
-  ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;
 
 const proceedTones: Readonly<Record<MaintenanceSignal['word'], Tone>> = {
   GO: 'badge-ok',
@@ -45,9 +48,13 @@ const proceedTones: Readonly<Record<MaintenanceSignal['word'], Tone>> = {
   STOP: 'badge-critical',
 };
 
-/** Draws GO, WAIT or STOP. A past moment's badge has no color, so that nobody acts on it. */
-const drawProceedBadge = ({ word }: MaintenanceSignal, columns: number, isPast: boolean): Span =>
-  span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
+/** These states override the color of their level. */
+const stateTones: Readonly<Partial<Record<Diagnosis['badge']['word'], Tone>>> = {
+  MAINTENANCE: 'badge-planned',
+  NOTICE: 'badge-planned',
+  DEGRADED: 'badge-caution',
+  UNHEALTHY: 'badge-critical',
+};
 
 /** The verdict, whether a maintenance can proceed, and the impact next to the leader-change counter. */
 export const Header = memo(function Header(props: HeaderProps): ReactElement {
@@ -70,7 +77,7 @@ export function selectHeader(context: PaneContext, facts: FrameFacts): HeaderPro
 function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message' | 'tone'> {
   const { badge, notes, goOn, effect } = diagnosis;
   const [note] = badge.level === 'ok' ? notes : [];
-  // A note says more than "Reads and writes work", but less than any warning that follows that sentence.
+  // A note takes priority over "Reads and writes work", but not over a warning that follows that sentence.
   if (note !== undefined && splitSentences(effect).length <= 1) {
     const sentences = splitSentences(note);
     const shorter = sentences.slice(1).map((_, index) => joinSentences(sentences, -1 - index));
@@ -81,7 +88,7 @@ function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message
 
 const joinSentences = (sentences: readonly string[], end: number): string => sentences.slice(0, end).join('').trimEnd();
 
-/** The counter covers at most an hour, and names the time that it really covers. */
+/** The label shows the window that is actually covered, which is at most an hour. */
 function formatCounter({ leader: { changes, changesSeconds, spans } }: ClusterView): string {
   const minutes = Math.floor(changesSeconds / 60);
   const window = minutes >= 59 ? '1h' : minutes > 0 ? `${minutes}m` : '<1m';
@@ -94,15 +101,15 @@ export function drawHeader({ area, verdict, goOn, summary }: HeaderProps): Line[
   const lines = [drawVerdict(verdict, area)];
   if (goOn) {
     const badge = drawProceedBadge(goOn, columns, goOn.isPast);
-    const forms = listForms(goOn).map((text) => ` ${sanitize(text, look)}`);
-    const text = forms.find((form) => measureWidth(badge.text + form) <= columns) ?? forms.at(-1) ?? '';
+    const variants = listForms(goOn).map((text) => ` ${sanitize(text, look)}`);
+    const text = variants.find((variant) => measureWidth(badge.text + variant) <= columns) ?? variants.at(-1) ?? '';
     lines.push(row(columns, [badge, span(text, 'bold')]));
   }
   if (summary === undefined) return lines;
   const { tone, counter, counterTone } = summary;
   const available = columns - measureWidth(counter);
-  const forms = listForms(summary.message).map((text) => sanitize(text, look));
-  const [first = '', second = ''] = splitMessage(forms, available - 2, area.rows > lines.length + 1 ? columns : 0);
+  const variants = listForms(summary.message).map((text) => sanitize(text, look));
+  const [first = '', second = ''] = splitMessage(variants, available - 2, area.rows > lines.length + 1 ? columns : 0);
   return [
     ...lines,
     row(columns, [cell(first, available, tone), span(counter, counterTone)]),
@@ -111,13 +118,13 @@ export function drawHeader({ area, verdict, goOn, summary }: HeaderProps): Line[
 }
 
 /**
- * Picks a form that fits next to the counter. If none does, the message continues on the blank line above the table,
+ * Picks a variant that fits next to the counter. If none does, the message continues on the blank line above the table,
  * and drops whole sentences from its end if necessary.
  */
-function splitMessage(forms: readonly string[], firstColumns: number, secondColumns: number): readonly string[] {
-  const fitting = forms.find((text) => measureWidth(text) <= firstColumns);
+function splitMessage(variants: readonly string[], firstColumns: number, secondColumns: number): readonly string[] {
+  const fitting = variants.find((text) => measureWidth(text) <= firstColumns);
   if (fitting !== undefined) return [fitting];
-  const sentences = splitSentences(forms.at(-1) ?? '');
+  const sentences = splitSentences(variants.at(-1) ?? '');
   for (let count = sentences.length; count > 0; count--) {
     const text = joinSentences(sentences, count);
     const [wrapped = ''] = wrapText(text, firstColumns);
@@ -129,20 +136,7 @@ function splitMessage(forms: readonly string[], firstColumns: number, secondColu
   return [];
 }
 
-type VerdictProps = {
-  readonly badge: Span;
-  /** The forms of the headline, longest first. */
-  readonly headlines: readonly string[];
-  /** The subject and the name of the problem. */
-  readonly short: string | undefined;
-  /** Shown if no headline fits, because truncating a sentence can change its meaning. */
-  readonly fallback: string;
-  readonly clusterId: string | undefined;
-  readonly versions: readonly string[];
-  readonly freshness: FreshnessProps;
-};
-
-function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: FrameFacts): VerdictProps {
+export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: FrameFacts): VerdictProps {
   const { headline, brief, short } = diagnosis;
   const { members } = view;
   const up = members.filter(({ access }) => access !== 'down').length;
@@ -158,114 +152,61 @@ function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: FrameFa
 }
 
 /** Draws line 1: the badge, one sentence, the cluster and the time. A past moment is drawn in inverse video. */
-function drawVerdict(verdict: VerdictProps, { columns, look }: Area): Line {
+export function drawVerdict(verdict: VerdictProps, { columns, look }: Area): Line {
   const { badge, freshness } = verdict;
   const { past } = freshness;
-  const lead = past === undefined ? [badge, span(' ')] : [span(` ${past}  ${badge.text.trim()}  `)];
+  const prefix = past === undefined ? [badge, span(' ')] : [span(` ${past}  ${badge.text.trim()}  `)];
   const headlines = verdict.headlines.map((text) => sanitize(text, look));
   const [long, ...corners] = listCorners(verdict, look, columns);
-  const [named, bare] = [corners.slice(0, 2), corners.slice(2)];
+  const [withId, withoutId] = [corners.slice(0, 2), corners.slice(2)];
   // The cluster and the clock outrank the details of the headline, but not the headline itself.
-  const choices = [
-    ...combine(headlines.slice(0, 1), [long]),
-    ...combine(headlines.slice(0, 2), named),
-    ...combine(headlines, [...named, ...bare]),
+  const layouts = [
+    ...combineVariants(headlines.slice(0, 1), [long]),
+    ...combineVariants(headlines.slice(0, 2), withId),
+    ...combineVariants(headlines, [...withId, ...withoutId]),
     ...[verdict.short, verdict.fallback, ''].flatMap((text) =>
-      text === undefined ? [] : combine([sanitize(text, look)], corners),
+      text === undefined ? [] : combineVariants([sanitize(text, look)], corners),
     ),
   ];
-  const available = columns - measureSpans(lead);
-  const fits = ({ text, corner }: Choice) =>
+  const available = columns - measureSpans(prefix);
+  const fits = ({ text, corner }: VerdictLayout) =>
     measureWidth(text) + measureSpans(corner) + (text && corner.length > 0 ? 2 : 0) <= available;
-  const { text, corner } = choices.find(fits) ?? { text: '', corner: [] };
-  const spans = [...lead, span(fitText(text, available - measureSpans(corner)), 'bold'), ...corner];
+  const { text, corner } = layouts.find(fits) ?? { text: '', corner: [] };
+  const spans = [...prefix, span(fitText(text, available - measureSpans(corner)), 'bold'), ...corner];
   return row(columns, past === undefined ? spans : [span(fitText(joinSpans(spans), columns), 'past')]);
 }
 
-type Choice = { readonly text: string; readonly corner: readonly Span[] };
+const combineVariants = (texts: readonly string[], corners: readonly (Line | undefined)[]): VerdictLayout[] =>
+  corners.flatMap((corner) => (corner ? texts.map((text) => ({ text, corner })) : []));
 
-/** Returns the forms of the line's right end, longest first. A screen that is not live says so in all of them. */
-function listCorners({ clusterId, versions, freshness }: VerdictProps, look: Area['look'], columns: number): Line[] {
+/** Returns variants of the top right corner, longest first. All of them show if the screen is not live. */
+function listCorners({ clusterId, versions, freshness }: VerdictProps, display: Area['look'], columns: number): Line[] {
   const { past, isLive, at } = freshness;
   const state = past === undefined ? freshness.state : [];
-  const id = clusterId === undefined ? [] : [span(sanitize(clusterId, look), 'dim')];
+  const id = clusterId === undefined ? [] : [span(sanitize(clusterId, display), 'dim')];
   const time = [span(formatClock(at))];
-  const date = columns >= 160 ? [span(`${new Date(at).toISOString().slice(0, 10)} `, 'dim')] : [];
+  const date = columns >= 160 ? [span(`${formatIsoTime(at).slice(0, 10)} `, 'dim')] : [];
   const join = (...parts: readonly Line[]) =>
     parts.flatMap((part) => (part.length > 0 ? [span('  '), ...part] : [])).slice(1);
-  const version = versions.length === 0 ? [] : [span(sanitize(`etcd ${versions.join(', ')}`, look), 'dim')];
-  const named = id.length === 0 ? [] : [span('cluster ', 'dim'), ...id];
+  const version = versions.length === 0 ? [] : [span(sanitize(`etcd ${versions.join(', ')}`, display), 'dim')];
+  const labeledId = id.length === 0 ? [] : [span('cluster ', 'dim'), ...id];
   const normal = join(id, state, time);
   // A running clock already shows that the screen is live.
   const essential = isLive || past !== undefined ? time : state;
-  const long = columns >= 110 ? join(named, version, state, [...date, ...time]) : normal;
+  const long = columns >= 110 ? join(labeledId, version, state, [...date, ...time]) : normal;
   return [long, normal, join(id, essential), essential, ...(essential === time ? [[]] : [])];
 }
 
-function drawStateBadge({ badge: { word, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>, columns: number): Span {
+const padBadge = (word: string, columns: number): string =>
+  ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;
+
+/** Draws GO, WAIT or STOP. A past moment's badge has no color, so that nobody acts on it. */
+const drawProceedBadge = ({ word }: MaintenanceSignal, columns: number, isPast: boolean): Span =>
+  span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
+
+export function drawStateBadge(
+  { badge: { word, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>,
+  columns: number,
+): Span {
   return span(padBadge(word, goOn ? columns : 0), stateTones[word] ?? `badge-${level}`);
-}
-
-/** These states need more distinction than their level gives. */
-const stateTones: Readonly<Partial<Record<Diagnosis['badge']['word'], Tone>>> = {
-  MAINTENANCE: 'badge-planned',
-  NOTICE: 'badge-planned',
-  DEGRADED: 'badge-caution',
-  UNHEALTHY: 'badge-critical',
-};
-
-/** For a terminal too small for the table. The first line is a complete status, and spare rows add whole sentences. */
-export function Status({ frame, rows }: { readonly frame: Frame; readonly rows: number }): ReactElement {
-  return <Lines area={{ ...pickArea(frame), rows }} lines={drawStatus(frame, rows)} />;
-}
-
-function drawStatus(frame: Frame, rows: number): Line[] {
-  const { view, diagnosis, look, columns } = frame;
-  if (!view) return [row(columns, [span(describeWait(frame))])];
-  const { goOn, headline, effect, others } = diagnosis;
-  const verdict = { ...selectVerdict(frame.context, frame.facts), badge: drawStateBadge(diagnosis, 0) };
-  const instructions = goOn ? listForms(goOn).map((text) => `${goOn.word}: ${text}`) : [];
-  // GO alone would not say what is safe.
-  const fallback = goOn && goOn.word !== 'GO' ? goOn.word : verdict.fallback;
-  const isPlanned = goOn && diagnosis.badge.level === 'ok';
-  const lines = [
-    drawVerdict(isPlanned ? { ...verdict, headlines: instructions, short: undefined, fallback } : verdict, frame),
-  ];
-  const first = joinSpans(lines.flat());
-  const isShown = (text: string) => first.includes(sanitize(text, look).slice(0, -1));
-  const texts = [headline, ...instructions.slice(0, 1)].filter((text) => !isShown(text));
-  for (const text of [...texts, effect, ...others.map((other) => other.headline)])
-    for (const line of wrapSentences(sanitize(text, look), columns, rows - lines.length))
-      lines.push(row(columns, [span(line)]));
-  return lines;
-}
-
-/** Returns as many whole sentences as fit, because truncating a sentence can change its meaning. */
-function wrapSentences(text: string, columns: number, rows: number): string[] {
-  for (const sentences = splitSentences(text); sentences.length > 0; sentences.pop()) {
-    const lines = wrapText(sentences.join(''), columns);
-    if (lines.length <= rows && lines.every((line) => measureWidth(line) <= columns)) return lines;
-  }
-  return [];
-}
-
-type ConnectingProps = { readonly frame: Frame; readonly maxRows: number };
-
-/** The screen before the first sample, and while a replay seeks to `--at`. */
-export function Connecting({ frame, maxRows }: ConnectingProps): ReactElement {
-  const { host, look, columns } = frame;
-  const lines = [
-    row(columns, [span('etcdoc top', 'bold'), span(`  ${describeWait(frame)}`)]),
-    row(columns, []),
-    ...host.endpoints.map((endpoint) => row(columns, [span(`  ${sanitize(endpoint, look)}`)])),
-    ...drawText(sanitize(host.problem, look), columns, 'critical'),
-  ];
-  return <Lines area={{ columns, rows: Math.min(maxRows, lines.length), look }} lines={lines} />;
-}
-
-function describeWait({ host: { mode, replay, monitor } }: Frame): string {
-  if (mode === 'live') return 'connecting...';
-  const [at, target] = [monitor.latest?.at, replay?.seek?.target];
-  if (at === undefined || target === undefined) return 'reading the recording...';
-  return `seeking to ${formatClock(target)}, now at ${formatClock(at)}`;
 }

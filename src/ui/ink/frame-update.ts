@@ -4,7 +4,7 @@ const deleteCells = (count: number): string => `\u001b[${count === 1 ? '' : coun
 const insertCells = (count: number): string => `\u001b[${count === 1 ? '' : count}@`;
 
 /** The line that was last parsed for each row. It is the row's previous line in the next update. */
-const parsed: { readonly line: string; readonly cells: Cells | undefined }[] = [];
+const lastParsed: { readonly line: string; readonly cells: Cells | undefined }[] = [];
 
 /** Returns output that rewrites only the changed cells between two full-height frames. Ends in the last row. */
 export function diffFrames(before: readonly string[], after: readonly string[]): string {
@@ -19,8 +19,8 @@ export function diffFrames(before: readonly string[], after: readonly string[]):
 
 function updateRow(writer: TerminalWriter, row: number, previous: string, line: string): void {
   const next = parseCells(line);
-  let shown = parsed[row]?.line === previous ? parsed[row].cells : parseCells(previous);
-  parsed[row] = { line, cells: next };
+  let shown = lastParsed[row]?.line === previous ? lastParsed[row].cells : parseCells(previous);
+  lastParsed[row] = { line, cells: next };
   if (!next || !shown) {
     writer.writeLine(row, line);
     return;

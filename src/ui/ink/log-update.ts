@@ -1,10 +1,7 @@
 import inkLogUpdate, { type LogUpdate } from '../../../node_modules/ink/build/log-update.js';
 import { diffFrames } from './frame-update.ts';
 
-type Terminal = Parameters<typeof inkLogUpdate.create>[0] & {
-  readonly columns?: number;
-  readonly rows?: number;
-};
+type Terminal = Parameters<typeof inkLogUpdate.create>[0] & { readonly columns?: number; readonly rows?: number };
 type Options = Parameters<typeof inkLogUpdate.create>[1];
 
 /** `size` is the terminal's size when the frame was drawn. */

@@ -20,7 +20,7 @@ type Size = { readonly width: number; readonly height: number };
 export default class Output {
   readonly width: number;
   readonly height: number;
-  readonly #steps: (Write | Clip | undefined)[] = [];
+  readonly #operations: (Write | Clip | undefined)[] = [];
 
   constructor({ width, height }: Size) {
     this.width = width;
@@ -28,15 +28,15 @@ export default class Output {
   }
 
   write(x: number, y: number, text: string, { transformers }: { transformers: Transformer[] }): void {
-    if (text !== '') this.#steps.push({ x, y, text, transformers });
+    if (text !== '') this.#operations.push({ x, y, text, transformers });
   }
 
   clip(clip: Clip): void {
-    this.#steps.push(clip);
+    this.#operations.push(clip);
   }
 
   unclip(): void {
-    this.#steps.push(undefined);
+    this.#operations.push(undefined);
   }
 
   get(): { output: string; height: number } {
@@ -50,20 +50,20 @@ export default class Output {
   #layOutRows(): Piece[][] | undefined {
     const rows = Array.from({ length: this.height }, (): Piece[] => []);
     const clips: Clip[] = [];
-    for (const step of this.#steps) {
-      if (step === undefined) clips.pop();
-      else if (!('text' in step)) clips.push(step);
-      else if (!placeText(rows, step, clips)) return undefined;
+    for (const operation of this.#operations) {
+      if (operation === undefined) clips.pop();
+      else if (!('text' in operation)) clips.push(operation);
+      else if (!placeText(rows, operation, clips)) return undefined;
     }
     return rows;
   }
 
   #renderWithInk(): { output: string; height: number } {
     const output = new InkOutput({ width: this.width, height: this.height });
-    for (const step of this.#steps) {
-      if (step === undefined) output.unclip();
-      else if (!('text' in step)) output.clip(step);
-      else output.write(step.x, step.y, step.text, { transformers: step.transformers });
+    for (const operation of this.#operations) {
+      if (operation === undefined) output.unclip();
+      else if (!('text' in operation)) output.clip(operation);
+      else output.write(operation.x, operation.y, operation.text, { transformers: operation.transformers });
     }
     return output.get();
   }
@@ -112,19 +112,19 @@ export type TextBlock = {
 
 /** Somewhat more than the number of texts on a large screen. */
 const maxCachedTexts = 200;
-let recent = new Map<string, TextBlock>();
-let earlier = new Map<string, TextBlock>();
+let currentCache = new Map<string, TextBlock>();
+let previousCache = new Map<string, TextBlock>();
 
 /** Most texts repeat from frame to frame, so the last two generations are cached. */
 export function measureCached(text: string): TextBlock {
-  let block = recent.get(text);
+  let block = currentCache.get(text);
   if (block !== undefined) return block;
-  block = earlier.get(text) ?? measure(text);
-  if (recent.size >= maxCachedTexts) {
-    earlier = recent;
-    recent = new Map();
+  block = previousCache.get(text) ?? measure(text);
+  if (currentCache.size >= maxCachedTexts) {
+    previousCache = currentCache;
+    currentCache = new Map();
   }
-  recent.set(text, block);
+  currentCache.set(text, block);
   return block;
 }
 

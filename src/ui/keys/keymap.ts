@@ -1,7 +1,7 @@
 import type { DiagnosticId } from '../../model/core/diagnostic.ts';
 import type { Host } from '../host.ts';
 import type { ReducerContext, UiAction } from '../reduce/action.ts';
-import type { UiState } from '../state.ts';
+import type { OverlayState, PromptState, UiState } from '../state.ts';
 
 /** The single definition of a key, used for dispatch, the help and the docs. */
 export type KeyBinding = {
@@ -18,14 +18,23 @@ type KeyGuard = (state: UiState, host: Host, context: ReducerContext) => string 
 
 const requireSample: KeyGuard = (_, __, { newest }) => (newest < 0 ? 'there is no sample yet' : undefined);
 
-const programKeys: readonly KeyBinding[] = [
-  { keys: ['?', 'h', 'f1'], help: 'this help', action: { kind: 'overlay', overlay: { kind: 'help' } } },
+const requireOlder: KeyGuard = (state, host, context) =>
+  requireSample(state, host, context) ??
+  ((state.paused ?? context.newest) <= context.oldest ? 'this is the oldest sample' : undefined);
+const requireNewer: KeyGuard = ({ paused }, _, { newest }) =>
+  paused === undefined || paused >= newest ? 'this is the newest sample' : undefined;
+const requireLive: KeyGuard = (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined);
+const requireUnfinished: KeyGuard = (_, { replay }) => (replay?.ended ? 'the recording has ended' : undefined);
+
+const requireFilter: KeyGuard = ({ filter }) => (filter === '' ? 'no filter is set; press / to set one' : undefined);
+
+const openOverlay = (overlay: OverlayState): UiAction => ({ kind: 'overlay', overlay });
+const openPrompt = (purpose: PromptState['purpose']): UiAction => openOverlay({ kind: 'prompt', purpose, text: '' });
+
+const generalKeys: readonly KeyBinding[] = [
+  { keys: ['?', 'h', 'f1'], help: 'this help', action: openOverlay({ kind: 'help' }) },
   { keys: ['q', 'ctrl-c', 'f10'], help: 'quit', action: { kind: 'quit' } },
-  {
-    keys: ['esc'],
-    help: 'go back: close, cancel, unzoom, clear the filter, return to live',
-    action: { kind: 'back' },
-  },
+  { keys: ['esc'], help: 'go back: close, cancel, unzoom, clear the filter, return to live', action: { kind: 'back' } },
   {
     keys: ['D'],
     help: 'list the diagnostics; a letter runs one, and Enter runs the one for the current problem',
@@ -54,14 +63,6 @@ const programKeys: readonly KeyBinding[] = [
   },
 ];
 
-const requireOlder: KeyGuard = (state, host, context) =>
-  requireSample(state, host, context) ??
-  ((state.paused ?? context.newest) <= context.oldest ? 'this is the oldest sample' : undefined);
-const requireNewer: KeyGuard = ({ paused }, _, { newest }) =>
-  paused === undefined || paused >= newest ? 'this is the newest sample' : undefined;
-const requireLive: KeyGuard = (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined);
-const requireUnfinished: KeyGuard = (_, { replay }) => (replay?.ended ? 'the recording has ended' : undefined);
-
 const timeKeys: readonly KeyBinding[] = [
   {
     keys: ['space', 'p', 'Z', 'z'],
@@ -73,12 +74,7 @@ const timeKeys: readonly KeyBinding[] = [
   { keys: [']', 't'], help: 'one sample forward', action: { kind: 'step', samples: 1 }, guard: requireNewer },
   { keys: ['{'], help: 'ten samples back', action: { kind: 'step', samples: -10 }, guard: requireOlder },
   { keys: ['}'], help: 'ten samples forward', action: { kind: 'step', samples: 10 }, guard: requireNewer },
-  {
-    keys: ['b'],
-    help: 'jump to a time: 14:01, 14:01:30, -5m',
-    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'jump', text: '' } },
-    guard: requireSample,
-  },
+  { keys: ['b'], help: 'jump to a time: 14:01, 14:01:30, -5m', action: openPrompt('jump'), guard: requireSample },
   {
     keys: ['L'],
     help: 'return to live; End does the same while paused',
@@ -97,29 +93,11 @@ const timeKeys: readonly KeyBinding[] = [
     action: { kind: 'interval', by: -1 },
     guard: requireUnfinished,
   },
-  {
-    keys: ['d'],
-    help: 'type an interval in seconds',
-    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'interval', text: '' } },
-    guard: requireLive,
-  },
+  { keys: ['d'], help: 'type an interval in seconds', action: openPrompt('interval'), guard: requireLive },
   { keys: ['r'], help: 'sample now', action: { kind: 'sampleNow' }, guard: requireLive },
 ];
 
-/** Overrides while the event log is open. */
-export const logKeys: ReadonlyMap<string, UiAction> = new Map([
-  ['enter', { kind: 'toggleEntry' }],
-  ['b', { kind: 'jumpToEntry' }],
-  ['/', { kind: 'filterLog' }],
-]);
-
-/** Overrides while the metrics browser is open. */
-export const familyKeys: ReadonlyMap<string, UiAction> = new Map([
-  ['enter', { kind: 'toggleFamily' }],
-  ['/', { kind: 'filterFamilies' }],
-]);
-
-const moveKeys: readonly KeyBinding[] = [
+const paneKeys: readonly KeyBinding[] = [
   { keys: ['tab', 'right'], help: 'next pane', action: { kind: 'focusNext' } },
   { keys: ['shift-tab', 'left'], help: 'previous pane', action: { kind: 'focusPrevious' } },
   {
@@ -137,7 +115,7 @@ const moveKeys: readonly KeyBinding[] = [
   { keys: ['end'], help: 'go to the bottom; while paused, return to live', action: { kind: 'end' } },
 ];
 
-const tableKeys: readonly KeyBinding[] = [
+const memberKeys: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     help: 'open the selected problem, member, chart or event; on an alert, run the matching diagnostic',
@@ -148,7 +126,7 @@ const tableKeys: readonly KeyBinding[] = [
   { keys: ['s', '>'], help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
   { keys: ['<'], help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
   { keys: ['I'], help: 'reverse the sort order', action: { kind: 'invert' } },
-  { keys: ['f'], help: 'choose columns', action: { kind: 'overlay', overlay: { kind: 'columns', cursor: 0 } } },
+  { keys: ['f'], help: 'choose columns', action: openOverlay({ kind: 'columns', cursor: 0 }) },
   {
     keys: ['W'],
     help: "zoom the writers pane; s sorts, / filters, Enter lists a writer's keys",
@@ -166,26 +144,20 @@ const chartKeys: readonly KeyBinding[] = [
   {
     keys: ['M'],
     help: "browse etcd's metrics; / filters, Enter shows series, y copies a config line",
-    action: { kind: 'overlay', overlay: { kind: 'metrics' } },
+    action: openOverlay({ kind: 'metrics' }),
     guard: requireSample,
   },
   { keys: ['A'], help: 'scale charts by thresholds or by visible values', action: { kind: 'autoScale' } },
 ];
 
-const requireFilter: KeyGuard = ({ filter }) => (filter === '' ? 'no filter is set; press / to set one' : undefined);
-
 const eventKeys: readonly KeyBinding[] = [
   {
     keys: ['m'],
     help: 'add a mark to the events and the recording; type a name or just press Enter',
-    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'mark', text: '' } },
+    action: openPrompt('mark'),
     guard: requireLive,
   },
-  {
-    keys: ['/'],
-    help: 'filter events, and members if there are more than seven',
-    action: { kind: 'overlay', overlay: { kind: 'prompt', purpose: 'filter', text: '' } },
-  },
+  { keys: ['/'], help: 'filter events, and members if there are more than seven', action: openPrompt('filter') },
   { keys: ['n'], help: 'next match', action: { kind: 'match', by: 1 }, guard: requireFilter },
   { keys: ['N'], help: 'previous match', action: { kind: 'match', by: -1 }, guard: requireFilter },
   {
@@ -197,16 +169,8 @@ const eventKeys: readonly KeyBinding[] = [
         ? undefined
         : 'no alert needs acknowledging',
   },
-  {
-    keys: ['x'],
-    help: 'hide or show resolved events; the event log keeps them',
-    action: { kind: 'ongoingOnly' },
-  },
-  {
-    keys: ['l'],
-    help: 'open the event log; Enter shows details, b jumps to that time',
-    action: { kind: 'log' },
-  },
+  { keys: ['x'], help: 'hide or show resolved events; the event log keeps them', action: { kind: 'ongoingOnly' } },
+  { keys: ['l'], help: 'open the event log; Enter shows details, b jumps to that time', action: { kind: 'log' } },
 ];
 
 const outputKeys: readonly KeyBinding[] = [
@@ -228,25 +192,20 @@ const outputKeys: readonly KeyBinding[] = [
     action: { kind: 'report' },
     guard: requireSample,
   },
-  {
-    keys: ['R'],
-    help: 'start or stop a recording',
-    action: { kind: 'record' },
-    guard: requireLive,
-  },
+  { keys: ['R'], help: 'start or stop a recording', action: { kind: 'record' }, guard: requireLive },
   {
     keys: ['V'],
     help: 'show the current view settings as config lines; y copies them',
-    action: { kind: 'overlay', overlay: { kind: 'view' } },
+    action: openOverlay({ kind: 'view' }),
   },
 ];
 
 /** In the order of the help. */
 const groups: Readonly<Record<string, readonly KeyBinding[]>> = {
-  general: programKeys,
+  general: generalKeys,
   time: timeKeys,
-  panes: moveKeys,
-  members: tableKeys,
+  panes: paneKeys,
+  members: memberKeys,
   charts: chartKeys,
   events: eventKeys,
   output: outputKeys,
@@ -264,7 +223,6 @@ export function findKeyBinding(key: string): KeyBinding | undefined {
   return byKey.get(key);
 }
 
-/** Lists the keys for the help and the docs. */
 export function listKeyHelp(): readonly { keys: string; help: string; group: string }[] {
   return keymap.map(({ keys, help, group }) => ({ keys: keys.map(formatKeyName).join(' '), help, group }));
 }
@@ -291,6 +249,19 @@ const displayNames: Readonly<Record<string, string>> = {
 export function formatKeyName(key: string): string {
   return displayNames[key] ?? key.replace(/^ctrl-(.)$/, (_, letter: string) => `Ctrl-${letter.toUpperCase()}`);
 }
+
+/** Overrides while the event log is open. */
+export const logKeys: ReadonlyMap<string, UiAction> = new Map([
+  ['enter', { kind: 'toggleEntry' }],
+  ['b', { kind: 'jumpToEntry' }],
+  ['/', { kind: 'filterLog' }],
+]);
+
+/** Overrides while the metrics browser is open. */
+export const familyKeys: ReadonlyMap<string, UiAction> = new Map([
+  ['enter', { kind: 'toggleFamily' }],
+  ['/', { kind: 'filterFamilies' }],
+]);
 
 /** The letter that runs each diagnostic after `D`. These must not shadow the keys that move, copy or quit. */
 const letters: Readonly<Record<Exclude<DiagnosticId, 'object'>, string>> = {

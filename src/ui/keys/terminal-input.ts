@@ -5,7 +5,7 @@ export type InputHandlers = {
   readonly onBackground: (background: Background) => void;
   /** Receives the keys that Ink cannot tell apart. */
   readonly onKey: (key: string) => void;
-  /** Called when the terminal has answered everything that it will answer. */
+  /** Called after the terminal's last reply to `backgroundQuery`. */
   readonly onQueryDone: () => void;
 };
 
@@ -118,7 +118,7 @@ export function toTypedCharacter(key: string): string | undefined {
 /** Key repeat does not produce a longer chunk, even while this process is busy. */
 const maxTypedChunkLength = 64;
 
-/** Nobody presses more keys within `pasteGapMs` or while this process is busy. A held key counts once. */
+/** The most keys that a person presses within `pasteGapMs` or while this process is busy. A held key counts once. */
 const maxKeyPresses = 24;
 
 /** A long paste arrives in chunks, so input within this time of the last chunk belongs to it. */

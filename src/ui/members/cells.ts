@@ -31,9 +31,9 @@ export const formatValueHead = (column: MemberColumn): string =>
 export function formatSparkHead({ view }: PaneContext, column: MemberColumn, columns: number): string {
   const seconds = columns * getColumnSeconds(fitTimeScale(view, columns, maxSpanSeconds.sparkline));
   const title = `${formatColumnHeader(column)} p99`;
-  const timed = `${title}, ${formatElapsed(Math.max(60, seconds - (seconds % 60)))}`;
+  const withSpan = `${title}, ${formatElapsed(Math.max(60, seconds - (seconds % 60)))}`;
   const maxWidth = columns + column.width;
-  return fitText(timed.length <= maxWidth ? timed : title, maxWidth);
+  return fitText(withSpan.length <= maxWidth ? withSpan : title, maxWidth);
 }
 
 /** Unlike the charts, a sparkline includes the open bucket, because its buckets are long. */
@@ -58,9 +58,9 @@ export function drawValue(context: PaneContext, member: MemberView, column: Memb
   return cutSpan(text, column.width, tone);
 }
 
-function selectContent(member: MemberView, column: MemberColumn, look: TerminalLook): Span {
-  if (column.key === 'id') return span(fitText(sanitize(member.id, look), column.width, 'left', ''), 'dim');
-  if (column.key === 'version') return span(sanitize(member.version ?? '-', look));
+function selectContent(member: MemberView, column: MemberColumn, display: TerminalLook): Span {
+  if (column.key === 'id') return span(fitText(sanitize(member.id, display), column.width, 'left', ''), 'dim');
+  if (column.key === 'version') return span(sanitize(member.version ?? '-', display));
   if (column.key === 'age')
     return span(member.ageSeconds === undefined ? 'never' : formatDuration(member.ageSeconds), 'dim');
   if (column.entry === undefined) return span('-');

@@ -61,41 +61,49 @@ export const safeColumns = 'SAFE TO DRAIN'.length;
 export const quotaColumns = '999M / 8.0G 100%!!'.length;
 const sparkValueColumns = ' 127 ms!'.length;
 const gap = 2;
-const safeWeight = 89;
+const drainWeight = 89;
 
 /** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
-const getMinSpark = (weight: number): number => (weight >= safeWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 15 : 24);
+const getMinSpark = (weight: number): number =>
+  weight >= drainWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 15 : 24;
 
 /** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
 export function fitTableShape(
   view: ClusterView,
   columns: number,
   toggles: Readonly<Record<string, boolean>>,
-  look: TerminalLook,
+  display: TerminalLook,
 ): TableShape {
-  const maxLabelWidth = Math.max(6, ...view.members.map(({ label }) => measureWidth(sanitize(label, look))));
+  const maxLabelWidth = Math.max(6, ...view.members.map(({ label }) => measureWidth(sanitize(label, display))));
   const name = Math.min(maxLabelWidth, Math.max(10, columns >> 3));
   const hasStep = findActiveMaintenance(view) !== undefined;
   const sized = listAllColumns(view).flatMap((column) =>
     toggles[column.key] === false ? [] : resize(column, columns),
   );
-  const kept = new Set<object>(sized.filter(hasSparkline));
-  const sparks = kept.size;
+  const visible = new Set<object>(sized.filter(hasSparkline));
+  const sparks = visible.size;
   let remaining = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkValueColumns);
   const role = remaining - 10 >= sparks * 4 ? 9 : 0;
   if (role > 0) remaining -= role + 1;
-  const safe = { key: 'safe', width: safeColumns, weight: safeWeight };
-  const weigh = ({ key, weight }: typeof safe) =>
+  const drain = { key: 'safe', width: safeColumns, weight: drainWeight };
+  const weigh = ({ key, weight }: typeof drain) =>
     weight + (toggles[key] ? pinnedWeight : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
-  const optional = [...sized.filter((column) => !kept.has(column)), ...(hasStep ? [safe] : [])];
+  const optional = [...sized.filter((column) => !visible.has(column)), ...(hasStep ? [drain] : [])];
   for (const column of optional.toSorted((a, b) => weigh(b) - weigh(a))) {
     if (remaining - gap - column.width >= sparks * getMinSpark(weigh(column))) {
-      kept.add(column);
+      visible.add(column);
       remaining -= gap + column.width;
     } else if (weigh(column) < 85) break;
   }
   const spark = Math.max(1, Math.floor(remaining / Math.max(1, sparks)));
-  return { name, role, spark, hasStep, hasSafe: kept.has(safe), columns: sized.filter((column) => kept.has(column)) };
+  return {
+    name,
+    role,
+    spark,
+    hasStep,
+    hasSafe: visible.has(drain),
+    columns: sized.filter((column) => visible.has(column)),
+  };
 }
 
 function resize(column: MemberColumn, columns: number): MemberColumn {

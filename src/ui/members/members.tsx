@@ -11,18 +11,11 @@ import { isRebooting } from '../../model/view/reboots.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatDuration } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { paintLine } from '../theme.ts';
-import {
-  cell,
-  cutSpan,
-  drawMarker,
-  drawMemberMarker,
-  joinSpans,
-  measureSpans,
-  sanitize,
-  span,
-} from '../widgets/row.ts';
+import { drawMarker, drawMemberMarker } from '../widgets/markers.ts';
+import { cell, cutSpan, joinSpans, measureSpans, sanitize, span } from '../widgets/row.ts';
 import {
   drawNodeStep,
   drawRole,
@@ -115,11 +108,10 @@ export function selectMembers(context: PaneContext): MembersProps {
   return { area, columns, rows: members.map((member) => buildMemberRow(context, member, shape, columns, maintenance)) };
 }
 
-/** `more` counts the members that have no row. */
-export function buildTableColumns(context: PaneContext, shape: TableShape, more = 0): TableColumn[] {
+export function buildTableColumns(context: PaneContext, shape: TableShape, hiddenCount = 0): TableColumn[] {
   const leftAligned = (key: string, head: string, columns: number, gap: number): TableColumn[] =>
     columns === 0 ? [] : [{ key, head: [cell(head, columns, 'dim')], align: 'left', gap }];
-  const count = more > 0 ? `+${more}` : '';
+  const count = hiddenCount > 0 ? `+${hiddenCount}` : '';
   return [
     ...leftAligned('name', shape.role > 0 || count === '' ? '  MEMBER' : `  ${count}`, shape.name + 2, 0),
     ...leftAligned('role', count === '' ? 'ROLE' : `${count} more`, shape.role, 1),
@@ -144,23 +136,17 @@ function buildMemberRow(
   maintenance: RollingMaintenance | undefined,
 ): TableRow {
   const { view } = context;
-  const cells: Record<string, Line> = {
-    name: drawName(context, member, shape),
-    role: [drawRole(member, shape.role)],
-  };
+  const cells: Record<string, Line> = { name: drawName(context, member, shape), role: [drawRole(member, shape.role)] };
   if (maintenance) cells.step = [drawNodeStep(view, member, maintenance)];
   const problem = isRebooting(view, member) && maintenance ? undefined : describeProblem(member);
   if (problem !== undefined) {
     // The first sparkline stays, because it shows when the member stopped responding.
     const spark = shape.columns.slice(0, 1).find(hasSparkline);
     if (spark) cells[spark.key] = drawSparkline(context, member, spark.key, shape.spark);
-    const kept = columns.filter(({ key }) => key in cells);
-    const used = kept.reduce(
-      (sum, { key, head, gap }) => sum + gap + (key === spark?.key ? shape.spark : measureSpans(head)),
-      0,
-    );
+    const filled = columns.filter(({ key }) => key in cells);
+    const used = sumBy(filled, ({ key, head, gap }) => gap + (key === spark?.key ? shape.spark : measureSpans(head)));
     const line = drawNote(context, member, problem, context.columns - used);
-    return { cells, note: { after: kept.at(-1)?.key ?? 'name', line } };
+    return { cells, note: { after: filled.at(-1)?.key ?? 'name', line } };
   }
   for (const column of shape.columns) {
     const value = drawValue(context, member, column);

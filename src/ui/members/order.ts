@@ -1,6 +1,7 @@
 import { levelRank } from '../../model/core/severity.ts';
 import { type AnyMetricId, getReading } from '../../model/metrics/custom-metrics.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
+import { clamp } from '../../util/math.ts';
 import type { SortColumn, UiState } from '../state.ts';
 
 /** Sorts the members with unknown values last. The name filter applies only with more than seven members. */
@@ -15,13 +16,13 @@ export function orderMembers(view: ClusterView, { sort, filter }: UiState): read
   return sortBy(listed, getSortKey(sort.column), sort.inverted);
 }
 
-/** Returns the members that get one of `rows` rows: those around the selected one, or else the unhealthy ones. */
+/** Picks at most `rows` members: the neighbors of the selected one, or else the least healthy. */
 export function pickVisibleMembers(view: ClusterView, state: UiState, rows: number): readonly MemberView[] {
   const members = orderMembers(view, state);
   if (members.length <= rows) return members;
   if (members.some(({ id }) => id === state.selected)) {
     const middle = findSelectedIndex(members, state.selected) - Math.floor(rows / 2);
-    const first = Math.max(0, Math.min(middle, members.length - rows));
+    const first = clamp(middle, 0, members.length - rows);
     return members.slice(first, first + rows);
   }
   const listed = new Set(sortWorstFirst(members).slice(0, rows));

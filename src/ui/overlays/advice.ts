@@ -8,7 +8,8 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { fillLines, fitText, measureWidth } from '../../text/width.ts';
 import type { Line, PaneContext, TerminalLook, Tone } from '../pane.ts';
 import { formatElapsed, formatMissing } from '../widgets/format.ts';
-import { drawMarker, drawText, row, sanitize, severityToMarker, span } from '../widgets/row.ts';
+import { drawMarker, severityToMarker } from '../widgets/markers.ts';
+import { drawText, row, sanitize, span } from '../widgets/row.ts';
 import { drawPage, type OverlayProps } from './page.ts';
 
 /** Draws every problem, worst first, with all evidence and steps. The commands here need no exported variables. */
@@ -67,10 +68,10 @@ const drawItem = (label: string, text: string, { columns, look }: PaneContext, t
   drawText(sanitize(text, look), columns, tone, [span(`  ${label}`.padEnd(8), 'dim')]);
 
 /** Wraps a step so that its command can still be pasted: a continued line ends in `\`. */
-function drawStep(label: string, step: Step, look: TerminalLook, columns: number): Line[] {
+function drawStep(label: string, step: Step, display: TerminalLook, columns: number): Line[] {
   const indent = 8;
   const continuation = typeof step === 'string' ? '' : '\\';
-  const clean = (text: string) => sanitize(text, look);
+  const clean = (text: string) => sanitize(text, display);
   return fillLines(tokenizeStep(mapStep(step, clean, clean)), columns - indent)
     .map(({ text, ending }, index, { length }) => `${text}${index < length - 1 ? ending : ''}`)
     .flatMap((line) => breakLine(line, columns - indent, columns, continuation))

@@ -11,6 +11,7 @@ import type { MetricsSample } from '../../model/sample/sample.ts';
 import { describeControlPlane } from '../../model/view/control-plane.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
+import { sum } from '../../util/math.ts';
 import { formatDayTime } from '../../util/time.ts';
 import type { Line, PaneContext, TerminalLook, Tone } from '../pane.ts';
 import { formatBare, formatElapsed, formatMissing } from '../widgets/format.ts';
@@ -64,14 +65,14 @@ function listPeerFields(member: MemberView, { view, look, host: { monitor }, sta
     .filter(({ id }) => id !== member.id)
     .map((peer) => {
       const { value, observations, level } = view.rtt[member.id]?.[peer.id] ?? {};
-      const seen = observations === undefined ? '' : `  of ${observations} observations`;
+      const count = observations === undefined ? '' : `  of ${observations} observations`;
       const spread = measureRttSpread(monitor, state.paused ?? monitor.newest, member.id, peer.id);
       const range = spread
         ? `; recently ${formatSeconds(spread.min)} to ${formatSeconds(spread.max)}, standard deviation ${formatSeconds(spread.deviation)}`
         : '';
       return [
         sanitize(peer.label, look),
-        value === undefined ? '-' : withSeverityMarker(`${(value * 1000).toFixed(1)} ms`, level) + seen + range,
+        value === undefined ? '-' : withSeverityMarker(`${(value * 1000).toFixed(1)} ms`, level) + count + range,
       ];
     });
 }
@@ -104,17 +105,11 @@ function drawHistogram(
 ): Line[] {
   if (!window) return [row(columns, [span(title, 'bold'), span('  no observations in the window', 'dim')])];
   const { bounds, counts } = window.buckets;
-  const total = counts.reduce((sum, count) => sum + count, 0);
-  const head = row(columns, [
-    span(title, 'bold'),
-    span(
-      `  ${formatCount(total)} observations in ${formatElapsed(window.seconds)}${total < 100 ? ', few' : ''}`,
-      'dim',
-    ),
-  ]);
-  const values = quantiles.map((q) => computeQuantile(window.buckets, q)?.value);
-  const quantileSpans = quantiles.flatMap((q, index) => {
-    const value = values[index];
+  const total = sum(counts);
+  const caption = `${formatCount(total)} observations in ${formatElapsed(window.seconds)}${total < 100 ? ', few' : ''}`;
+  const head = row(columns, [span(title, 'bold'), span(`  ${caption}`, 'dim')]);
+  const quantileSpans = quantiles.flatMap((q) => {
+    const value = computeQuantile(window.buckets, q)?.value;
     return [
       span(`  p${q * 100} `, 'dim'),
       value === undefined ? span('-') : span(formatSeconds(value), pickTone(value, levels)),
@@ -130,7 +125,7 @@ function drawHistogram(
     const barWidth = Math.max(0, columns - 30);
     const bar = '#'.repeat(count > 0 ? Math.max(1, Math.round((count / maxCount) * barWidth)) : 0);
     return row(columns, [
-      cell(`${formatBound(low)} to ${formatBound(high)} ms`, 18, 'dim', 'right'),
+      cell(`${formatBoundMs(low)} to ${formatBoundMs(high)} ms`, 18, 'dim', 'right'),
       cell(formatCount(count), 8, 'plain', 'right'),
       span('  '),
       span(bar, pickTone(low, levels)),
@@ -141,42 +136,41 @@ function drawHistogram(
 
 const pickTone = (value: number, levels: Levels = {}): Tone => findBreachedLevel(value, levels)?.severity ?? 'plain';
 
-/** Formats a bucket's exact bound in ms. */
-function formatBound(seconds: number): string {
+function formatBoundMs(seconds: number): string {
   return Number.isFinite(seconds) ? formatBare(seconds, 'seconds').replace(/\.0$/, '') : 'inf';
 }
 
-function listStateFields(member: MemberView, view: ClusterView, look: TerminalLook): PageField[] {
+function listStateFields(member: MemberView, view: ClusterView, display: TerminalLook): PageField[] {
   const alarms = view.alarms.filter(({ memberId }) => [member.id, noMemberId].includes(memberId)).map(getAlarmName);
   return [
-    ['state', `${member.health}${member.problem ? `: ${sanitize(member.problem, look)}` : ''}`],
+    ['state', `${member.health}${member.problem ? `: ${sanitize(member.problem, display)}` : ''}`],
     ['role', member.role],
-    ...listNodeFields(member, view, look),
+    ...listNodeFields(member, view, display),
     ['alarms', alarms.join(', ') || (member.sample.status ? 'none' : 'unknown')],
   ];
 }
 
-function listIdentityFields(member: MemberView, view: ClusterView, look: TerminalLook): PageField[] {
+function listIdentityFields(member: MemberView, view: ClusterView, display: TerminalLook): PageField[] {
   const { sample } = member;
   const storage = sample.status?.storageVersion;
   return [
-    ['id', `${sanitize(member.id, look)}${view.clusterId ? ` in cluster ${sanitize(view.clusterId, look)}` : ''}`],
-    ['version', `${sanitize(member.version, look)}${storage ? ` (storage ${sanitize(storage, look)})` : ''}`],
-    ['client URLs', joinValues(sample.clientUrls, look)],
-    ['peer URLs', joinValues(sample.peerUrls, look)],
-    ['Status errors', sample.status ? joinValues(sample.status.errors, look) || 'none' : ''],
+    [
+      'id',
+      `${sanitize(member.id, display)}${view.clusterId ? ` in cluster ${sanitize(view.clusterId, display)}` : ''}`,
+    ],
+    ['version', `${sanitize(member.version, display)}${storage ? ` (storage ${sanitize(storage, display)})` : ''}`],
+    ['client URLs', joinValues(sample.clientUrls, display)],
+    ['peer URLs', joinValues(sample.peerUrls, display)],
+    ['Status errors', sample.status ? joinValues(sample.status.errors, display) || 'none' : ''],
   ];
 }
 
-function listNodeFields(
-  { sample: { node, nodeProblem } }: MemberView,
-  { at }: ClusterView,
-  look: TerminalLook,
-): PageField[] {
-  if (node === undefined) return nodeProblem === undefined ? [] : [['node', sanitize(nodeProblem, look)]];
+function listNodeFields({ sample }: MemberView, { at }: ClusterView, display: TerminalLook): PageField[] {
+  const { node, nodeProblem } = sample;
+  if (node === undefined) return nodeProblem === undefined ? [] : [['node', sanitize(nodeProblem, display)]];
   const { name, cordoned, ready, kubeletAt } = node;
   const parts = [
-    sanitize(name, look),
+    sanitize(name, display),
     cordoned && 'cordoned',
     ready !== undefined && (ready ? 'ready' : 'not ready'),
     kubeletAt !== undefined && `kubelet last seen ${formatElapsed(Math.max(0, at - kubeletAt) / 1000)} ago`,
@@ -213,7 +207,7 @@ function listAccessFields(member: MemberView, { look, now }: PaneContext): PageF
   ];
 }
 
-function listRaftFields(member: MemberView, look: TerminalLook): PageField[] {
+function listRaftFields(member: MemberView, display: TerminalLook): PageField[] {
   const status = member.sample.status;
   const index = status
     ? `${formatInteger(status.raftIndex)}  applied ${formatInteger(status.appliedIndex)}  term ${status.term}`
@@ -221,15 +215,9 @@ function listRaftFields(member: MemberView, look: TerminalLook): PageField[] {
   return [
     ['raft index', index],
     ['revision', status ? formatInteger(status.revision) : ''],
-    ['leader id', sanitize(status?.leaderId, look)],
-    ...listMetricFields(member, [
-      'raftIndexLag',
-      'applyBacklog',
-      'dbSizeBytes',
-      'dbInUseBytes',
-      'quotaBytes',
-      'quotaUsedRatio',
-    ]),
+    ['leader id', sanitize(status?.leaderId, display)],
+    ...listMetricFields(member, ['raftIndexLag', 'applyBacklog']),
+    ...listMetricFields(member, ['dbSizeBytes', 'dbInUseBytes', 'quotaBytes', 'quotaUsedRatio']),
   ];
 }
 
@@ -245,17 +233,17 @@ function listProcessFields(member: MemberView, { now }: PaneContext): PageField[
 
 const hostMetricIds = Object.keys(hostMetrics) as readonly MetricId[];
 
-function listHostFields(member: MemberView, look: TerminalLook): PageField[] {
+function listHostFields(member: MemberView, display: TerminalLook): PageField[] {
   const { host } = member.sample;
   if (host === undefined) return [['not read', 'needs etcdoc on that host']];
-  const daemon = host.from && `the etcdoc daemon at ${sanitize(URL.parse(host.from)?.host ?? host.from, look)}`;
+  const daemon = host.from && formatDaemon(host.from, display);
   const measured = hostMetricIds.filter((id) => member.readings[id].value !== undefined);
   return [['read', daemon ? `by ${daemon}` : 'here'], ...listMetricFields(member, measured)];
 }
 
 /** The API servers, scheduler and controller manager. Empty if etcd holds no leases for them. */
-const listControlPlaneFields = ({ controlPlane, at }: ClusterView, look: TerminalLook): PageField[] =>
-  describeControlPlane(controlPlane, at).map(([title, text]) => [title, sanitize(text, look)]);
+const listControlPlaneFields = ({ controlPlane, at }: ClusterView, display: TerminalLook): PageField[] =>
+  describeControlPlane(controlPlane, at).map(([title, text]) => [title, sanitize(text, display)]);
 
 function listMetricFields(member: MemberView, metrics: readonly MetricId[]): PageField[] {
   return metrics.map((id) => {
@@ -289,23 +277,29 @@ const relayedLabel = 'full: gRPC, and metrics from the etcdoc daemon on its host
 function formatMetricsSource(
   { from, relay }: MetricsSample,
   ageSeconds: number | undefined,
-  look: TerminalLook,
+  display: TerminalLook,
 ): string {
-  if (relay === undefined) return sanitize(from, look);
-  const daemon = `the etcdoc daemon at ${sanitize(URL.parse(from)?.host ?? from, look)}, ${formatElapsed(ageSeconds)} old`;
-  return `${daemon}; it scrapes ${sanitize(relay.from, look)} every ${formatElapsed(relay.everySeconds)}`;
+  if (relay === undefined) return sanitize(from, display);
+  const daemon = `${formatDaemon(from, display)}, ${formatElapsed(ageSeconds)} old`;
+  return `${daemon}; it scrapes ${sanitize(relay.from, display)} every ${formatElapsed(relay.everySeconds)}`;
 }
+
+const formatDaemon = (url: string, display: TerminalLook): string =>
+  `the etcdoc daemon at ${sanitize(URL.parse(url)?.host ?? url, display)}`;
 
 function formatCertExpiry(notAfter: number | undefined, now: number): string {
   if (notAfter === undefined) return 'not seen';
-  const left = (notAfter - now) / 1000;
-  return `${left > 0 ? `expires in ${formatElapsed(left)}` : `EXPIRED ${formatElapsed(-left)} ago`}, ${formatDayTime(notAfter)}`;
+  const seconds = (notAfter - now) / 1000;
+  return `${seconds > 0 ? `expires in ${formatElapsed(seconds)}` : `EXPIRED ${formatElapsed(-seconds)} ago`}, ${formatDayTime(notAfter)}`;
 }
 
-function formatError(error: { readonly kind: string; readonly text: string } | undefined, look: TerminalLook): string {
-  return error ? `${error.kind}: ${sanitize(error.text, look)}` : '';
+function formatError(
+  error: { readonly kind: string; readonly text: string } | undefined,
+  display: TerminalLook,
+): string {
+  return error ? `${error.kind}: ${sanitize(error.text, display)}` : '';
 }
 
-function joinValues(texts: readonly string[], look: TerminalLook): string {
-  return texts.map((text) => sanitize(text, look)).join('  ');
+function joinValues(texts: readonly string[], display: TerminalLook): string {
+  return texts.map((text) => sanitize(text, display)).join('  ');
 }

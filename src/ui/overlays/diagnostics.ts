@@ -1,6 +1,7 @@
 import type { DiagnosticEvent, DiagnosticResult } from '../../model/core/diagnostic.ts';
 import { shortenNamesInText } from '../../model/view/short-names.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
+import { clamp } from '../../util/math.ts';
 import { diagnosticLetters } from '../keys/keymap.ts';
 import type { Line } from '../pane.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
@@ -59,11 +60,8 @@ const drawConfirmation = (question: string, { columns, look }: OverlayProps): Li
 function drawProgress(events: readonly DiagnosticEvent[], running: boolean, { columns, look }: OverlayProps): Line[] {
   const steps = events.filter((event) => event.kind === 'progress');
   const last = steps.at(-1);
-  const head = running
-    ? last
-      ? `${formatBar(last.done, last.total)} ${last.done}/${last.total}`
-      : 'starting'
-    : 'finished without a result';
+  const progress = last ? `${formatBar(last.done, last.total)} ${last.done}/${last.total}` : 'starting';
+  const head = running ? progress : 'finished without a result';
   // One step can report progress many times.
   const changes = steps.filter(({ text }, index) => text !== steps[index - 1]?.text);
   return [
@@ -73,7 +71,7 @@ function drawProgress(events: readonly DiagnosticEvent[], running: boolean, { co
 }
 
 function formatBar(done: number, total: number): string {
-  const share = total > 0 && Number.isFinite(done / total) ? Math.max(0, Math.min(1, done / total)) : 0;
+  const share = total > 0 && Number.isFinite(done / total) ? clamp(done / total, 0, 1) : 0;
   const full = Math.round(share * barColumns);
   return `[${'#'.repeat(full)}${'.'.repeat(barColumns - full)}]`;
 }

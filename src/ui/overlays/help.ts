@@ -4,7 +4,8 @@ import { listKeyHelp } from '../keys/keymap.ts';
 import { formatColumnHeader } from '../members/cells.ts';
 import { fitTableShape } from '../members/columns.ts';
 import type { Line, PaneContext } from '../pane.ts';
-import { cell, drawMarker, drawText, drawTwoBlocks, type Marker, row, sanitize, span } from '../widgets/row.ts';
+import { drawMarker, type Marker } from '../widgets/markers.ts';
+import { cell, drawText, drawTwoBlocks, row, sanitize, span } from '../widgets/row.ts';
 import { drawPage, type OverlayProps } from './page.ts';
 
 type HelpItem = { readonly name: string; readonly help: string };
@@ -74,14 +75,10 @@ function drawLegend({ look }: PaneContext, columns: number): Line[] {
     ['planned', 'planned reboot: its node is cordoned'],
     ['unknown', 'reachable, but its health is unknown'],
   ];
+  const padding = span(' '.repeat(nameColumns - 2));
+  const drawPrefix = (marker: Marker) => [span('  '), drawMarker(marker, 'plain', look), padding];
   return [
-    ...markers.flatMap(([marker, help]) =>
-      drawText(help, columns, 'plain', [
-        span('  '),
-        drawMarker(marker, 'plain', look),
-        span(' '.repeat(nameColumns - 2)),
-      ]),
-    ),
+    ...markers.flatMap(([marker, help]) => drawText(help, columns, 'plain', drawPrefix(marker))),
     ...symbols.flatMap((item) => drawItem(item, columns)),
   ];
 }

@@ -2,6 +2,7 @@ import { familyWindowSeconds, getFamilyQuery, type MetricPages } from '../../mod
 import type { MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatValue, joinLabels } from '../../util/format.ts';
+import { clamp } from '../../util/math.ts';
 import type { Line, Span } from '../pane.ts';
 import {
   type FamilyRow,
@@ -30,7 +31,7 @@ export function drawMetricsBrowser(props: OverlayProps): Line[] {
   ];
   const below = props.rows < minRowsForHelp ? [] : block(drawFamilyHelp(rows[cursor], props), helpRows, columns);
   const listRows = Math.max(1, props.rows - head.length - below.length);
-  const first = Math.max(0, Math.min(cursor - Math.floor(listRows / 2), rows.length - listRows));
+  const first = clamp(cursor - Math.floor(listRows / 2), 0, rows.length - listRows);
   const lines = rows.slice(first, first + listRows).map((item, index) => {
     const spans = [drawName(item, nameWidth, props), ...drawValues(item, pages, shown)];
     return row(columns, first + index === cursor ? spans.map(({ text }) => span(text, 'selected')) : spans);
@@ -46,26 +47,19 @@ const valueWidth = 10;
 const helpRows = 6;
 const minRowsForHelp = 16;
 
-function drawHeading(
-  { families }: MetricPages,
-  rows: readonly FamilyRow[],
-  { state, look, columns }: OverlayProps,
-): Line {
+function drawHeading(pages: MetricPages, rows: readonly FamilyRow[], { state, look, columns }: OverlayProps): Line {
   const filter = state.overlay.kind === 'metrics' ? getFamilyFilter(state.overlay) : '';
   const found = rows.filter(({ labels }) => labels === undefined).length;
-  const count = filter === '' ? `${found} families` : `${found} of ${families.length} with ${sanitize(filter, look)}`;
+  const total = pages.families.length;
+  const count = filter === '' ? `${found} families` : `${found} of ${total} with ${sanitize(filter, look)}`;
   return row(columns, [
     span(`etcd metrics   ${count}`, 'bold'),
     span(`   rate and p99 over ${familyWindowSeconds} s`, 'dim'),
   ]);
 }
 
-function listNotes(
-  { partialMemberIds }: MetricPages,
-  hidden: readonly MemberView[],
-  { view, look }: OverlayProps,
-): string[] {
-  const partial = view.members.filter(({ id }) => partialMemberIds.includes(id));
+function listNotes(pages: MetricPages, hidden: readonly MemberView[], { view, look }: OverlayProps): string[] {
+  const partial = view.members.filter(({ id }) => pages.partialMemberIds.includes(id));
   const scraped = view.members.filter(({ sample }) => sample.metrics !== undefined);
   const prefix = partial.length === scraped.length ? 'Only' : `For ${joinLabels(partial)}, only`;
   return [

@@ -1,4 +1,5 @@
 import { measureWidth } from '../../text/width.ts';
+import { clamp } from '../../util/math.ts';
 import type { Host } from '../host.ts';
 import type { Line, PaneContext } from '../pane.ts';
 import { block, cell, drawText, row, span } from '../widgets/row.ts';
@@ -10,7 +11,7 @@ export type OverlayProps = PaneContext & { readonly host: Host };
 export function drawPage(title: string, lines: readonly Line[], first: number, props: PaneContext): Line[] {
   const { columns, rows } = props;
   const bodyRows = Math.max(0, rows - 1);
-  const from = Math.max(0, Math.min(Number.isFinite(first) ? Math.floor(first) : 0, lines.length - bodyRows));
+  const from = clamp(Number.isFinite(first) ? Math.floor(first) : 0, 0, lines.length - bodyRows);
   props.onScrolled?.('overlay', from);
   const below = lines.length - from - bodyRows;
   const shown = lines.slice(from, from + bodyRows);

@@ -22,11 +22,9 @@ export function drawWriterDetail(props: OverlayProps): Line[] {
 
 function listFields(writer: WriterView, { look, view }: OverlayProps): PageField[] {
   const { writesPerSecond, deletesPerSecond, bytesPerSecond, nowPerSecond, share, owner, namespaces, objects } = writer;
+  const rates = `${formatPerSecond(writesPerSecond)}, now ${formatPerSecond(nowPerSecond)}`;
   return [
-    [
-      'writes',
-      `${formatPerSecond(writesPerSecond)}, now ${formatPerSecond(nowPerSecond)}; ${formatRatio(share)} of all writes`,
-    ],
+    ['writes', `${rates}; ${formatRatio(share)} of all writes`],
     ...(deletesPerSecond > 0 ? [['deletes', formatPerSecond(deletesPerSecond)] as PageField] : []),
     ['bytes', `${formatBytes(bytesPerSecond * 60)}/min`],
     ...(namespaces.length > 0 ? [['namespaces', sanitize(namespaces.join(', '), look)] as PageField] : []),

@@ -7,20 +7,13 @@ import { mapStep, type Step, toShortStep } from '../../model/core/step.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import { fitText, measureWidth, wrapText } from '../../text/width.ts';
+import { clamp, sumBy } from '../../util/math.ts';
 import { formatClock } from '../../util/time.ts';
 import { drawWriteRate, formatRate } from '../charts/line-chart.tsx';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type TerminalLook, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import {
-  drawMarker,
-  drawTitle,
-  type Marker,
-  measureSpans,
-  row,
-  sanitize,
-  severityToMarker,
-  span,
-} from '../widgets/row.ts';
+import { drawMarker, type Marker, severityToMarker } from '../widgets/markers.ts';
+import { drawTitle, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 
 type AlertsProps = {
   readonly area: Area;
@@ -32,10 +25,21 @@ type AlertsProps = {
 type Breach = {
   readonly marker: Marker;
   readonly tone: Tone;
-  /** The forms of its text, longest first. */
+  /** Longest first. */
   readonly forms: readonly string[];
   readonly since: string;
 };
+
+export type Advice = Pick<Diagnosis, 'why' | 'do' | 'exports' | 'dont'> & {
+  /** The headlines of the other problems. */
+  readonly others: readonly string[];
+  readonly canAct: boolean;
+  readonly maxSteps: number;
+};
+
+/** One reason or step. It is never truncated, and lower ranks get rows first. */
+type AdviceEntry = { readonly rank: number; readonly group: AdviceGroup; readonly lines: readonly (readonly Span[])[] };
+type AdviceGroup = keyof typeof groupTones;
 
 /** Applies while the pane shares the screen with others. */
 const maxBreachRows = 4;
@@ -45,6 +49,9 @@ const groupTones = { why: 'dim', do: 'bold', also: 'dim', "don't": 'warning' } a
 const ranks = { firstStep: 0, firstReason: 1, dont: 2, others: 3, laterStep: 4, laterReason: 20 };
 const labelColumns = 6;
 const maxReasons = 2;
+
+/** More steps would be a wall of text next to the other panes. */
+const maxSteps = 4;
 
 /** The threshold breaches, and what to do about them. */
 export const Alerts = memo(function Alerts(props: AlertsProps): ReactElement {
@@ -120,8 +127,8 @@ export function drawAlerts({ area, title, breaches, advice }: AlertsProps): Line
 }
 
 function drawBreach({ marker, tone, forms, since }: Breach, { columns, look }: Area): Line {
-  const texts = forms.map((form) => sanitize(form, look));
-  const text = texts.find((form) => 2 + measureWidth(form) <= columns) ?? texts.at(-1) ?? '';
+  const texts = forms.map((variant) => sanitize(variant, look));
+  const text = texts.find((variant) => 2 + measureWidth(variant) <= columns) ?? texts.at(-1) ?? '';
   const tail = 2 + measureWidth(text) + 3 + since.length <= columns ? `   ${since}` : '';
   return row(columns, [drawMarker(marker, tone, look), span(text, tone === 'dim' ? tone : 'plain'), span(tail, 'dim')]);
 }
@@ -131,30 +138,17 @@ function drawInline(title: readonly Span[], breaches: readonly Breach[], { colum
   const spans = [...title];
   for (const { marker, tone, forms } of breaches) {
     const available = columns - measureSpans(spans) - 4;
-    const texts = forms.map((form) => sanitize(form, look));
+    const texts = forms.map((variant) => sanitize(variant, look));
     // One long text must not crowd out the others.
     const share = Math.max(36, (columns - measureSpans(title)) / breaches.length - 4);
     const text =
-      texts.find((form) => measureWidth(form) <= Math.min(available, share)) ??
-      texts.findLast((form) => measureWidth(form) <= available);
+      texts.find((variant) => measureWidth(variant) <= Math.min(available, share)) ??
+      texts.findLast((variant) => measureWidth(variant) <= available);
     if (text === undefined) break;
     spans.push(span('  '), drawMarker(marker, tone, look), span(text, tone === 'dim' ? tone : 'plain'));
   }
   return row(columns, spans);
 }
-
-export type Advice = Pick<Diagnosis, 'why' | 'do' | 'exports' | 'dont'> & {
-  /** The headlines of the other problems. */
-  readonly others: readonly string[];
-  readonly canAct: boolean;
-  readonly maxSteps: number;
-};
-
-/** One reason or step. It is shown whole or not at all, and lower ranks get room first. */
-type Entry = { readonly rank: number; readonly group: Group; readonly lines: readonly (readonly Span[])[] };
-type Group = keyof typeof groupTones;
-/** More steps would be a wall of text next to the other panes. */
-const maxSteps = 4;
 
 export function selectAdvice({ diagnosis, state, canAct = false }: PaneContext): Advice {
   const { why, do: steps, exports, dont, others } = diagnosis;
@@ -165,16 +159,14 @@ export function selectAdvice({ diagnosis, state, canAct = false }: PaneContext):
 /** Returns the rows of the first step, and of all advice. */
 export function countAdviceRows(advice: Advice, area: Area): { readonly first: number; readonly all: number } {
   const entries = listEntries(advice, area);
-  return {
-    first: entries.find(({ rank }) => rank === ranks.firstStep)?.lines.length ?? 0,
-    all: entries.reduce((sum, { lines }) => sum + lines.length, 0),
-  };
+  const first = entries.find(({ rank }) => rank === ranks.firstStep)?.lines.length ?? 0;
+  return { first, all: sumBy(entries, ({ lines }) => lines.length) };
 }
 
 /** Draws `why`, `do` and `don't` in at most `area.rows` lines. */
 export function drawAdvice(advice: Advice, area: Area): Line[] {
   const entries = listEntries(advice, area);
-  const kept = new Set<Entry>();
+  const visible = new Set<AdviceEntry>();
   let remaining = area.rows;
   let isStepMissing = false;
   for (const entry of entries.toSorted((a, b) => a.rank - b.rank)) {
@@ -182,13 +174,13 @@ export function drawAdvice(advice: Advice, area: Area): Line[] {
     if (entry.lines.length > remaining || (entry.group === 'do' && isStepMissing))
       isStepMissing ||= entry.group === 'do';
     else {
-      kept.add(entry);
+      visible.add(entry);
       remaining -= entry.lines.length;
     }
   }
-  let previous: Group | undefined;
+  let previous: AdviceGroup | undefined;
   return entries
-    .filter((entry) => kept.has(entry))
+    .filter((entry) => visible.has(entry))
     .flatMap(({ group, lines }) =>
       lines.map((spans) => {
         const label = group === previous ? '' : group;
@@ -198,12 +190,12 @@ export function drawAdvice(advice: Advice, area: Area): Line[] {
     );
 }
 
-function listEntries(advice: Advice, { columns, look }: Area): readonly Entry[] {
-  const wrap = (group: Group, rank: number, text: string | undefined, tone?: Tone): Entry[] => {
+function listEntries(advice: Advice, { columns, look }: Area): readonly AdviceEntry[] {
+  const wrap = (group: AdviceGroup, rank: number, text: string | undefined, tone?: Tone): AdviceEntry[] => {
     const lines = wrapText(sanitize(text, look), columns - labelColumns).map((line) => [span(line, tone)]);
     return lines.length === 0 ? [] : [{ rank, group, lines }];
   };
-  // A line that announces one more step might as well show it.
+  // A single extra step is shown, because the "more steps" line would take its row anyway.
   const shown = advice.do.length > advice.maxSteps + 1 ? advice.maxSteps : advice.do.length;
   const more = advice.do.length - shown;
   const [first, ...later] = advice.why.slice(0, maxReasons);
@@ -218,22 +210,19 @@ function listEntries(advice: Advice, { columns, look }: Area): readonly Entry[] 
 }
 
 /** Aligns the steps in three columns: location, command and purpose. A location also applies to the steps below it. */
-function listSteps(advice: Advice, look: TerminalLook, columns: number): Entry[] {
-  const steps = rankSteps(advice, look, columns);
+function listSteps(advice: Advice, display: TerminalLook, columns: number): AdviceEntry[] {
+  const steps = rankSteps(advice, display, columns);
   const hasKey = advice.canAct && steps.some(({ hasAction }) => hasAction);
   const drawActionKey = (hasAction: boolean): Span[] => (hasKey ? [span(hasAction ? 'X ' : '  ', 'key')] : []);
   const locationColumns = Math.max(0, ...steps.map(({ where, command }) => (command === '' ? 0 : measureWidth(where))));
   // Remarks are aligned unless a long command is in the way.
-  const getCommandWidth = (isAnywhere: boolean) =>
-    Math.max(
-      0,
-      ...steps
-        .filter(({ where, command }) => (where === '') === isAnywhere && measureWidth(command) < columns / 2)
-        .map(({ command }) => measureWidth(command)),
-    );
+  const getCommandWidth = (hasLocation: boolean) => {
+    const group = steps.filter(({ where }) => (where !== '') === hasLocation);
+    return Math.max(0, ...group.map(({ command }) => measureWidth(command)).filter((width) => width < columns / 2));
+  };
   const available = columns - labelColumns - (hasKey ? 2 : 0);
-  return steps.map(({ where, command, remark, rank, hasAction }, index): Entry => {
-    const entry = (...lines: readonly Span[][]): Entry => ({
+  return steps.map(({ where, command, remark, rank, hasAction }, index): AdviceEntry => {
+    const entry = (...lines: readonly Span[][]): AdviceEntry => ({
       rank,
       group: 'do',
       lines: lines.map((spans, line) => [...drawActionKey(hasAction && line === 0), ...spans]),
@@ -248,28 +237,28 @@ function listSteps(advice: Advice, look: TerminalLook, columns: number): Entry[]
     const location = span(fitText(where === steps[index - 1]?.where ? '' : where, indent));
     const maxWidth = available - indent;
     if (measureWidth(command) > maxWidth) return entry([location, span('Enter shows the command', 'key')]);
-    const padded = fitText(command, Math.max(measureWidth(command), Math.min(getCommandWidth(where === ''), maxWidth)));
+    const padded = fitText(command, clamp(getCommandWidth(where !== ''), measureWidth(command), maxWidth));
     const purpose = measureWidth(padded) + 3 + measureWidth(remark) <= maxWidth ? `   ${remark}` : '';
     return entry([location, span(padded, 'bold'), span(purpose, 'dim')]);
   });
 }
 
 /** A step without a command has all its text in `where`. */
-function splitStep(step: Step, look: TerminalLook) {
-  const clean = (text: string) => sanitize(text, look);
+function splitStep(step: Step, display: TerminalLook) {
+  const clean = (text: string) => sanitize(text, display);
   const shown = mapStep(toShortStep(step), clean, clean);
   if (typeof shown === 'string') return { where: shown, command: '', remark: '', hasAction: false };
   const { where = '', command, remark = '', action } = shown;
   return { where, command, remark, hasAction: action !== undefined };
 }
 
-/** The exports rank just behind the first command that needs them. */
-function rankSteps(advice: Advice, look: TerminalLook, columns: number) {
+/** The step that exports variables ranks just behind the first command that needs them. */
+function rankSteps(advice: Advice, display: TerminalLook, columns: number) {
   const fits = (command: string) => labelColumns + measureWidth(command) <= columns;
   const { steps, at } = insertExportsStep(advice.do, advice.exports, fits);
   const getRank = (index: number) => (index === 0 ? ranks.firstStep : ranks.laterStep + index);
   return steps.map((step, index) => ({
-    ...splitStep(step, look),
+    ...splitStep(step, display),
     rank: index === at ? getRank(at) + 0.5 : getRank(at >= 0 && index > at ? index - 1 : index),
   }));
 }

@@ -7,7 +7,8 @@ import { fitTableShape } from '../members/columns.ts';
 import { buildTableColumns, Members, type TableColumn } from '../members/members.tsx';
 import { type Area, type Line, type PaneContext, pickArea } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { drawMarker, drawText, row, sanitize, span } from '../widgets/row.ts';
+import { drawMarker } from '../widgets/markers.ts';
+import { drawText, row, sanitize, span } from '../widgets/row.ts';
 
 type EndpointsProps = {
   readonly area: Area;
@@ -35,7 +36,7 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
   for (const [first, ...others] of groupTlsErrors(view.endpoints))
     for (const { endpoint } of others) errors.set(endpoint, `same error as ${first.endpoint}`);
   const urls = new Set([...(host.mode === 'live' ? host.endpoints : []), ...errors.keys()]);
-  const [refused] = listAuthErrors(view);
+  const [authError] = listAuthErrors(view);
   // If another cause is known, the address and the certificates are right.
   const isExplained =
     view.causes.length > 0 &&
@@ -46,7 +47,7 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
     endpoints: [...urls].map((url) => ({ url, error: errors.get(url) })),
     hint: isExplained
       ? undefined
-      : `Retrying at every interval. ${refused ? explainDenial(refused).remedy : defaultHint}`,
+      : `Retrying at every interval. ${authError ? explainDenial(authError).remedy : defaultHint}`,
   };
 }
 

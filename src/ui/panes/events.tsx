@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
+import { clamp } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, drawTitle, joinSpans, row, sanitize, span } from '../widgets/row.ts';
@@ -23,7 +24,7 @@ export function selectEvents(context: PaneContext): EventsProps {
   const { columns, rows, state, view, look } = context;
   const { filter, ongoingOnly } = state;
   const listed = filterTimeline(view, filter, ongoingOnly);
-  const first = Math.max(0, Math.min(state.scroll.events ?? 0, listed.length - 1));
+  const first = clamp(state.scroll.events ?? 0, 0, listed.length - 1);
   context.onScrolled?.('events', first);
   const filtered = filter === '' ? undefined : `${listed.length} with ${sanitize(filter, look)}`;
   const forms = filtered ? [filtered] : ongoingOnly ? ['ongoing only; x shows all', 'ongoing only'] : [];

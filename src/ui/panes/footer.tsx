@@ -30,12 +30,10 @@ export function selectFooter(frame: Frame): FooterProps {
   const prompt = getOpenPrompt(state);
   if (prompt) return { area, prompt, keys: [] };
   if (message) return { area, message, keys: [] };
-  if (actionRun?.running && actionRun.progress !== undefined && state.overlay.kind === 'none')
-    return {
-      area,
-      message: { text: `${actionRun.id}: ${actionRun.progress}`, tone: 'accent' },
-      keys: [['X', 'shows it']],
-    };
+  if (actionRun?.running && actionRun.progress !== undefined && state.overlay.kind === 'none') {
+    const text = `${actionRun.id}: ${actionRun.progress}`;
+    return { area, message: { text, tone: 'accent' }, keys: [['X', 'shows it']] };
+  }
   if (host.problem !== undefined && frame.view)
     return { area, message: { text: host.problem, tone: 'warning' }, keys: [['?', 'help']] };
   return { area, keys: listKeys(frame) };
@@ -61,6 +59,7 @@ function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
   const enterLabel = showsSteps ? 'all steps' : diagnostic ? `diagnose ${diagnostic}` : 'details';
   const resume = host.mode === 'replay' ? 'resume' : 'back to live';
   const escLabel = state.zoomed ? 'back' : filter !== '' ? 'clear filter' : paused === undefined ? undefined : resume;
+  const speed = `speed x${formatSpeed(host.replay?.speed ?? 1)}`;
   const when = (condition: boolean, ...keys: readonly KeyHint[]) => (condition ? keys : []);
   return [
     ['?', 'help'],
@@ -75,10 +74,7 @@ function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
     ...when(paused === undefined, ['Space', 'pause'], ['[ ]', 'rewind']),
     ['W', 'writers'],
     ...when(host.mode === 'live', ['m', 'mark']),
-    [
-      '+ -',
-      host.mode === 'replay' ? `speed x${formatSpeed(host.replay?.speed ?? 1)}` : `every ${host.intervalSeconds} s`,
-    ],
+    ['+ -', host.mode === 'replay' ? speed : `every ${host.intervalSeconds} s`],
     ['Tab', 'pane'],
     ['y', 'copy'],
   ];
@@ -92,52 +88,27 @@ function listOverlayKeys(overlay: Exclude<OverlayState, { kind: 'none' }>, isCon
 }
 
 const quit: KeyHint = ['q', 'quit'];
+const back: KeyHint = ['Esc', 'back'];
+const run: KeyHint = ['Enter', 'run'];
+const choose: KeyHint = ['Up Down', 'choose'];
 
-const scrollKeys: readonly KeyHint[] = [
-  ['Esc', 'back'],
-  ['Up Down', 'scroll'],
-  ['g G', 'top, bottom'],
-];
-
-const runKeys: readonly KeyHint[] = [
-  ['Enter', 'run'],
-  ['Esc', 'back'],
-];
-
-const confirmKeys: readonly KeyHint[] = [
-  ['Enter', 'run'],
-  ['Esc', 'cancel'],
-];
-
-/** The keys of a list. The last one acts on the selected row. */
-function listMenuKeys(...last: KeyHint): readonly KeyHint[] {
-  return [['Esc', 'back'], ['Up Down', 'choose'], last];
-}
+const scrollKeys: readonly KeyHint[] = [back, ['Up Down', 'scroll'], ['g G', 'top, bottom']];
+const runKeys: readonly KeyHint[] = [run, back];
+const confirmKeys: readonly KeyHint[] = [run, ['Esc', 'cancel']];
 
 const overlayKeys: Readonly<Record<Exclude<OverlayState['kind'], 'none'>, readonly KeyHint[]>> = {
   help: scrollKeys,
   detail: scrollKeys,
   advice: [...scrollKeys, ['y', 'copy']],
-  log: [
-    ['Esc', 'back'],
-    ['Enter', 'open, close'],
-    ['b', 'jump'],
-    ['/', 'filter'],
-    ['y', 'copy'],
-  ],
-  metrics: [
-    ['Esc', 'back'],
-    ['Enter', 'series'],
-    ['/', 'filter'],
-    ['y', 'copy for config'],
-  ],
+  log: [back, ['Enter', 'open, close'], ['b', 'jump'], ['/', 'filter'], ['y', 'copy']],
+  metrics: [back, ['Enter', 'series'], ['/', 'filter'], ['y', 'copy for config']],
   writer: scrollKeys,
-  columns: listMenuKeys('Space', 'on, off, by width'),
-  diagnostics: [...listMenuKeys('Enter', 'run'), ['a-z', 'run by letter']],
+  columns: [back, choose, ['Space', 'on, off, by width']],
+  diagnostics: [back, choose, run, ['a-z', 'run by letter']],
   diagnostic: scrollKeys,
-  actions: listMenuKeys('Enter', 'show plan'),
+  actions: [back, choose, ['Enter', 'show plan']],
   actionRun: scrollKeys,
-  view: [['Esc', 'back'], ['y', 'copy these lines'], ...scrollKeys.slice(1)],
+  view: [back, ['y', 'copy these lines'], ...scrollKeys.slice(1)],
   prompt: [],
 };
 
@@ -145,11 +116,11 @@ function drawHints(hints: readonly KeyHint[], columns: number): Span[] {
   const spans: Span[] = [];
   let remaining = columns;
   for (const [keys, label] of hints) {
-    const before = spans.length === 0 ? '' : '   ';
-    const taken = measureWidth(before) + measureWidth(keys) + 1 + measureWidth(label);
-    if (taken > remaining) break;
-    remaining -= taken;
-    spans.push(span(before), span(keys, 'key'), span(` ${label}`, 'dim'));
+    const separator = spans.length === 0 ? '' : '   ';
+    const width = measureWidth(separator) + measureWidth(keys) + 1 + measureWidth(label);
+    if (width > remaining) break;
+    remaining -= width;
+    spans.push(span(separator), span(keys, 'key'), span(` ${label}`, 'dim'));
   }
   return spans;
 }
@@ -171,11 +142,6 @@ function drawPrompt({ purpose, text }: PromptState, { look, columns }: Area): Li
   const inputWidth = columns - label.length - 1 - hint.length;
   while (typed.length > 0 && measureWidth(typed.join('')) > inputWidth) typed.shift();
   const shown = typed.join('');
-  return row(columns, [
-    span(label, 'bold'),
-    span(shown),
-    span('_', 'accent'),
-    span(' '.repeat(Math.max(0, inputWidth - measureWidth(shown)))),
-    span(hint, 'dim'),
-  ]);
+  const padding = ' '.repeat(Math.max(0, inputWidth - measureWidth(shown)));
+  return row(columns, [span(label, 'bold'), span(shown), span('_', 'accent'), span(padding), span(hint, 'dim')]);
 }

@@ -4,7 +4,8 @@ import { hasNoQuota } from '../../model/core/reading.ts';
 import { summarizeSafeToStop } from '../../model/maintenance/can-drain.ts';
 import { planDefrag } from '../../model/maintenance/defrag-plan.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { formatBytes, formatRatio, joinNames } from '../../util/format.ts';
+import { formatBytes, formatRatio, joinLabels } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, drawText, drawTitle, row, sanitize } from '../widgets/row.ts';
@@ -15,14 +16,14 @@ type Item = { readonly label: string; readonly text: string; readonly isDue?: bo
 
 const labelColumns = 8;
 
-/** Hints on draining, the quota and defragmentation. Next to other panes it shows only those that are due. */
-export const MaintenancePane = memo(function Maintenance(props: MaintenanceProps): ReactElement {
+/** Hints on draining, the quota and defragmentation. Unless zoomed, it shows only the hints that are due. */
+export const MaintenancePane = memo(function MaintenancePane(props: MaintenanceProps): ReactElement {
   return <Lines area={props.area} lines={drawMaintenance(props)} />;
 }, isDeepStrictEqual);
 
 export function selectMaintenance(context: PaneContext): MaintenanceProps {
   const { view, diagnosis, state } = context;
-  // Line 2 of the screen has the same answer, unless a note has taken its place.
+  // The header's second line shows the same text, unless a note replaces it.
   const isDue = diagnosis.notes.length > 0 && !diagnosis.goOn;
   const drain = isDue || state.zoomed ? { label: 'drain', text: summarizeSafeToStop(view).text, isDue } : undefined;
   const items = [drain, describeQuota(view), describeDefrag(view)].flatMap((item) =>
@@ -51,25 +52,20 @@ function describeQuota({ members }: ClusterView): Item | undefined {
   if (fullest === undefined) return undefined;
   const { quotaBytes, dbSizeBytes, dbGrowthBytesPerSecond } = fullest.readings;
   const growth = (dbGrowthBytesPerSecond.value ?? 0) * 3600;
-  const grows = growth >= 1024 ? `, growing ${formatBytes(growth)}/h` : '';
+  const growthText = growth >= 1024 ? `, growing ${formatBytes(growth)}/h` : '';
   if (hasNoQuota(quotaBytes) && dbSizeBytes.value !== undefined)
-    return { label: 'quota', text: `${formatBytes(dbSizeBytes.value)} used, no quota is set${grows}` };
+    return { label: 'quota', text: `${formatBytes(dbSizeBytes.value)} used, no quota is set${growthText}` };
   if (used === undefined) return undefined;
   const quota = quotaBytes.value;
   const total = quota === undefined ? 'the quota' : formatBytes(quota);
-  return { label: 'quota', text: `${formatRatio(used)} of ${total} used${grows}`, isDue: used >= 0.5 };
+  return { label: 'quota', text: `${formatRatio(used)} of ${total} used${growthText}`, isDue: used >= 0.5 };
 }
 
 function describeDefrag(view: ClusterView): Item | undefined {
   const { steps } = planDefrag(view);
-  const names = steps.map(({ label: name }) => name);
-  const freedBytes = steps.reduce((sum, { returnsBytes }) => sum + returnsBytes, 0);
+  const freedBytes = sumBy(steps, ({ returnsBytes }) => returnsBytes);
   if (steps.length > 0)
-    return {
-      label: 'defrag',
-      text: `${joinNames(names)}: would free ${formatBytes(freedBytes)}`,
-      isDue: true,
-    };
+    return { label: 'defrag', text: `${joinLabels(steps)}: would free ${formatBytes(freedBytes)}`, isDue: true };
   const shares = view.members.flatMap(({ readings }) => readings.dbInUseRatio.value ?? []);
   if (shares.length === 0) return undefined;
   return { label: 'defrag', text: `not needed: ${formatRatio(Math.min(...shares))} of the file is in use` };

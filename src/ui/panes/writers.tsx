@@ -5,6 +5,7 @@ import type { AnyChart } from '../../model/view/cause.ts';
 import { describeWriteTarget, type WriterView } from '../../model/view/writes-view.ts';
 import { measureWidth } from '../../text/width.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
+import { clamp } from '../../util/math.ts';
 import type { LayoutNeeds } from '../layout.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import type { WriterSort } from '../state.ts';
@@ -33,7 +34,7 @@ type WriterRow = {
   readonly tone: Tone;
 };
 
-/** The heaviest writers. Next to other panes each writer has one row, and zoomed it has one per resource. */
+/** The heaviest writers: one row per writer, or one per writer and resource when zoomed. */
 export const Writers = memo(function Writers(props: WritersProps): ReactElement {
   return <Lines area={props.area} lines={drawWriters(props)} />;
 }, isDeepStrictEqual);
@@ -41,10 +42,8 @@ export const Writers = memo(function Writers(props: WritersProps): ReactElement 
 /** The charts of problems that writes can cause. */
 const writeCharts: ReadonlySet<AnyChart> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
 
-export function rankWriters({
-  view: { writes, members },
-  diagnosis: { badge, chart },
-}: PaneContext): LayoutNeeds['writers'] {
+export function rankWriters({ view, diagnosis: { badge, chart } }: PaneContext): LayoutNeeds['writers'] {
+  const { writes, members } = view;
   if (!writes?.writers.length) return 'none';
   const isAllUp = members.every(({ access }) => access !== 'down');
   return badge.level !== 'ok' && writeCharts.has(chart) && isAllUp ? 'urgent' : 'normal';
@@ -58,7 +57,7 @@ export function selectWriters(context: PaneContext): WritersProps {
   const listRows = Math.max(0, rows - 1 - Number(state.zoomed) - noteRows);
   const cursor = getWriterCursor(ordered, state);
   context.onScrolled?.('writers', cursor);
-  const first = Math.max(0, Math.min(cursor - listRows + 1, ordered.length - listRows));
+  const first = clamp(cursor - listRows + 1, 0, ordered.length - listRows);
   const writers = ordered.slice(first, first + listRows).map((writer, index): WriterRow => {
     const isSelected = state.focus === 'writers' && first + index === cursor;
     return {
@@ -74,7 +73,7 @@ export function selectWriters(context: PaneContext): WritersProps {
   return { area: pickArea(context), title: selectTitle(context, ordered.length), sort, writers, note };
 }
 
-/** Next to other panes, the resource is named only if it explains a load or stands in for a missing name. */
+/** Unless zoomed, the resource is shown only for a heavy or unnamed writer. */
 function listResources(writer: ListedWriter, isZoomed: boolean): readonly string[] {
   if (!isZoomed && writer.writer !== undefined && !isHeavy(writer)) return [];
   return writer.isMerged ? [`mostly ${writer.resource}`] : [describeWriteTarget(writer), writer.resource];

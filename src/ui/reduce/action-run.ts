@@ -1,7 +1,7 @@
-import type { ActionRunState, UiState } from '../state.ts';
+import { type ActionRunState, type UiState, withOverlay } from '../state.ts';
 import type { ReducerContext, Reducers, UiAction } from './action.ts';
 
-const none = { kind: 'none' } as const;
+const noOverlay = { kind: 'none' } as const;
 const maxConfirmLength = 100;
 
 /** A cluster action is chosen, planned and confirmed by typing a word. The footer then shows its progress. */
@@ -25,7 +25,7 @@ export const actionRunReducers: Reducers = {
     if (question === undefined) return state;
     const word = question.confirm?.word;
     if (word === undefined || typed?.trim() === word)
-      return { ...updateRun(state, () => ({ question: undefined })), overlay: none };
+      return { ...updateRun(state, () => ({ question: undefined })), overlay: noOverlay };
     const message = { text: `type ${word} to confirm, or press Esc to cancel`, tone: 'warning' } as const;
     return { ...updateRun(state, () => ({ typed: '' })), message };
   },
@@ -36,20 +36,18 @@ function updateRun(state: UiState, change: (run: ActionRunState) => Partial<Acti
   return actionRun === undefined ? state : { ...state, actionRun: { ...actionRun, ...change(actionRun) } };
 }
 
-/**
- * Shows the running action, since only one can run. Otherwise starts the requested or advised one, or opens the menu.
- */
+/** Shows the running action, as only one can run. Otherwise starts the requested or advised one, or opens the menu. */
 export function openAction(
   state: UiState,
   { requested }: Pick<Extract<UiAction, { kind: 'act' }>, 'requested'>,
   { advised, actions }: ReducerContext,
 ): UiState {
-  if (state.actionRun?.running) return { ...state, overlay: { kind: 'actionRun' }, overlayScroll: 0 };
+  if (state.actionRun?.running) return withOverlay(state, { kind: 'actionRun' });
   const chosen = requested ?? (state.overlay.kind === 'actions' ? undefined : advised);
   if (chosen === undefined) {
     const last = state.actionRun;
     const cursor = last === undefined ? 0 : Math.max(0, actions.indexOf(last.id));
-    return { ...state, overlay: state.overlay.kind === 'actions' ? none : { kind: 'actions', cursor } };
+    return { ...state, overlay: state.overlay.kind === 'actions' ? noOverlay : { kind: 'actions', cursor } };
   }
   const actionRun = {
     number: (state.actionRun?.number ?? 0) + 1,
@@ -59,5 +57,5 @@ export function openAction(
     outcomes: [],
     running: true,
   };
-  return { ...state, actionRun, overlay: { kind: 'actionRun' }, overlayScroll: 0 };
+  return withOverlay({ ...state, actionRun }, { kind: 'actionRun' });
 }

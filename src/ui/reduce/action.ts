@@ -57,11 +57,10 @@ export type ReducerContext = {
   readonly newestAt: number;
   /** Returns the number of the last sample at or before a time. */
   readonly numberAt: (at: number) => number;
-  /** The visible panes in Tab order. */
+  /** In Tab order. */
   readonly visible: readonly PaneId[];
   /** The visible columns from left to right, which `s` cycles through. */
   readonly sortable: readonly SortColumn[];
-  /** Lines that PgUp and PgDn move by. */
   readonly page: number;
   /** Set while the metrics browser is open. */
   readonly metricPages?: MetricPages | undefined;

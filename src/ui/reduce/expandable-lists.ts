@@ -1,6 +1,6 @@
 import { blankView } from '../../model/view/view.ts';
 import { formatClock } from '../../util/time.ts';
-import type { LogOverlay, MetricsOverlay, UiState } from '../state.ts';
+import { type LogOverlay, type MetricsOverlay, type UiState, withMessage } from '../state.ts';
 import { listFamilyRows } from '../widgets/family-list.ts';
 import { findSelectedEntry, type LogRow, listLogRows } from '../widgets/timeline-list.ts';
 import type { ReducerContext, Reducers } from './action.ts';
@@ -20,7 +20,7 @@ export const logReducers: Reducers = {
     if (row === undefined) return state;
     const { at } = row.event ?? row.entry;
     if (at < context.oldestAt)
-      return { ...state, message: { text: `b: ${formatClock(at)} is no longer in the history`, tone: 'warning' } };
+      return withMessage(state, `b: ${formatClock(at)} is no longer in the history`, 'warning');
     return { ...state, overlay: { kind: 'none' }, paused: context.numberAt(at) };
   },
   filterLog: (state) => updateLog(state, { prompt: { kind: 'prompt', purpose: 'filter', text: '' } }),
@@ -57,7 +57,7 @@ export const familyReducers: Reducers = {
     const family = rows[cursor]?.family;
     if (family === undefined || state.overlay.kind !== 'metrics') return state;
     const { name, series } = family;
-    if (series.length === 0) return { ...state, message: { text: 'it has no labels', tone: 'ok' } };
+    if (series.length === 0) return withMessage(state, 'it has no labels');
     return updateBrowser(state, toggleRow(state.overlay, name));
   },
   filterFamilies: (state) => updateBrowser(state, { prompt: { kind: 'prompt', purpose: 'family', text: '' } }),

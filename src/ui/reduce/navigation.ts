@@ -1,8 +1,9 @@
+import { clamp } from '../../util/math.ts';
 import { parseTimeOfDay, resolveTimeOfDay } from '../../util/time.ts';
 import { listAllColumns } from '../members/columns.ts';
 import { findSelectedIndex, orderMembers } from '../members/order.ts';
 import { panes } from '../pane.ts';
-import type { PaneId, UiState } from '../state.ts';
+import { type PaneId, type UiState, withMessage } from '../state.ts';
 import type { Motion, ReducerContext, Reducers } from './action.ts';
 import { moveFamilyCursor, moveLogCursor } from './expandable-lists.ts';
 
@@ -23,18 +24,28 @@ export const navigationReducers: Reducers = {
       : scrollPane(state, 'events', (state.scroll.events ?? 0) + by),
 };
 
+/** Stepping pauses the display, and stepping past the newest sample does not resume it. */
+export const timeReducers: Reducers = {
+  pause: (state, _, { newest }) => (state.paused === undefined ? { ...state, paused: newest } : resumeLive(state)),
+  live: resumeLive,
+  step: (state, { samples }, { oldest, newest }) => ({
+    ...state,
+    paused: clamp((state.paused ?? newest) + samples, oldest, newest),
+  }),
+};
+
 function move(state: UiState, by: Motion, context: ReducerContext): UiState {
   const { overlay } = state;
   const step = (index: number, count: number) => applyMotion(index, by, count, context.page);
   if (overlay.kind === 'log') return moveLogCursor(state, context, step);
   if (overlay.kind === 'metrics') return moveFamilyCursor(state, context, step);
   if ('cursor' in overlay) {
-    const { [overlay.kind]: count } = {
+    const counts = {
       columns: listAllColumns(context.view).length,
       diagnostics: context.diagnostics.length,
       actions: context.actions.length,
     };
-    return { ...state, overlay: { ...overlay, cursor: step(overlay.cursor, count) } };
+    return { ...state, overlay: { ...overlay, cursor: step(overlay.cursor, counts[overlay.kind]) } };
   }
   if (overlay.kind !== 'none' && overlay.kind !== 'prompt')
     return { ...state, overlayScroll: step(state.overlayScroll ?? 0, maxScrollLines) };
@@ -55,15 +66,8 @@ function selectMember(state: UiState, by: Motion, { view, page }: ReducerContext
 }
 
 function applyMotion(index: number, by: Motion, count: number, page: number): number {
-  const to = {
-    up: index - 1,
-    down: index + 1,
-    pageUp: index - page,
-    pageDown: index + page,
-    top: 0,
-    bottom: count - 1,
-  }[by];
-  return Math.max(0, Math.min(count - 1, to));
+  const offsets = { up: -1, down: 1, pageUp: -page, pageDown: page, top: -Infinity, bottom: Infinity };
+  return clamp(index + offsets[by], 0, count - 1);
 }
 
 function scrollPane(state: UiState, pane: PaneId, to: number): UiState {
@@ -86,19 +90,8 @@ function focusDigit(state: UiState, digit: string, { visible }: ReducerContext):
     return { ...state, hidden: [...state.hidden, id], focus: id === 'members' ? 'events' : 'members', message };
   }
   if (state.zoomed || visible.includes(id)) return { ...state, focus: id };
-  const message = { text: `${title} zoomed; Esc goes back`, tone: 'ok' } as const;
-  return { ...state, focus: id, zoomed: true, message };
+  return withMessage({ ...state, focus: id, zoomed: true }, `${title} zoomed; Esc goes back`);
 }
-
-/** Stepping pauses the display, and stepping past the newest sample does not resume it. */
-export const timeReducers: Reducers = {
-  pause: (state, _, { newest }) => (state.paused === undefined ? { ...state, paused: newest } : resumeLive(state)),
-  live: resumeLive,
-  step: (state, { samples }, { oldest, newest }) => ({
-    ...state,
-    paused: Math.max(oldest, Math.min(newest, (state.paused ?? newest) + samples)),
-  }),
-};
 
 export function resumeLive({ paused: _, ...state }: UiState): UiState {
   return state;

@@ -6,7 +6,7 @@ import {
 } from '../../model/summary/problems.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { findSelectedIndex, orderMembers } from '../members/order.ts';
-import { getOpenPrompt, type UiState, withPrompt } from '../state.ts';
+import { getOpenPrompt, type UiState, withOverlay, withPrompt } from '../state.ts';
 import { findSelectedEntry } from '../widgets/timeline-list.ts';
 import { getWriterCursor, orderWriters } from '../widgets/writer-list.ts';
 import type { ReducerContext, Reducers } from './action.ts';
@@ -14,21 +14,33 @@ import { openAction } from './action-run.ts';
 import { openEventLog, updateBrowser } from './expandable-lists.ts';
 import { resumeLive } from './navigation.ts';
 
-const none = { kind: 'none' } as const;
+const noOverlay = { kind: 'none' } as const;
 
 /** An overlay's key toggles it. Esc undoes one thing at a time and never quits. */
 export const overlayReducers: Reducers = {
   open: (state, _, context) => (state.overlay.kind === 'none' ? openFromPane : openFromOverlay)(state, context),
   back: (state, _, context) => goBack(state, context),
-  overlay: (state, { overlay }) => ({
-    ...state,
-    overlay: overlay.kind === state.overlay.kind ? none : overlay,
-    overlayScroll: 0,
-  }),
+  overlay: (state, { overlay }) => withOverlay(state, overlay.kind === state.overlay.kind ? noOverlay : overlay),
   diagnosticEvent: (state, { id, event }) =>
     updateDiagnostic(state, id, ({ events }) => ({ events: [...events, event] })),
   diagnosticQuestion: (state, { id, question }) => updateDiagnostic(state, id, () => ({ question })),
   diagnosticEnd: (state, { id }) => updateDiagnostic(state, id, () => ({ running: false })),
+};
+
+/** `D` toggles the menu, and preselects the diagnostic for the selected breach or else for the current problem. */
+export const diagnosticsReducers: Reducers = {
+  diagnostics(state, _, { view, diagnostics }) {
+    if (state.overlay.kind === 'diagnostics') return { ...state, overlay: noOverlay };
+    const suggested = findBreachDiagnostic(state, view, diagnostics) ?? (view && suggestDiagnostic(view));
+    return openMenu(state, suggested, diagnostics);
+  },
+  // The letter of a costly diagnostic first selects it, so that the list shows the cost.
+  pickDiagnostic(state, { index }, context) {
+    const isSelected = state.overlay.kind === 'diagnostics' && state.overlay.cursor === index;
+    if (isSelected || !isCostlyDiagnostic(context.diagnostics[index])) return runDiagnosticAt(state, index, context);
+    const message = { text: 'this puts load on etcd; press the letter again to run it', tone: 'warning' } as const;
+    return { ...state, overlay: { kind: 'diagnostics', cursor: index }, message };
+  },
 };
 
 type DiagnosticOverlay = Extract<UiState['overlay'], { kind: 'diagnostic' }>;
@@ -57,7 +69,7 @@ function openFromOverlay(state: UiState, context: ReducerContext): UiState {
   }
   // Only Esc cancels the run, because a double press of Enter would otherwise stop it.
   if (overlay.kind === 'diagnostic' && overlay.running) return state;
-  return { ...state, overlay: none };
+  return { ...state, overlay: noOverlay };
 }
 
 /** Enter opens the selected item, or the current problem if no member is selected. */
@@ -67,18 +79,18 @@ function openFromPane(state: UiState, context: ReducerContext): UiState {
     const writers = view ? orderWriters(view, state) : [];
     const { resource, writer } = writers[getWriterCursor(writers, state)] ?? {};
     if (resource === undefined) return { ...state, zoomed: !state.zoomed };
-    return { ...state, overlay: { kind: 'writer', resource, writer }, overlayScroll: 0 };
+    return withOverlay(state, { kind: 'writer', resource, writer });
   }
   if (state.focus === 'events') {
     const suggested = findBreachDiagnostic(state, view, diagnostics);
     return suggested ? runSuggested(state, suggested, context) : openEventLog(state, view);
   }
   if (state.focus === 'advice' || (state.focus === 'members' && hasProblem && state.selected === undefined))
-    return { ...state, overlay: { kind: 'advice' }, overlayScroll: 0 };
+    return withOverlay(state, { kind: 'advice' });
   if (state.focus !== 'members') return { ...state, zoomed: !state.zoomed };
   const members = view ? orderMembers(view, state) : [];
   const selected = members[findSelectedIndex(members, state.selected)]?.id;
-  return { ...state, selected, overlay: { kind: 'detail' }, overlayScroll: 0 };
+  return withOverlay({ ...state, selected }, { kind: 'detail' });
 }
 
 function goBack(state: UiState, context: ReducerContext): UiState {
@@ -86,36 +98,20 @@ function goBack(state: UiState, context: ReducerContext): UiState {
   const { diagnostics } = context;
   // A running action continues, but one that awaits confirmation is canceled.
   if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined)
-    return { ...state, overlay: none, actionRun: undefined };
+    return { ...state, overlay: noOverlay, actionRun: undefined };
   if (overlay.kind === 'diagnostic')
     return { ...state, overlay: { kind: 'diagnostics', cursor: Math.max(0, diagnostics.indexOf(overlay.id)) } };
   // A filter applies while it is typed, so canceling the prompt must clear it.
   if (getOpenPrompt(state)?.purpose === 'filter') return withPrompt({ ...state, filter: '' }, undefined);
   if (overlay.kind === 'metrics' && (overlay.prompt || overlay.filter))
     return updateBrowser(state, { prompt: undefined, filter: undefined });
-  if (overlay.kind !== 'none') return { ...state, overlay: none };
+  if (overlay.kind !== 'none') return { ...state, overlay: noOverlay };
   if (state.zoomed) return { ...state, zoomed: false };
   if (state.filter !== '') return { ...state, filter: '' };
   if (state.paused !== undefined) return resumeLive(state);
   const { selected: _, ...others } = state;
   return { ...others, focus: 'members' };
 }
-
-/** `D` toggles the menu, and preselects the diagnostic for the selected breach or else for the current problem. */
-export const diagnosticsReducers: Reducers = {
-  diagnostics(state, _, { view, diagnostics }) {
-    if (state.overlay.kind === 'diagnostics') return { ...state, overlay: { kind: 'none' } };
-    const suggested = findBreachDiagnostic(state, view, diagnostics) ?? (view && suggestDiagnostic(view));
-    return openMenu(state, suggested, diagnostics);
-  },
-  // The letter of a costly diagnostic first selects it, so that the list shows the cost.
-  pickDiagnostic(state, { index }, context) {
-    const isSelected = state.overlay.kind === 'diagnostics' && state.overlay.cursor === index;
-    if (isSelected || !isCostlyDiagnostic(context.diagnostics[index])) return runDiagnosticAt(state, index, context);
-    const message = { text: 'this puts load on etcd; press the letter again to run it', tone: 'warning' } as const;
-    return { ...state, overlay: { kind: 'diagnostics', cursor: index }, message };
-  },
-};
 
 function runDiagnosticAt(state: UiState, cursor: number, { view, diagnostics }: ReducerContext): UiState {
   const id = diagnostics[cursor];
@@ -141,18 +137,8 @@ function runSuggested(state: UiState, suggested: SuggestedDiagnostic, { diagnost
     : startRun(state, suggested.id, suggested.subject);
 }
 
-const startRun = (state: UiState, id: string, subject: string | undefined): UiState => ({
-  ...state,
-  overlay: { kind: 'diagnostic', id, subject, events: [], running: true },
-  overlayScroll: 0,
-});
+const startRun = (state: UiState, id: string, subject: string | undefined): UiState =>
+  withOverlay(state, { kind: 'diagnostic', id, subject, events: [], running: true });
 
-const openMenu = (
-  state: UiState,
-  suggested: SuggestedDiagnostic | undefined,
-  available: readonly string[],
-): UiState => ({
-  ...state,
-  overlay: { kind: 'diagnostics', cursor: Math.max(0, available.indexOf(suggested?.id ?? '')) },
-  overlayScroll: 0,
-});
+const openMenu = (state: UiState, suggested: SuggestedDiagnostic | undefined, available: readonly string[]): UiState =>
+  withOverlay(state, { kind: 'diagnostics', cursor: Math.max(0, available.indexOf(suggested?.id ?? '')) });

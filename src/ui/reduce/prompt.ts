@@ -1,7 +1,11 @@
-import { getOpenPrompt, type PromptState, type UiState, withPrompt } from '../state.ts';
+import { getOpenPrompt, type PromptState, type UiState, withMessage, withPrompt } from '../state.ts';
 import type { ReducerContext, Reducers } from './action.ts';
 import { updateBrowser } from './expandable-lists.ts';
 import { parseJumpTime } from './navigation.ts';
+
+const maxPromptLength = 200;
+const minIntervalSeconds = 0.5;
+const maxIntervalSeconds = 3600;
 
 export const promptReducers: Reducers = {
   type: (state, { text }) => editPrompt(state, (before) => [...before, ...text].slice(0, maxPromptLength).join('')),
@@ -22,10 +26,6 @@ function editPrompt(state: UiState, change: (before: string) => string): UiState
   return withPrompt({ ...state, filter }, { ...prompt, text });
 }
 
-const maxPromptLength = 200;
-const minIntervalSeconds = 0.5;
-const maxIntervalSeconds = 3600;
-
 function submit(state: UiState, purpose: PromptState['purpose'], text: string, context: ReducerContext): UiState {
   switch (purpose) {
     case 'filter':
@@ -34,15 +34,15 @@ function submit(state: UiState, purpose: PromptState['purpose'], text: string, c
       return updateBrowser(state, { filter: text });
     case 'jump': {
       const at = parseJumpTime(text, context.newestAt);
-      if (at === undefined)
-        return withWarning(state, text === '' ? 'no time given' : `invalid time "${text}"; use 14:01 or -5m`);
+      if (text === '') return withMessage(state, 'no time given', 'warning');
+      if (at === undefined) return withMessage(state, `invalid time "${text}"; use 14:01 or -5m`, 'warning');
       // The screen's clock shows whole seconds, so include samples from anywhere within the typed second.
       const withinSecond = text.startsWith('-') ? 0 : 999;
       return { ...state, paused: Math.max(context.oldest, context.numberAt(at + withinSecond)) };
     }
     case 'interval':
       if (parseTypedInterval(text) === undefined)
-        return withWarning(state, `the interval must be at least ${minIntervalSeconds} seconds`);
+        return withMessage(state, `the interval must be at least ${minIntervalSeconds} seconds`, 'warning');
       return state;
     case 'mark':
       return state;
@@ -53,8 +53,4 @@ function submit(state: UiState, purpose: PromptState['purpose'], text: string, c
 export function parseTypedInterval(text: string): number | undefined {
   const seconds = Number(text.trim().replace(/s$/, ''));
   return text.trim() !== '' && seconds >= minIntervalSeconds && seconds <= maxIntervalSeconds ? seconds : undefined;
-}
-
-function withWarning(state: UiState, text: string): UiState {
-  return { ...state, message: { text, tone: 'warning' } };
 }

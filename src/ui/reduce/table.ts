@@ -1,18 +1,18 @@
 import { blankView, type ClusterView } from '../../model/view/view.ts';
 import { getChart, pickNextChart } from '../charts/charts.ts';
 import { listAllColumns } from '../members/columns.ts';
-import { type SortColumn, type UiState, writerSorts } from '../state.ts';
-import { sortTitles } from '../widgets/writer-list.ts';
+import { type SortColumn, type UiState, withMessage, writerSorts } from '../state.ts';
 import type { Reducers } from './action.ts';
 
 export const tableReducers: Reducers = {
   sort(state, { by }, { sortable, view }) {
     if (state.focus === 'writers') {
       const sort = cycle(writerSorts, state.writers.sort, by);
-      return { ...state, writers: { ...state.writers, sort }, message: toMessage(`sorted by ${sortTitles[sort]}`) };
+      const title = sort === 'weight' ? 'load' : sort;
+      return withMessage({ ...state, writers: { ...state.writers, sort } }, `sorted by ${title}`);
     }
     const column = cycle(sortable, state.sort.column, by);
-    return { ...state, sort: { ...state.sort, column }, message: toMessage(`sorted by ${getSortTitle(column, view)}`) };
+    return withMessage({ ...state, sort: { ...state.sort, column } }, `sorted by ${getSortTitle(column, view)}`);
   },
   invert(state) {
     const sorted = state.focus === 'writers' ? 'writers' : 'sort';
@@ -21,22 +21,19 @@ export const tableReducers: Reducers = {
   toggleColumn: (state, _, { view }) => toggleColumn(state, view),
   window(state, _, { view }) {
     const windowSeconds = cycle(windowSizes, floorToWindow(view?.windowSeconds ?? state.windowSeconds), 1);
-    return { ...state, windowSeconds, message: toMessage(`window ${windowSeconds} s`) };
+    return withMessage({ ...state, windowSeconds }, `window ${windowSeconds} s`);
   },
   chart(state, _, { view = blankView }) {
     const chart = pickNextChart(view, state.chart);
     const shown = chart === undefined ? 'follows the current problem' : getChart(view, chart).title;
-    return { ...state, chart, message: toMessage(`chart: ${shown}`) };
+    return withMessage({ ...state, chart }, `chart: ${shown}`);
   },
-  autoScale: (state) => ({
-    ...state,
-    autoScale: !state.autoScale,
-    message: toMessage(state.autoScale ? 'scale by thresholds' : 'scale by visible values'),
-  }),
+  autoScale: ({ autoScale, ...state }) =>
+    withMessage({ ...state, autoScale: !autoScale }, autoScale ? 'scale by thresholds' : 'scale by visible values'),
   header: (state) => ({ ...state, header: !state.header }),
   density(state) {
     const density = cycle(['normal', 'wide', 'compact'] as const, state.density, 1);
-    return { ...state, density, message: toMessage(`layout: ${density}`) };
+    return withMessage({ ...state, density }, `layout: ${density}`);
   },
 };
 
@@ -53,10 +50,7 @@ function toggleColumn(state: UiState, view: ClusterView | undefined): UiState {
   if (key === undefined) return state;
   const { [key]: isOn, ...others } = state.columns;
   // Cycles through automatic, off and on.
-  return {
-    ...state,
-    columns: isOn === undefined ? { ...others, [key]: false } : isOn ? others : { ...others, [key]: true },
-  };
+  return { ...state, columns: isOn ? others : { ...others, [key]: isOn === false } };
 }
 
 function floorToWindow(seconds: number): number {
@@ -67,8 +61,4 @@ function cycle<T>(list: readonly T[], current: T, by: number): T {
   const index = list.indexOf(current);
   const next = index < 0 ? list[by > 0 ? 0 : list.length - 1] : list[(index + by + list.length) % list.length];
   return next ?? current;
-}
-
-function toMessage(text: string): NonNullable<UiState['message']> {
-  return { text, tone: 'ok' };
 }

@@ -37,11 +37,9 @@ export const formatSeriesLabels = (labels: Labels): string =>
 
 /** Returns the config lines that define the row as a custom metric, for use in columns, charts and thresholds. */
 export function formatFamilyConfig({ family, labels }: FamilyRow): readonly string[] {
-  const short = family.name.replace(/^etcd_/, '');
-  return [
-    'metrics:',
-    `  ${short.replaceAll(':', '_').slice(-64)}: ${formatQuery(getFamilyQuery(family, labels).query)}`,
-  ];
+  const unprefixed = family.name.replace(/^etcd_/, '');
+  const name = unprefixed.replaceAll(':', '_').slice(-64);
+  return ['metrics:', `  ${name}: ${formatQuery(getFamilyQuery(family, labels).query)}`];
 }
 
 function formatQuery(query: MetricQuery): string {

@@ -55,11 +55,8 @@ export const formatRounded = (value: number, unit: Unit): string =>
 export const isIdle = ({ view, diagnosis }: Pick<PaneContext, 'view' | 'diagnosis'>): boolean =>
   view.totals.writesPerSecond === 0 && diagnosis.badge.level === 'ok';
 
-/** Says why a chart or sparkline is empty. */
-export function describeGap(
-  context: Pick<PaneContext, 'view' | 'diagnosis'>,
-  { unknown }: Reading,
-): string | undefined {
+/** Explains why a chart or sparkline is empty. */
+export function describeGap(context: PaneContext, { unknown }: Reading): string | undefined {
   if (unknown?.reason === 'collecting') return 'collecting';
   return unknown?.reason === 'no-observations' && isIdle(context) ? 'idle' : formatMissing(unknown);
 }

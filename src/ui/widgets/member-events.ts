@@ -9,7 +9,8 @@ import { measureWidth, wrapText } from '../../text/width.ts';
 import { formatClock } from '../../util/time.ts';
 import type { Line, PaneContext, Span, TerminalLook, Tone } from '../pane.ts';
 import { formatElapsed, formatWithUnit } from './format.ts';
-import { cell, drawMarker, type Marker, row, sanitize, severityToMarker, span } from './row.ts';
+import { drawMarker, type Marker, severityToMarker } from './markers.ts';
+import { cell, row, sanitize, span } from './row.ts';
 
 /** The sanitized texts of one event or alert. `drawMemberEvent` picks the ones that fit. */
 export type MemberEvent = {
@@ -37,26 +38,23 @@ export function listMemberEvents(props: PaneContext, subject: string): readonly 
       .map((alert) => [alert.key, alert]),
   );
   const ongoing = [...active.values()]
-    .filter(({ subject: id, subjectName, finding }) => {
-      return id === subject && matches(subjectName, finding.text, formatCauseNote(finding, view.causes));
-    })
+    .filter((alert) => alert.subject === subject)
+    .filter(({ subjectName, finding }) => matches(subjectName, finding.text, formatCauseNote(finding, view.causes)))
     .map((alert) => () => describeAlert(alert, props));
   if (state.ongoingOnly) return ongoing;
   const past = view.events
     .filter((event) => !isCoveredByAlert(event, active))
     .filter((event) => event.subject === subject && matches(event.subjectName ?? '', event.text, event.cause ?? ''))
-    .map((event) => (): MemberEvent => {
-      return {
-        at: event.at,
-        ...eventStyles[event.kind],
-        name: sanitize(event.subjectName, look),
-        text: sanitize(event.text, look),
-        shorter: (event.shorter ?? []).map((form) => sanitize(form, look)),
-        cause: sanitize(event.cause, look),
-        durationText: '',
-        worst: '',
-      };
-    });
+    .map((event) => () => ({
+      at: event.at,
+      ...eventStyles[event.kind],
+      name: sanitize(event.subjectName, look),
+      text: sanitize(event.text, look),
+      shorter: (event.shorter ?? []).map((variant) => sanitize(variant, look)),
+      cause: sanitize(event.cause, look),
+      durationText: '',
+      worst: '',
+    }));
   return [...ongoing, ...past];
 }
 
@@ -110,7 +108,7 @@ function describeAlert(alert: Alert, { view, state, look, now }: PaneContext): M
     tone: isDimmed || severity === 'info' ? 'dim' : severity,
     name: alert.subject === 'cluster' ? '' : sanitize(alert.subjectName, look),
     text: sanitize(text, look),
-    shorter: shorter.map((form) => sanitize(form, look)),
+    shorter: shorter.map((variant) => sanitize(variant, look)),
     cause: isOngoing ? sanitize(formatCauseNote(alert.finding, view.causes), look) : '',
     durationText: isOngoing ? `${elapsed}, ongoing` : 'just resolved',
     worst: formatWorst(alert),
@@ -134,42 +132,41 @@ const eventStyles = {
 } as const satisfies Readonly<Record<EventEntry['kind'], { marker: Marker; tone: Tone }>>;
 
 /** The width of `14:01:48 ▲ `. */
-const leadWidth = 11;
+const prefixWidth = 11;
 
 /** From this width on, an event never takes a second line. */
 const minWideColumns = 60;
 
 /** Draws the event's text, then its duration and worst value. A narrow list can use two lines. */
-export function drawMemberEvent(entry: MemberEvent, columns: number, look: TerminalLook): Line[] {
+export function drawMemberEvent(entry: MemberEvent, columns: number, display: TerminalLook): Line[] {
   const { at, marker, tone, durationText, worst } = entry;
-  const lead: Span[] = [span(`${formatClock(at)} `, 'dim'), drawMarker(marker, tone, look)];
-  const maxWidth = columns - leadWidth;
+  const prefix: Span[] = [span(`${formatClock(at)} `, 'dim'), drawMarker(marker, tone, display)];
+  const maxWidth = columns - prefixWidth;
   const texts = listTexts(entry);
   const textTone = tone === 'dim' || marker === 'none' ? 'dim' : 'plain';
   const tails = durationText === '' ? [''] : [[durationText, worst].filter(Boolean).join(', '), durationText];
   for (const tail of tails) {
     const gap = tail === '' ? 0 : 2;
-    const text = texts.find((form) => measureWidth(form) + gap + measureWidth(tail) <= maxWidth);
+    const text = texts.find((variant) => measureWidth(variant) + gap + measureWidth(tail) <= maxWidth);
     if (text !== undefined)
-      return [row(columns, [...lead, cell(text, maxWidth - measureWidth(tail), textTone), span(tail, tone)])];
+      return [row(columns, [...prefix, cell(text, maxWidth - measureWidth(tail), textTone), span(tail, tone)])];
   }
   const shortest = texts.at(-1) ?? '';
   if (columns < minWideColumns && durationText === '') {
     return wrapToTwoLines(shortest, maxWidth).map((text, index) =>
-      row(columns, [...(index === 0 ? lead : [span(' '.repeat(leadWidth))]), cell(text, maxWidth, textTone)]),
+      row(columns, [...(index === 0 ? prefix : [span(' '.repeat(prefixWidth))]), cell(text, maxWidth, textTone)]),
     );
   }
   if (columns >= minWideColumns) {
     const tail = durationText === '' ? '' : `  ${durationText}`;
-    return [
-      row(columns, [...lead, cell(shortest, Math.max(0, maxWidth - measureWidth(tail)), textTone), span(tail, tone)]),
-    ];
+    const textWidth = Math.max(0, maxWidth - measureWidth(tail));
+    return [row(columns, [...prefix, cell(shortest, textWidth, textTone), span(tail, tone)])];
   }
   const first = texts.find((text) => measureWidth(text) <= maxWidth) ?? shortest;
   const [second = durationText] = tails.filter((text) => measureWidth(text) <= maxWidth);
   return [
-    row(columns, [...lead, cell(first, maxWidth, textTone)]),
-    row(columns, [span(' '.repeat(leadWidth)), span(second, tone)]),
+    row(columns, [...prefix, cell(first, maxWidth, textTone)]),
+    row(columns, [span(' '.repeat(prefixWidth)), span(second, tone)]),
   ];
 }
 
@@ -179,8 +176,8 @@ function wrapToTwoLines(text: string, columns: number): string[] {
   return last === '' ? [first] : [first, last];
 }
 
-/** Returns the forms of the text, longest first. */
+/** Returns the variants of the text, longest first. */
 function listTexts({ name, text, shorter, cause }: MemberEvent): readonly string[] {
-  const withName = (form: string) => `${name}${name === '' ? '' : ' '}${form}`;
+  const withName = (variant: string) => `${name}${name === '' ? '' : ' '}${variant}`;
   return [...(cause === '' ? [] : [`${shorter[0] ?? text} (${cause})`]), text, ...shorter].map(withName);
 }

@@ -1,13 +1,12 @@
-import type { Level, Severity } from '../../model/core/severity.ts';
-import type { MemberView } from '../../model/view/view.ts';
 import { clean, cleanAscii, joinPrintable, type PrintableText } from '../../text/clean.ts';
 import { fitText, measureWidth, wrapText } from '../../text/width.ts';
+import { sumBy } from '../../util/math.ts';
 import { getPaneDigit, type Line, type PaneContext, type Span, type TerminalLook, type Tone } from '../pane.ts';
 import type { PaneId } from '../state.ts';
 
 /** Makes external text printable on this terminal. Call it before measuring, truncating or wrapping the text. */
-export function sanitize(text = '', look: TerminalLook): PrintableText {
-  return look.glyphs === 'ascii' ? cleanAscii(text) : clean(text);
+export function sanitize(text = '', display: TerminalLook): PrintableText {
+  return display.glyphs === 'ascii' ? cleanAscii(text) : clean(text);
 }
 
 /** All text reaches the screen through a span, which sanitizes it. Sanitizing twice changes nothing. */
@@ -25,11 +24,11 @@ export function cutSpan(text: string, columns: number, tone: Tone = 'plain'): Sp
   return span(measureWidth(text) > columns ? fitText(text, columns) : text, tone);
 }
 
-/** Wraps text with a hanging indent: `lead` precedes the first line, and blanks of the same width precede the rest. */
-export function drawText(text: string, columns: number, tone: Tone = 'plain', lead: readonly Span[] = []): Line[] {
-  const blank = lead.map((part) => cell('', measureWidth(part.text), part.tone));
-  return wrapText(text, columns - measureSpans(lead)).map((line, index) =>
-    row(columns, [...(index === 0 ? lead : blank), span(line, tone)]),
+/** Wraps text with a hanging indent: `prefix` starts the first line, and blanks of the same width start the rest. */
+export function drawText(text: string, columns: number, tone: Tone = 'plain', prefix: readonly Span[] = []): Line[] {
+  const blank = prefix.map((part) => cell('', measureWidth(part.text), part.tone));
+  return wrapText(text, columns - measureSpans(prefix)).map((line, index) =>
+    row(columns, [...(index === 0 ? prefix : blank), span(line, tone)]),
   );
 }
 
@@ -39,17 +38,15 @@ export function row(columns: number, spans: readonly Span[]): Line {
   let remaining = columns;
   for (const next of spans) {
     if (remaining <= 0) break;
-    const taken = measureWidth(next.text);
-    append(line, taken <= remaining ? next : cell(next.text, remaining, next.tone));
-    remaining -= taken;
+    const width = measureWidth(next.text);
+    append(line, width <= remaining ? next : cell(next.text, remaining, next.tone));
+    remaining -= width;
   }
   if (remaining > 0) append(line, span(' '.repeat(remaining)));
   return line;
 }
 
-export function measureSpans(spans: readonly Span[]): number {
-  return spans.reduce((sum, { text }) => sum + measureWidth(text), 0);
-}
+export const measureSpans = (spans: readonly Span[]): number => sumBy(spans, ({ text }) => measureWidth(text));
 
 export function joinSpans(spans: readonly Span[]): string {
   return spans.reduce((result, { text }) => result + text, '');
@@ -84,59 +81,20 @@ function append(line: Span[], next: Span): void {
   else line.push(next);
 }
 
-/** A status symbol that is recognizable without color. */
-export type Marker = 'healthy' | 'attention' | 'down' | 'planned' | 'unknown' | 'none';
-
-const markerGlyphs: Readonly<Record<Marker, readonly [drawn: string, ascii: string]>> = {
-  healthy: ['●', 'o'],
-  attention: ['▲', '!'],
-  down: ['■', 'X'],
-  planned: ['▼', 'v'],
-  unknown: ['○', '?'],
-  none: [' ', ' '],
-};
-
-/** Includes a trailing blank. */
-export function drawMarker(marker: Marker, tone: Tone, look: TerminalLook): Span {
-  return span(`${markerGlyphs[marker][look.glyphs === 'ascii' ? 1 : 0]} `, tone);
-}
-
-/** Distinguishes a member that is not serving at all from one that needs attention. */
-export function drawMemberMarker({ access, health, level }: MemberView, look: TerminalLook): Span {
-  const tone = levelToTone(level);
-  if (health === 'UNKNOWN' || (level === 'unknown' && access !== 'down')) return drawMarker('unknown', 'dim', look);
-  if (access === 'down' || notServing.has(health)) return drawMarker('down', tone, look);
-  return drawMarker(level === 'ok' ? 'healthy' : 'attention', tone, look);
-}
-
-const notServing: ReadonlySet<MemberView['health']> = new Set([
-  'DOWN',
-  'HUNG',
-  'STARTING',
-  'CORRUPT',
-  'DIVERGED',
-  'DEFRAG',
-] as const);
-
-const levelToTone = (level: Level): Tone => (level === 'unknown' ? 'dim' : level);
-
-export const severityToMarker = (severity: Severity): Marker =>
-  (({ critical: 'down', warning: 'attention', info: 'none' }) as const)[severity];
-
 /** Returns a pane's title with the digit that focuses it. The brackets keep the digit from reading as a count. */
 export function drawTitle({ state }: Pick<PaneContext, 'state'>, pane: PaneId, title: string): Span[] {
   const key = `[${getPaneDigit(pane)}] `;
   return state.focus === pane ? [span(key + title, 'selected')] : [span(key, 'dim'), span(title, 'bold')];
 }
 
-/** A part of a title line. Its forms are ordered longest first. */
+/** A part of a title line. Its variants are ordered longest first. */
 export type TitleDetail = { readonly forms: readonly string[]; readonly tone: Span['tone'] };
 
-/** Appends the longest form of each detail that fits. A detail is left out rather than cut. */
+/** Appends the longest variant of each detail that fits. A detail is omitted rather than truncated. */
 export function appendDetails(title: readonly Span[], details: readonly TitleDetail[], columns: number): Span[] {
   const spans = [...title];
   for (const { forms, tone } of details) {
-    const text = forms.find((form) => measureSpans(spans) + separator.length + measureWidth(form) <= columns);
+    const text = forms.find((variant) => measureSpans(spans) + separator.length + measureWidth(variant) <= columns);
     if (text) spans.push(span(separator), span(text, tone));
   }
   return spans;

@@ -8,8 +8,9 @@ import { formatClock } from '../../util/time.ts';
 import type { Area, Line, PaneContext, Span, Tone } from '../pane.ts';
 import type { UiState } from '../state.ts';
 import { formatElapsed } from './format.ts';
+import { drawMarker, severityToMarker } from './markers.ts';
 import { createEventFilter } from './member-events.ts';
-import { cell, drawMarker, drawText, measureSpans, row, sanitize, severityToMarker, span } from './row.ts';
+import { cell, drawText, measureSpans, row, sanitize, span } from './row.ts';
 
 /** Lists ongoing entries, worst first, then finished ones, newest first. The filter also searches their events. */
 export function filterTimeline(view: ClusterView, filter: string, ongoingOnly = false): readonly TimelineEntry[] {
@@ -56,7 +57,7 @@ export type TimelineItem = {
   readonly at: number;
   readonly marker: Span;
   readonly tone: Tone;
-  /** The forms of its text, longest first. */
+  /** Longest first. */
   readonly forms: readonly string[];
   /** Empty for an instantaneous event. */
   readonly duration: string;
@@ -78,13 +79,13 @@ export function toTimelineItem(entry: TimelineEntry, context: PaneContext): Time
   };
 }
 
-/** Draws the time, the marker, the longest form that fits and the duration. `isExact` adds seconds and "ongoing". */
-export function drawTimelineItem(event: TimelineItem, { columns, look }: Area, isExact: boolean): Line {
-  const { tone } = event;
-  const lead = drawPrefix(event, isExact);
-  const suffix = event.duration && ` ${event.duration}${isExact && event.isOngoing ? ', ongoing' : ''}`;
-  const maxWidth = Math.max(0, columns - measureSpans(lead));
-  const texts = event.forms.map((text) => sanitize(text, look));
+/** Draws the time, the marker, the longest text that fits and the duration. `isWide` adds seconds and "ongoing". */
+export function drawTimelineItem(item: TimelineItem, { columns, look }: Area, isWide: boolean): Line {
+  const { tone } = item;
+  const prefix = drawPrefix(item, isWide);
+  const suffix = item.duration && ` ${item.duration}${isWide && item.isOngoing ? ', ongoing' : ''}`;
+  const maxWidth = Math.max(0, columns - measureSpans(prefix));
+  const texts = item.forms.map((text) => sanitize(text, look));
   // After a single blank, the duration would read as part of the last clause.
   const fitting = texts.find(
     (text) => measureWidth(text) + measureWidth(suffix) + Number(suffix !== '' && text !== texts.at(-1)) <= maxWidth,
@@ -92,23 +93,20 @@ export function drawTimelineItem(event: TimelineItem, { columns, look }: Area, i
   // The text matters more than the duration.
   const tail = fitting === undefined ? '' : suffix;
   const textTone = tone === 'accent' ? tone : 'plain';
-  return row(columns, [
-    ...lead,
-    cell(fitting ?? texts.at(-1) ?? '', maxWidth - measureWidth(tail), textTone),
-    span(tail, tone),
-  ]);
+  const body = cell(fitting ?? texts.at(-1) ?? '', maxWidth - measureWidth(tail), textTone);
+  return row(columns, [...prefix, body, span(tail, tone)]);
 }
 
-/** Like `drawTimelineItem`, but wraps onto up to `spare` more lines if even the shortest form does not fit. */
-export function wrapTimelineItem(event: TimelineItem, area: Area, isExact: boolean, spare: number): Line[] {
-  const lead = drawPrefix(event, isExact);
-  const shortest = sanitize(event.forms.at(-1), area.look);
-  const lines = drawText(shortest, area.columns, 'plain', lead);
-  return lines.length > 1 && lines.length <= 1 + spare ? lines : [drawTimelineItem(event, area, isExact)];
+/** Like `drawTimelineItem`, but wraps onto up to `spare` more lines if even the shortest text does not fit. */
+export function wrapTimelineItem(item: TimelineItem, area: Area, isWide: boolean, spare: number): Line[] {
+  const prefix = drawPrefix(item, isWide);
+  const shortest = sanitize(item.forms.at(-1), area.look);
+  const lines = drawText(shortest, area.columns, 'plain', prefix);
+  return lines.length > 1 && lines.length <= 1 + spare ? lines : [drawTimelineItem(item, area, isWide)];
 }
 
-const drawPrefix = ({ at, marker }: TimelineItem, isExact: boolean): Span[] => [
-  span(`${formatClock(at).slice(0, isExact ? 8 : 5)} `, 'dim'),
+const drawPrefix = ({ at, marker }: TimelineItem, isWide: boolean): Span[] => [
+  span(`${formatClock(at).slice(0, isWide ? 8 : 5)} `, 'dim'),
   marker,
 ];
 
@@ -129,5 +127,5 @@ function pickMarker({ kind, endedAt, severity }: TimelineEntry, tone: Tone, { lo
 }
 
 function listTexts({ kind, text, shorter = [], short }: TimelineEntry): readonly string[] {
-  return kind === 'mark' ? [`"${text}"`] : [text, ...shorter.filter((form) => form.length > short.length), short];
+  return kind === 'mark' ? [`"${text}"`] : [text, ...shorter.filter((other) => other.length > short.length), short];
 }

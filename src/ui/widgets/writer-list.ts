@@ -76,12 +76,3 @@ const sortKeys: Readonly<Record<WriterSort, (entry: WriterView) => number | stri
   writer: ({ writer }) => writer ?? '~',
   resource: ({ resource }) => resource,
 };
-
-export const sortTitles: Readonly<Record<WriterSort, string>> = {
-  weight: 'load',
-  writes: 'writes',
-  bytes: 'bytes',
-  deletes: 'deletes',
-  writer: 'writer',
-  resource: 'resource',
-};

@@ -37,9 +37,7 @@ export const talos: DistributionProbe = {
 };
 
 /** `server`, `peer` and `client` are paths without the `.crt` or `.key` extension. */
-type EmbeddedFiles = {
-  readonly [file in 'dataDir' | 'ca' | 'server' | 'peer' | 'client']: string;
-};
+type EmbeddedFiles = Readonly<Record<'dataDir' | 'ca' | 'server' | 'peer' | 'client', string>>;
 
 /**
  * Probes an etcd whose flags are built into its distribution. The defaults are overridden by the flags of a running
@@ -71,9 +69,9 @@ function probeEmbedded(
 export const k0s: DistributionProbe = { id: 'k0s', probe: probeK0s };
 
 function probeK0s(host: HostFiles): ProbedLocation[] {
-  const unit = readFlags(readUnit(host, 'k0scontroller.service')?.args ?? []);
-  const config = unit.config ?? '/etc/k0s/k0s.yaml';
-  const data = unit['data-dir'] ?? '/var/lib/k0s';
+  const unitFlags = readFlags(readUnit(host, 'k0scontroller.service')?.args ?? []);
+  const config = unitFlags.config ?? '/etc/k0s/k0s.yaml';
+  const data = unitFlags['data-dir'] ?? '/var/lib/k0s';
   const read = readHostYaml(host, config);
   const storage = read.state === 'value' ? getNested(read.value, 'spec', 'storage') : undefined;
   if (toFlagValue(getNested(storage, 'type')) === 'kine')
@@ -93,11 +91,8 @@ function probeK0s(host: HostFiles): ProbedLocation[] {
 }
 
 function evaluateExternal(host: HostFiles, external: unknown): DiscoveryOutcome {
-  const pairs = listConfiguredPair(
-    toFlagValue(getNested(external, 'clientCertFile')),
-    toFlagValue(getNested(external, 'clientKeyFile')),
-  );
-  const ca = toFlagValue(getNested(external, 'caFile'));
+  const { clientCertFile, clientKeyFile, caFile: ca } = toFlagValues(external);
+  const pairs = listConfiguredPair(clientCertFile, clientKeyFile);
   const urls = toYamlList(getNested(external, 'endpoints')).flatMap((url) => toFlagValue(url) ?? []);
   const endpoints = parseClientEndpoints(urls.join(','), ca !== undefined);
   return evaluateSettings(host, {}, { endpoints, ca, pairs });

@@ -33,7 +33,6 @@ export const kubesprayEvents = createEnvFileProbe('kubespray-events', ['/etc/etc
 /** etcdadm, which EKS Anywhere uses for separate etcd machines: one file for etcdctl, another for etcd. */
 export const etcdadm = createEnvFileProbe('etcdadm', ['/etc/etcd/etcdctl.env', '/etc/etcd/etcd.env']);
 
-/** The environment files of the Debian and Red Hat packages. */
 export const debian = createEnvFileProbe('debian', ['/etc/default/etcd']);
 export const redHat = createEnvFileProbe('red-hat', ['/etc/etcd/etcd.conf']);
 
@@ -129,17 +128,11 @@ function evaluateUnit(host: HostFiles, unit: SystemdUnit, container: ContainerRu
   return evaluateSettings(host, container?.publishPorts(read.settings) ?? read.settings);
 }
 
-/** An etcd config file in a common location. */
 export const configFile: DistributionProbe = {
   id: 'config-file',
   probe: (host) => {
-    const paths = [
-      '/etc/etcd/etcd.conf.yml',
-      '/etc/etcd/etcd.conf.yaml',
-      '/etc/etcd/etcd.yml',
-      '/etc/etcd/etcd.yaml',
-      '/etc/etcd/conf.yml',
-    ];
+    const names = ['etcd.conf.yml', 'etcd.conf.yaml', 'etcd.yml', 'etcd.yaml', 'conf.yml'];
+    const paths = names.map((name) => `/etc/etcd/${name}`);
     return dropAbsent(paths.map((path) => ({ path, outcome: evaluateRead(host, readEtcdConfigFile(host, path)) })));
   },
 };
@@ -176,19 +169,15 @@ type SnapDefinition = {
 };
 
 function createSnapProbe(snap: SnapDefinition): DistributionProbe {
-  return {
-    id: snap.id,
-    probe: (host) => {
-      const path = `${snap.args}/etcd`;
-      if (usesDqlite(host, snap))
-        return [{ path, outcome: notEtcd(`${distributionProfiles[snap.id].name} uses dqlite instead of etcd`) }];
-      return [
-        probeFile(host, path, (text) =>
-          evaluateRead(host, resolveEtcdSettings(host, parseArgsFile(text, snap)), { pairs: snap.pairs }),
-        ),
-      ];
-    },
+  const { id, pairs } = snap;
+  const path = `${snap.args}/etcd`;
+  const probe = (host: HostFiles) => {
+    if (usesDqlite(host, snap))
+      return [{ path, outcome: notEtcd(`${distributionProfiles[id].name} uses dqlite instead of etcd`) }];
+    const readSettings = (text: string) => resolveEtcdSettings(host, parseArgsFile(text, snap));
+    return [probeFile(host, path, (text) => evaluateRead(host, readSettings(text), { pairs }))];
   };
+  return { id, probe };
 }
 
 /** The API server's arguments decide, because etcd's arguments file remains after a switch to dqlite. */

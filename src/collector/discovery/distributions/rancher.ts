@@ -26,48 +26,48 @@ type Settings = Readonly<Record<string, string>>;
 function probeRancher(host: HostFiles, product: RancherProduct): ProbedLocation[] {
   const { name } = distributionProfiles[product];
   const { settings, denied } = readRancherSettings(host, product);
-  const data = settings['data-dir'] ?? `/var/lib/rancher/${product}`;
+  const dataDir = settings['data-dir'] ?? `/var/lib/rancher/${product}`;
   const external = settings['datastore-endpoint'];
   if (external !== undefined) {
     const outcome = evaluateDatastore(host, external, settings, name);
     const distribution = `${name} with external etcd`;
     return [{ path: `/etc/rancher/${product}/config.yaml`, outcome, distribution, isExternal: true }];
   }
-  const path = `${data}/server/db/etcd/config`;
-  const outcome = evaluateEmbedded(host, path, data, name);
+  const path = `${dataDir}/server/db/etcd/config`;
+  const outcome = evaluateEmbedded(host, path, dataDir, name);
   // An unreadable config file could name another data directory.
   if (outcome.state === 'absent' && denied !== undefined)
     return [{ path: denied, outcome: toFailedOutcome(denied, { state: 'denied' }) }];
-  if (hasOnlyCertificates(host, data)) return [probeCertificates(host, data)];
+  if (hasOnlyCertificates(host, dataDir)) return [probeCertificates(host, dataDir)];
   return [{ path, outcome }];
 }
 
-const getCertDir = (data: string): string => `${data}/server/tls/etcd`;
-const listPairs = (data: string) =>
-  ['client', 'server-client'].map((name) => toClientPair(`${getCertDir(data)}/${name}`));
+const getCertDir = (dataDir: string): string => `${dataDir}/server/tls/etcd`;
+const listPairs = (dataDir: string) =>
+  ['client', 'server-client'].map((name) => toClientPair(`${getCertDir(dataDir)}/${name}`));
 
 /** True in a container that mounts only the certificate directory. A real server has other directories next to it. */
-const hasOnlyCertificates = (host: HostFiles, data: string): boolean =>
-  host.list(`${data}/server`).join() === 'tls' && existsOnHost(host, getCertDir(data));
+const hasOnlyCertificates = (host: HostFiles, dataDir: string): boolean =>
+  host.list(`${dataDir}/server`).join() === 'tls' && existsOnHost(host, getCertDir(dataDir));
 
 /** Both products always make etcd listen at these addresses. */
-function probeCertificates(host: HostFiles, data: string): ProbedLocation {
-  const path = getCertDir(data);
+function probeCertificates(host: HostFiles, dataDir: string): ProbedLocation {
+  const path = getCertDir(dataDir);
   const settings = { 'listen-metrics-urls': 'http://127.0.0.1:2381' };
-  const options = { endpoints: ['https://127.0.0.1:2379'], ca: `${path}/server-ca.crt`, pairs: listPairs(data) };
+  const options = { endpoints: ['https://127.0.0.1:2379'], ca: `${path}/server-ca.crt`, pairs: listPairs(dataDir) };
   return { path, outcome: evaluateSettings(host, settings, options) };
 }
 
-function evaluateEmbedded(host: HostFiles, path: string, data: string, name: string): DiscoveryOutcome {
+function evaluateEmbedded(host: HostFiles, path: string, dataDir: string, name: string): DiscoveryOutcome {
   const read = readEtcdConfigFile(host, path);
-  if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: listPairs(data) });
+  if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: listPairs(dataDir) });
   if (read.outcome.state !== 'absent') return read.outcome;
-  if (existsOnHost(host, `${data}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
-  if (existsOnHost(host, `${data}/server`))
+  if (existsOnHost(host, `${dataDir}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
+  if (existsOnHost(host, `${dataDir}/server`))
     return notEtcd(
       `this ${name} server has no ${path}: run etcdoc on a server that runs etcd, or mount that file into the container`,
     );
-  if (existsOnHost(host, `${data}/agent`)) return notEtcd(`this is a ${name} agent: run etcdoc on a server`);
+  if (existsOnHost(host, `${dataDir}/agent`)) return notEtcd(`this is a ${name} agent: run etcdoc on a server`);
   return read.outcome;
 }
 
@@ -85,8 +85,8 @@ function evaluateDatastore(host: HostFiles, endpoint: string, settings: Settings
 /** Merges config.yaml, the sorted files of config.yaml.d, and the environment and flags of the systemd unit. */
 export function readRancherSettings(host: HostFiles, product: RancherProduct) {
   const directory = `/etc/rancher/${product}`;
-  const extra = host.list(`${directory}/config.yaml.d`).filter((file) => /\.ya?ml$/.test(file));
-  const files = [`${directory}/config.yaml`, ...extra.toSorted().map((file) => `${directory}/config.yaml.d/${file}`)];
+  const dropIns = host.list(`${directory}/config.yaml.d`).filter((file) => /\.ya?ml$/.test(file));
+  const files = [`${directory}/config.yaml`, ...dropIns.toSorted().map((file) => `${directory}/config.yaml.d/${file}`)];
   let settings: Record<string, string> = {};
   let denied: string | undefined;
   for (const file of files) {
@@ -95,9 +95,9 @@ export function readRancherSettings(host: HostFiles, product: RancherProduct) {
     if (read.state === 'denied') denied ??= file;
   }
   const unit = readUnit(host, product === 'rke2' ? 'rke2-server.service' : 'k3s.service');
-  const variable = unit?.environment[`${product.toUpperCase()}_DATA_DIR`];
+  const envDataDir = unit?.environment[`${product.toUpperCase()}_DATA_DIR`];
   const { d: shortFlag, ...flags } = readFlags(unit?.args ?? []);
-  const dataDir = flags['data-dir'] ?? shortFlag ?? settings['data-dir'] ?? variable;
+  const dataDir = flags['data-dir'] ?? shortFlag ?? settings['data-dir'] ?? envDataDir;
   const external = flags['datastore-endpoint'] ?? settings['datastore-endpoint'];
   return {
     denied,

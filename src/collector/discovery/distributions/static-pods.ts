@@ -16,12 +16,12 @@ import { readProcessOwner, withOwner } from '../process-owner.ts';
 import { findProcesses, openProcessRoot } from '../processes.ts';
 import { parseClientEndpoints, pickReachableUrls, splitUrls } from '../urls.ts';
 
-const manifest = '/etc/kubernetes/manifests/etcd.yaml';
+const etcdManifest = '/etc/kubernetes/manifests/etcd.yaml';
 
 /** kubeadm: the command line in the manifest of a static pod. */
 export const kubeadm: DistributionProbe = {
   id: 'kubeadm',
-  probe: (host) => [{ path: manifest, outcome: evaluateManifest(host, manifest) }],
+  probe: (host) => [{ path: etcdManifest, outcome: evaluateManifest(host, etcdManifest) }],
 };
 
 /** minikube: kubeadm's manifest, with its own certificate directory. */
@@ -37,7 +37,7 @@ export const eksAnywhere = createMarkerProbe(
   '/etc/kubernetes/static-pods/etcd.yaml',
 );
 
-function createMarkerProbe(id: DistributionId, marker: string, path = manifest): DistributionProbe {
+function createMarkerProbe(id: DistributionId, marker: string, path = etcdManifest): DistributionProbe {
   const probe = (host: HostFiles) =>
     existsOnHost(host, marker)
       ? [{ path, outcome: evaluateManifest(host, path) }]
@@ -81,17 +81,13 @@ const managerContainer = { pattern: /etcd-manager/, otherwise: 'has no container
 
 const evaluateManager = (host: HostFiles, path: string, port: number): DiscoveryOutcome =>
   evaluatePod(host, path, managerContainer, ({ args, environment }) => {
-    // The whole command can be a single shell argument.
-    const flags = readFlags(args.flatMap((arg) => arg.split(/\s+/)));
+    const flags = readFlags(splitShellArgs(args));
     // Only etcd-manager resolves the names in these URLs, but its etcd listens on every address.
     const ports = splitUrls(flags['client-urls']?.replaceAll('__name__', 'localhost')).map((url) => url.port);
     const settings = { 'listen-metrics-urls': pickReachableUrls(environment.ETCD_LISTEN_METRICS_URLS).join(',') };
     const endpoints = [`https://127.0.0.1:${ports[0] || port}`];
-    return evaluateSettings(host, settings, {
-      endpoints,
-      ca: `${kopsPki}/etcd-ca.crt`,
-      pairs: [toClientPair(`${kopsPki}/etcd-client`)],
-    });
+    const pairs = [toClientPair(`${kopsPki}/etcd-client`)];
+    return evaluateSettings(host, settings, { endpoints, ca: `${kopsPki}/etcd-ca.crt`, pairs });
   });
 
 const apiserverName = 'kube-apiserver';
@@ -116,12 +112,15 @@ export const apiserver: DistributionProbe = {
   },
 };
 
+const apiserverContainer = { pattern: /--etcd-servers/, otherwise: 'has no --etcd-servers' };
+
 const evaluateApiserver = (host: HostFiles, path: string): DiscoveryOutcome =>
-  evaluatePod(host, path, { pattern: /--etcd-servers/, otherwise: 'has no --etcd-servers' }, ({ args, hostPath }) => {
-    // The whole command can be a single shell argument.
-    const flags = args.flatMap((arg) => arg.split(/\s+/));
-    return evaluateFlags(host, flags, hostPath);
-  });
+  evaluatePod(host, path, apiserverContainer, ({ args, hostPath }) =>
+    evaluateFlags(host, splitShellArgs(args), hostPath),
+  );
+
+/** A container's whole command can be a single shell argument. */
+const splitShellArgs = (args: readonly string[]): string[] => args.flatMap((arg) => arg.split(/\s+/));
 
 function evaluateFlags(host: HostFiles, args: readonly string[], hostPath = (path: string) => path): DiscoveryOutcome {
   const flags = readFlags(args);

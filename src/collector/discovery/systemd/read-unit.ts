@@ -7,7 +7,6 @@ export type SystemdUnit = {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** The working directory. */
   readonly directory: string;
   /** The environment files that were read. */
   readonly environmentFiles: readonly string[];

@@ -1,6 +1,5 @@
 import { splitCommandLine } from '../command-line.ts';
 
-/** A `key = value` line of a unit file, and its section. */
 export type UnitAssignment = { readonly section: string; readonly key: string; readonly value: string };
 
 export function parseUnitAssignments(text: string): UnitAssignment[] {
@@ -142,7 +141,7 @@ export function parseUnitEnvFile(text: string): Record<string, string> {
 function parseLeadingValue(text: string): { readonly value: string; readonly length: number } {
   let value = '';
   let offset = 0;
-  const take = (part: RegExp): string | undefined => {
+  const consume = (part: RegExp): string | undefined => {
     part.lastIndex = offset;
     const [match, inner = ''] = part.exec(text) ?? [];
     offset += match?.length ?? 0;
@@ -150,13 +149,13 @@ function parseLeadingValue(text: string): { readonly value: string; readonly len
   };
   // Quotes are special only until the first unquoted character.
   for (;;) {
-    take(/[^\S\n]+/y);
-    const single = take(/'([^']*)'?/y);
-    const double = single === undefined ? take(/"((?:[^"\\]|\\[\s\S])*)"?/y) : undefined;
+    consume(/[^\S\n]+/y);
+    const single = consume(/'([^']*)'?/y);
+    const double = single === undefined ? consume(/"((?:[^"\\]|\\[\s\S])*)"?/y) : undefined;
     if (single === undefined && double === undefined) break;
     value += single ?? double?.replace(/\\(?:\n|(["\\`$]))/g, '$1');
   }
-  const bare = take(/((?:[^\\\n]|\\[\s\S]|\\$)*)\n?/y) ?? '';
+  const bare = consume(/((?:[^\\\n]|\\[\s\S]|\\$)*)\n?/y) ?? '';
   const [trimmed = ''] = /^(?:\s*(?:\\[\s\S]|[^\s\\]))*/.exec(bare) ?? [];
   return { value: value + trimmed.replace(/\\(?:\n|([\s\S]))/g, '$1'), length: offset };
 }
