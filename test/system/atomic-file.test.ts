@@ -105,13 +105,13 @@ test.each(['free', 'taken'])('without hard links, the file name is %s', async (n
   const module = new URL('../../src/system/atomic-file.ts', import.meta.url).href;
   const script = `
     import { writeFileSync } from 'node:fs';
-    import { createWholeFile } from ${JSON.stringify(module)};
+    import { createAtomicFile } from ${JSON.stringify(module)};
     const path = ${JSON.stringify(path)};
-    const file = await createWholeFile(path, { replace: false });
+    const file = await createAtomicFile(path, { replace: false });
     await file.write(Buffer.from('whole'));
     await file.sync();
     if (${name === 'taken'}) writeFileSync(path, 'of another');
-    await file.finish().catch(({ code }) => console.log(code));
+    await file.commit().catch(({ code }) => console.log(code));
     await file.close();`;
   // As FAT has it, which not every kernel knows.
   const withoutLinks = [

@@ -78,7 +78,7 @@ const module = new URL('../../../src/diagnostics/fsync/probe.ts', import.meta.ur
 test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', () => {
   for (const path of [root, dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'wal')]) chmodSync(path, 0o755);
   // The user changes after the import: the checkout may lie where only root can read.
-  const script = `import { findPlace } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log(findPlace(${JSON.stringify({ dataDir })}).why)`;
+  const script = `import { findProbeTarget } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log(findProbeTarget(${JSON.stringify({ dataDir })}).problem)`;
   const args = ['--disable-warning=ExperimentalWarning', '--input-type=module', '-e', script];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', cwd: '/' });
   expect(`${stdout}${stderr}`).toBe(
@@ -87,7 +87,7 @@ test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', 
 });
 
 test.skipIf(process.getuid?.() !== 0)('does not write to a nearly full disk', () => {
-  const run = `import { findPlace } from ${JSON.stringify(module.href)}; console.log(findPlace({ dataDir: process.argv[1] }).why)`;
+  const run = `import { findProbeTarget } from ${JSON.stringify(module.href)}; console.log(findProbeTarget({ dataDir: process.argv[1] }).problem)`;
   const script = 'mount -t tmpfs -o size=8m none "$0" && mkdir -p "$0/etcd/member/wal" && exec "$@" "$0/etcd"';
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', run];
   const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, root, ...command], { encoding: 'utf8' });
@@ -100,9 +100,9 @@ test.skipIf(process.getuid?.() !== 0).each([['etcd'], ['']])(
   (name) => {
     const [wal, sub] = [join(root, 'wal'), join(root, 'wal', name)];
     const place = { dataDir, walDir: sub };
-    const tell = `import { findPlace } from ${JSON.stringify(module.href)};
-import { apartNote } from ${JSON.stringify(new URL('../../../src/diagnostics/host/data-directory.ts', import.meta.url).href)};
-const place = ${JSON.stringify(place)}; console.log(findPlace(place).directory); console.log(apartNote(place));`;
+    const tell = `import { findProbeTarget } from ${JSON.stringify(module.href)};
+import { describeSeparateWal } from ${JSON.stringify(new URL('../../../src/diagnostics/host/data-directory.ts', import.meta.url).href)};
+const place = ${JSON.stringify(place)}; console.log(findProbeTarget(place).directory); console.log(describeSeparateWal(place));`;
     const script = 'mkdir -p "$0" && mount -t tmpfs -o size=600m none "$0" && mkdir -p "$1" && shift && exec "$@"';
     const node = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', tell];
     const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, wal, sub, ...node], {

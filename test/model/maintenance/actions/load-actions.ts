@@ -2,7 +2,7 @@ import { registerHooks } from 'node:module';
 
 type Actions = typeof import('../../../../src/actions/run-action.ts');
 
-const mockedModules = ['/poll/watch-members.ts', '/wire/member-clients.ts', 'node:timers/promises'];
+const mockedModules = ['/poll/watch-members.ts', '/transport/member-clients.ts', 'node:timers/promises'];
 /** Node.js loads a module again for each query string, so other tests in this process keep the real src/actions. */
 const query = '?mocked-io';
 
