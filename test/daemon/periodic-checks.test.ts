@@ -14,7 +14,7 @@ test('each file that cannot be used is reported once, and again when it has been
   };
   const assembly = {
     daemon: {
-      watch: () => undefined,
+      checkStalled: () => undefined,
       state: {
         sample: {
           get notices() {

@@ -216,9 +216,9 @@ describe('nothing is changed', () => {
       'all members are unreachable',
     ],
   ];
-  for (const [when, view, kind, because] of states)
+  for (const [when, view, kind, reason] of states)
     test.each(plans)(`${when}: %s`, (_, plan) => {
-      expect(plan(view)).toMatchObject({ kind, because: expect.stringContaining(because) });
+      expect(plan(view)).toMatchObject({ kind, reason: expect.stringContaining(reason) });
     });
 
   test('and a step that was planned before is stopped', () => {
@@ -247,11 +247,11 @@ describe('the leader', () => {
       'm3 lags by more than 1,000 entries',
     ],
     ['a member that is down', downMember('m3'), 'm3 is unreachable'],
-  ])('is not moved to %s', (_, target, because) => {
+  ])('is not moved to %s', (_, target, reason) => {
     const others = [leader, follower, ...(target === learner ? [other] : []), target];
     expect(planMoveLeader(clusterView(others), target)).toMatchObject({
       kind: 'refused',
-      reason: expect.stringContaining(because),
+      reason: expect.stringContaining(reason),
     });
   });
 
