@@ -1,16 +1,19 @@
-import { statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkFreeSpace } from '../../../src/actions/disk-space.ts';
+import { guardedFs } from '../../../src/system/guarded-fs/guarded-fs.ts';
 
 test('reserves free space on a disk that etcd uses', async () => {
   const directory = tmpdir();
-  const { bavail, bsize } = statfsSync(directory);
-  const most = bavail * bsize - 128 * 2 ** 20;
+  const stats = await guardedFs.statfs(directory);
+  // Other tests write to the same disk, so its free space is read only once.
+  const statfs = vi.spyOn(guardedFs, 'statfs').mockResolvedValue(stats);
+  onTestFinished(() => statfs.mockRestore());
+  const most = stats.bavail * stats.bsize - 128 * 2 ** 20;
   expect(await checkFreeSpace(directory, most, undefined)).toBeUndefined();
   expect(await checkFreeSpace(directory, most, { dataDir: '/nonexistent' })).toBeUndefined();
   expect(await checkFreeSpace(directory, most, { dataDir: directory })).toMatch(
-    / free, of which etcd needs 256M: \d+M short$/,
+    / free, of which etcd needs 256M: 128M short$/,
   );
   expect(await checkFreeSpace(directory, most / 2, { dataDir: directory })).toBeUndefined();
 });

@@ -155,8 +155,8 @@ const texts = rooms.flatMap((room) =>
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) => {
       const source = readFileSync(new URL(`${room}/${file}`, root), 'utf8');
-      // Those say what not to do.
-      const { strings, templates } = lex(source.replaceAll(/^ *dont: .*,$/gm, ''));
+      // A `dont` field is a warning, not advice. The formatter can wrap its conditional.
+      const { strings, templates } = lex(source.replaceAll(/^ *dont: .*(?:\n *[?:] .*)*,$/gm, ''));
       return [...strings, ...templates].map((text) => ({ file: `${room}/${file}`, text }));
     }),
 );
