@@ -48,17 +48,17 @@ export const pageTables: Readonly<Record<string, () => string>> = {
   checks: () =>
     renderTable(
       ['Check', 'Title', 'Based on', 'Fires after'],
-      checks.map(({ id, title, reads, thresholdUnit, forSeconds = 0 }) => [
+      checks.map(({ id, title, inputs, thresholdUnit, forSeconds = 0 }) => [
         code(id),
         title,
-        thresholdUnit === undefined ? reads : `${reads}; thresholds in ${thresholdUnit}`,
+        thresholdUnit === undefined ? inputs : `${inputs}; thresholds in ${thresholdUnit}`,
         forSeconds === 0 ? '0s' : formatDuration(forSeconds),
       ]),
     ),
   causes: () =>
     renderTable(
       ['Cause', 'Title', 'Evidence'],
-      causeDefinitions.map(({ id, title, reads }) => [code(id), title, reads]),
+      causeDefinitions.map(({ id, title, inputs }) => [code(id), title, inputs]),
     ),
 };
 

@@ -5,12 +5,12 @@ import { createProgram } from '../src/cli/command-line.ts';
 import { buildConfigSchema } from '../src/cli/options/config-schema.ts';
 import { listSchemaKeys } from '../src/cli/options/config-values.ts';
 import { listVariableNames } from '../src/cli/options/read-settings.ts';
-import { type SettingKey, settings } from '../src/cli/options/settings.ts';
+import { allSettings, type SettingKey } from '../src/cli/options/settings.ts';
 import { diagnosticEntries } from '../src/diagnostics/diagnostics.ts';
 import { checkIds, toThresholdId } from '../src/model/core/check-id.ts';
 import { chartIds } from '../src/model/core/traits.ts';
 import { metricIds } from '../src/model/metrics/registry.ts';
-import { causeNames } from '../src/model/view/cause.ts';
+import { allCauseIds } from '../src/model/view/cause.ts';
 import { paneIds } from '../src/model/view/view-options.ts';
 import { toExportedName } from '../src/report/metrics/view-families.ts';
 import { lex } from './source-lexer.ts';
@@ -30,7 +30,7 @@ const diagnosticIds: readonly string[] = diagnosticEntries.map(({ id }) => id);
 const ids = new Set<string>([
   ...checkIds,
   ...metricIds.map(toThresholdId),
-  ...causeNames,
+  ...allCauseIds,
   ...catalogue.filter(({ reports }) => reports !== undefined).flatMap(listNames),
   ...chartIds,
   ...paneIds,
@@ -50,7 +50,7 @@ const metrics = new Set([
 
 const variables = new Set([
   'ETCDOC_CONFIG',
-  ...(Object.keys(settings) as SettingKey[]).flatMap(listVariableNames),
+  ...(Object.keys(allSettings) as SettingKey[]).flatMap(listVariableNames),
   // The compose file has variables of its own.
   ...(readFileSync(new URL('docker-compose.yml', root), 'utf8').match(/ETCDOC_\w+/g) ?? []),
 ]);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatInteger } from '../../src/util/format.ts';
-import { type LoggedRecord, logBytes } from '../../test/collector/etcd-files/write-log.ts';
+import { type LoggedRecord, logBytes } from '../../test/collector/etcd-files/write-wal.ts';
 import { encodeProtobufObject } from '../../test/lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../test/lab/protobuf.ts';
 import { step } from '../steps.ts';

@@ -37,7 +37,7 @@ export async function* benchNodes(lab: BenchLab): AsyncGenerator<Measurement> {
 
   // A revision above 127 takes two bytes in each response. Start above that, so that all runs are comparable.
   for (let round = 0; round < 150; round += 1) await api.putAll(pods(round % 50));
-  const baseline = await runMinute('with --no-nodes', { withoutNodes: true });
+  const baseline = await runMinute('with --no-nodes', { skipNodes: true });
   const measureOverhead = async (label: string, overrides?: Partial<LocalConnection>) =>
     toMeasurements(`nodes, a minute ${label}`, subtractCost(await runMinute(label, overrides), baseline));
   yield* await measureOverhead('while etcd has none');

@@ -6,7 +6,7 @@ import { raftMetrics } from '../../src/model/metrics/registry/raft.ts';
 import { probeMetrics, requestMetrics } from '../../src/model/metrics/registry/requests.ts';
 import { databaseMetrics, diskMetrics } from '../../src/model/metrics/registry/storage.ts';
 import type { MetricId } from '../../src/model/metrics/registry.ts';
-import { formerCauseNames } from '../../src/model/view/cause.ts';
+import { legacyCauseIds } from '../../src/model/view/cause.ts';
 import {
   clusterMatcher,
   criticalSteps,
@@ -120,7 +120,7 @@ const overviewPanels: readonly Panel[] = [
   tablePanel({
     title: 'Causes',
     description: 'Causes that etcdoc derived from its findings.',
-    expr: `max by (cause, confidence, member) (etcdoc_cause_active{${clusterMatcher}, cause!~"${Object.values(formerCauseNames).join('|')}"})`,
+    expr: `max by (cause, confidence, member) (etcdoc_cause_active{${clusterMatcher}, cause!~"${Object.values(legacyCauseIds).join('|')}"})`,
     columns: ['cause', 'confidence', 'member'],
   }),
 ];

@@ -1,5 +1,5 @@
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
-import { checks, quietChecks } from '../../src/model/checks/checks.ts';
+import { checks, nonAlertingChecks } from '../../src/model/checks/checks.ts';
 import { customThresholdRemedy } from '../../src/model/checks/custom-thresholds.ts';
 import { type CheckId, checkIds, toThresholdId } from '../../src/model/core/check-id.ts';
 import { getDefaultRuleRemedy } from '../../src/model/rules/rule.ts';
@@ -10,7 +10,7 @@ export function buildEtcdocRules() {
   return buildPrometheusRule('etcdoc', [
     {
       name: 'etcdoc',
-      rules: [...checkIds.filter((id) => !quietChecks.includes(id)).map(buildCheckRule), thresholdRule],
+      rules: [...checkIds.filter((id) => !nonAlertingChecks.includes(id)).map(buildCheckRule), thresholdRule],
     },
     { name: 'etcdoc-itself', rules: selfMonitoringRules },
   ]);

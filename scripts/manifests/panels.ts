@@ -42,10 +42,14 @@ export const memberMatchers = 'cluster=~"$cluster", member=~"$member"';
 export const clusterMatcher = 'cluster=~"$cluster"';
 
 /** A time series of a registry metric, with one line per member and horizontal lines for the thresholds. */
-export function metricPanel(id: MetricId, { title, unit, help, levels, needs, sinceVersion }: MetricEntry): Panel {
-  const requirements = [needs && `Needs ${needs}.`, sinceVersion && `Needs etcd ${sinceVersion} or later.`].filter(
-    Boolean,
-  );
+export function metricPanel(
+  id: MetricId,
+  { title, unit, help, levels, requiredOption, sinceVersion }: MetricEntry,
+): Panel {
+  const requirements = [
+    requiredOption && `Needs ${requiredOption}.`,
+    sinceVersion && `Needs etcd ${sinceVersion} or later.`,
+  ].filter(Boolean);
   return timeSeriesPanel({
     title,
     description: [help, ...requirements].join(' '),

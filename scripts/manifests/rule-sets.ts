@@ -12,7 +12,7 @@ function toAlertingRule(rule: Rule): AlertingRule {
   const { title, unit } = describeRuleValue(rule);
   return {
     alert: rule.alert.replaceAll(' ', ''),
-    expr: toPromql(rule.when, getJobMatchers),
+    expr: toPromql(rule.expr, getJobMatchers),
     ...(rule.forSeconds > 0 && { for: formatPromDuration(rule.forSeconds) }),
     labels: { severity: rule.severity },
     annotations: {

@@ -1,10 +1,10 @@
-import { type SettingDefinition, settings } from '../../src/cli/options/settings.ts';
+import { allSettings, type SettingDefinition } from '../../src/cli/options/settings.ts';
 import { outputIds } from '../../src/daemon/outputs/outputs.ts';
 import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { formatDefaultView } from '../../src/ui/saved-view.ts';
 import { formatValue } from '../../src/util/format.ts';
 
-const groups = Map.groupBy(Object.values<SettingDefinition>(settings), ({ config }) => config.split('.')[0] ?? '');
+const groups = Map.groupBy(Object.values<SettingDefinition>(allSettings), ({ config }) => config.split('.')[0] ?? '');
 
 const head = `# The etcdoc config file. Every key is commented out, so the defaults apply.
 # To set a key, uncomment its line and the line of its section. Flags and environment variables take precedence: see etcdoc(1).
@@ -48,16 +48,22 @@ export function configExample(): string {
   ].join('\n')}\n`;
 }
 
-function describeSetting({ flag = '', config, holds, help, default: defaultValue = '' }: SettingDefinition): string {
+function describeSetting({
+  flag = '',
+  config,
+  configType,
+  help,
+  default: defaultValue = '',
+}: SettingDefinition): string {
   const text = help.replace('DEFAULT', defaultValue);
-  if (typeof holds === 'object') return `${text}: ${holds.join(', ')}`;
+  if (typeof configType === 'object') return `${text}: ${configType.join(', ')}`;
   // The help text describes the negated flag, but the config key is positive.
   return flag.startsWith('--no-') && !config.includes('.no_') ? `false: ${text}` : text;
 }
 
-function formatKeyValue({ config, flag = '', holds, default: defaultValue }: SettingDefinition): string {
+function formatKeyValue({ config, flag = '', configType, default: defaultValue }: SettingDefinition): string {
   const key = config.split('.')[1];
-  if (typeof holds === 'object') return `${key}: ${defaultValue ?? holds[0]}`;
+  if (typeof configType === 'object') return `${key}: ${defaultValue ?? configType[0]}`;
   const isSwitch = !flag.includes(' ');
   const value = defaultValue ?? toPlaceholder(flag);
   return `${key}: ${isSwitch ? value : JSON.stringify(value)}`;

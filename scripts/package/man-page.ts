@@ -2,7 +2,7 @@ import type { Command, Option } from 'commander';
 import { listConfigCandidates } from '../../src/cli/options/config-file.ts';
 import { readHelp } from '../../src/cli/options/help.ts';
 import { listVariableNames } from '../../src/cli/options/read-settings.ts';
-import { type SettingDefinition, type SettingKey, settings } from '../../src/cli/options/settings.ts';
+import { allSettings, type SettingDefinition, type SettingKey } from '../../src/cli/options/settings.ts';
 import { bold, entry, escapeRoff, italic, paragraph, section, subsection } from './roff.ts';
 
 /** Renders etcdoc(1) from the commands' help and the setting definitions. */
@@ -29,7 +29,7 @@ export function renderManPage(program: Command, version: string, date: Date): st
     ]),
     section('Environment'),
     'A flag overrides its variable, which overrides its key in the config file.',
-    ...(Object.keys(settings) as SettingKey[]).map(renderSetting),
+    ...(Object.keys(allSettings) as SettingKey[]).map(renderSetting),
     entry(bold('ETCDOC_CONFIG'), `same as ${bold('--config')}`),
     entry(bold('NO_COLOR'), 'disables colour if it is not empty'),
     section('Files'),
@@ -98,7 +98,7 @@ function renderOption(option: Option): string {
 }
 
 function renderSetting(key: SettingKey): string {
-  const { flag, config, help }: SettingDefinition = settings[key];
+  const { flag, config, help }: SettingDefinition = allSettings[key];
   const names = listVariableNames(key);
   if (flag === undefined) return entry(bold(config), `${escapeRoff(help)} (config file only)`);
   return entry(names.map(bold).join(', '), `${bold(flag.split(' ')[0] ?? '')}; ${bold(config)} in the config file`);

@@ -34,7 +34,7 @@ export type StepContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly deadlineMs: number;
 };
 
-export type StepResult = Omit<StepOutcome, 'step' | 'status'>;
+type StepResult = Omit<StepOutcome, 'step' | 'status'>;
 
 /** Runs a step and waits until it has taken effect. Throws if the step fails. */
 export type RunStep<S extends PlanStep> = (step: S, context: StepContext) => AsyncGenerator<ActionEvent, StepResult>;

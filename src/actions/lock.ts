@@ -17,7 +17,7 @@ import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
 
 export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
-  readonly view: () => ClusterView;
+  readonly getView: () => ClusterView;
   /** Takes a new sample. */
   readonly refresh: () => Promise<ClusterView>;
   readonly cancelled: AbortSignal;
@@ -40,7 +40,7 @@ const maxJitterMs = 8000;
  * `prepare` writes survives timeouts, signals and other runs for the same member.
  */
 export function createLock(plan: ActionPlan, context: LockContext) {
-  const { view, refresh, cancelled, deadlineMs } = context;
+  const { getView, refresh, cancelled, deadlineMs } = context;
   const drainStep = plan.steps.find((step) => step.kind === 'ready' || step.kind === 'back');
   const ownLock: MaintenanceLock = {
     action: plan.action,
@@ -61,13 +61,14 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     return result;
   }
 
-  const read = () => callVoter(context, async (id) => (await context.client(id).getLatest(lockKey, deadlineMs)).found);
+  const read = () =>
+    callVoter(context, async (id) => (await context.client(id).getLinearizable(lockKey, deadlineMs)).found);
 
   function findConflict(stored: KeyWithValue | undefined): MaintenanceLock | undefined {
     if (stored === undefined || ownLeases.has(stored.lease)) return undefined;
     const existing = decodeLock(stored);
     const isSameMember = ownLock.memberId !== undefined && existing.memberId === ownLock.memberId;
-    return isSameMember || isLockObsolete(existing, view()) ? undefined : existing;
+    return isSameMember || isLockObsolete(existing, getView()) ? undefined : existing;
   }
 
   /** Replaces `stored`, unless the key has changed since it was read. */
@@ -88,7 +89,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       if (conflict !== undefined) return conflict;
       if (stored !== undefined && ownLeases.has(stored.lease)) {
         if (await callVoter(context, (id) => context.writer(id).renewLease(stored.lease, deadlineMs))) return undefined;
-      } else if (stored !== undefined && !isLockObsolete(decodeLock(stored), view())) {
+      } else if (stored !== undefined && !isLockObsolete(decodeLock(stored), getView())) {
         // Another run holds the lock for the same member, and that protects this run too.
         return undefined;
       } else if (await write(ownLock, leaseSeconds, stored)) return undefined;
@@ -108,7 +109,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     try {
       const conflict = await serialize(acquireOrRenew);
       if (conflict === undefined) return void startRenewal();
-      const { reason, release } = describeLock(conflict, view());
+      const { reason, release } = describeLock(conflict, getView());
       return { text: `${reason}; ${formatStep(release)}`, isError: false };
     } catch (error) {
       if (isDenied(error) && drainStep?.kind === 'ready')
@@ -137,9 +138,9 @@ export function createLock(plan: ActionPlan, context: LockContext) {
         failures = blocker.isError ? failures + 1 : 0;
         // If another run has taken over the lock in mid-plan, the rest of the plan may be outdated.
         const wasTakenOver = renewalTimer !== undefined && !blocker.isError;
-        const shouldGiveUp = wasTakenOver || (failures >= maxFailures && !isLeaderBusy(view()));
+        const shouldGiveUp = wasTakenOver || (failures >= maxFailures && !isLeaderBusy(getView()));
         if (cancelled.aborted || shouldGiveUp || performance.now() > giveUpAt) return blocker.text;
-        yield { kind: 'progress', text: `waiting: ${blocker.text}`, waitsFor: blocker.text };
+        yield { kind: 'progress', text: `waiting: ${blocker.text}`, blockedBy: blocker.text };
       }
     },
 
@@ -155,7 +156,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       }),
 
     /** Reads the lock if it is held for this member by anyone but this run. */
-    async readFor(memberId: string): Promise<KeyWithValue | undefined> {
+    async readForMember(memberId: string): Promise<KeyWithValue | undefined> {
       const stored = await read();
       return stored && !ownLeases.has(stored.lease) && decodeLock(stored).memberId === memberId ? stored : undefined;
     },
@@ -189,8 +190,8 @@ const isLeaderBusy = ({ members }: ClusterView): boolean =>
   );
 
 /** Calls the leader, and another voter if that fails, because the leader may be the member under maintenance. */
-async function callVoter<T>({ view }: LockContext, call: (memberId: string) => Promise<T>): Promise<T> {
-  const voters = view().members.filter((member) => isVoter(member) && !isUnavailable(member));
+async function callVoter<T>({ getView }: LockContext, call: (memberId: string) => Promise<T>): Promise<T> {
+  const voters = getView().members.filter((member) => isVoter(member) && !isUnavailable(member));
   const [first, second] = voters.toSorted((a, b) => Number(b.role === 'leader') - Number(a.role === 'leader'));
   if (first === undefined) throw new Error('all voters are unreachable');
   try {

@@ -18,7 +18,7 @@ export async function checkMemberHealth(
 ): Promise<readonly MemberHealth[] | undefined> {
   if (signal.aborted) return undefined;
   using watch = toDisposable(watchCluster(connection, signal));
-  const view = await watch.now();
+  const view = await watch.sampleNow();
   if (view === undefined) return undefined;
   using clients = toDisposable(createMemberClients(view, connection));
   const deadlineMs = connection.commandTimeoutMs;
@@ -28,7 +28,7 @@ export async function checkMemberHealth(
     view.members.map(async (member) => {
       const { status, statusError } = member.sample;
       // Skip the read if the status request has just failed, to avoid a second timeout.
-      const failure = { error: statusError?.text ?? 'no response', refused: isStatusDenied(member.sample) };
+      const failure = { error: statusError?.text ?? 'no response', isDenied: isStatusDenied(member.sample) };
       return toMemberHealth(member, status ? await tryCall({ deadlineMs, signal }, () => read(member)) : failure, view);
     }),
   );
@@ -42,7 +42,7 @@ function toMemberHealth(
 ): MemberHealth {
   const reported = (status?.errors ?? []).map((text) => formatStatusError(text, view.members));
   const problems = read.error === undefined ? reported : [read.error, ...reported];
-  const isOnlyDenied = read.refused === true && reported.length === 0;
+  const isOnlyDenied = read.isDenied === true && reported.length === 0;
   return {
     id,
     label,

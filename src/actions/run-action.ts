@@ -39,7 +39,7 @@ import { readLocalDisk } from './disk-space.ts';
 import { createLock, LockDeniedError } from './lock.ts';
 import {
   runCompareStep,
-  runContentsStep,
+  runCountKeysStep,
   runDisarmStep,
   runGrowthStep,
   runTryWriteStep,
@@ -76,10 +76,10 @@ export async function prepareAction(
   );
   const { plan } = value;
   if (!isPlan(plan)) return plan;
-  const question = plan.confirm && { text: `${capitalize(plan.title)}.`, confirm: plan.confirm };
+  const prompt = plan.confirm && { text: `${capitalize(plan.title)}.`, confirm: plan.confirm };
   return {
     plan,
-    confirm: (ask) => requireConsent({ question, run: runPlan(plan, view.clusterId, connection, options) }, ask),
+    confirm: (ask) => requireConsent({ prompt, run: runPlan(plan, view.clusterId, connection, options) }, ask),
   };
 }
 
@@ -90,7 +90,7 @@ const stepRunners: { readonly [Kind in PlanStep['kind']]: RunStep<Extract<PlanSt
   compare: runCompareStep,
   disarm: runDisarmStep,
   'try-write': runTryWriteStep,
-  contents: runContentsStep,
+  contents: runCountKeysStep,
   growth: runGrowthStep,
   ready: runReadyStep,
   back: runBackStep,
@@ -113,9 +113,9 @@ export const runPlan = (
     const outcomes: StepOutcome[] = [];
     const deadlineMs = connection.commandTimeoutMs;
     const clients = createMemberClients({ members: [], clusterId }, connection);
-    const members = watchCluster(connection, watchAbort.signal, plan.without);
+    const members = watchCluster(connection, watchAbort.signal, plan.excludedMembers);
     const { watch, getView, refresh } = followCluster(members, clients);
-    const lock = createLock(plan, { ...clients, view: getView, refresh: () => refresh(0), cancelled, deadlineMs });
+    const lock = createLock(plan, { ...clients, getView, refresh: () => refresh(0), cancelled, deadlineMs });
     const shared = { ...clients, lock, connection, options, cancelled, deadlineMs };
     let remaining = plan.steps;
 
@@ -126,7 +126,7 @@ export const runPlan = (
       const { view, value: next } = await sampleUntil(
         watch,
         createStepPicker(plan, remaining, clusterId),
-        ({ verdict }) => verdict.go !== 'stop' || blocker !== undefined,
+        ({ verdict }) => verdict.kind !== 'stop' || blocker !== undefined,
       );
       if (cancelled.aborted) return false;
       const context = { ...shared, refresh, view };
@@ -143,7 +143,7 @@ export const runPlan = (
     try {
       while (remaining[0] !== undefined && !cancelled.aborted) if (!(yield* runNextStep(remaining[0]))) break;
       const finalView = await sampleFinalView(plan, watch, outcomes);
-      const result = concludeAction(plan, { outcomes, remaining, cancelled: cancelled.aborted, now: finalView });
+      const result = concludeAction(plan, { outcomes, remaining, cancelled: cancelled.aborted, view: finalView });
       yield { kind: 'result', result };
     } catch (error) {
       if (!(error instanceof LockDeniedError)) throw error;
@@ -162,7 +162,7 @@ type NextStep = { readonly step: PlanStep; readonly rest: readonly PlanStep[]; r
 const createStepPicker =
   (plan: ActionPlan, remaining: readonly PlanStep[], clusterId: string | undefined) =>
   (view: ClusterView): NextStep => {
-    const [step, ...rest] = plan.adapt?.(remaining, view) ?? remaining;
+    const [step, ...rest] = plan.reorder?.(remaining, view) ?? remaining;
     if (step === undefined) throw new Error('the plan has no step left');
     // An address can lead to a different cluster by now, which the user has not agreed to change.
     const isOtherCluster = view.clusterId !== undefined && view.clusterId !== clusterId;
@@ -175,7 +175,7 @@ const createStepPicker =
 /** Samples the cluster after a run. Retries briefly if the effect of a step appears to be lost. */
 async function sampleFinalView(
   plan: ActionPlan,
-  watch: Pick<MemberWatch, 'now'>,
+  watch: Pick<MemberWatch, 'sampleNow'>,
   outcomes: readonly StepOutcome[],
 ): Promise<ClusterView | undefined> {
   if (!plan.steps.some(canLoseEffect)) return undefined;
@@ -197,8 +197,8 @@ function followCluster(members: MemberWatch, clients: MemberClients) {
     if (last === undefined) throw new Error('the cluster has not been sampled');
     return last.view;
   };
-  const now = async (): Promise<ClusterView> => {
-    const view = await members.now();
+  const sampleNow = async (): Promise<ClusterView> => {
+    const view = await members.sampleNow();
     if (view === undefined) throw new Error('the run has ended');
     last = { view, mono: performance.now() };
     clients.setView(view);
@@ -207,9 +207,9 @@ function followCluster(members: MemberWatch, clients: MemberClients) {
   const refresh: StepContext['refresh'] = async (afterMs = 250) => {
     const waitMs = (last?.mono ?? Number.NEGATIVE_INFINITY) + afterMs - performance.now();
     if (waitMs > 0) await sleep(waitMs);
-    return now();
+    return sampleNow();
   };
-  return { watch: { now }, getView, refresh };
+  return { watch: { sampleNow }, getView, refresh };
 }
 
 async function* runStep(
@@ -217,8 +217,8 @@ async function* runStep(
   verdict: StepVerdict,
   context: StepContext,
 ): AsyncGenerator<ActionEvent, StepOutcome> {
-  if (verdict.go === 'skip') return { step, status: 'skipped', text: verdict.reason };
-  if (verdict.go === 'stop') return { step, status: 'stopped', text: verdict.reason };
+  if (verdict.kind === 'skip') return { step, status: 'skipped', text: verdict.reason };
+  if (verdict.kind === 'stop') return { step, status: 'stopped', text: verdict.reason };
   const run = stepRunners[step.kind] as RunStep<PlanStep>;
   try {
     const result = yield* run(step, context);
@@ -238,7 +238,7 @@ async function* runStep(
 }
 
 type GuardContext = Pick<StepContext, 'lock' | 'writer' | 'deadlineMs'> & {
-  readonly watch: Pick<MemberWatch, 'now'>;
+  readonly watch: Pick<MemberWatch, 'sampleNow'>;
   readonly refresh: () => Promise<ClusterView>;
   readonly clusterId: string | undefined;
 };
@@ -265,7 +265,7 @@ async function* guardStep(step: PlanStep, context: GuardContext): AsyncGenerator
  * written. Returns the reason if the commit fails. A voter that misses the entry shows as stalled in the next sample.
  */
 async function replicateNoOp(
-  watch: Pick<MemberWatch, 'now'>,
+  watch: Pick<MemberWatch, 'sampleNow'>,
   view: ClusterView,
   writer: MemberClients['writer'],
   deadlineMs: number,

@@ -17,13 +17,13 @@ export type TransferOptions = {
   /** Maximum time without data from the member. */
   readonly silenceMs?: number;
   /** Maximum time that a write can block. Meanwhile the member retains the snapshot's pages, so its database grows. */
-  readonly writeMs?: number;
+  readonly writeTimeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
   /** The counts exclude the trailing checksum. */
   readonly onProgress?: ((doneBytes: number, totalBytes: number) => void) | undefined;
 };
 
-const defaultTimeouts = { silenceMs: 30_000, writeMs: 60_000 } as const;
+const defaultTimeouts = { silenceMs: 30_000, writeTimeoutMs: 60_000 } as const;
 
 const retryAdvice = 'try again, or use another member';
 
@@ -43,7 +43,7 @@ export type SaveOptions = TransferOptions & {
   /** The local etcd's directories, if any, so that a reserve stays free on its disk. */
   readonly etcd?: DataLocation | undefined;
   /** Receives non-fatal warnings for the user. */
-  readonly onNote?: ((text: string) => void) | undefined;
+  readonly onWarning?: ((text: string) => void) | undefined;
 };
 
 export type SavedSnapshot = ReceivedSnapshot & {
@@ -61,7 +61,15 @@ export async function saveSnapshot(
   path: string,
   options: SaveOptions = {},
 ): Promise<SavedSnapshot> {
-  const { replace = false, etcd, silenceMs, writeMs, signal, onProgress, onNote } = { ...defaultTimeouts, ...options };
+  const {
+    replace = false,
+    etcd,
+    silenceMs,
+    writeTimeoutMs,
+    signal,
+    onProgress,
+    onWarning,
+  } = { ...defaultTimeouts, ...options };
   const started = performance.now();
   const file = await createAtomicFile(path, { replace }).catch((error) => {
     throw new UsageError(`cannot write ${path}`, describeWriteError(error));
@@ -72,12 +80,12 @@ export async function saveSnapshot(
     throw createWriteError(describeWriteError(error), error);
   };
   const awaitDisk = async (work: Promise<void>): Promise<void> => {
-    const isDone = await waitAtMost(work, writeMs).catch(throwWriteError);
-    if (!isDone) throw createWriteError(`the disk has accepted no data for ${formatDuration(writeMs / 1000)}`);
+    const isDone = await waitAtMost(work, writeTimeoutMs).catch(throwWriteError);
+    if (!isDone) throw createWriteError(`the disk has accepted no data for ${formatDuration(writeTimeoutMs / 1000)}`);
   };
   try {
     for (const leftover of file.leftovers)
-      onNote?.(`${leftover} was possibly left by a killed run; remove it unless etcdoc is writing it now`);
+      onWarning?.(`${leftover} was possibly left by a killed run; remove it unless etcdoc is writing it now`);
     const received = await receiveSnapshot(client, {
       ensureSpace: async (bytes) => {
         const reason = await checkFreeSpace(dirname(resolve(path)), bytes, etcd);
@@ -89,7 +97,7 @@ export async function saveSnapshot(
       signal,
     });
     await awaitDisk(file.sync());
-    const revision = await readLastRevision(file.handle, received.bytes);
+    const revision = await readLastRevision(file.fd, received.bytes);
     if (signal?.aborted) throw new EtcdError('other', 'stopped');
     await file.commit().catch(throwWriteError);
     return { ...received, revision, seconds: (performance.now() - started) / 1000 };
@@ -101,7 +109,7 @@ export async function saveSnapshot(
 /** The `key` bucket is sorted by revision. Returns undefined if it is empty. */
 async function readLastRevision(fd: number, bytes: number): Promise<number | undefined> {
   const bolt = readBoltFile(fd, bytes);
-  const last = bolt && (await runInSlices(bolt.lastKey('key')));
+  const last = bolt && (await runInSlices(bolt.readLastKey('key')));
   return last && readRevision(last)?.revision;
 }
 
@@ -114,15 +122,15 @@ export async function sendSnapshot(
   output: SnapshotOutput,
   options: TransferOptions & { readonly signal: AbortSignal },
 ): Promise<ReceivedSnapshot & { readonly seconds: number }> {
-  const { silenceMs, writeMs, signal, onProgress } = { ...defaultTimeouts, ...options };
+  const { silenceMs, writeTimeoutMs, signal, onProgress } = { ...defaultTimeouts, ...options };
   const started = performance.now();
   const write = async (bytes: Uint8Array) => {
     let problem: string | undefined;
     const writing = output(bytes).then((reason) => {
       problem = reason;
     });
-    if (!(await waitAtMost(raceAbort(signal, writing), writeMs)))
-      problem = `the reader has been blocked for ${formatDuration(writeMs / 1000)}`;
+    if (!(await waitAtMost(raceAbort(signal, writing), writeTimeoutMs)))
+      problem = `the reader has been blocked for ${formatDuration(writeTimeoutMs / 1000)}`;
     if (problem !== undefined) throw new EtcdError('local', `cannot write to standard output: ${problem}`);
   };
   try {
@@ -176,7 +184,7 @@ async function receiveSnapshot(client: EtcdClient, receiver: SnapshotReceiver): 
   const receive = async () => {
     // The snapshot stream does not identify the member.
     const { from } = await client.status(silenceMs, signal);
-    await client.snapshot(onPart, { silenceMs, signal });
+    await client.snapshot(onPart, { idleTimeoutMs: silenceMs, signal });
     return from;
   };
 

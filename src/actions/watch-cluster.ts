@@ -16,7 +16,7 @@ export function watchCluster(
     const view = await pending;
     return view && omitMembers(view, excluded);
   };
-  return { ...watch, next: () => omitExcluded(watch.next()), now: () => omitExcluded(watch.now()) };
+  return { ...watch, next: () => omitExcluded(watch.next()), sampleNow: () => omitExcluded(watch.sampleNow()) };
 }
 
 /** Long enough to outlast one slow response or an election. */
@@ -29,14 +29,14 @@ const retryDelayMs = 300;
  * looks healthy.
  */
 export async function sampleUntil<T>(
-  watch: Pick<MemberWatch, 'now'>,
+  watch: Pick<MemberWatch, 'sampleNow'>,
   evaluate: (view: ClusterView) => T,
   isAcceptable: (value: T) => boolean,
 ): Promise<{ readonly view: ClusterView; readonly value: T }> {
   const giveUpAt = performance.now() + maxWaitMs;
   let failingBefore: readonly string[] = [];
   while (true) {
-    const view = await watch.now();
+    const view = await watch.sampleNow();
     if (view === undefined) throw new Error('the run was cancelled');
     const value = evaluate(view);
     const failing = view.members.filter(hasFailedRequest).map(({ id }) => id);

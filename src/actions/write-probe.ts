@@ -46,12 +46,12 @@ export async function probeWrites(
 export const applyProbe = (view: ClusterView, { storedBy }: WriteProbe): ClusterView => ({
   ...view,
   members: view.members.map((member) =>
-    member.sample.status ? { ...member, untested: !storedBy.has(member.id) } : member,
+    member.sample.status ? { ...member, isDiskUnverified: !storedBy.has(member.id) } : member,
   ),
 });
 
 /** Returns the view as if every voter had passed a probe. Probing is pointless unless this view allows the drain. */
 export const assumeProbePasses = (view: ClusterView): ClusterView => ({
   ...view,
-  members: view.members.map((member) => ({ ...member, untested: false })),
+  members: view.members.map((member) => ({ ...member, isDiskUnverified: false })),
 });

@@ -36,7 +36,7 @@ export function assembleDaemon(
     listen,
     secure: tlsCertFile !== undefined,
     localNames,
-    name: () => active.configuration.settings.peers,
+    getDnsName: () => active.configuration.settings.peers,
   });
   const daemon = createDaemon({
     settings: toDaemonSettings(configuration),
@@ -47,13 +47,13 @@ export function assembleDaemon(
     },
     peers,
     report: (notifications) => {
-      log.notifications(notifications);
-      outputs.take(notifications.filter((notification) => notification.kind === 'alert'));
+      log.writeNotifications(notifications);
+      outputs.enqueue(notifications.filter((notification) => notification.kind === 'alert'));
     },
     clock: () => ({ at: Date.now(), mono: performance.now() }),
     hostUptimeSeconds: uptime,
     lines: log,
-    outputs: outputs.delivered,
+    getOutputCounts: outputs.getCounts,
   });
   const periodicReport = createPeriodicReport();
   const sessions = createSessions({
@@ -61,13 +61,13 @@ export function assembleDaemon(
       push: (sample) => {
         const view = daemon.addSample(sample);
         memberPage.update(sample, daemon.state.localId);
-        const entry = periodicReport.due(view, sample.mono, active.configuration);
-        if (entry) log.entry(entry);
+        const entry = periodicReport.takeDue(view, sample.mono, active.configuration);
+        if (entry) log.writeEntry(entry);
         return view;
       },
     },
-    failed: (step, error) => {
-      daemon.counters.loopError();
+    onError: (step, error) => {
+      daemon.counters.countLoopError();
       log.message('error', 'ETCD_LOOP', `${step} failed: ${errorMessage(error)}`);
     },
   });
@@ -78,7 +78,7 @@ export function assembleDaemon(
 const graceMs = 1000;
 
 /** Runs consecutive sessions on one monitor, so that a reload can replace the connection between samples. */
-function createSessions(options: Pick<SessionOptions, 'monitor' | 'failed'>) {
+function createSessions(options: Pick<SessionOptions, 'monitor' | 'onError'>) {
   let session: Session | undefined;
   let next: OpenFeed | undefined;
   let stopping = false;
@@ -118,15 +118,15 @@ export function createPeriodicReport() {
   let samples = 0;
   let lastMono: number | undefined;
   return {
-    due(view: ClusterView, mono: number, { settings, thresholds, plan }: DaemonConfig): DaemonLogEntry | undefined {
+    takeDue(view: ClusterView, mono: number, { settings, thresholds, plan }: DaemonConfig): DaemonLogEntry | undefined {
       samples += 1;
       const seconds = settings.reportSeconds;
       if (seconds === undefined || samples < 2) return undefined;
       if (!isDue(mono, lastMono, seconds, settings.intervalSeconds)) return undefined;
       lastMono = mono;
       const disabled = listDisabledChecks(thresholds, settings.rules);
-      const { distribution, reach } = plan;
-      const report = formatCheckReport(view, { failOn: 'critical', distribution, connection: reach, disabled });
+      const { distribution, connection } = plan;
+      const report = formatCheckReport(view, { failOn: 'critical', distribution, connection, disabled });
       const { verdict } = assessCluster(view);
       const fields = { verdict, message: `report: ${verdict}` };
       const lines = report.trimEnd().split('\n');

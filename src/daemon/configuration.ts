@@ -11,22 +11,22 @@ export type DaemonConfig = {
   readonly settings: ServeSettings;
   readonly plan: Pick<Connection, 'endpoints' | 'metricsUrls'> & {
     readonly distribution?: DistributionId | undefined;
-    readonly reach: ConnectionSettings;
+    readonly connection: ConnectionSettings;
   };
-  readonly open: OpenFeed;
+  readonly openFeed: OpenFeed;
   readonly thresholds: Thresholds | undefined;
   readonly outputs: OutputsConfig;
 };
 
 export function toDaemonSettings({ settings, thresholds, plan }: DaemonConfig): DaemonSettings {
-  return { ...settings, thresholds, distribution: plan.distribution, reach: plan.reach };
+  return { ...settings, thresholds, distribution: plan.distribution, connection: plan.connection };
 }
 
 type ConfigPart = {
   readonly name: string;
   readonly select: (configuration: DaemonConfig) => unknown;
   /** The settings that keep their value until a restart. */
-  readonly fixed?: readonly (keyof ServeSettings)[];
+  readonly restartKeys?: readonly (keyof ServeSettings)[];
 };
 
 const reloadable = (name: string, ...keys: readonly (keyof ServeSettings)[]): ConfigPart => ({
@@ -36,7 +36,7 @@ const reloadable = (name: string, ...keys: readonly (keyof ServeSettings)[]): Co
 
 const restartOnly = (name: string, ...keys: readonly (keyof ServeSettings)[]): ConfigPart => ({
   ...reloadable(name, ...keys),
-  fixed: keys,
+  restartKeys: keys,
 });
 
 /** The parts of the configuration, as named in reload messages. */
@@ -60,13 +60,13 @@ const parts: readonly ConfigPart[] = [
 ];
 
 /** The names of the changed parts. The `deferred` ones need a restart. */
-export type ConfigChanges = { readonly now: readonly string[]; readonly later: readonly string[] };
+export type ConfigChanges = { readonly applied: readonly string[]; readonly deferred: readonly string[] };
 
 export function diffConfigs(old: DaemonConfig, next: DaemonConfig): ConfigChanges {
   const changed = parts.filter(({ select }) => serialize(select(old)) !== serialize(select(next)));
   return {
-    now: changed.filter((part) => !part.fixed).map(({ name }) => name),
-    later: changed.filter((part) => part.fixed).map(({ name }) => name),
+    applied: changed.filter((part) => !part.restartKeys).map(({ name }) => name),
+    deferred: changed.filter((part) => part.restartKeys).map(({ name }) => name),
   };
 }
 
@@ -76,6 +76,6 @@ const serialize = (part: unknown): string =>
 
 /** Returns the new configuration, but keeps the old values of settings that need a restart. */
 export function mergeReloadable(old: DaemonConfig, next: DaemonConfig): DaemonConfig {
-  const retained = parts.flatMap((part) => part.fixed ?? []).map((key) => [key, old.settings[key]]);
+  const retained = parts.flatMap((part) => part.restartKeys ?? []).map((key) => [key, old.settings[key]]);
   return { ...next, settings: { ...next.settings, ...Object.fromEntries(retained) } };
 }

@@ -27,19 +27,19 @@ export type DaemonSettings = Pick<
   ServeSettings,
   'scope' | 'intervalSeconds' | 'windowSeconds' | 'repeatSeconds' | 'heartbeatSeconds' | 'bootWaitSeconds' | 'rules'
 > &
-  Pick<MonitorOptions, 'thresholds' | 'distribution' | 'reach'>;
+  Pick<MonitorOptions, 'thresholds' | 'distribution' | 'connection'>;
 
 export type DaemonOptions = {
   readonly settings: DaemonSettings;
   readonly node: string;
   readonly findLocalId: (sample: ClusterSample) => string | undefined;
-  readonly peers: Pick<PeerLiveness, 'probe' | 'answers'> | undefined;
+  readonly peers: Pick<PeerLiveness, 'probe' | 'isAlive'> | undefined;
   readonly report: (notifications: readonly Notification[]) => void;
   /** Wall-clock and monotonic time in ms. */
   readonly clock: () => { readonly at: number; readonly mono: number };
   readonly hostUptimeSeconds: () => number;
   readonly lines: Pick<LineQueue, 'dropped' | 'stuckSeconds'>;
-  readonly outputs: () => DaemonState['totals']['outputs'];
+  readonly getOutputCounts: () => DaemonState['totals']['outputs'];
 };
 
 const historySeconds = 3600;
@@ -58,10 +58,10 @@ export function createDaemon(options: DaemonOptions) {
   let monitor = buildMonitor(settings, getLocalId);
   let lastMono = clock().mono;
 
-  const silentSeconds = () => (clock().mono - lastMono) / 1000;
+  const secondsSinceSample = () => (clock().mono - lastMono) / 1000;
   const state: DaemonState & { sample: ClusterSample | undefined; localId: string | undefined } = {
     node: options.node,
-    silentSeconds,
+    secondsSinceSample,
     totals: counters.totals,
     sample: undefined,
     localId: undefined,
@@ -71,7 +71,7 @@ export function createDaemon(options: DaemonOptions) {
     get scope() {
       return settings.scope;
     },
-    get waitsForEtcd() {
+    get isWaitingForEtcd() {
       return waitsForEtcd;
     },
     get view() {
@@ -99,9 +99,9 @@ export function createDaemon(options: DaemonOptions) {
         state.localId = options.findLocalId(sample) ?? state.localId;
       const { localId } = state;
       const view = monitor.push(sample);
-      counters.sample(sample, localId);
+      counters.countSample(sample, localId);
       if (settings.scope === 'local' && localId !== undefined) peers?.probe(view, localId);
-      const isDaemonAlive = peers?.answers ?? (() => undefined);
+      const isDaemonAlive = peers?.isAlive ?? (() => undefined);
       const shouldReport = createAlertFilter(view, { scope: settings.scope, localId, isDaemonAlive });
       waitsForEtcd = isInBootWait(sample, settings);
       const alertView = waitsForEtcd ? { ...view, alerts: [] } : view;
@@ -116,13 +116,13 @@ export function createDaemon(options: DaemonOptions) {
     checkStalled() {
       if (!isLoopStalled(state)) return;
       const { at, mono } = clock();
-      report(notifier.raiseSelfAlert(createStaleAlert(at, silentSeconds(), getStaleSeconds(state)), at, mono));
+      report(notifier.raiseSelfAlert(createStaleAlert(at, secondsSinceSample(), getStaleSeconds(state)), at, mono));
     },
     /** Applies new settings and preserves samples and alerts. */
     reconfigure(next: DaemonSettings) {
       const needsNewMonitor = JSON.stringify(toMonitorOptions(next)) !== JSON.stringify(toMonitorOptions(settings));
       settings = next;
-      notifier.setRepeat(next.repeatSeconds);
+      notifier.setRepeatSeconds(next.repeatSeconds);
       heartbeat.setInterval(next.heartbeatSeconds);
       if (needsNewMonitor) monitor = copyHistory(monitor, buildMonitor(next, getLocalId));
     },
@@ -138,8 +138,8 @@ function buildMonitor(settings: DaemonSettings, getLocalId: () => string | undef
   return createMonitor({ ...toMonitorOptions(settings), memberSamples, alertDelay: 'outlast-window', getLocalId });
 }
 
-function toMonitorOptions({ windowSeconds, thresholds, rules, distribution, reach }: DaemonSettings) {
-  return { windowSeconds, thresholds, rules, distribution, reach };
+function toMonitorOptions({ windowSeconds, thresholds, rules, distribution, connection }: DaemonSettings) {
+  return { windowSeconds, thresholds, rules, distribution, connection };
 }
 
 /** Enough for one hour of a seven-member cluster. Intervals below 4 seconds get less, to bound memory. */
@@ -155,7 +155,7 @@ function copyHistory(old: Monitor, next: Monitor): Monitor {
   return next;
 }
 
-function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>) {
+function createCounters(sources: Pick<DaemonOptions, 'lines' | 'getOutputCounts'>) {
   const totals = {
     samples: 0,
     loopErrors: 0,
@@ -169,13 +169,13 @@ function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>) {
       return sources.lines.stuckSeconds();
     },
     get outputs() {
-      return sources.outputs();
+      return sources.getOutputCounts();
     },
   } satisfies DaemonTotals;
   const increment = <K>(map: Map<K, number>, key: K) => void map.set(key, (map.get(key) ?? 0) + 1);
   return {
     totals,
-    sample: (sample: ClusterSample, localId: string | undefined) => {
+    countSample: (sample: ClusterSample, localId: string | undefined) => {
       totals.samples += 1;
       for (const kind of listErrorKinds(sample, localId)) increment(totals.scrapeErrors, kind);
     },
@@ -183,10 +183,10 @@ function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>) {
       for (const { occasion, alert, severity } of changes)
         if (occasion === 'raised') increment(totals.alerts, toAlertCountKey(alert.check, severity));
     },
-    loopError: () => {
+    countLoopError: () => {
       totals.loopErrors += 1;
     },
-    reload: (result: 'ok' | 'failed') => {
+    countReload: (result: 'ok' | 'failed') => {
       totals.reloads[result] += 1;
     },
   };

@@ -19,9 +19,9 @@ import type { ServeSettings } from './state/settings.ts';
 type DaemonProgram = {
   readonly version: string;
   /** Rejects with a UsageError if the configuration is invalid. */
-  readonly read: () => Promise<DaemonConfig>;
+  readonly readConfig: () => Promise<DaemonConfig>;
   /** Watched for changes. */
-  readonly files: readonly string[];
+  readonly configFiles: readonly string[];
   readonly sink: LineSink;
 };
 
@@ -31,18 +31,18 @@ const deadlines = { listenerMs: 1000, outputsMs: 3000, linesMs: 2000 };
 /** Runs until a signal stops the daemon, regardless of etcd's state. */
 export async function runDaemon(program: DaemonProgram): Promise<void> {
   const onStarted = installSignalHandlers();
-  const configuration = await program.read();
+  const configuration = await program.readConfig();
   const components = assembleDaemon(configuration, program);
   const { daemon, sessions, outputs, memberPage, log } = components;
-  const feed = await configuration.open();
+  const feed = await configuration.openFeed();
   outputs.open(configuration.outputs, daemon.state);
   const options = toListenerOptions(program.version, configuration.settings);
   const listener = await openListener(options, daemon.state, { memberPage: memberPage.text });
   logStart(program.version, components, listener);
 
   const stopChecks = startPeriodicChecks(components, listener);
-  const reload = createReloader(program.read, components);
-  const unwatchConfig = watchConfig(program.files, () => reload('the file changed'));
+  const reload = createReloader(program.readConfig, components);
+  const unwatchConfig = watchConfig(program.configFiles, () => reload('the file changed'));
   onStarted({ reload: () => reload('SIGHUP'), stop: sessions.stop });
   try {
     await sessions.run(async () => feed);
@@ -75,7 +75,7 @@ export function startPeriodicChecks(components: DaemonComponents, listener: Http
   let logged: readonly string[] = [];
   return repeatEvery(1000, () => {
     daemon.checkStalled();
-    for (const problem of outputs.newProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
+    for (const problem of outputs.takeNewProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
     const problems = [peers.problem() ?? [], ...listener.problems(), ...(daemon.state.sample?.notices ?? [])].flat();
     for (const problem of problems) if (!logged.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);
     logged = problems;
@@ -115,11 +115,11 @@ function createReloader(read: () => Promise<DaemonConfig>, components: DaemonCom
   return coalesceCalls(async (reason) => {
     try {
       const changes = await applyConfig(read, components);
-      daemon.counters.reload('ok');
-      const level = changes.later.length > 0 ? 'warn' : 'info';
+      daemon.counters.countReload('ok');
+      const level = changes.deferred.length > 0 ? 'warn' : 'info';
       log.message(level, 'ETCD_CONFIG', `configuration reloaded (${reason}): ${describeChanges(changes)}`);
     } catch (error) {
-      daemon.counters.reload('failed');
+      daemon.counters.countReload('failed');
       const message = `reload failed, the old configuration stays in use (${reason}): ${errorMessage(error)}`;
       log.message('error', 'ETCD_CONFIG', message);
     }
@@ -131,11 +131,11 @@ async function applyConfig(read: () => Promise<DaemonConfig>, components: Daemon
   const next = await read();
   const { intervalSeconds } = next.settings;
   const changes = diffConfigs(active.configuration, next);
-  const { now } = changes;
+  const { applied } = changes;
   // Open the new feed and outputs before closing the old ones, which stay in use on failure.
-  const feed = now.includes('connection') ? await next.open() : undefined;
+  const feed = applied.includes('connection') ? await next.openFeed() : undefined;
   try {
-    if (now.includes('outputs')) outputs.open(next.outputs, daemon.state);
+    if (applied.includes('outputs')) outputs.open(next.outputs, daemon.state);
   } catch (error) {
     feed?.close();
     throw error;
@@ -145,13 +145,13 @@ async function applyConfig(read: () => Promise<DaemonConfig>, components: Daemon
   if (feed) {
     daemon.resetLocalId();
     sessions.replaceWith(async () => feed);
-  } else if (now.includes('interval')) sessions.setInterval(intervalSeconds);
+  } else if (applied.includes('interval')) sessions.setInterval(intervalSeconds);
   return changes;
 }
 
-function describeChanges({ now, later }: ConfigChanges): string {
-  const summary = now.length > 0 ? `applied: ${now.join(', ')}` : 'no reloadable setting changed';
-  return later.length > 0 ? `${summary}; needs a restart: ${later.join(', ')}` : summary;
+function describeChanges({ applied, deferred }: ConfigChanges): string {
+  const summary = applied.length > 0 ? `applied: ${applied.join(', ')}` : 'no reloadable setting changed';
+  return deferred.length > 0 ? `${summary}; needs a restart: ${deferred.join(', ')}` : summary;
 }
 
 /** Serializes calls to `work`. All calls that arrive during a run are coalesced into one more run. */

@@ -19,5 +19,5 @@ export function describeNearbyEvent(view: ClusterView | undefined, at: number | 
 }
 
 /** Excludes etcdoc's own start, and info findings, which can be months old. */
-const isRelevant = ({ kind, about, alertKey }: EventEntry): boolean =>
-  kind !== 'OK' && !(kind === 'INFO' && alertKey !== undefined) && about !== 'start';
+const isRelevant = ({ kind, category, alertKey }: EventEntry): boolean =>
+  kind !== 'OK' && !(kind === 'INFO' && alertKey !== undefined) && category !== 'start';

@@ -1,7 +1,7 @@
 import type { EtcdClient } from '../collector/transport/grpc/etcd-client.ts';
 import type { WritingClient } from '../collector/transport/grpc/writing-client.ts';
 import type { LocalConnection } from '../collector/wal/local-connection.ts';
-import type { ServerLogLocation } from '../model/commands/distribution.ts';
+import type { ServerLogLocation } from '../model/commands/distribution-profile.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
 import type { DiagnosticEntry, DiagnosticEvent, DiagnosticResult, LoadSize } from '../model/core/diagnostic.ts';
 import { formatStep, isPresent, type Optional, type Step } from '../model/core/step.ts';
@@ -22,7 +22,7 @@ export type DiagnosticContext = MembersInput & {
   /** Applies to each call. */
   readonly deadlineMs: number;
   /** An earlier keyspace result to compare with. */
-  readonly earlier?: KeyspaceBaseline | undefined;
+  readonly baseline?: KeyspaceBaseline | undefined;
 };
 
 /** Only for diagnostics that write, which always require confirmation. */

@@ -14,7 +14,7 @@ import {
   type IoPressure,
   readDiskCounters,
   readIoPressure,
-} from '../collector/host/disk-statistics.ts';
+} from '../collector/host/disk-stats.ts';
 import { openHostWithProc } from '../collector/host/kernel-files.ts';
 import { isPresent } from '../model/core/step.ts';
 import { withLevel } from '../model/metrics/read-metric.ts';
@@ -45,9 +45,9 @@ export type DiskEvidence = {
   /** Sorted by bytes written, descending. */
   readonly writers: readonly DiskWriter[];
   /** The number of processes whose I/O counters could not be read. */
-  readonly unread: number;
+  readonly deniedProcesses: number;
   /** The share of time in which some or all processes were stalled on I/O. */
-  readonly waited?: IoPressure | undefined;
+  readonly ioPressure?: IoPressure | undefined;
   readonly view: ClusterView | undefined;
 };
 
@@ -90,8 +90,8 @@ export const diskDiagnostic: Diagnostic = {
         return before && after ? [{ label, ...computeDiskActivity(before, after, seconds) }] : [];
       });
     const layers = measureActivity(device);
-    const waited = pressure && start.pressure && computeIoPressure(start.pressure, pressure, seconds);
-    const observed = { writers: writers.writers(), unread: writers.countDenied(), waited };
+    const ioPressure = pressure && start.pressure && computeIoPressure(start.pressure, pressure, seconds);
+    const observed = { writers: writers.writers(), deniedProcesses: writers.countDenied(), ioPressure };
     const note = describeSeparateWal(location);
     const dataLookup = findDevice({ dataDir: location.dataDir });
     const dataLayers = 'device' in dataLookup ? measureActivity(dataLookup.device) : [];
@@ -118,7 +118,7 @@ function findDevice(location: EtcdDirectories): DeviceLookup {
 }
 
 export function concludeDisk(evidence: DiskEvidence): Conclusion {
-  const { dataDir, dataDisk, device, seconds, layers, writers, unread, waited, view } = evidence;
+  const { dataDir, dataDisk, device, seconds, layers, writers, deniedProcesses, ioPressure, view } = evidence;
   const latency = computeSyncSeconds(layers);
   const thresholds = getMetricLevels(view ?? {}, 'walFsyncP99');
   const level = latency === undefined ? 'unknown' : withLevel({ value: latency }, thresholds).level;
@@ -152,11 +152,11 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
       ...layers.map(describeLayer),
       dataDisk?.note,
       ...(dataDisk?.layers ?? []).map(describeLayer),
-      waited &&
-        `I/O pressure: some processes were stalled ${formatRatio(waited.some)} of the time, all of them ${formatRatio(waited.full)}.`,
+      ioPressure &&
+        `I/O pressure: some processes were stalled ${formatRatio(ioPressure.some)} of the time, all of them ${formatRatio(ioPressure.full)}.`,
       isSlow && adviseOnSlowDisk(competitor),
-      unread > 0 &&
-        `The I/O of ${plural(unread, '# process', '# processes')} could not be read. Run as root to see most of it.`,
+      deniedProcesses > 0 &&
+        `The I/O of ${plural(deniedProcesses, '# process', '# processes')} could not be read. Run as root to see most of it.`,
       describeClusterNow(view),
     ],
     data: {
@@ -166,8 +166,8 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
       syncSeconds: latency ?? null,
       layers,
       writers,
-      unread,
-      waited: waited ?? null,
+      unread: deniedProcesses,
+      waited: ioPressure ?? null,
     },
   };
 }

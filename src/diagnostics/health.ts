@@ -37,7 +37,7 @@ async function probeMember(member: MemberView, context: DiagnosticContext): Prom
     read('serializable'),
     member.role === 'learner' ? undefined : read('linearizable'),
   ]);
-  const alarms = status.refused
+  const alarms = status.isDenied
     ? await tryCall(context, () => client(member.id).alarmList(deadlineMs, signal))
     : undefined;
   return { status, serializable, linearizable, errors: status.value?.errors ?? alarms?.value };
@@ -66,7 +66,7 @@ function conclude(results: readonly MemberResult<MemberHealth>[], { view }: Diag
       ...withProblems.flatMap(({ member, value }) =>
         listProblems(value, view.members).map((text) => `${member.label}: ${text}`),
       ),
-      rejecting.some(({ value }) => value.status.refused && value.errors !== undefined) && 'The alarm list is empty.',
+      rejecting.some(({ value }) => value.status.isDenied && value.errors !== undefined) && 'The alarm list is empty.',
       ...results
         .filter(({ value }) => !value.linearizable)
         .map(({ member }) => `${member.label} is a learner and serves only serializable reads.`),
@@ -82,7 +82,7 @@ function listProblems(health: MemberHealth, members: readonly MemberView[] = [])
   const { status, serializable, linearizable, errors = [] } = health;
   const reported = errors.map((text) => `reports ${formatStatusError(text, members)}`);
   if (status.error !== undefined && serializable.error !== undefined)
-    return [`${status.refused ? 'access denied' : 'no response'}: ${status.error}`, ...reported];
+    return [`${status.isDenied ? 'access denied' : 'no response'}: ${status.error}`, ...reported];
   return [
     status.error === undefined ? undefined : `Status failed: ${status.error}`,
     serializable.error === undefined ? undefined : `serializable read failed: ${serializable.error}`,
@@ -94,7 +94,7 @@ function listProblems(health: MemberHealth, members: readonly MemberView[] = [])
 /** Rejected credentials say nothing about the health of a member. */
 function hasOnlyAuthErrors({ status, serializable, linearizable, errors }: MemberHealth): boolean {
   const failed = [status, serializable, linearizable].filter((call) => call?.error !== undefined);
-  return failed.length > 0 && failed.every((call) => call?.refused === true) && !errors?.length;
+  return failed.length > 0 && failed.every((call) => call?.isDenied === true) && !errors?.length;
 }
 
 function decideVerdict(reached: number, unhealthy: number, rejecting: number, unstarted: number): Level {

@@ -18,7 +18,7 @@ import {
   suppressedKind,
 } from './server-log/evidence.ts';
 import { describeServerExit, type ServerExit } from './server-log/exits.ts';
-import { formatExampleLine, joinError, type LineStats } from './server-log/line-stats.ts';
+import { formatExampleLine, getMessageWithError, type LineStats } from './server-log/line-stats.ts';
 import { otherErrorPattern } from './server-log/match-pattern.ts';
 import { dataLostPattern, startPattern } from './server-log/patterns.ts';
 import {
@@ -113,13 +113,13 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       from: toIsoOrNull(read.from),
       to: toIsoOrNull(read.to),
       ...toLogReadData(read),
-      kinds: rows.map(({ pattern, severity, count, first, last, seconds, example, byMember }) => ({
+      kinds: rows.map(({ pattern, severity, count, first, last, longestSeconds, example, byMember }) => ({
         id: pattern.id,
         severity,
         count,
         first: toIsoOrNull(first),
         last: toIsoOrNull(last),
-        longestSeconds: seconds ?? null,
+        longestSeconds: longestSeconds ?? null,
         example: formatExampleLine(example, view),
         members: byMember.map((stats) => ({ name: stats.label, count: stats.count })),
       })),
@@ -144,7 +144,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
 
 function explainRow({ pattern, example, explainedBy }: LogSummaryRow, view: ClusterView | undefined): string {
   const { variant, peerAdvice } = pattern;
-  const advice = variant?.regex.test(joinError(example)) ? variant.advice : pattern.advice;
+  const advice = variant?.regex.test(getMessageWithError(example)) ? variant.advice : pattern.advice;
   if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${advice}`;
   return peerAdvice === undefined || view?.quorum.voters === 1 ? advice : `${advice} ${peerAdvice}`;
 }
@@ -172,12 +172,12 @@ function isDown({ id }: MemberEvidence, view: ClusterView | undefined, { log, lo
   return isLocalLog && (view?.members.every(({ access }) => access === 'down') ?? true);
 }
 
-const toCells = (title: string, { count, first, last, seconds }: LineStats): readonly string[] => [
+const toCells = (title: string, { count, first, last, longestSeconds }: LineStats): readonly string[] => [
   title,
   String(count),
   orDash(first, formatDayTime),
   orDash(last, formatDayTime),
-  orDash(seconds, formatSeconds),
+  orDash(longestSeconds, formatSeconds),
 ];
 
 /** Applies only to a member that is down and still listed under the ID in its log. */

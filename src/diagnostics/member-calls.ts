@@ -8,8 +8,8 @@ import { createProgress, type DiagnosticContext, type Progress } from './diagnos
 
 /** `isDenied` means that the member responded but rejected the credentials. */
 export type CallResult<T> =
-  | { readonly value: T; readonly error?: undefined; readonly refused?: undefined }
-  | { readonly value?: undefined; readonly error: string; readonly refused: boolean };
+  | { readonly value: T; readonly error?: undefined; readonly isDenied?: undefined }
+  | { readonly value?: undefined; readonly error: string; readonly isDenied: boolean };
 
 /** Runs the call with a deadline. Never rejects. */
 export async function tryCall<T>(
@@ -19,7 +19,7 @@ export async function tryCall<T>(
   try {
     return { value: await awaitWithTimeout(call(), deadlineMs, signal) };
   } catch (error) {
-    return { error: errorMessage(error), refused: error instanceof EtcdError && error.kind === 'auth' };
+    return { error: errorMessage(error), isDenied: error instanceof EtcdError && error.kind === 'auth' };
   }
 }
 

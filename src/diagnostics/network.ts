@@ -12,8 +12,8 @@ import { callEachMember, joinResultLabels, type MemberResult } from './member-ca
 
 /** The durations of the Status calls, and of the fastest linearizable read (which learners reject). */
 type RoundTrips = {
-  readonly seconds: readonly number[];
-  readonly read?: number | undefined;
+  readonly statusSeconds: readonly number[];
+  readonly readSeconds?: number | undefined;
   readonly error?: string | undefined;
   readonly isDenied?: boolean | undefined;
 };
@@ -52,28 +52,28 @@ function createSerialQueue(): Enqueue {
 async function measureRtt(member: MemberView, context: DiagnosticContext, enqueue: Enqueue): Promise<RoundTrips> {
   const { client, deadlineMs, signal } = context;
   const canRead = member.role !== 'learner' && context.view.leader.id !== undefined;
-  const seconds: number[] = [];
-  let read: number | undefined;
+  const statusSeconds: number[] = [];
+  let readSeconds: number | undefined;
   try {
     // The first call also opens the connection, so it is not counted.
     for (let round = 0; round <= statusCalls; round += 1) {
       const response = await awaitWithTimeout(client(member.id).status(deadlineMs, signal), deadlineMs, signal);
-      if (round > 0) seconds.push(response.status.rttSeconds);
+      if (round > 0) statusSeconds.push(response.status.rttSeconds);
     }
     if (canRead)
       await enqueue(async () => {
         for (let round = 0; round < readCalls; round += 1) {
           const request = client(member.id).read('linearizable', deadlineMs, signal);
           const { seconds: elapsed } = await awaitWithTimeout(request, deadlineMs, signal);
-          read = Math.min(read ?? elapsed, elapsed);
+          readSeconds = Math.min(readSeconds ?? elapsed, elapsed);
         }
       }).catch((error) => {
         // With auth enabled, etcd serves Status without a user but denies the read. That is not a network problem.
         if (!isDenied(error)) throw error;
       });
-    return { seconds, read };
+    return { statusSeconds, readSeconds };
   } catch (error) {
-    return { seconds, read, error: errorMessage(error), isDenied: isDenied(error) };
+    return { statusSeconds, readSeconds, error: errorMessage(error), isDenied: isDenied(error) };
   }
 }
 
@@ -89,7 +89,7 @@ function conclude(results: readonly RttResult[], view: ClusterView): Conclusion 
       columns: ['MEMBER', 'MIN', 'MEDIAN', 'MAX', 'LEADER', ...members.map((member) => `>${member.label}`)],
       rows: results.map(({ member, value }) => [
         member.label,
-        ...getMinMedianMax(value.seconds).map(toCell),
+        ...getMinMedianMax(value.statusSeconds).map(toCell),
         toCell(links.find(({ from }) => from === member.label)?.seconds),
         ...members.map((peer) => (peer.id === member.id ? '' : toCell(view.rtt[member.id]?.[peer.id]?.value))),
       ]),
@@ -102,7 +102,7 @@ function conclude(results: readonly RttResult[], view: ClusterView): Conclusion 
     data: results.map(({ member, value }) => ({
       member: member.id,
       name: member.label,
-      statusSeconds: value.seconds,
+      statusSeconds: value.statusSeconds,
       leaderSeconds: links.find(({ from }) => from === member.label)?.seconds ?? null,
       error: value.error ?? null,
       peerRttP99Seconds: Object.fromEntries(
@@ -125,7 +125,7 @@ function getMinMedianMax(seconds: readonly number[]): (number | undefined)[] {
  */
 function estimateLeaderLinks(results: readonly RttResult[]): Link[] {
   const getReadOverhead = ({ value }: RttResult) =>
-    value.read === undefined ? undefined : Math.max(0, value.read - Math.min(...value.seconds));
+    value.readSeconds === undefined ? undefined : Math.max(0, value.readSeconds - Math.min(...value.statusSeconds));
   const leader = results.find(({ member }) => member.role === 'leader');
   const quorum = leader && getReadOverhead(leader);
   if (leader === undefined || quorum === undefined) return [];
@@ -156,7 +156,7 @@ function decideVerdict(
   view: ClusterView,
   links: readonly Link[],
 ): Level {
-  if (results.every(({ value }) => value.seconds.length === 0)) return 'unknown';
+  if (results.every(({ value }) => value.statusSeconds.length === 0)) return 'unknown';
   const thresholds = getMetricLevels(view, 'peerRttP99');
   const levels = new Set([
     ...Object.values(view.rtt).flatMap((row) => Object.values(row).map(({ level }) => level)),
@@ -170,7 +170,7 @@ function summarize(results: readonly RttResult[], failed: readonly RttResult[], 
   const names = joinResultLabels(failed);
   if (failed.length > 0 && failed.every(({ value }) => value.isDenied)) return `${names}: unknown, access denied`;
   if (failed.length > 0) return `${names} did not respond to every call`;
-  const medians = results.map(({ value }) => getMinMedianMax(value.seconds)[1] ?? 0);
+  const medians = results.map(({ value }) => getMinMedianMax(value.statusSeconds)[1] ?? 0);
   const peers = slowest
     ? `slowest link ${slowest.from} to ${slowest.to}, ${formatSeconds(slowest.seconds)}`
     : 'peer RTT unknown';

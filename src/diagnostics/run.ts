@@ -27,7 +27,7 @@ export type DiagnosticInput = {
   readonly log?: LogSelection | undefined;
   readonly load?: LoadOptions | undefined;
   readonly backups?: string | undefined;
-  readonly earlier?: KeyspaceBaseline | undefined;
+  readonly baseline?: KeyspaceBaseline | undefined;
 };
 
 /** A run opens and closes its own connections. */
@@ -45,9 +45,9 @@ export async function prepareDiagnostic(
 }
 
 async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promise<GuardedRun<DiagnosticRun>> {
-  const { connection, log = {}, load = {}, backups, earlier } = options;
+  const { connection, log = {}, load = {}, backups, baseline } = options;
   if (diagnostic.needs === 'nothing')
-    return { question: undefined, run: (signal) => streamEvents(diagnostic, diagnostic.run({ signal })) };
+    return { prompt: undefined, run: (signal) => streamEvents(diagnostic, diagnostic.run({ signal })) };
   const view = options.view?.members.length ? options.view : undefined;
   if (diagnostic.needs === 'host') {
     const location = await locateEtcd(connection, view?.clusterId);
@@ -55,25 +55,25 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
     if (location.problem !== undefined && log.files === undefined && backups === undefined) {
       const partial = view && diagnostic.effect === 'read' ? diagnostic.runRemote?.(view, location.problem) : undefined;
       const result = Promise.resolve(partial ?? concludeUnknown(location.problem));
-      return { question: undefined, run: () => streamEvents(diagnostic, result) };
+      return { prompt: undefined, run: () => streamEvents(diagnostic, result) };
     }
     const input: HostInput = { view, location, log, backups };
     const text = await diagnostic.getPrompt?.(input);
     const confirmed = text !== undefined;
     const run: DiagnosticRun = (signal) => streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal }));
-    return { question: toPrompt(text), run };
+    return { prompt: toPrompt(text), run };
   }
   if (view === undefined) throw new Error('no member is known yet');
   const input = { view, connection, load };
   const text = await diagnostic.getPrompt?.(input);
   const confirmed = text !== undefined;
   return {
-    question: toPrompt(text),
+    prompt: toPrompt(text),
     async *run(signal) {
       using clients = toDisposable(createMemberClients(view, connection));
       const { client, writer } = clients;
       const deadlineMs = connection.commandTimeoutMs;
-      const context: DiagnosticContext = { ...input, confirmed, client, signal, deadlineMs, earlier };
+      const context: DiagnosticContext = { ...input, confirmed, client, signal, deadlineMs, baseline };
       const running = diagnostic.effect === 'write' ? diagnostic.run({ ...context, writer }) : diagnostic.run(context);
       yield* streamEvents(diagnostic, running);
     },

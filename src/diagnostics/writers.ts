@@ -94,7 +94,7 @@ async function* observeWatch(
     if (bytes > maxWatchBytes) limitReached.abort();
   };
   const started = performance.now();
-  const options = { forMs: seconds * 1000, deadlineMs, signal: AbortSignal.any([signal, limitReached.signal]) };
+  const options = { durationMs: seconds * 1000, deadlineMs, signal: AbortSignal.any([signal, limitReached.signal]) };
   const watching = client(member.id)
     .watch({ key: unboundedKey, end: unboundedKey }, onWrites, options)
     .catch((error) => {
@@ -103,7 +103,7 @@ async function* observeWatch(
   yield* awaitWithProgress(watching, (second) =>
     createProgress(Math.min(second, seconds), seconds, `${member.label} has sent ${formatBytes(bytes)}`),
   );
-  const sample = { seconds: (performance.now() - started) / 1000, ...counter.take() };
+  const sample = { seconds: (performance.now() - started) / 1000, ...counter.flush() };
   return { sample, source: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
 }
 

@@ -19,12 +19,12 @@ import { readWal } from './wal/read-wal.ts';
 export type InspectOptions = {
   /** The WAL directory, if it is outside the data directory. */
   readonly walDir?: string | undefined;
-  readonly progress?: OnProgress | undefined;
+  readonly onProgress?: OnProgress | undefined;
 };
 
 /** Returns read errors as a result instead of throwing. Returns undefined for a directory without etcd files. */
 export async function inspectPath(path: string, options: InspectOptions = {}): Promise<Inspection | undefined> {
-  const { progress: onProgress } = options;
+  const { onProgress } = options;
   try {
     if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, onProgress);
     const directory = [join(path, 'member'), path].find(isMemberDirectory);
@@ -53,7 +53,7 @@ async function inspectFile(path: string, onProgress: OnProgress | undefined): Pr
     const text = 'This is a raft snapshot, which has no keys. Pass its data directory instead.';
     return { path, kind: 'unread', why: { broken: false, text } };
   }
-  const snapshot = await readSnapshot(path, { progress: onProgress });
+  const snapshot = await readSnapshot(path, { onProgress });
   if (snapshot.kind !== 'none') return { path, ...snapshot };
   const { state, text, steps } = snapshot.failure;
   const failure = { broken: state === 'damaged', text: `${capitalize(text)}.`, steps };
@@ -61,10 +61,7 @@ async function inspectFile(path: string, onProgress: OnProgress | undefined): Pr
 }
 
 /** Reads each part of `<data directory>/member` separately, so that a corrupt part does not hide the others. */
-async function inspectMember(
-  directory: string,
-  { walDir, progress: onProgress }: InspectOptions,
-): Promise<DataDirSummary> {
+async function inspectMember(directory: string, { walDir, onProgress }: InspectOptions): Promise<DataDirSummary> {
   const [snap, wal] = [join(directory, 'snap'), walDir ?? join(directory, 'wal')];
   const data = resolve(directory, basename(resolve(directory)) === 'member' ? '..' : '.');
   return {

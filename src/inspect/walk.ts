@@ -8,7 +8,7 @@ import { tryOr } from '../system/try-or.ts';
 export type WalkEntry = { readonly path: string; readonly name: string; readonly stat: Stats; readonly depth: number };
 
 /** The parts that a walk skipped. `isTruncated` means that it hit a limit. */
-export type WalkResult = { readonly denied: readonly string[]; readonly isUnfinished: boolean };
+export type WalkResult = { readonly denied: readonly string[]; readonly isTruncated: boolean };
 
 const maxEntries = 20_000;
 const maxDepth = 12;
@@ -38,7 +38,7 @@ export function* walkDirectory(
     const children: WalkEntry[] = [];
     for (const name of tryRead(() => readdirSync(parent).toSorted().toReversed()) ?? []) {
       entries += 1;
-      if (entries > maxEntries || performance.now() > endsAt) return { denied: [...denied], isUnfinished: true };
+      if (entries > maxEntries || performance.now() > endsAt) return { denied: [...denied], isTruncated: true };
       const path = join(parent, name);
       const stat = tryRead(() => statSync(path));
       if (stat === undefined) continue;
@@ -51,7 +51,7 @@ export function* walkDirectory(
     }
     stack.push(...children.toReversed());
   }
-  return { denied: [...denied], isUnfinished: isTruncated };
+  return { denied: [...denied], isTruncated };
 }
 
 /** Returns undefined if the path is missing or inaccessible. */
@@ -64,7 +64,7 @@ export function readFirstPages(path: string): Buffer | undefined {
   try {
     using file = openRegularFile(path);
     const bytes = Buffer.alloc(8192);
-    return bytes.subarray(0, readSync(file.handle, bytes, 0, bytes.length, 0));
+    return bytes.subarray(0, readSync(file.fd, bytes, 0, bytes.length, 0));
   } catch {
     return undefined;
   }

@@ -34,7 +34,7 @@ export const createLiveFeed = (
   connect: Connect,
   intervalSeconds: number,
   options?: Pick<FeedOptions, 'followsPods' | 'enrich'>,
-): OpenFeed => createPollerFeed(connect, { intervalSeconds, sampleAfterLoss: true, ...options });
+): OpenFeed => createPollerFeed(connect, { intervalSeconds, sampleOnDisconnect: true, ...options });
 
 /** An unusable certificate is a usage error. */
 const createPollerFeed =

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { UsageError } from '../text/errors.ts';
 
-type LoopStep = { readonly name: string; readonly take: (sample: ClusterSample) => void | Promise<void> };
+type LoopStep = { readonly name: string; readonly run: (sample: ClusterSample) => void | Promise<void> };
 
 type LoopOptions = {
   readonly steps: readonly LoopStep[];
   /** Called when a step or the source fails. The loop continues. */
-  readonly failed: (step: string, error: unknown) => void;
+  readonly onError: (step: string, error: unknown) => void;
   readonly signal: AbortSignal;
   /** The delay before retrying a failed source. If undefined, the loop rejects instead. */
   readonly retryMs?: number | undefined;
@@ -15,7 +15,7 @@ type LoopOptions = {
 
 /** Runs the steps on each sample until the source ends or the signal aborts. All commands share this loop. */
 export async function runLoop(source: Source, options: LoopOptions): Promise<void> {
-  const { failed, signal, retryMs } = options;
+  const { onError, signal, retryMs } = options;
   while (!signal.aborted) {
     try {
       for await (const sample of source) {
@@ -26,18 +26,18 @@ export async function runLoop(source: Source, options: LoopOptions): Promise<voi
       return;
     } catch (error) {
       if (error instanceof UsageError || retryMs === undefined) throw error;
-      failed('polling', error);
+      onError('polling', error);
       await sleep(retryMs, undefined, { signal }).catch(() => undefined);
     }
   }
 }
 
-async function runSteps(sample: ClusterSample, { steps, failed }: LoopOptions): Promise<void> {
-  for (const { name, take } of steps) {
+async function runSteps(sample: ClusterSample, { steps, onError }: LoopOptions): Promise<void> {
+  for (const { name, run } of steps) {
     try {
-      await take(sample);
+      await run(sample);
     } catch (error) {
-      failed(name, error);
+      onError(name, error);
     }
   }
 }

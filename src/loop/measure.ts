@@ -10,9 +10,9 @@ type MeasureOptions = MonitorOptions & {
   /** How many samples to take; undefined takes all until the source ends. */
   readonly samples: number | undefined;
   /** Extends sampling beyond `samples`. */
-  readonly more?: SamplingExtension | undefined;
+  readonly extension?: SamplingExtension | undefined;
   /** How long to wait for the samples in ms; undefined waits until the source ends. */
-  readonly limitMs: number | undefined;
+  readonly timeoutMs: number | undefined;
   /** Whether waiting for the next sample is pointless. It is then taken early, to confirm this one. */
   readonly isFutile?: ((view: ClusterView) => boolean) | undefined;
   /** Called after each sample with the count so far, and whether sampling is being extended. */
@@ -37,7 +37,7 @@ const confirmAfterMs = 500;
 export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promise<ClusterView | undefined> {
   const monitor = createMonitor(options);
   const done = new AbortController();
-  const failed = (step: string, error: unknown) =>
+  const onError = (step: string, error: unknown) =>
     process.stderr.write(formatErrorLine(new Error(`${step}: ${String(error)}`)));
   let samples = 0;
   let wasFutile = false;
@@ -46,7 +46,7 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
   const hasEnough = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
   const waitForTimeout = async (ms: number) => {
     await sleep(ms, undefined, { ref: false });
-    if (hasEnough() && options.more !== undefined) await sleep(options.more.maxMs, undefined, { ref: false });
+    if (hasEnough() && options.extension !== undefined) await sleep(options.extension.maxMs, undefined, { ref: false });
   };
   const addSample = (sample: ClusterSample) => {
     const rawView = monitor.push(sample);
@@ -55,12 +55,13 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
     samples = wasFutile && !isFutile ? 1 : samples + 1;
     wasFutile = isFutile;
     if (isFutile && !hasEnough()) setTimeout(() => feed?.sampleNow(), confirmAfterMs).unref();
-    const view = (hasEnough() && options.more?.refine?.(rawView, () => feed?.sampleNow())) || rawView;
+    const view = (hasEnough() && options.extension?.refine?.(rawView, () => feed?.sampleNow())) || rawView;
     latest = view;
-    const extension = hasEnough() && options.more?.isNeeded(view) === true ? options.more : undefined;
+    const extension = hasEnough() && options.extension?.isNeeded(view) === true ? options.extension : undefined;
     options.onSample?.(samples, extension !== undefined);
     // An unresponsive member can delay a sample past its interval, so the next one would miss the time limit.
-    const isOverdue = options.limitMs !== undefined && performance.now() > sample.mono + sample.intervalSeconds * 1000;
+    const isOverdue =
+      options.timeoutMs !== undefined && performance.now() > sample.mono + sample.intervalSeconds * 1000;
     if (hasEnough()) extendOrStop(extension);
     else if (isOverdue && !isFutile) feed?.sampleNow();
   };
@@ -71,10 +72,10 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
   const run = async () => {
     feed = await open();
     if (done.signal.aborted) return feed.close();
-    await runLoop(feed.source, { steps: [{ name: 'derive', take: addSample }], failed, signal: done.signal });
+    await runLoop(feed.source, { steps: [{ name: 'derive', run: addSample }], onError, signal: done.signal });
   };
   try {
-    await Promise.race([run(), ...(options.limitMs === undefined ? [] : [waitForTimeout(options.limitMs)])]);
+    await Promise.race([run(), ...(options.timeoutMs === undefined ? [] : [waitForTimeout(options.timeoutMs)])]);
   } finally {
     done.abort();
     feed?.close();

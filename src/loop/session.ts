@@ -9,8 +9,8 @@ export type SessionOptions = {
   readonly monitor: Pick<Monitor, 'push'>;
   readonly open: OpenFeed;
   /** The active recorder, if any, gets each sample first. */
-  readonly writer?: () => { readonly write: (sample: ClusterSample) => void } | undefined;
-  readonly failed?: ((step: string, error: unknown) => void) | undefined;
+  readonly getRecorder?: () => { readonly write: (sample: ClusterSample) => void } | undefined;
+  readonly onError?: ((step: string, error: unknown) => void) | undefined;
 };
 
 /** The retry delay for a failed live source. A replay is not retried. */
@@ -19,7 +19,7 @@ const retryMs = 1000;
 /** Runs the loop: each sample of the feed goes into the monitor, and then the listeners are called. */
 export type Session = ReturnType<typeof createSession>;
 
-export function createSession({ monitor, open, writer, failed: onError }: SessionOptions) {
+export function createSession({ monitor, open, getRecorder, onError }: SessionOptions) {
   const listeners = new Set<() => void | Promise<void>>();
   const stopping = new AbortController();
   let feed: Feed | undefined;
@@ -35,10 +35,10 @@ export function createSession({ monitor, open, writer, failed: onError }: Sessio
     void notify();
   };
   const steps = [
-    { name: 'recording', take: (sample: ClusterSample) => writer?.()?.write(sample) },
-    { name: 'deriving the view', take: (sample: ClusterSample) => void monitor.push(sample) },
-    { name: 'drawing', take: async () => void (await notify()) },
-    { name: 'collecting garbage', take: createGarbageCollection() },
+    { name: 'recording', run: (sample: ClusterSample) => getRecorder?.()?.write(sample) },
+    { name: 'deriving the view', run: (sample: ClusterSample) => void monitor.push(sample) },
+    { name: 'drawing', run: async () => void (await notify()) },
+    { name: 'collecting garbage', run: createGarbageCollection() },
   ];
   async function* withMarks(source: Source): AsyncGenerator<ClusterSample> {
     for await (const sample of source) {
@@ -58,7 +58,7 @@ export function createSession({ monitor, open, writer, failed: onError }: Sessio
       queued = [];
       const source = { [Symbol.asyncIterator]: () => withMarks(opened.source) };
       const isReplay = opened.setSpeed !== undefined;
-      await runLoop(source, { steps, failed: fail, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs });
+      await runLoop(source, { steps, onError: fail, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs });
       ended = !stopping.signal.aborted;
       void notify();
     },

@@ -17,7 +17,7 @@ import { createRuleEvaluator, type RuleResults } from './rules/rule-findings.ts'
 import { getRuleSet } from './rules/rule-sets.ts';
 import type { ClusterSample } from './sample/sample.ts';
 import { createTimelineBuilder } from './timeline/timeline.ts';
-import { deriveFacts } from './view/derive-view.ts';
+import { deriveFacts } from './view/facts.ts';
 import type { Alert, EventEntry } from './view/finding.ts';
 import type { TimelineEntry } from './view/timeline-entry.ts';
 import type { ClusterView } from './view/view.ts';
@@ -36,7 +36,7 @@ export type MonitorOptions = {
   /** The local distribution, used for suggested commands. Defaults to a plain host. */
   readonly distribution?: DistributionId | undefined;
   /** Connection settings for suggested commands. */
-  readonly reach?: ConnectionSettings | undefined;
+  readonly connection?: ConnectionSettings | undefined;
   readonly getLocalId?: (() => SharedCheckContext['localId']) | undefined;
 };
 
@@ -93,7 +93,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   function deriveView(moment: Moment): ClusterView {
     const number = moment.sampleNumber;
     const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds?.customMetrics);
-    const commands = createCommands(options.distribution, options.reach, facts);
+    const commands = createCommands(options.distribution, options.connection, facts);
     const currentAlerts = alertLists.at(number)?.value ?? [];
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.
     const previousAlerts = alertLists.at(number - 1)?.value ?? [];
@@ -104,9 +104,9 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     return {
       ...facts,
       rules,
-      bounds: levelOverrides,
-      waits: rules === undefined ? thresholds?.waits : undefined,
-      flags: options.reach?.envFlags,
+      levelOverrides,
+      alertDelays: rules === undefined ? thresholds?.alertDelays : undefined,
+      connectionFlags: options.connection?.envFlags,
       ...assessFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
       unmeasured,
       alerts: currentAlerts,
@@ -125,7 +125,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   function append(sample: ClusterSample): Moment {
     const moment = history.push(sample);
     if (evaluateRules) ruleResults.record(moment, evaluateRules(moment.sample));
-    ruleResults.forgetBefore(history.oldest);
+    ruleResults.evictBefore(history.oldest);
     return moment;
   }
 
@@ -140,7 +140,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
         getAlertDelay(finding, derived, defaultWait),
       );
       alertLists.record(moment, alerts.list);
-      alertLists.forgetBefore(history.oldest);
+      alertLists.evictBefore(history.oldest);
       const entries = deriveEvents(moment, previous, changes, derived.causes);
       if (entries.length > 0) {
         events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-maxEvents);
@@ -149,7 +149,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       const view = { ...derived, alerts: alerts.list, events: listEventsUpTo(number) };
       const timeline = updateTimeline({ moment, view, events: entries });
       timelines.record(moment, timeline);
-      timelines.forgetBefore(history.oldest);
+      timelines.evictBefore(history.oldest);
       latest = { ...view, timeline };
       cachedPast = undefined;
       return latest;
@@ -172,7 +172,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       }
       return cachedPast?.view;
     },
-    numberAt: history.numberAt,
+    numberAt: history.sampleNumberAt,
     trend: (request, number) =>
       computeTrend(request, history.at(clampToHistory(number ?? history.newest)), windowSeconds),
     setWindow(seconds) {

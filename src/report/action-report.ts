@@ -76,7 +76,7 @@ export type ActionStatus = ActionResult['status'] | NoPlan['kind'] | 'planned' |
 type ActionReport = {
   readonly action: ActionId;
   readonly at: number;
-  readonly how: ActionStatus;
+  readonly status: ActionStatus;
   readonly exitCode: number;
   readonly planned: ActionPlan | NoPlan;
   readonly result?: ActionResult | undefined;
@@ -91,7 +91,7 @@ export function formatActionJson(report: ActionReport): PrintableText {
     schema: 'etcdoc.action/v1',
     at: formatIsoTime(at),
     action,
-    result: report.how,
+    result: report.status,
     exitCode,
     summary: (result && formatActionSummary(result)) ?? (isPlan(planned) ? planned.title : planned.reason),
     next: isPlan(planned) || planned.advice === undefined ? null : formatStep(planned.advice),

@@ -9,7 +9,7 @@ import { listUnconfirmed } from '../model/summary/unconfirmed.ts';
 import { assessCluster } from '../model/summary/verdict.ts';
 import { formatCause } from '../model/view/cause.ts';
 import type { Finding, UnmeasuredCheck } from '../model/view/finding.ts';
-import { isQuorumHidden } from '../model/view/quorum.ts';
+import { isQuorumUnobservable } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import type { WritesView } from '../model/view/writes-view.ts';
 import { formatJson, redactUrls } from '../text/clean.ts';
@@ -52,7 +52,7 @@ export function buildCheckReport(view: ClusterView, options: ReportOptions): Che
 function toDiagnosisJson(view: ClusterView): CheckV1['diagnosis'] {
   const { badge, headline, effect, subject, why, do: steps, dont, others, notes, goOn } = getDiagnosis(view);
   return {
-    badge: badge.word,
+    badge: badge.label,
     headline,
     effect: effect || null,
     subject: view.members.find(({ id }) => id === subject)?.label ?? 'cluster',
@@ -79,7 +79,8 @@ function toClusterJson(view: ClusterView): CheckV1['cluster'] {
     voters: hasMemberList ? view.quorum.voters : null,
     reachable: view.members.filter((member) => member.access !== 'down').length,
     quorum: hasMemberList ? view.quorum.needed : null,
-    canLose: hasMemberList && !isQuorumHidden(view) && view.quorum.unknown === undefined ? view.quorum.canLose : null,
+    canLose:
+      hasMemberList && !isQuorumUnobservable(view) && view.quorum.unknown === undefined ? view.quorum.canLose : null,
     alarms: view.alarms.map(({ type, memberId, memberName }) => ({ type, member: memberId, name: memberName })),
   };
 }

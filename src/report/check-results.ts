@@ -22,7 +22,7 @@ export type CheckResult = {
 
 /** Returns a result for every check, in definition order. */
 export function listCheckResults(view: ClusterView, disabled: ReadonlyMap<CheckId, string> = new Map()): CheckResult[] {
-  return listChecks(view.bounds).map((check) => {
+  return listChecks(view.levelOverrides).map((check) => {
     const offReason = disabled.get(check.id) ?? (isThresholdMissing(check, view) ? 'no threshold is set' : undefined);
     if (offReason !== undefined) return { check, state: 'off', unmeasured: [], offReason };
     const reported = (view.unmeasured ?? []).filter((entry) => entry.check === check.id);
@@ -60,7 +60,7 @@ function isThresholdMissing({ metric }: Check, view: ClusterView): boolean {
   // A rule set has its own thresholds.
   if (metric === undefined || view.rules !== undefined) return false;
   const entry = getMetric(view, metric);
-  return entry.check !== undefined && entry.levels === undefined && view.bounds?.[metric] === undefined;
+  return entry.check !== undefined && entry.levels === undefined && view.levelOverrides?.[metric] === undefined;
 }
 
 const stateLabels: Readonly<Record<CheckState, string>> = {
@@ -94,7 +94,7 @@ function describeResult(view: ClusterView, { check, state, unmeasured, offReason
 
 function describeMeasured(view: ClusterView, check: Check): string {
   if (check.metric !== undefined) return formatMetricValues(view, check.metric);
-  return formatObservations(view, check) ?? `read ${check.reads}`;
+  return formatObservations(view, check) ?? `read ${check.inputs}`;
 }
 
 /** For example, "certificate expiry cp-1 364d left, cp-2 20d left". */

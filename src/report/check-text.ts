@@ -34,7 +34,7 @@ import { wrapParagraph, wrapParagraphs, wrapStep } from './text-layout.ts';
 
 /** The full text report of `check`. */
 export const formatCheckReport: ViewFormatter = (view, { failOn, from, disabled, verbose }) => {
-  const isCompact = !verbose && getBadge(view).word === 'HEALTHY' && view.rules === undefined;
+  const isCompact = !verbose && getBadge(view).label === 'HEALTHY' && view.rules === undefined;
   const results = listCheckResults(view, disabled);
   const problems = view.findings.filter((finding) => !isAdvisory(finding));
   const findings = formatFindings({ ...view, findings: problems }, verbose);
@@ -103,12 +103,12 @@ function formatVerdict(
 
 /** The report must not start with HEALTHY if the user has to act. */
 const getVerdictLabel = (view: ClusterView): string =>
-  getBadge(view).word === 'NOTICE' ? 'NOTICE' : assessCluster(view).verdict.toUpperCase();
+  getBadge(view).label === 'NOTICE' ? 'NOTICE' : assessCluster(view).verdict.toUpperCase();
 
 /** The screen's headline and effect, with its badge if that differs from the verdict. */
 function formatDiagnosis(view: ClusterView): string {
   const { badge, headline, effect, goOn } = getDiagnosis(view);
-  const state = badge.word === getVerdictLabel(view) ? '' : `${badge.word}: `;
+  const state = badge.label === getVerdictLabel(view) ? '' : `${badge.label}: `;
   return wrapParagraph(`${state}${headline} ${effect}`) + (goOn ? wrapParagraph(goOn.text, `${goOn.word}: `) : '');
 }
 
@@ -261,8 +261,8 @@ function buildParts(view: ClusterView, diagnosis: Diagnosis, disabled: ReportOpt
   const writes = formatMainWriter(view.writes);
   const formatLabeled = (label: string, text: Step) => wrapStep(text, label.padEnd(6));
   return [
-    { group: 1, rank: 0, text: wrapParagraph(headline, `${badge.word}  `) },
-    { group: 1, rank: 0.5, text: goOn ? wrapParagraph(goOn.text, `${goOn.word.padEnd(badge.word.length)}  `) : '' },
+    { group: 1, rank: 0, text: wrapParagraph(headline, `${badge.label}  `) },
+    { group: 1, rank: 0.5, text: goOn ? wrapParagraph(goOn.text, `${goOn.word.padEnd(badge.label.length)}  `) : '' },
     { group: 1, rank: 1, text: effect === '' ? '' : wrapParagraph(effect) },
 
     { group: 1, rank: 1.2, text: formatNotConfirmed(view) },

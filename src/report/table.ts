@@ -2,7 +2,7 @@ import { formatCauseNote } from '../model/causes/causes.ts';
 import { hasNoQuota, type Reading } from '../model/core/reading.ts';
 import { getSeverityMarker, severityLabels } from '../model/core/severity.ts';
 import { type MetricId, metricRegistry } from '../model/metrics/registry.ts';
-import { hasNoLeader, isQuorumHidden } from '../model/view/quorum.ts';
+import { hasNoLeader, isQuorumUnobservable } from '../model/view/quorum.ts';
 import { shortenViewNames } from '../model/view/short-names.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
@@ -59,7 +59,7 @@ export function formatRfc3339(at: number): string {
 function describeQuorum(view: ClusterView): string[] {
   const { state, healthy, voters, unknown, canLose } = view.quorum;
   if (view.clusterId === undefined) return ['member list unknown'];
-  if (isQuorumHidden(view)) return [`quorum ?/${voters} unknown`];
+  if (isQuorumUnobservable(view)) return [`quorum ?/${voters} unknown`];
   // Without a leader no voter is healthy, and "0/3" would contradict "1 of 3 voters left".
   if (state !== 'ok' && healthy === 0) return [`quorum ${state}`];
   const margin = unknown === undefined ? `tolerates ${plural(canLose, '# failure')}` : `${unknown} unknown`;
@@ -70,19 +70,24 @@ type Column = {
   readonly header: string;
   readonly width: number;
   readonly align: 'left' | 'right';
-  readonly text: (member: MemberView) => string;
+  readonly formatCell: (member: MemberView) => string;
 };
 
 const createMetricColumn = (id: MetricId, width: number): Column => ({
   header: (metricRegistry[id].column?.header ?? id).toUpperCase(),
   width,
   align: 'right',
-  text: (member) => formatReadingCell(id, member.readings[id]),
+  formatCell: (member) => formatReadingCell(id, member.readings[id]),
 });
 
-const name: Column = { header: 'MEMBER', width: 13, align: 'left', text: (member) => clean(member.label) };
-const role: Column = { header: 'ROLE', width: 9, align: 'left', text: (member) => member.role };
-const version: Column = { header: 'VERSION', width: 7, align: 'left', text: ({ version }) => clean(version ?? '-') };
+const name: Column = { header: 'MEMBER', width: 13, align: 'left', formatCell: (member) => clean(member.label) };
+const role: Column = { header: 'ROLE', width: 9, align: 'left', formatCell: (member) => member.role };
+const version: Column = {
+  header: 'VERSION',
+  width: 7,
+  align: 'left',
+  formatCell: ({ version }) => clean(version ?? '-'),
+};
 const sizes = [createMetricColumn('dbSizeBytes', 6), createMetricColumn('quotaUsedRatio', 6)];
 const lag = createMetricColumn('raftIndexLag', 6);
 const fsync = createMetricColumn('walFsyncP99', 8);
@@ -92,7 +97,7 @@ const defaultColumns: readonly Column[] = [
   name,
   role,
   // A completed restart is not a health problem.
-  { header: 'HEALTH', width: 9, align: 'left', text: ({ health }) => (health === 'RESTARTED' ? 'ok' : health) },
+  { header: 'HEALTH', width: 9, align: 'left', formatCell: ({ health }) => (health === 'RESTARTED' ? 'ok' : health) },
   version,
   ...sizes,
   fsync,
@@ -104,7 +109,7 @@ const defaultColumns: readonly Column[] = [
 export const statusColumns: readonly Column[] = [
   name,
   role,
-  { header: 'STATE', width: 9, align: 'left', text: ({ health }) => (health === 'NOMETRICS' ? 'up' : health) },
+  { header: 'STATE', width: 9, align: 'left', formatCell: ({ health }) => (health === 'NOMETRICS' ? 'up' : health) },
   version,
   ...sizes,
   lag,
@@ -115,7 +120,9 @@ export function formatMemberTable(view: ClusterView, requested = defaultColumns)
   const columns = dropToFit(requested);
   const header = columns.map(({ header, width, align }) => fitText(header, width, align));
   const { members } = shortenViewNames(view);
-  const rows = members.map((member) => columns.map(({ text, width, align }) => fitText(text(member), width, align)));
+  const rows = members.map((member) =>
+    columns.map(({ formatCell, width, align }) => fitText(formatCell(member), width, align)),
+  );
   return [header, ...rows].map((row) => `${row.join(' ').trimEnd()}\n`).join('');
 }
 

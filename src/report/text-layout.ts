@@ -1,4 +1,4 @@
-import { tokenizeStep } from '../model/commands/command-line.ts';
+import { tokenizeStep } from '../model/commands/tokenize-step.ts';
 import { mapStep, type Step } from '../model/core/step.ts';
 import { clean } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
@@ -34,11 +34,11 @@ type TextTable = {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
   /** The column to truncate if the table is wider than the report. */
-  readonly cut?: number | undefined;
+  readonly shrinkColumn?: number | undefined;
 };
 
 /** Sizes each column to its widest cell, and right-aligns numeric columns. */
-export function formatAlignedTable({ columns, cut, ...table }: TextTable): string {
+export function formatAlignedTable({ columns, shrinkColumn, ...table }: TextTable): string {
   const rows = table.rows.map((row) => row.map(clean));
   const allRows = [columns, ...rows];
   const widths = columns.map((_, column) => Math.max(...allRows.map((row) => measureWidth(row[column] ?? ''))));
@@ -48,7 +48,7 @@ export function formatAlignedTable({ columns, cut, ...table }: TextTable): strin
       rows.some((row) => numericPattern.test(row[column] ?? '')) &&
       rows.every((row) => numericPattern.test(row[column] ?? '') || /^-?$/.test(row[column] ?? '')),
   );
-  const getWidth = (column: number) => (widths[column] ?? 0) - (column === cut ? Math.max(0, overflow) : 0);
+  const getWidth = (column: number) => (widths[column] ?? 0) - (column === shrinkColumn ? Math.max(0, overflow) : 0);
   const formatRow = (row: readonly string[]) =>
     row.map((text, column) => fitText(text, getWidth(column), numeric[column] ? 'right' : 'left')).join('  ');
   return allRows.map((row) => `${formatRow(row).trimEnd()}\n`).join('');

@@ -35,7 +35,7 @@ export async function createAtomicFile(path: string, { replace }: { readonly rep
     await file.datasync();
   };
   return {
-    handle: file.fd,
+    fd: file.fd,
     /** Temporary files of other runs that could still be writing. Those of dead processes have been removed. */
     leftovers,
     write: async (bytes: Uint8Array) => {

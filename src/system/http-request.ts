@@ -12,7 +12,7 @@ type HttpRequest = {
   /** Whether to verify the server's certificate and host name. Defaults to true. */
   readonly checkCertificate?: boolean | undefined;
   /** Limits the response body. With 0, the request ends after the headers. */
-  readonly bodyBytes: number;
+  readonly maxBodyBytes: number;
   readonly signal: AbortSignal;
 };
 
@@ -23,7 +23,7 @@ export type HttpResult = { readonly status: number; readonly headers: IncomingHt
  * throws synchronously for an invalid header.
  */
 export function sendHttpRequest(options: HttpRequest): Promise<HttpResult> {
-  const { method, url, headers, body, ca, checkCertificate = true, bodyBytes, signal } = options;
+  const { method, url, headers, body, ca, checkCertificate = true, maxBodyBytes, signal } = options;
   const { promise, resolve, reject } = Promise.withResolvers<HttpResult>();
   const send = url.protocol === 'https:' ? requestHttps : requestHttp;
   const request = send(url, {
@@ -43,7 +43,7 @@ export function sendHttpRequest(options: HttpRequest): Promise<HttpResult> {
   });
   request.on('response', (response) => {
     hasResponse = true;
-    readBody(response, bodyBytes, (text) => {
+    readBody(response, maxBodyBytes, (text) => {
       request.destroy();
       resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text });
     });

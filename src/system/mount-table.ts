@@ -6,12 +6,12 @@ export type MountInfo = {
   readonly device: string;
   /** The mounted directory within the file system, which is `/` except for bind mounts. */
   readonly root: string;
-  readonly point: string;
+  readonly mountPoint: string;
   readonly type: string;
   /** For example, `/dev/sda2`. */
   readonly source: string;
   /** The writable layer of an overlay mount. */
-  readonly upper?: string | undefined;
+  readonly upperDir?: string | undefined;
 };
 
 export const parseMounts = (text: string): readonly MountInfo[] =>
@@ -28,10 +28,10 @@ function parseMount(line: string): MountInfo | undefined {
     id,
     device,
     root,
-    point: unescapeOctal(mountPoint),
+    mountPoint: unescapeOctal(mountPoint),
     type,
     source: unescapeOctal(source),
-    upper: upperDir && unescapeOctal(upperDir),
+    upperDir: upperDir && unescapeOctal(upperDir),
   };
 }
 
@@ -41,10 +41,10 @@ const unescapeOctal = (text: string) =>
 
 /** Finds the mount that contains a path. A later mount hides an earlier one at the same mount point. */
 export function findMountForPath(mounts: readonly MountInfo[], path: string): MountInfo | undefined {
-  const containsPath = ({ point: mountPoint }: MountInfo) =>
+  const containsPath = ({ mountPoint }: MountInfo) =>
     mountPoint === '/' || path === mountPoint || path.startsWith(`${mountPoint}/`);
   return mounts
     .filter(containsPath)
-    .toSorted((a, b) => a.point.length - b.point.length)
+    .toSorted((a, b) => a.mountPoint.length - b.mountPoint.length)
     .at(-1);
 }

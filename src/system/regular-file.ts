@@ -12,15 +12,15 @@ const maxFileBytes = 16 << 20;
 export function readRegularFile(path: string): Buffer {
   using file = openRegularFile(path);
   if (file.bytes > maxFileBytes) throw createErrnoError('EFBIG', `${path} is larger than 16 MiB`);
-  return readFileSync(file.handle);
+  return readFileSync(file.fd);
 }
 
 /** Throws EISDIR for a directory, and EFTYPE for a pipe or device. */
-export function openRegularFile(path: string): Disposable & { readonly handle: number; readonly bytes: number } {
+export function openRegularFile(path: string): Disposable & { readonly fd: number; readonly bytes: number } {
   // Without O_NONBLOCK, opening a pipe would wait for its writer.
   const fd = openSync(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
   const stat = fstatSync(fd);
-  if (stat.isFile() || path === devNull) return { handle: fd, bytes: stat.size, [Symbol.dispose]: () => closeSync(fd) };
+  if (stat.isFile() || path === devNull) return { fd, bytes: stat.size, [Symbol.dispose]: () => closeSync(fd) };
   closeSync(fd);
   throw stat.isDirectory()
     ? createErrnoError('EISDIR', `${path} is a directory`)

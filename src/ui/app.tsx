@@ -18,7 +18,7 @@ export type InkApp = Pick<ReturnType<typeof useApp>, 'exit' | 'suspendTerminal'>
 
 export type AppProps = {
   readonly screen: Screen;
-  readonly keys: boolean;
+  readonly readsKeys: boolean;
   readonly onStart: (app: InkApp) => void;
   readonly onResize: () => void;
   /** Called once the terminal no longer echoes input, so that it can be queried. */
@@ -28,7 +28,7 @@ export type AppProps = {
 const watchdogMs = { min: 1000, max: 3_600_000 };
 
 /** The root component. Subscribes to the screen, reads keys on a terminal, and runs a watchdog for overdue samples. */
-export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): ReactElement {
+export function App({ screen, readsKeys, onStart, onResize, onRawMode }: AppProps): ReactElement {
   useSyncExternalStore(screen.subscribe, screen.version);
   const { exit, suspendTerminal } = useApp();
   const { stdout } = useStdout();
@@ -60,8 +60,8 @@ export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): R
   }, [screen, frame]);
   return (
     <>
-      {keys && <Keys screen={screen} onRawMode={onRawMode} />}
-      <Dashboard key={screen.paints()} frame={frame} />
+      {readsKeys && <Keys screen={screen} onRawMode={onRawMode} />}
+      <Dashboard key={screen.repaintCount()} frame={frame} />
     </>
   );
 }

@@ -71,7 +71,7 @@ function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): Reac
           )
         }
       </Pane>
-      <Box flexDirection="column" marginTop={layout.gap} marginBottom={layout.alertsGap}>
+      <Box flexDirection="column" marginTop={layout.tableGap} marginBottom={layout.alertsGap}>
         <Pane name="alerts" context={area(layout.alerts)}>
           {(context) => <Alerts {...selectAlerts(context, !showsCharts)} />}
         </Pane>

@@ -15,7 +15,7 @@ export type ScreenTools = {
   readonly repaint: () => void;
   readonly suspend: () => void;
   readonly notify: (text: string, tone: 'ok' | 'warning') => void;
-  readonly text: () => string;
+  readonly renderText: () => string;
   readonly dispatch: (action: UiAction) => void;
 };
 
@@ -37,9 +37,9 @@ export function performEffects(
   } else if (action.kind === 'window') host.monitor.setWindow(after.windowSeconds);
   else if (action.kind === 'submit') submitPrompt(before, host, tools);
   else if (action.kind === 'write')
-    notifyResult(host.writeSample(before.paused ?? host.monitor.newest, tools.text()), tools);
+    notifyResult(host.writeSample(before.paused ?? host.monitor.newest, tools.renderText()), tools);
   else if (action.kind === 'copy')
-    notifyResult(host.copy(getOverlaySnippet(after, host)?.join('\n') ?? tools.text()), tools);
+    notifyResult(host.copy(getOverlaySnippet(after, host)?.join('\n') ?? tools.renderText()), tools);
   else if (action.kind === 'record') notifyResult(host.toggleRecording(), tools);
   else if (action.kind === 'report') writeReport(host, tools);
 }
@@ -121,7 +121,7 @@ export function createTaskRunner(host: Host, tools: ScreenTools) {
     else if (before.question !== undefined && after.question === undefined) diagnostic?.confirm();
   };
   const syncAction = ({ actionRun: before }: UiState, { actionRun: after }: UiState) => {
-    if (after !== undefined && after.number !== before?.number) action = startAction(after, host, tools);
+    if (after !== undefined && after.sequence !== before?.sequence) action = startAction(after, host, tools);
     else if (after === undefined && before?.running) action?.cancel();
     else if (before?.question !== undefined && after?.question === undefined && after?.running) action?.confirm();
   };
@@ -152,8 +152,8 @@ function startDiagnostic(id: string, host: Host, { dispatch, notify }: ScreenToo
   });
 }
 
-function startAction({ id, member }: ActionRunState, host: Host, { dispatch, notify }: ScreenTools): Task {
-  return startTask((signal, confirm) => host.runAction(id, member, signal, confirm), {
+function startAction({ id, memberId }: ActionRunState, host: Host, { dispatch, notify }: ScreenTools): Task {
+  return startTask((signal, confirm) => host.runAction(id, memberId, signal, confirm), {
     onPrompt: (question) => dispatch({ kind: 'actionQuestion', question }),
     onEvent(event) {
       dispatch({ kind: 'actionEvent', event });

@@ -30,7 +30,7 @@ export class Pane extends Component<PaneProps, PaneState> {
     const { error } = this.state;
     if (context.rows <= 0) return null;
     if (error === undefined) return <Content {...this.props} />;
-    const text = sanitize(`${name} cannot be shown: ${error}`, context.look);
+    const text = sanitize(`${name} cannot be shown: ${error}`, context.display);
     return <Lines area={context} lines={[row(context.columns, [span(text, 'critical')])]} />;
   }
 }
@@ -46,11 +46,11 @@ export function ScreenBoundary({ children }: { readonly children: ReactNode }): 
 
 type BoundaryProps = { readonly onError: (error: Error) => void; readonly children: ReactNode };
 
-class Boundary extends Component<BoundaryProps, { readonly broken: boolean }> {
-  override state = { broken: false };
+class Boundary extends Component<BoundaryProps, { readonly hasError: boolean }> {
+  override state = { hasError: false };
 
-  static getDerivedStateFromError(): { readonly broken: boolean } {
-    return { broken: true };
+  static getDerivedStateFromError(): { readonly hasError: boolean } {
+    return { hasError: true };
   }
 
   override componentDidCatch(error: unknown): void {
@@ -58,6 +58,6 @@ class Boundary extends Component<BoundaryProps, { readonly broken: boolean }> {
   }
 
   override render(): ReactNode {
-    return this.state.broken ? null : this.props.children;
+    return this.state.hasError ? null : this.props.children;
   }
 }

@@ -5,17 +5,17 @@ import { placeCharts } from './charts/charts.ts';
 import { type FrameFacts, isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
 import { computeLayout, getSideColumns, type LayoutNeeds } from './layout.ts';
-import type { PaneContext, TerminalLook } from './pane.ts';
+import type { Display, PaneContext } from './pane.ts';
 import { countAlertRows } from './panes/alerts.tsx';
 import { countEndpointRows } from './panes/endpoints.tsx';
 import { countMaintenanceRows } from './panes/maintenance.tsx';
-import { rankWriters } from './panes/writers.tsx';
+import { getWritersPriority } from './panes/writers.tsx';
 import type { UiState } from './state.ts';
 
 /** Everything that one frame is drawn from. The same frame always looks the same. */
 export type Frame = ReturnType<typeof buildFrame> & Pick<PaneContext, 'onScrolled'>;
 
-export function buildFrame(host: Host, state: UiState, display: TerminalLook, columns: number, rows: number) {
+export function buildFrame(host: Host, state: UiState, display: Display, columns: number, rows: number) {
   const { monitor } = host;
   const pausedSample = state.paused;
   const fullView = pausedSample === undefined ? monitor.latest : monitor.viewAt(pausedSample);
@@ -36,7 +36,7 @@ export function buildFrame(host: Host, state: UiState, display: TerminalLook, co
     diagnosis,
     trend: (request) => monitor.trend(request, pausedSample),
     state,
-    look: display,
+    display,
     columns,
     rows,
     now: facts.paused ? shown.at : Math.max(facts.now, shown.at),
@@ -49,10 +49,10 @@ export function buildFrame(host: Host, state: UiState, display: TerminalLook, co
     alerts: countAlertRows(context),
     charts: hasMembers ? placeCharts(shown, diagnosis, state) : [],
     maintenance: countMaintenanceRows({ ...context, columns: getSideColumns(columns) }),
-    writers: rankWriters(context),
+    writers: getWritersPriority(context),
   };
   const layout = computeLayout(columns, rows, needs, state);
-  return { view, diagnosis, state, facts, columns, rows, look: display, context, needs, layout, host };
+  return { view, diagnosis, state, facts, columns, rows, display, context, needs, layout, host };
 }
 
 /** With more members, the table scrolls. */
@@ -63,11 +63,11 @@ function diagnoseFrame(view: ClusterView, facts: FrameFacts): Diagnosis {
   const diagnosis = getDiagnosis(view);
   if (!isStale(view, facts)) return diagnosis;
   const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is stale.' } as const);
-  if (diagnosis.badge.level !== 'ok' && diagnosis.badge.word !== 'NOTICE') return { ...diagnosis, goOn };
+  if (diagnosis.badge.level !== 'ok' && diagnosis.badge.label !== 'NOTICE') return { ...diagnosis, goOn };
   const headline = 'The last sample was healthy. The current state is unknown.';
   return {
     ...diagnosis,
-    badge: { word: 'UNKNOWN', level: 'unknown' },
+    badge: { label: 'UNKNOWN', level: 'unknown' },
     headline,
     brief: 'The current state is unknown',
     short: undefined,

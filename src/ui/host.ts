@@ -63,9 +63,9 @@ export type Host = {
 /** The progress of a replay toward `--at`. */
 export type SeekProgress = {
   /** Wall-clock time in ms. */
-  readonly target: number;
+  readonly targetAt: number;
   /** From 0 to 1. */
-  readonly share: number;
+  readonly fraction: number;
   /** Whether the monitor already shows the target, with only the last minutes of history. */
   readonly hasPreview: boolean;
 };

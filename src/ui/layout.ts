@@ -11,7 +11,7 @@ export type Layout = {
   /** The member table, including its header row. */
   readonly table: number;
   /** The blank line below the table. */
-  readonly gap: number;
+  readonly tableGap: number;
   readonly alerts: number;
   /** The blank line below the alerts. */
   readonly alertsGap: number;
@@ -72,14 +72,14 @@ export function computeLayout(columns: number, rows: number, needs: LayoutNeeds,
   const hasOverlay = overlay.kind !== 'none' && overlay.kind !== 'prompt';
   const isSmall = columns < minSize.columns || rows < minSize.rows;
   if (isSmall && !(hasFooter(columns, rows) && (hasOverlay || state.zoomed))) return undefined;
-  const header = isSmall ? 1 : (state.header ? 2 : 1) + Number(needs.hasProceedLine) + Number(rows >= 12);
+  const header = isSmall ? 1 : (state.hasFullHeader ? 2 : 1) + Number(needs.hasProceedLine) + Number(rows >= 12);
   const body = rows - header - 1;
-  const empty: Layout = { header, table: 0, gap: 0, alerts: 0, alertsGap: 0, overlay: 0, stacks: [] };
+  const empty: Layout = { header, table: 0, tableGap: 0, alerts: 0, alertsGap: 0, overlay: 0, stacks: [] };
 
   if (overlay.kind === 'diagnostic' && overlay.question === undefined && !isSmall) {
     const table = fitTable(needs, body - minDiagnosticRows);
-    const gap = Number(body - table > 2 * minDiagnosticRows);
-    return { ...empty, table, gap, overlay: body - table - gap };
+    const tableGap = Number(body - table > 2 * minDiagnosticRows);
+    return { ...empty, table, tableGap, overlay: body - table - tableGap };
   }
   if (hasOverlay) return { ...empty, overlay: body };
   if (state.zoomed && state.focus === 'members') return { ...empty, table: body };
@@ -94,13 +94,13 @@ function layOutPanes(columns: number, rows: number, body: number, needs: LayoutN
   const isHidden = (pane: PaneId) => state.hidden.includes(pane);
   const requested = isHidden('advice') ? { min: 0, compact: 0, full: 0 } : needs.alerts;
   const table = isHidden('members') ? 1 : fitTable(needs, body - requested.min);
-  const gap = Number(body - table > clamp(requested.compact, 1, 4));
-  const available = body - table - gap;
+  const tableGap = Number(body - table > clamp(requested.compact, 1, 4));
+  const available = body - table - tableGap;
   const alerts = Math.min(available, rows >= 30 ? requested.full : requested.compact);
   const alertsGap = Number(alerts > 0 && available - alerts > (alerts > 1 ? 1 : 4));
   // A tall screen has a blank line above the footer.
   const rest = available - alerts - alertsGap - Number(rows >= 30);
-  return { table, gap, alerts, alertsGap, stacks: layOutStacks(columns, rest, needs, state) };
+  return { table, tableGap, alerts, alertsGap, stacks: layOutStacks(columns, rest, needs, state) };
 }
 
 /** In Tab order. */

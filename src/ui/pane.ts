@@ -4,7 +4,7 @@ import type { ClusterView } from '../model/view/view.ts';
 import type { PrintableText } from '../text/clean.ts';
 import type { PaneId, UiState } from './state.ts';
 
-export type Area = { readonly columns: number; readonly rows: number; readonly look: TerminalLook };
+export type Area = { readonly columns: number; readonly rows: number; readonly display: Display };
 
 /** The input of a pane's `select` function. Overlays read it directly. */
 export type PaneContext = Area & {
@@ -20,7 +20,7 @@ export type PaneContext = Area & {
   readonly onScrolled?: ((target: PaneId | 'overlay', first: number) => void) | undefined;
 };
 
-export const pickArea = ({ columns, rows, look }: Area): Area => ({ columns, rows, look });
+export const pickArea = ({ columns, rows, display }: Area): Area => ({ columns, rows, display });
 
 /** The semantic role of a piece of text. The theme maps it to colors. */
 export type Tone =
@@ -57,7 +57,7 @@ export type Span = { readonly text: PrintableText; readonly tone: Tone };
 export type Line = readonly Span[];
 
 /** The glyphs and colors that the terminal can show. */
-export type TerminalLook = {
+export type Display = {
   readonly glyphs: 'ascii' | 'block';
   /** `none` keeps bold and inverse, `16` uses the terminal's own palette, and `256` uses fixed colors. */
   readonly colors: 'none' | '16' | '256';

@@ -4,14 +4,14 @@ import { renderScreenText } from './dashboard.tsx';
 import { ScreenBoundary } from './error-boundaries.tsx';
 import type { Host } from './host.ts';
 import { backgroundQuery, createInputFilter, filterStream } from './keys/terminal-input.ts';
-import type { TerminalLook } from './pane.ts';
+import type { Display } from './pane.ts';
 import { createScreen } from './screen.ts';
 import { initialState, type UiState } from './state.ts';
 
 export type RunScreenOptions = {
-  readonly look: TerminalLook;
+  readonly display: Display;
   /** Requires stdin to be a terminal. */
-  readonly keys: boolean;
+  readonly readsKeys: boolean;
   readonly queriesBackground?: boolean | undefined;
   readonly alternateScreen: boolean;
   readonly signal?: AbortSignal | undefined;
@@ -49,7 +49,7 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
   };
   const suspension = createSuspension(host, () => app, repaint);
   const screen = createScreen(host, {
-    look: options.look,
+    display: options.display,
     state: { ...initialState, ...options.state },
     ...getTerminalSize(stdout),
     tools: {
@@ -59,7 +59,7 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
       },
       repaint,
       suspend: suspension.stop,
-      text: () => renderScreenText(screen.frame()),
+      renderText: () => renderScreenText(screen.frame()),
     },
   });
   const onStdoutError = (error: NodeJS.ErrnoException) => {
@@ -90,10 +90,10 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
   const onRawMode = options.queriesBackground ? queryBackground : undefined;
   const instance = render(
     <ScreenBoundary>
-      <App screen={screen} keys={options.keys} onStart={onStart} onResize={onResize} onRawMode={onRawMode} />
+      <App screen={screen} readsKeys={options.readsKeys} onStart={onStart} onResize={onResize} onRawMode={onRawMode} />
     </ScreenBoundary>,
     {
-      ...(options.keys && { stdin: filterStream(process.stdin, filter) }),
+      ...(options.readsKeys && { stdin: filterStream(process.stdin, filter) }),
       alternateScreen: options.alternateScreen,
       incrementalRendering: true,
       interactive: true,

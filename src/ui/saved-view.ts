@@ -28,7 +28,7 @@ export function restoreView(view: SavedViewSettings): UiState {
     ...(chart !== 'auto' && { chart }),
     autoScale: get('scale') === 'visible',
     density: get('layout'),
-    header: get('header'),
+    hasFullHeader: get('header'),
     ongoingOnly: get('events') === 'ongoing',
   };
 }
@@ -53,7 +53,7 @@ export function captureView(
     scale: state.autoScale ? 'visible' : 'fixed',
     layout: state.density,
     panes: Object.fromEntries(paneIds.filter((id) => hidden.includes(id)).map((id) => [id, false])),
-    header: state.header,
+    header: state.hasFullHeader,
     events: state.ongoingOnly ? 'ongoing' : 'all',
     color: config?.color ?? 'auto',
     glyphs: config?.glyphs ?? 'auto',

@@ -8,7 +8,7 @@ import { diagnosticLetters, familyKeys, findKeyBinding, logKeys } from './keys/k
 import { sanitizePaste, toTypedCharacter } from './keys/terminal-input.ts';
 import { computeLayout, listVisiblePanes } from './layout.ts';
 import { listSortColumns } from './members/columns.ts';
-import type { Background, TerminalLook } from './pane.ts';
+import type { Background, Display } from './pane.ts';
 import type { ReducerContext, UiAction } from './reduce/action.ts';
 import { reduce } from './reduce/reduce.ts';
 import { getOpenPrompt, type UiState } from './state.ts';
@@ -17,7 +17,7 @@ import { getOpenPrompt, type UiState } from './state.ts';
 export type Screen = ReturnType<typeof createScreen>;
 
 export type ScreenOptions = {
-  readonly look: TerminalLook;
+  readonly display: Display;
   readonly state: UiState;
   readonly columns: number;
   readonly rows: number;
@@ -25,7 +25,7 @@ export type ScreenOptions = {
 };
 
 export function createScreen(host: Host, options: ScreenOptions) {
-  let { state, look, columns, rows } = options;
+  let { state, display, columns, rows } = options;
   let version = 0;
   let repaintCount = 0;
   let cached: { readonly version: number; readonly frame: Frame } | undefined;
@@ -43,7 +43,7 @@ export function createScreen(host: Host, options: ScreenOptions) {
     } else if ((state.scroll[target] ?? 0) > first) state = { ...state, scroll: { ...state.scroll, [target]: first } };
   };
 
-  const build = () => buildFrame(host, state, look, columns, rows);
+  const build = () => buildFrame(host, state, display, columns, rows);
   const frame = () => {
     if (cached?.version === version) return cached.frame;
     let next = build();
@@ -96,14 +96,14 @@ export function createScreen(host: Host, options: ScreenOptions) {
       else tools.notify('pasted text is ignored outside a prompt such as /', 'warning');
     },
     dispatch,
-    paints: () => repaintCount,
+    repaintCount: () => repaintCount,
     repaint() {
       repaintCount += 1;
       emitChange();
     },
     setBackground(background: Background) {
-      if (background === look.background) return;
-      look = { ...look, background };
+      if (background === display.background) return;
+      display = { ...display, background };
       emitChange();
     },
     resize(newColumns: number, newRows: number) {
@@ -172,7 +172,7 @@ const listFramePanes = ({ needs, state, columns, rows }: Frame) =>
   listVisiblePanes(computeLayout(columns, rows, needs, { ...state, overlay: { kind: 'none' } }), state);
 
 function toReducerContext(frame: Frame): ReducerContext {
-  const { view, state, facts, look, columns, rows, host } = frame;
+  const { view, state, facts, display, columns, rows, host } = frame;
   const { monitor } = host;
   return {
     view,
@@ -182,12 +182,12 @@ function toReducerContext(frame: Frame): ReducerContext {
     oldestAt: monitor.sampleAt(monitor.oldest)?.at ?? 0,
     newestAt: facts.newestAt,
     numberAt: monitor.numberAt,
-    visible: listFramePanes(frame),
-    sortable: view ? listSortColumns(view, columns, state.columns, look) : ['given'],
-    page: Math.max(1, rows - 4),
+    visiblePanes: listFramePanes(frame),
+    sortColumns: view ? listSortColumns(view, columns, state.columns, display) : ['given'],
+    pageRows: Math.max(1, rows - 4),
     metricPages: state.overlay.kind === 'metrics' ? host.metricPages(state.paused) : undefined,
     diagnostics: host.diagnostics.map(({ id }) => id),
     actions: screenActions.map(({ id }) => id),
-    advised: findSuggestedAction(frame.diagnosis.do),
+    advisedAction: findSuggestedAction(frame.diagnosis.do),
   };
 }

@@ -18,7 +18,7 @@ export type UiState = {
   readonly hidden: readonly PaneId[];
   readonly zoomed: boolean;
   /** Holds a member ID, so that the selection survives sorting and membership changes. */
-  readonly selected?: string | undefined;
+  readonly selectedId?: string | undefined;
   readonly sort: { readonly column: SortColumn; readonly inverted: boolean };
   readonly writers: { readonly sort: WriterSort; readonly inverted: boolean };
   /** Columns that the user switched on or off. The others are shown if they fit. */
@@ -28,7 +28,7 @@ export type UiState = {
   readonly chart?: AnyChart | undefined;
   readonly autoScale: boolean;
   readonly density: 'compact' | 'normal' | 'wide';
-  readonly header: boolean;
+  readonly hasFullHeader: boolean;
   readonly filter: string;
   /** The first visible row of each pane. For the writers pane, the selected row. */
   readonly scroll: Readonly<Partial<Record<PaneId, number>>>;
@@ -55,9 +55,9 @@ export type WriterSort = (typeof writerSorts)[number];
 /** The progress of a cluster action, as opposed to a reducer's `UiAction`. */
 export type ActionRunState = {
   /** Increases with each run. */
-  readonly number: number;
+  readonly sequence: number;
   readonly id: ActionId;
-  readonly member?: string | undefined;
+  readonly memberId?: string | undefined;
   readonly planned?: ActionPlan | NoPlan | undefined;
   /** The pending confirmation. `typed` is the user's input so far. */
   readonly question?: ConsentPrompt | undefined;
@@ -76,7 +76,7 @@ export type PromptState = {
 
 export type LogOverlay = {
   readonly kind: 'log';
-  readonly chosen?: string | undefined;
+  readonly selectedKey?: string | undefined;
   /** The keys of the rows whose children are shown. */
   readonly expanded?: readonly string[] | undefined;
   /** Nested here so that the overlay stays open while the user types a filter. */
@@ -120,7 +120,7 @@ export const initialState: UiState = {
   windowSeconds: 60,
   autoScale: false,
   density: 'normal',
-  header: true,
+  hasFullHeader: true,
   filter: '',
   scroll: {},
   acknowledged: [],

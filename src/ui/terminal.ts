@@ -1,5 +1,5 @@
 import type { ColorChoice, GlyphChoice } from '../model/core/option-values.ts';
-import type { Background, TerminalLook } from './pane.ts';
+import type { Background, Display } from './pane.ts';
 
 export type TerminalFacts = {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -12,26 +12,26 @@ export type TerminalFacts = {
 /** How `etcdoc top` uses the terminal. */
 export type TerminalSetup = {
   readonly mode: 'screen' | 'batch';
-  readonly look: TerminalLook;
-  readonly keys: boolean;
+  readonly display: Display;
+  readonly readsKeys: boolean;
   readonly queriesBackground: boolean;
 };
 
 export function detectTerminal(facts: TerminalFacts): TerminalSetup {
   const drawable = facts.stdoutIsTerminal && facts.env.TERM !== 'dumb';
-  const keys = drawable && facts.stdinIsTerminal;
-  const look = { glyphs: detectGlyphs(facts), colors: detectColors(facts), background: guessBackground(facts) };
-  const queriesBackground = keys && look.colors !== 'none' && !consoleTerms.test(facts.env.TERM ?? '');
-  return { mode: drawable ? 'screen' : 'batch', look, keys, queriesBackground };
+  const readsKeys = drawable && facts.stdinIsTerminal;
+  const display = { glyphs: detectGlyphs(facts), colors: detectColors(facts), background: guessBackground(facts) };
+  const queriesBackground = readsKeys && display.colors !== 'none' && !consoleTerms.test(facts.env.TERM ?? '');
+  return { mode: drawable ? 'screen' : 'batch', display, readsKeys, queriesBackground };
 }
 
 /** `braille` is still accepted for compatibility, and means `block`. */
-function detectGlyphs({ env, glyphs = 'auto' }: TerminalFacts): TerminalLook['glyphs'] {
+function detectGlyphs({ env, glyphs = 'auto' }: TerminalFacts): Display['glyphs'] {
   if (glyphs !== 'auto') return glyphs === 'ascii' ? 'ascii' : 'block';
   return isUtf8(env) && !consoleTerms.test(env.TERM ?? '') ? 'block' : 'ascii';
 }
 
-function detectColors({ env, color = 'auto' }: TerminalFacts): TerminalLook['colors'] {
+function detectColors({ env, color = 'auto' }: TerminalFacts): Display['colors'] {
   if (color === '16' || color === '256') return color;
   if (color === 'never') return 'none';
   if (color === 'auto' && (env.NO_COLOR || monochromeTerms.test(env.TERM ?? ''))) return 'none';

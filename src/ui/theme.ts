@@ -1,10 +1,10 @@
 import { Chalk } from 'chalk';
-import type { Background, Line, TerminalLook, Tone } from './pane.ts';
+import type { Background, Display, Line, Tone } from './pane.ts';
 
 type Styles = Readonly<Partial<Record<Tone, (text: string) => string>>>;
 
 /** Returns the line with the escape sequences of its tones. */
-export function paintLine(line: Line, { colors, background = 'dark' }: TerminalLook): string {
+export function paintLine(line: Line, { colors, background = 'dark' }: Display): string {
   const styles = colors === 'none' ? monochrome : themes[colors][background];
   return line.reduce((painted, { text, tone }) => painted + (styles[tone]?.(text) ?? text), '');
 }

@@ -11,12 +11,12 @@ const withoutPage: MemberView = { ...well, sample: { ...well.sample, metrics: un
 /** How many looks are taken, and what the last one says of m2, when the looks find it so. The last one stays. */
 async function looksAt(...found: readonly MemberView[]) {
   let looks = 0;
-  const now = async () => {
+  const sampleNow = async () => {
     looks += 1;
     return clusterView([leader, found[looks - 1] ?? found.at(-1) ?? well]);
   };
   const accessOf = ({ members }: ClusterView) => members[1]?.access;
-  const { value } = await sampleUntil({ now }, accessOf, (access) => access !== 'down');
+  const { value } = await sampleUntil({ sampleNow }, accessOf, (access) => access !== 'down');
   return { looks, access: value };
 }
 

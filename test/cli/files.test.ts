@@ -83,7 +83,7 @@ describe('the screen', () => {
   const session = createSession({
     monitor,
     open: () => Promise.reject(new Error('not opened here')),
-    writer: () => undefined,
+    getRecorder: () => undefined,
   });
   const recording = { get: async () => createRecordingSwitch(undefined), current: undefined };
   const options = { session, monitor, endpoints: [], intervalSeconds: 2, recording, actionsDisabledReason: undefined };

@@ -12,30 +12,30 @@ const old = {
 const withSetting = (key: string): DaemonConfig => ({ ...old, settings: { ...old.settings, [key]: 'another' } });
 
 test('the same configuration has no changes', () => {
-  expect(diffConfigs(old, structuredClone(old))).toEqual({ now: [], later: [] });
+  expect(diffConfigs(old, structuredClone(old))).toEqual({ applied: [], deferred: [] });
 });
 
 test('a line of the config file that has only moved is no change', () => {
-  expect(diffConfigs(old, withSetting('certFrom'))).toEqual({ now: [], later: [] });
+  expect(diffConfigs(old, withSetting('certFrom'))).toEqual({ applied: [], deferred: [] });
 });
 
 test.each(Object.keys(old.settings).filter((key) => !key.endsWith('From')))(
   'a changed %s applies immediately, or keeps its old value and is reported as needing a restart',
   (key) => {
     const fresh = withSetting(key);
-    const { now, later } = diffConfigs(old, fresh);
-    expect(now.length + later.length).toBe(1);
+    const { applied, deferred } = diffConfigs(old, fresh);
+    expect(applied.length + deferred.length).toBe(1);
     const { settings } = mergeReloadable(old, fresh);
-    expect(settings).toEqual(later.length > 0 ? old.settings : fresh.settings);
+    expect(settings).toEqual(deferred.length > 0 ? old.settings : fresh.settings);
   },
 );
 
 test('only the settings of the listener need a restart', () => {
-  const waits = Object.keys(old.settings).filter((key) => diffConfigs(old, withSetting(key)).later.length > 0);
+  const waits = Object.keys(old.settings).filter((key) => diffConfigs(old, withSetting(key)).deferred.length > 0);
   expect(waits.sort()).toEqual(['listen', 'metrics', 'tlsCertFile', 'tlsKeyFile', 'tokenFile']);
   const { plan } = { plan: { endpoints: ['http://b:2379'] } } as unknown as DaemonConfig;
   expect(diffConfigs(old, { ...old, plan, outputs: { webhook: { url: 'http://h' } } })).toEqual({
-    now: ['connection', 'outputs'],
-    later: [],
+    applied: ['connection', 'outputs'],
+    deferred: [],
   });
 });

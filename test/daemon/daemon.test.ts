@@ -32,7 +32,7 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
     clock: () => ({ at: beginning, mono }),
     hostUptimeSeconds: () => uptimeAtStart + mono / 1000 - 1000,
     lines: { dropped: () => 0, stuckSeconds: () => 0 },
-    outputs: () => new Map(),
+    getOutputCounts: () => new Map(),
   });
   const news = () => {
     const lines = said;
@@ -163,7 +163,7 @@ describe('a daemon', () => {
   });
 
   test('leaves the alerts of the cluster to the daemon of the lowest id, but shows and counts them', () => {
-    const { addSample, state } = daemonBesideC({}, { probe: () => undefined, answers: () => true });
+    const { addSample, state } = daemonBesideC({}, { probe: () => undefined, isAlive: () => true });
     addSample(threeAt(0));
     expect(addSample(threeAt(15, full))).toEqual([]);
     expect(state.firing.map(({ alert }) => alert.check)).toContain('alarm-nospace');
@@ -171,7 +171,7 @@ describe('a daemon', () => {
   });
 
   test('of scope cluster reports everything', () => {
-    const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, answers: () => true });
+    const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
     addSample(threeAt(0));
     expect(addSample(threeAt(15, full))).toContain('raised alarm-nospace cluster');
   });

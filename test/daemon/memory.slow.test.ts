@@ -59,7 +59,7 @@ test('after a day of samples the daemon uses no more memory than after its first
     },
     hostUptimeSeconds: () => 86_400,
     clock: () => ({ at: mono, mono }),
-    outputs: () => new Map(),
+    getOutputCounts: () => new Map(),
   });
   const take = (number: number) => {
     const seconds = number * intervalSeconds;

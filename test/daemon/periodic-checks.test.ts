@@ -23,7 +23,7 @@ test('each file that cannot be used is reported once, and again when it has been
         },
       },
     },
-    outputs: { newProblems: () => [] },
+    outputs: { takeNewProblems: () => [] },
     peers: { problem: () => now.ofPeers },
     log: { message: (level: string, msg: string, text: string) => void said.push(`${level} ${msg} ${text}`) },
   };

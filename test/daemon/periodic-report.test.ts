@@ -13,7 +13,7 @@ function reports(reportEvery: string | undefined, seconds: readonly number[], c:
   const report = createPeriodicReport();
   return seconds.flatMap((at) => {
     const sample = threeAt(at, { c }, { interval: 15 });
-    const entry = report.due(monitor.push(sample), sample.mono, configuration);
+    const entry = report.takeDue(monitor.push(sample), sample.mono, configuration);
     return entry ? [{ at, entry }] : [];
   });
 }

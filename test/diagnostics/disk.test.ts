@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openHost } from '../../src/collector/discovery/host-files.ts';
-import { computeDiskActivity, readDiskCounters } from '../../src/collector/host/disk-statistics.ts';
+import { computeDiskActivity, readDiskCounters } from '../../src/collector/host/disk-stats.ts';
 import { concludeDisk, type DiskEvidence, diskDiagnostic } from '../../src/diagnostics/disk.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
@@ -30,7 +30,7 @@ const conclude = (change: Partial<DiskEvidence>) =>
       { label: 'sda', ...busy, writeSeconds: 0.02, flushSeconds: 0.01 },
     ],
     writers: [backup, etcd],
-    unread: 0,
+    deniedProcesses: 0,
     view: undefined,
     ...change,
   });
@@ -66,7 +66,7 @@ test('a disk without writes is not called fast', () => {
 });
 
 test('uses configured thresholds', () => {
-  const view = { ...healthyView(), bounds: { walFsyncP99: { warning: 0.05 } } };
+  const view = { ...healthyView(), levelOverrides: { walFsyncP99: { warning: 0.05 } } };
   expect(conclude({ view }).verdict).toBe('ok');
 });
 

@@ -97,7 +97,7 @@ function fakeClient(member: FakeMember, asked: bigint[]): EtcdClient {
           : answer({ seconds: 0.002, revision }),
     keys: () => answer({ count: 0, keys: [] }),
     get: () => answer(undefined),
-    getLatest: () => answer({ seconds: 0.002, found: undefined }),
+    getLinearizable: () => answer({ seconds: 0.002, found: undefined }),
     values: () => Promise.reject(new Error('no diagnostic reads nodes')),
     watch: () => answer(undefined),
     snapshot: () => answer(undefined),

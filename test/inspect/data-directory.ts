@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
 import { field, numberField } from '../collector/etcd-files/protobuf-fields.ts';
 import { type Buckets, boltBytes } from '../collector/etcd-files/write-bolt.ts';
-import { type LoggedRecord, logBytes, putRequest } from '../collector/etcd-files/write-log.ts';
+import { type LoggedRecord, logBytes, putRequest } from '../collector/etcd-files/write-wal.ts';
 import { bucketsAt, keyBucket } from './stored.ts';
 
 const hex = (value: number) => value.toString(16).padStart(16, '0');

@@ -16,11 +16,11 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const dataDirectory = (shape: Shape = {}) => makeDataDirectory(mkdtempSync(join(folder, 'etcd-')), shape);
 
 const judged = async (path: string) => {
-  const inspected = (await inspectPath(path)) ?? expect.fail(`${path} holds nothing`);
-  return { inspected, judgement: assessInspection(inspected) };
+  const inspection = (await inspectPath(path)) ?? expect.fail(`${path} holds nothing`);
+  return { inspection, assessment: assessInspection(inspection) };
 };
 const verdict = async (shape: Shape) => {
-  const { level, headline, notes } = (await judged(dataDirectory(shape))).judgement;
+  const { level, headline, notes } = (await judged(dataDirectory(shape))).assessment;
   return [level, headline, ...notes.map(({ text }) => text)];
 };
 
@@ -96,7 +96,7 @@ describe('the only member, with a database older than its raft snapshot', () => 
       snapshots: [5, 15],
       ...change,
     };
-    return textsOf((await judged(dataDirectory(shape))).judgement.notes[0]?.steps).join('\n');
+    return textsOf((await judged(dataDirectory(shape))).assessment.notes[0]?.steps).join('\n');
   };
 
   test('replays its WAL after a copy', async () => {
@@ -141,9 +141,9 @@ describe('a WAL', () => {
       ['0000000000000000-0000000000000000.wal', '0000000000000001-000000000000000b.wal'][file] ?? '',
     );
     writeFileSync(path, change(readFileSync(path)));
-    const { inspected, judgement } = await judged(wal);
-    if (inspected.kind !== 'log') throw new Error(`${inspected.kind} is not a log`);
-    return { ...inspected.log, level: judgement.level };
+    const { inspection, assessment } = await judged(wal);
+    if (inspection.kind !== 'log') throw new Error(`${inspection.kind} is not a log`);
+    return { ...inspection.log, level: assessment.level };
   };
   const withoutEnd = (bytes: Buffer) => bytes.subarray(0, bytes.length - 2048);
 
@@ -157,8 +157,8 @@ describe('a WAL', () => {
         { committed: 6, term: 3 },
       ],
     ];
-    const { inspected } = await judged(join(dataDirectory({ files }), 'member/wal'));
-    expect(inspected).toMatchObject({
+    const { inspection } = await judged(join(dataDirectory({ files }), 'member/wal'));
+    expect(inspection).toMatchObject({
       kind: 'log',
       log: {
         memberId: 'abc',

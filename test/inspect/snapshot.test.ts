@@ -26,9 +26,9 @@ async function judged(bytes: Buffer | string, at = path) {
   return await judgedAt(at);
 }
 async function judgedAt(at: string) {
-  const inspected = (await inspectPath(at)) ?? expect.fail('a file gives a result');
-  const judgement = assessInspection(inspected);
-  return { inspected, judgement, ...judgement, said: judgement.notes.map(({ text }) => text).join(' ') };
+  const inspection = (await inspectPath(at)) ?? expect.fail('a file gives a result');
+  const assessment = assessInspection(inspection);
+  return { inspection, assessment, ...assessment, said: assessment.notes.map(({ text }) => text).join(' ') };
 }
 const find = (key: string) => findKeyInFile(path, key, new AbortController().signal);
 
@@ -60,8 +60,8 @@ describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
     const plain = await judged(snapshot);
     const value = await find('/k/7');
     const packed = await judged(pack(snapshot));
-    expect(packed.inspected).toEqual({ ...plain.inspected, packed: expect.anything() });
-    expect(packed.judgement).toEqual(plain.judgement);
+    expect(packed.inspection).toEqual({ ...plain.inspection, packed: expect.anything() });
+    expect(packed.assessment).toEqual(plain.assessment);
     expect(await find('/k/7')).toEqual(value ?? expect.fail('the key is there'));
   });
 
@@ -78,8 +78,8 @@ test('whichever bytes of a compressed snapshot change, it is damaged or has its 
   const bytes = gzipSync(snapshot);
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 10, max: bytes.length - 1 }), fc.nat(255), async (at, byte) => {
-      const { level, inspected } = await judged(Buffer.from(bytes).fill(byte, at, at + 1));
-      if (level !== 'critical') expect(inspected).toMatchObject({ database: { checksum: 'right', keys: 40 } });
+      const { level, inspection } = await judged(Buffer.from(bytes).fill(byte, at, at + 1));
+      if (level !== 'critical') expect(inspection).toMatchObject({ database: { checksum: 'right', keys: 40 } });
     }),
     { numRuns: 100 },
   );
@@ -96,9 +96,9 @@ describe('a snapshot too large to buffer', () => {
   test.each(['gzip', 'zstd', 'zip', 'tar', 'tar.gz', 'gzip in tar'])(
     'in %s is intact, and its command decompresses it',
     async (name) => {
-      const { level, inspected } = await judgedLarge(packings[name]?.(large) ?? expect.fail(name));
-      expect({ level, kind: inspected.kind }).toEqual({ level: 'ok', kind: 'outline' });
-      const command = inspected.packed?.unpack ?? '';
+      const { level, inspection } = await judgedLarge(packings[name]?.(large) ?? expect.fail(name));
+      expect({ level, kind: inspection.kind }).toEqual({ level: 'ok', kind: 'outline' });
+      const command = inspection.packed?.unpack ?? '';
       await expect(find('/k/7')).rejects.toThrow(`too large to hold in memory: unpack it first: ${command}`);
       execFileSync('sh', ['-c', command], { cwd: folder });
       expect(readFileSync(join(folder, 'unpacked.db')).equals(large)).toBe(true);
@@ -110,7 +110,7 @@ describe('a snapshot too large to buffer', () => {
     ['changed', Buffer.from(large).fill(0, 5e6, 5e6 + 9000), 'critical'],
     ['without a checksum', database, 'unknown'],
   ])('is not intact when it is %s', async (_, bytes, level) => {
-    expect(await judgedLarge(gzipSync(bytes))).toMatchObject({ level, inspected: { kind: 'outline' } });
+    expect(await judgedLarge(gzipSync(bytes))).toMatchObject({ level, inspection: { kind: 'outline' } });
   });
 
   test("is distinguished from another program's database", async () => {
@@ -126,7 +126,7 @@ describe('a snapshot too large to buffer', () => {
   test('is read no further after the signal', async () => {
     writeFileSync(path, gzipSync(large));
     const stop = new AbortController();
-    const reading = readSnapshot(path, { signal: stop.signal, progress: () => stop.abort(new Error('stopped')) });
+    const reading = readSnapshot(path, { signal: stop.signal, onProgress: () => stop.abort(new Error('stopped')) });
     await expect(reading).rejects.toThrow();
   });
 });

@@ -21,10 +21,10 @@ describe('the loop', () => {
     let drawn = 0;
     await runLoop(always, {
       steps: [
-        { name: 'recording', take: () => Promise.reject(new Error('disk full')) },
-        { name: 'drawing', take: () => void drawn++ },
+        { name: 'recording', run: () => Promise.reject(new Error('disk full')) },
+        { name: 'drawing', run: () => void drawn++ },
       ],
-      failed: (what, error) => failures.push(`${what}: ${(error as Error).message}`),
+      onError: (what, error) => failures.push(`${what}: ${(error as Error).message}`),
       signal: forever,
     });
     expect(drawn).toBe(3);
@@ -42,8 +42,8 @@ describe('the loop', () => {
     };
     const taken: number[] = [];
     const failures: unknown[] = [];
-    const steps = [{ name: 'take', take: ({ at }: ClusterSample) => void taken.push(at) }];
-    await runLoop(breaking, { steps, failed: (what) => failures.push(what), signal: forever, retryMs: 1 });
+    const steps = [{ name: 'take', run: ({ at }: ClusterSample) => void taken.push(at) }];
+    await runLoop(breaking, { steps, onError: (what) => failures.push(what), signal: forever, retryMs: 1 });
     expect(taken).toHaveLength(3);
     expect(failures).toEqual(['polling', 'polling']);
   });
@@ -55,7 +55,7 @@ describe('the loop', () => {
         throw new UsageError('--replay', ', not a recording');
       },
     };
-    await expect(runLoop(wrong, { steps: [], failed: () => {}, signal: forever, retryMs: 1 })).rejects.toThrow(
+    await expect(runLoop(wrong, { steps: [], onError: () => {}, signal: forever, retryMs: 1 })).rejects.toThrow(
       ', not a recording',
     );
   });
@@ -66,13 +66,13 @@ describe('the loop', () => {
     const steps = [
       {
         name: 'stop',
-        take: () => {
+        run: () => {
           taken += 1;
           if (taken === 2) stop.abort();
         },
       },
     ];
-    await runLoop(always, { steps, failed: () => {}, signal: stop.signal });
+    await runLoop(always, { steps, onError: () => {}, signal: stop.signal });
     expect(taken).toBe(2);
   });
 });
@@ -91,7 +91,7 @@ describe('a session', () => {
     const session = createSession({
       monitor,
       open: async () => feed(always),
-      writer: () => ({ write: (one) => written.push(one) }),
+      getRecorder: () => ({ write: (one) => written.push(one) }),
     });
     session.mark({ at: 1, text: 'here' });
     let heard = 0;
@@ -105,12 +105,12 @@ describe('a session', () => {
 
   test('goes on when the recording fails, and reports it', async () => {
     const monitor = createMonitor({ windowSeconds: 60 });
-    const writer = () => ({
+    const getRecorder = () => ({
       write: () => {
         throw new Error('no space');
       },
     });
-    const session = createSession({ monitor, open: async () => feed(always), writer });
+    const session = createSession({ monitor, open: async () => feed(always), getRecorder });
     await session.run();
     expect(session.problem()).toBe('recording failed: no space');
     expect(monitor.newest).toBe(2);
@@ -119,7 +119,7 @@ describe('a session', () => {
   test('controls a feed that opens later, and closes it', async () => {
     const steered: string[] = [];
     const monitor = createMonitor({ windowSeconds: 60 });
-    const session = createSession({ monitor, open: async () => feed(always, steered), writer: () => undefined });
+    const session = createSession({ monitor, open: async () => feed(always, steered), getRecorder: () => undefined });
     session.control((one) => one.setInterval(5));
     await session.run();
     session.control((one) => one.sampleNow());
@@ -130,7 +130,7 @@ describe('a session', () => {
   test('that was stopped before its feed was open takes no sample', async () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const steered: string[] = [];
-    const session = createSession({ monitor, open: async () => feed(always, steered), writer: () => undefined });
+    const session = createSession({ monitor, open: async () => feed(always, steered), getRecorder: () => undefined });
     session.stop();
     await session.run();
     expect([monitor.newest, steered]).toEqual([-1, ['close']]);

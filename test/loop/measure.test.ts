@@ -20,7 +20,7 @@ test('members without a known uptime are measured for a minute before one may be
   const member = { page: false } as const;
   const hidden = () => feedOf(5, () => ({ a: member, b: member, c: member }));
   const samples: number[] = [];
-  const options = { windowSeconds: 5, samples: 2, limitMs: 30_000, onSample: (count: number) => samples.push(count) };
+  const options = { windowSeconds: 5, samples: 2, timeoutMs: 30_000, onSample: (count: number) => samples.push(count) };
   const short = await sampleFeed(hidden(), options);
   expect([samples.length, short && assessDrains(short).map(({ answer }) => answer)]).toEqual([
     2,
@@ -28,7 +28,7 @@ test('members without a known uptime are measured for a minute before one may be
   ]);
   const long = await sampleFeed(hidden(), {
     ...options,
-    more: { isNeeded: (view) => assessDrains(view).some(({ answer }) => answer === 'wait'), maxMs: 30_000 },
+    extension: { isNeeded: (view) => assessDrains(view).some(({ answer }) => answer === 'wait'), maxMs: 30_000 },
   });
   expect([samples.length - 2, long && assessDrains(long).map(({ answer }) => answer)]).toEqual([
     13,
@@ -43,8 +43,8 @@ describe('a voter that sees no leader while others have one', () => {
     const view = await sampleFeed(feedOf(windowSeconds, plan), {
       windowSeconds,
       samples: 2,
-      limitMs: 30_000,
-      more: { isNeeded: needsMoreSamples, maxMs: 30_000, intervalSeconds: 1 },
+      timeoutMs: 30_000,
+      extension: { isNeeded: needsMoreSamples, maxMs: 30_000, intervalSeconds: 1 },
       onSample: (count) => {
         samples = count;
       },

@@ -47,7 +47,7 @@ const totals: DaemonTotals = {
 const thisProcess = watchProcess();
 const own: Parameters<typeof collectDaemonMetrics>[1] = {
   version: '0.0.0',
-  traffic: { answered: new Map(), refused: new Map(), openConnections: 0 },
+  traffic: { responses: new Map(), rejections: new Map(), openConnections: 0 },
   process: thisProcess.families(),
 };
 thisProcess.close();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';
-import { quietChecks } from '../../src/model/checks/checks.ts';
+import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { mixinRules } from '../../src/model/rules/mixin.ts';
 import { platform9Rules } from '../../src/model/rules/platform9.ts';
@@ -113,7 +113,7 @@ describe('the rules on what etcdoc exposes', () => {
     const queried = ownRules.flatMap(
       ({ expr }) => /etcdoc_alert_active\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
     );
-    expect(queried).toEqual(checkIds.filter((id) => !quietChecks.includes(id)));
+    expect(queried).toEqual(checkIds.filter((id) => !nonAlertingChecks.includes(id)));
     expect(new Set(ownRules.map(({ alert }) => alert)).size).toBe(ownRules.length);
   });
 

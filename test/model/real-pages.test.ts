@@ -29,7 +29,7 @@ describe.each([...fixturePages])('etcd %s', (name, text) => {
 
   test('has every metric that its release exposes', () => {
     const missing = metricIds.filter((id) => member?.readings[id].unknown?.reason === 'not-exposed');
-    expect(missing.filter((id) => metricRegistry[id].needs === undefined)).toEqual(absent[version] ?? []);
+    expect(missing.filter((id) => metricRegistry[id].requiredOption === undefined)).toEqual(absent[version] ?? []);
     expect(member?.readings.snapshotsInFlight.unknown?.reason).toBe('no-observations');
   });
 

@@ -6,8 +6,8 @@ import type { MemberSample } from '../../src/model/sample/sample.ts';
 import type { Alert, EventEntry, Finding } from '../../src/model/view/finding.ts';
 import type { MemberIssue, MemberState } from '../../src/model/view/member-state.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { withHappenings } from './happenings-of.ts';
 import { type MemberPlan, memberOf, type Page, sampleOf } from './samples.ts';
+import { withHappenings } from './timeline-entries.ts';
 
 /** The moment of every made-up view, wall ms. */
 export const at = Date.UTC(2026, 10, 21, 14, 2, 11);
@@ -148,7 +148,7 @@ export function clusterView(some: readonly MemberView[], given: Partial<ClusterV
       name: leader?.label,
       since: at - 532_800_000,
       changes: 0,
-      changesSeconds: 3600,
+      coveredSeconds: 3600,
       spans: leader ? [{ fromAt: at - 240_000, toAt: at, id: leader.id, name: leader.label, term: 42n }] : [],
     },
     term: 42n,

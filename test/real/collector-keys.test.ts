@@ -53,7 +53,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
     };
     const first = setInterval(() => void member.api.put('/first', 'x').catch(() => undefined), 50);
     try {
-      await client.watch(all, onWrites, { forMs: 60_000, deadlineMs: 10_000, signal: stopping.signal });
+      await client.watch(all, onWrites, { durationMs: 60_000, deadlineMs: 10_000, signal: stopping.signal });
       throw new Error('the watch has ended by itself');
     } catch (error) {
       return { seen, error: (error as Error).message };
@@ -83,7 +83,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
 
   test('are watched for the time that was asked', async () => {
     const started = performance.now();
-    await client.watch(all, () => undefined, { forMs: 400, deadlineMs: 5_000 });
+    await client.watch(all, () => undefined, { durationMs: 400, deadlineMs: 5_000 });
     expect(performance.now() - started).toBeGreaterThanOrEqual(399);
   });
 

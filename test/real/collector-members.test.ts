@@ -29,7 +29,7 @@ afterAll(async () => {
 async function look(): Promise<ClusterView> {
   const watch = watchMembers(toLabConnection(cluster), { windowSeconds: 5, signal: new AbortController().signal });
   try {
-    return (await watch.now()) ?? expect.fail('it was not stopped');
+    return (await watch.sampleNow()) ?? expect.fail('it was not stopped');
   } finally {
     watch.close();
   }

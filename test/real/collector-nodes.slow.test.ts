@@ -132,7 +132,7 @@ test('matches a node by an address unique to one member and one node, and does n
   let stored: StoredNodes | undefined;
   const found = async (now: number) => {
     do stored = await readNodes({ read: values.read, members, isFull: false, now }, stored);
-    while (stored.search?.next !== undefined);
+    while (stored.search?.nextKey !== undefined);
     return hosts.map((id) => stored?.nodes.get(id)).map((node) => node?.name ?? node?.problem?.split(', and ')[1]);
   };
   const expected = [

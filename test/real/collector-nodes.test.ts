@@ -19,7 +19,9 @@ test('the first sample has the nodes, and the one in which a member is gone has 
   const expected = { name: 'cp-2', cordoned: false, ready: true, kubeletAt: 1_790_000_000_123 };
   expect(nodeIn(await sampling(toLabConnection(cluster), { statusOnly: true }).next(), 'cp-2')).toEqual(expected);
   const watch = watchCluster(toLabConnection(cluster), new AbortController().signal);
-  expect((await watch.now().finally(watch.close))?.members.map(({ sample }) => sample.node)).toContainEqual(expected);
+  expect((await watch.sampleNow().finally(watch.close))?.members.map(({ sample }) => sample.node)).toContainEqual(
+    expected,
+  );
   const { next, until } = sampling(toLabConnection(cluster));
   expect(nodeIn(await next(), 'cp-2')).toEqual(expected);
   // Only an election may have added an entry.
@@ -60,7 +62,7 @@ test('the WAL shows drain progress unless nodes are disabled', async () => {
   await kubernetes.addNodes();
   const connection = toLabConnection(cluster, { dataDir: cluster.members[0]?.dataDir });
   const { now } = sampling(connection, { intervalSeconds: 30, followsPods: true });
-  const off = sampling({ ...connection, withoutNodes: true }, { intervalSeconds: 30 });
+  const off = sampling({ ...connection, skipNodes: true }, { intervalSeconds: 30 });
   await Promise.all([now(), off.now()]);
   await kubernetes.putPod('a', 'cp-1');
   await kubernetes.putPod('proxy', 'cp-1', { owner: 'DaemonSet' });

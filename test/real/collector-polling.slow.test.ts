@@ -129,7 +129,7 @@ describe('failures', () => {
     const cluster = await clusterOf({ members: 3 });
     const one = polling(toLabConnection(cluster));
     await one.until('all members', allFull(3));
-    const patient = polling(toLabConnection(cluster), { intervalSeconds: 60, sampleAfterLoss: true });
+    const patient = polling(toLabConnection(cluster), { intervalSeconds: 60, sampleOnDisconnect: true });
     await patient.until('all members', allFull(3));
     const killed = await pickFollower(cluster);
     const isRefused = (next: ClusterSample) => rowOf(next, killed.name)?.statusError?.kind === 'refused';

@@ -12,7 +12,8 @@ import { pollingOfFile } from './collector-polling.ts';
 const { clusterOf } = pollingOfFile();
 
 test('a local member has host and data directory stats across restarts, and only disk stats while down', async () => {
-  const cluster = await clusterOf({ quotaBytes: 16 * 2 ** 30 });
+  // The name is unique, because a process is matched by name and start time, and other tests start members too.
+  const cluster = await clusterOf({ names: ['host-stats'], quotaBytes: 16 * 2 ** 30 });
   const [member = expect.fail()] = cluster.members;
   const { until } = sampling(toLabConnection(cluster));
   const monitor = createMonitor({ windowSeconds: 10 });
@@ -59,5 +60,5 @@ test('the control plane is read without a write, unless nodes are turned off', a
     'no member was found on node cp-2 with the control-plane role',
   );
   expect((await api.status()).raftIndex).toBe(raftIndex);
-  expect((await sampling(toLabConnection(cluster, { withoutNodes: true })).next()).controlPlane).toBeUndefined();
+  expect((await sampling(toLabConnection(cluster, { skipNodes: true })).next()).controlPlane).toBeUndefined();
 });

@@ -22,9 +22,9 @@ test('no call fails when a user change invalidates all JSON Web Tokens', async (
   closers.push(reader.close, writer.close);
   const key = Buffer.from('k');
   const lease = await writer.grantLease(60, 5_000);
-  expect((await reader.getLatest(key, 5_000)).found).toBeUndefined();
+  expect((await reader.getLinearizable(key, 5_000)).found).toBeUndefined();
   await member.api.userAdd('somebody', 'x');
   await writer.put({ key, value: Buffer.from('v'), lease }, 5_000);
   await member.api.userAdd('somebody-else', 'x');
-  expect(Buffer.from((await reader.getLatest(key, 5_000)).found?.value ?? []).toString()).toBe('v');
+  expect(Buffer.from((await reader.getLinearizable(key, 5_000)).found?.value ?? []).toString()).toBe('v');
 });

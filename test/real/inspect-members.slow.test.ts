@@ -51,9 +51,9 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
       await write();
       for (const member of [first, second]) {
         await terminate(member);
-        const { log } = await judged(member.dataDir);
-        expect(log?.kinds.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['put', 'member attributes']));
-        expect(log?.kinds.map(({ kind }) => kind)).not.toContain('transaction');
+        const { wal } = await judged(member.dataDir);
+        expect(wal?.kinds.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['put', 'member attributes']));
+        expect(wal?.kinds.map(({ kind }) => kind)).not.toContain('transaction');
         await restart(cluster, member, { version });
       }
       for (const member of cluster.members.slice(2)) await restart(cluster, member, { version });

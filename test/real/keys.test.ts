@@ -122,7 +122,7 @@ test.each(sources)('the list of %s ends quietly when nobody reads it', async (na
 
 test('a list is of one revision, and fails when that is compacted', async () => {
   const connection = toLabConnection(cluster);
-  const once = { windowSeconds: 0, samples: 1, limitMs: 20_000 };
+  const once = { windowSeconds: 0, samples: 1, timeoutMs: 20_000 };
   const view =
     (await sampleFeed(
       createStatusFeed(async () => connection),

@@ -77,7 +77,7 @@ test('in top the second count is compared with the first', async () => {
     const session = createSession({
       monitor,
       open: () => Promise.reject(new Error('not opened')),
-      writer: () => undefined,
+      getRecorder: () => undefined,
     });
     const recording = { get: async () => createRecordingSwitch(undefined), current: undefined };
     const options = {

@@ -54,7 +54,7 @@ const ran = new Set<string>();
 describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => {
   let cluster: LabCluster;
   let env: Readonly<Record<string, string>>;
-  let reach: ConnectionSettings;
+  let connection: ConnectionSettings;
 
   beforeAll(async () => {
     for (const kind of ran) if (calledBy(kind).includes('etcdctl')) ran.delete(kind);
@@ -62,7 +62,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     const { directory, endpoints, tls } = cluster;
     env = { PATH: await programsInPath(directory, version), HOME: directory, ETCDOC_HOST_ROOT: directory };
     const flags = { endpoints: endpoints[0], cacert: tls?.ca, cert: tls?.cert, key: tls?.key };
-    ({ reach } = planConnection(readSettings(connectionKeys, flags, {}, undefined)));
+    ({ connection } = planConnection(readSettings(connectionKeys, flags, {}, undefined)));
     await writeMuch();
   });
   afterAll(() => cluster?.stop());
@@ -85,7 +85,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     const d = cluster.members.find(({ name }) => name === 'late') ?? (isLate && (await addLearner(cluster, 'late')));
     if (b === undefined || c === undefined) throw new Error('fewer than three members');
     const { revision } = await a.api.status();
-    const view = viewOf(asIfOf(samples, { a, b, c, ...(d && { d }) }, revision), { reach });
+    const view = viewOf(asIfOf(samples, { a, b, c, ...(d && { d }) }, revision), { connection });
     const cause = view.causes.find((one) => one.cause === id);
     if (cause === undefined) throw new Error(`${id} did not come about`);
     const exports = cause.exports === undefined ? '' : `${cause.exports}; `;
@@ -97,7 +97,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
         command &&
         agreedTo(
           command
-            .replace(/\bFILE$/, reach.cert ?? '')
+            .replace(/\bFILE$/, connection.cert ?? '')
             .replace('PEER_URL', c.peerUrl)
             .replace(/(?<=etcdoc move-leader )\w$/, (label) => names[label] ?? label),
         ),

@@ -3,7 +3,7 @@ import { formatActionJson, formatNoPlan } from '../../src/report/action-report.t
 
 test('the JSON of a refusal includes the first step', () => {
   const planned = { kind: 'refused', reason: 'm3 is unreachable', advice: 'run etcdoc check' } as const;
-  const json = formatActionJson({ action: 'defrag', at: 0, how: 'refused', exitCode: 1, planned });
+  const json = formatActionJson({ action: 'defrag', at: 0, status: 'refused', exitCode: 1, planned });
   expect(JSON.parse(json)).toMatchObject({ summary: 'm3 is unreachable', next: 'run etcdoc check', plan: [] });
 });
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { metricIds } from '../../src/model/metrics/registry.ts';
-import { causeNames } from '../../src/model/view/cause.ts';
+import { allCauseIds } from '../../src/model/view/cause.ts';
 import { type CheckV1, checkV1 } from '../../src/report/schema/check-v1.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -42,7 +42,7 @@ function unknownNames({ members, findings, causes, unmeasured }: CheckV1): strin
     ...without(checks, checkIds),
     ...without(
       causes.map(({ cause }) => cause),
-      causeNames,
+      allCauseIds,
     ),
     ...without(
       members.flatMap(({ readings }) => Object.keys(readings)),

@@ -112,12 +112,12 @@ describe('what was lost', () => {
 test('a long period retains little data but keeps its worst values', async () => {
   const samples = alone(Array.from({ length: 1200 }, (_, at) => ({ status: at > 0 && at < 20 ? false : {} })));
   const marked = samples.map((sample, at) => ({ ...sample, marks: [{ at: sample.at, text: `${at}` }] }));
-  const { columns, members, timeline, leftOut } = await periodOf(marked);
+  const { columns, members, timeline, omittedCount } = await periodOf(marked);
   expect(columns.length).toBeLessThanOrEqual(maxPeriodColumns);
   expect(members[0]?.downtime?.seconds).toBe(38);
   expect(timeline[0]?.severity).toBe('critical');
-  expect(leftOut).toBeGreaterThan(0);
-  expect(timeline.filter(({ severity }) => severity === 'info').length + leftOut).toBeGreaterThanOrEqual(1200);
+  expect(omittedCount).toBeGreaterThan(0);
+  expect(timeline.filter(({ severity }) => severity === 'info').length + omittedCount).toBeGreaterThanOrEqual(1200);
 });
 
 test('untrusted text cannot inject markup or terminal escapes', async () => {

@@ -41,7 +41,7 @@ test.each([
 test.each([
   ['nothing looks slow', young(unseen, 0.004)],
   ['the check is disabled', { ...young(seenOnce, 0.409), unmeasured: [] }],
-  ['the bound allows it', { ...young(unseen, 0.409), bounds: { peerRttP99: { warning: 0.3 } } }],
+  ['the bound allows it', { ...young(unseen, 0.409), levelOverrides: { peerRttP99: { warning: 0.3 } } }],
 ])('no message when %s', (_, view) => {
   expect(formatBriefReport(view, { failOn: 'critical' })).not.toContain('Not confirmed');
   expect(JSON.parse(formatCheckJson(view, { failOn: 'critical' })).diagnosis.unjudged).toEqual([]);

@@ -10,7 +10,7 @@ import { readRuntimeVersions, runtimeParts } from '../../scripts/runtime-parts.t
 import { listBundledModules, listBundledPackages, renderExecutableNotices } from '../../scripts/third-party-notices.ts';
 import { readConfigFile } from '../../src/cli/options/config-file.ts';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
-import { type SettingDefinition, settings } from '../../src/cli/options/settings.ts';
+import { allSettings, type SettingDefinition } from '../../src/cli/options/settings.ts';
 import { defaultViewSettings } from '../../src/model/view/view-options.ts';
 
 const { metafile } = await build({ ...bundleOptions, entryPoints: ['src/cli/main.ts'], write: false, metafile: true });
@@ -28,7 +28,7 @@ test('as it is installed, the example of the config file sets nothing', async ()
 
 test('the example config is valid when uncommented and has every key', () => {
   const config = parseConfig(configExample().replace(/^#(?=\w| {2})/gm, ''), 'config.yaml');
-  const missing = Object.values<SettingDefinition>(settings).filter(
+  const missing = Object.values<SettingDefinition>(allSettings).filter(
     ({ config: key }) => config.getValue(key) === undefined,
   );
   expect(missing).toEqual([]);

@@ -37,7 +37,7 @@ test('a hang blocks one call, fails the others without a wait, and ends when tha
   vi.advanceTimersByTime(2000);
   expect(await results).toMatchObject([{ reason: expect.any(HungError) }, { reason: expect.any(HungError) }]);
   await expect(queue.run('/b', other)).rejects.toThrow('the file system of /b is not responding');
-  expect(queue.hang()?.path).toBe('/a');
+  expect(queue.getHang()?.path).toBe('/a');
   expect([other, cleanUp].map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
 
   blocked.resolve(7);

@@ -65,7 +65,7 @@ const host: Host = {
 };
 
 try {
-  await runScreen(host, { look: { glyphs: 'block', colors: '16' }, keys: true, alternateScreen: true });
+  await runScreen(host, { display: { glyphs: 'block', colors: '16' }, readsKeys: true, alternateScreen: true });
 } catch (error) {
   process.stderr.write(formatErrorLine(error));
   process.exitCode = 3;

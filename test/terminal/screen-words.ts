@@ -1,4 +1,4 @@
-import { badgeWords } from '../../src/model/summary/state-definition.ts';
+import { badgeLabels } from '../../src/model/summary/state-definition.ts';
 import type { Cell, Terminal } from './terminal.ts';
 
 /*
@@ -6,7 +6,7 @@ import type { Cell, Terminal } from './terminal.ts';
  */
 
 /** Line 1 begins with the state of the cluster; before it stands how old that is, unless it is the newest and goes on. */
-const state = new RegExp(`^ (?:(\\S+) AGO  |(PAUSED)  )?(${badgeWords.join('|')}) `, 'm');
+const state = new RegExp(`^ (?:(\\S+) AGO  |(PAUSED)  )?(${badgeLabels.join('|')}) `, 'm');
 
 /** The state that line 1 names; undefined while no sample is on the screen. */
 export const stateOn = (screen: string): string | undefined => state.exec(screen)?.[3];
@@ -21,7 +21,7 @@ export function heldOn(screen: string): string | undefined {
 export const wordsOn = (screen: string): string => screen.replaceAll(/\s+/g, ' ').trim();
 
 /** Whether output with its escape sequences draws line 1. */
-export const drawsState = (output: string): boolean => badgeWords.some((word) => output.includes(` ${word} `));
+export const drawsState = (output: string): boolean => badgeLabels.some((word) => output.includes(` ${word} `));
 
 /** Whether there is a sample on the screen. */
 export const showsSample = (screen: string): boolean => stateOn(screen) !== undefined;

@@ -17,7 +17,7 @@ const members = [memberView('cp-1', { role: 'leader' }), memberView('cp-2'), mem
 const plan = planDefragmentation(clusterView(members), {
   compaction: true,
   moveLeader: true,
-  wholeCluster: true,
+  isWholeCluster: true,
 }) as ActionPlan;
 const settled = () => new Promise((resolve) => setTimeout(resolve));
 const outcome: StepOutcome = {
@@ -143,7 +143,7 @@ test('the action page fills its area exactly for any member name', () => {
         ];
         const planned = { ...plan, title: text, skipped: [text] };
         const actionRun = {
-          number: 1,
+          sequence: 1,
           id: 'defrag' as const,
           planned,
           question,

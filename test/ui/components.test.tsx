@@ -50,7 +50,7 @@ test('a key renders only the panes that it changes', () => {
   const next = mount();
   expect(next({})).toEqual([]);
   expect(next({ overlay: { kind: 'prompt', purpose: 'mark', text: 'a' } })).toEqual(['Footer']);
-  expect(next({ selected: samples[0]?.members[0]?.id })).toEqual(['Members', 'Footer']);
+  expect(next({ selectedId: samples[0]?.members[0]?.id })).toEqual(['Members', 'Footer']);
 });
 
 test('a quiet sample renders the charts only when a bucket closes, and never the alerts, events or footer', () => {

@@ -5,20 +5,20 @@ import type { ClusterView } from '../../src/model/view/view.ts';
 import { Dashboard, renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame, type Frame } from '../../src/ui/frame.ts';
 import type { Host } from '../../src/ui/host.ts';
-import type { TerminalLook, Tone } from '../../src/ui/pane.ts';
+import type { Display, Tone } from '../../src/ui/pane.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { paintLine } from '../../src/ui/theme.ts';
 import { span } from '../../src/ui/widgets/row.ts';
 import { hostOf } from './host.ts';
 import { monitorOf } from './shown-monitor.ts';
 
-export const plainLook: TerminalLook = { glyphs: 'ascii', colors: 'none' };
-export const colorLook: TerminalLook = { glyphs: 'block', colors: '256' };
+export const plainLook: Display = { glyphs: 'ascii', colors: 'none' };
+export const colorLook: Display = { glyphs: 'block', colors: '256' };
 
 type Given = {
   readonly columns?: number;
   readonly rows?: number;
-  readonly look?: TerminalLook;
+  readonly look?: Display;
   readonly state?: Partial<UiState>;
   readonly host?: Partial<Host>;
   /** What was seen before. */

@@ -37,10 +37,10 @@ test('configures key input and disables line wrapping before the first frame', a
   const { asked, streams } = notingTerminal();
   const { host } = hostOf(monitorOf([scenarios['slow-disk'] ?? clusterView([])]));
   const screen = createScreen(host, {
-    ...{ look: { glyphs: 'ascii', colors: 'none' }, state: initialState, columns: 80, rows: 24 },
-    tools: { quit() {}, repaint() {}, suspend() {}, text: () => '' },
+    ...{ display: { glyphs: 'ascii', colors: 'none' }, state: initialState, columns: 80, rows: 24 },
+    tools: { quit() {}, repaint() {}, suspend() {}, renderText: () => '' },
   });
-  const app = render(<App screen={screen} keys={true} onStart={() => {}} onResize={() => {}} />, {
+  const app = render(<App screen={screen} readsKeys={true} onStart={() => {}} onResize={() => {}} />, {
     ...streams,
     ...{ interactive: true, exitOnCtrlC: false, patchConsole: false },
   });

@@ -55,7 +55,7 @@ describe.each(recordings)('%s', (recording) => {
     for await (const sample of readSamples(fixture(recording))) {
       const view = monitor.push(sample);
       const { badge, goOn } = getDiagnosis(view);
-      const state = [badge.word, goOn?.word, view.causes[0]?.cause, view.members.length].join();
+      const state = [badge.label, goOn?.word, view.causes[0]?.cause, view.members.length].join();
       if (states.has(state)) continue;
       states.add(state);
       checkScreens(monitor);

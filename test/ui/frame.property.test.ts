@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { measureWidth } from '../../src/text/width.ts';
 import type { Frame } from '../../src/ui/frame.ts';
-import { panes, type TerminalLook } from '../../src/ui/pane.ts';
+import { type Display, panes } from '../../src/ui/pane.ts';
 import type { UiState } from '../../src/ui/state.ts';
 import { causeOf } from '../model/cause-of.ts';
 import { at, breach, clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
@@ -60,7 +60,7 @@ const views: fc.Arbitrary<ClusterView> = fc
         }),
       ),
       leader: {
-        ...{ id: text(0), name: text(1), since: when, changes: 2, changesSeconds: 3600 },
+        ...{ id: text(0), name: text(1), since: when, changes: 2, coveredSeconds: 3600 },
         spans: [{ fromAt: when, toAt: at, id: text(0), name: text(1) }],
       },
     });
@@ -85,7 +85,7 @@ const given = fc.record({
   zoomed: fc.boolean(),
   filter: hostile,
   overlayScroll: fc.integer({ min: -5, max: 500 }),
-  glyphs: fc.constantFrom<TerminalLook['glyphs']>('ascii', 'block'),
+  glyphs: fc.constantFrom<Display['glyphs']>('ascii', 'block'),
   message: fc.option(hostile),
 });
 
@@ -106,7 +106,7 @@ test('a frame fits its terminal, no pane fails, and untrusted text injects no co
       for (const line of lines) {
         expect(line).not.toMatch(/[\p{C}\p{Zl}\p{Zp}]|cannot be shown:/u);
         expect(measureWidth(line)).toBeLessThanOrEqual(frame.columns);
-        if (frame.look.glyphs === 'ascii') expect(line).toMatch(/^[\x20-\x7e]*$/);
+        if (frame.display.glyphs === 'ascii') expect(line).toMatch(/^[\x20-\x7e]*$/);
       }
       if (frame.layout && parts.message === null && parts.overlay.kind === 'none')
         expect(lines.at(-1)).toMatch(/^\? help/);

@@ -91,8 +91,8 @@ describe('line 2', () => {
   });
 
   test.each([
-    [{ changesSeconds: 20 }, '(<1m): 0'],
-    [{ changesSeconds: 750, changes: 2 }, '(12m): 2'],
+    [{ coveredSeconds: 20 }, '(<1m): 0'],
+    [{ coveredSeconds: 750, changes: 2 }, '(12m): 2'],
     [{ spans: [] }, '(1h): -'],
   ])('claims no more than etcdoc has seen: %j', (leader, expected) => {
     expect(textOf(header({ ...healthy, leader: { ...healthy.leader, ...leader } })[1])).toContain(expected);
@@ -120,14 +120,14 @@ describe('before any member is known', () => {
 });
 
 test('a replay shows one progress line on its way to --at', () => {
-  const replay = { speed: 1, ended: false, seek: { target: at + 60_000, share: 0.5, hasPreview: false } };
+  const replay = { speed: 1, ended: false, seek: { targetAt: at + 60_000, fraction: 0.5, hasPreview: false } };
   const text = seen(healthy, { host: { mode: 'replay', replay } });
   expect(text).toMatch(/^etcdoc top {2}seeking to 14:03:11, now at 14:02:11\n/);
   expect(text).not.toContain('MEMBER');
 });
 
 test('a replay says that it is still loading history behind the preview', () => {
-  const replay = { speed: 1, ended: false, seek: { target: at, share: 0.4, hasPreview: true } };
+  const replay = { speed: 1, ended: false, seek: { targetAt: at, fraction: 0.4, hasPreview: true } };
   expect(seen(healthy, { host: { mode: 'replay', replay } })).toMatch(/^ HEALTHY .* loading history 40%/);
 });
 

@@ -24,8 +24,8 @@ const slowDisk: LayoutNeeds = {
 };
 
 function listProblems(layout: Layout, columns: number, rows: number): string[] {
-  const { header, table, gap, alerts, alertsGap, overlay, stacks } = layout;
-  const above = [header, table, gap, alerts, alertsGap, overlay];
+  const { header, table, tableGap, alerts, alertsGap, overlay, stacks } = layout;
+  const above = [header, table, tableGap, alerts, alertsGap, overlay];
   const heights = stacks.map(({ slots }) => sum(slots.map((slot) => slot.rows + Number(slot.hasAxis) + 1)) - 1);
   const height = sum(above) + Math.max(0, ...heights) + 1;
   const width = sum(stacks.map((stack) => stack.columns)) + gutter * (stacks.length - 1);
@@ -43,7 +43,7 @@ const states: Readonly<Record<string, Partial<UiState>>> = {
   default: {},
   compact: { density: 'compact' },
   wide: { density: 'wide' },
-  'one-line header': { header: false },
+  'one-line header': { hasFullHeader: false },
   'no charts': { hidden: chartPanes },
   'no events': { hidden: ['events'] },
   'all hidden': { hidden: all },

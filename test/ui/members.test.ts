@@ -92,13 +92,13 @@ describe('a line', () => {
 
   test('that is selected is distinguishable without color', () => {
     const view = clusterView([memberView('a'), memberView('b', { id: 'b' })]);
-    const { rows } = selectMembers(stage({ view, rows: 3, state: { ...initialState, selected: 'b' } }));
+    const { rows } = selectMembers(stage({ view, rows: 3, state: { ...initialState, selectedId: 'b' } }));
     expect(rows.map(({ cells }) => cells.name?.some(({ tone }) => tone === 'selected'))).toEqual([false, true]);
   });
 
   test('stays visible in an overflowing list, and the rest are counted', () => {
     const members = Array.from({ length: 20 }, (_, index) => memberView(`m${index}`, { id: `${index}` }));
-    const lines = table(clusterView(members), 80, 6, { selected: '17' });
+    const lines = table(clusterView(members), 80, 6, { selectedId: '17' });
     expect(lines).toHaveLength(6);
     expect(lines.join('\n')).toMatch(/ m17 /);
     expect(lines[0]).toContain('MEMBER +15 more');

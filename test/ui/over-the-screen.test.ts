@@ -37,10 +37,10 @@ describe('overlays and prompts', () => {
     ['the whole log', ['7'], 'log'],
   ])('Enter opens %s, and Esc goes back to it', (_, keys, kind) => {
     const { press } = screenOf();
-    const { focus, selected } = press(...keys);
+    const { focus, selectedId } = press(...keys);
     expect(press('enter').overlay.kind).toBe(kind);
-    expect(press('j')).toMatchObject(kind === 'log' ? { overlay: { chosen: '1' } } : { overlayScroll: 1 });
-    expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, focus, ...(selected && { selected }) });
+    expect(press('j')).toMatchObject(kind === 'log' ? { overlay: { selectedKey: '1' } } : { overlayScroll: 1 });
+    expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, focus, ...(selectedId && { selectedId }) });
   });
 
   test('Enter toggles zoom on a chart', () => {

@@ -31,13 +31,13 @@ const monitor = createMonitor({ windowSeconds: 60, memberSamples: ringOfMinutes 
 const { host, tick } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
 const nothing = () => undefined;
 const screen = createScreen(host, {
-  look: { glyphs: 'block', colors: '16' },
+  display: { glyphs: 'block', colors: '16' },
   state: initialState,
   columns,
   rows,
-  tools: { quit: nothing, repaint: nothing, suspend: nothing, text: () => '' },
+  tools: { quit: nothing, repaint: nothing, suspend: nothing, renderText: () => '' },
 });
-const app = render(<App screen={screen} keys={false} onStart={nothing} onResize={nothing} />, {
+const app = render(<App screen={screen} readsKeys={false} onStart={nothing} onResize={nothing} />, {
   stdout,
   interactive: true,
   incrementalRendering: true,

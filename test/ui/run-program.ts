@@ -34,5 +34,5 @@ const use = detectTerminal({
   stdoutIsTerminal: process.stdout.isTTY,
   stdinIsTerminal: process.stdin.isTTY,
 });
-const reason = await runScreen(host, { look: use.look, keys: use.keys, alternateScreen: true });
+const reason = await runScreen(host, { display: use.display, readsKeys: use.readsKeys, alternateScreen: true });
 console.log(`left: ${reason}`);

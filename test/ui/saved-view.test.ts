@@ -12,7 +12,7 @@ import { initialState, type SortColumn, type UiState } from '../../src/ui/state.
 
 type Kept = Pick<
   UiState,
-  'hidden' | 'sort' | 'columns' | 'windowSeconds' | 'chart' | 'autoScale' | 'density' | 'header' | 'ongoingOnly'
+  'hidden' | 'sort' | 'columns' | 'windowSeconds' | 'chart' | 'autoScale' | 'density' | 'hasFullHeader' | 'ongoingOnly'
 >;
 
 const sortColumns: readonly SortColumn[] = ['given', 'health', 'role', ...columnIds];
@@ -26,7 +26,7 @@ const kept: fc.Arbitrary<Kept> = fc.record({
   chart: fc.option(fc.constantFrom(...chartIds), { nil: undefined }),
   autoScale: fc.boolean(),
   density: fc.constantFrom('compact', 'normal', 'wide'),
-  header: fc.boolean(),
+  hasFullHeader: fc.boolean(),
   ongoingOnly: fc.boolean(),
 });
 

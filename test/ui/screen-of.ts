@@ -14,7 +14,7 @@ export function screenOf({ columns = 120, rows = 40, views = past, ...given }: P
   const asked: string[] = [];
   const recorded = hostOf(monitorOf(views), given);
   const screen = createScreen(recorded.host, {
-    look: { glyphs: 'ascii', colors: 'none' },
+    display: { glyphs: 'ascii', colors: 'none' },
     state: initialState,
     columns,
     rows,
@@ -22,7 +22,7 @@ export function screenOf({ columns = 120, rows = 40, views = past, ...given }: P
       quit: () => asked.push('quit'),
       repaint: () => asked.push('repaint'),
       suspend: () => asked.push('suspend'),
-      text: () => 'line 1\nline 2',
+      renderText: () => 'line 1\nline 2',
     },
   });
   const press = (...keys: string[]) => {

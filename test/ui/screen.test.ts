@@ -89,19 +89,19 @@ describe('moving', () => {
     const { press } = screenOf();
     const quiet = { ctrl: false, meta: false, shift: false } as Parameters<typeof parseKeyNames>[1];
     const [, second] = healthy.members;
-    expect(press('j').selected).toBe(healthy.members[0]?.id);
-    expect(press(...parseKeyNames('jjk', quiet)).selected).toBe(second?.id);
-    expect(press('G').selected).toBe(healthy.members[2]?.id);
-    expect(press('j').selected).toBe(healthy.members[2]?.id);
-    expect(press('g').selected).toBe(healthy.members[0]?.id);
+    expect(press('j').selectedId).toBe(healthy.members[0]?.id);
+    expect(press(...parseKeyNames('jjk', quiet)).selectedId).toBe(second?.id);
+    expect(press('G').selectedId).toBe(healthy.members[2]?.id);
+    expect(press('j').selectedId).toBe(healthy.members[2]?.id);
+    expect(press('g').selectedId).toBe(healthy.members[0]?.id);
   });
 
   test('the selection follows the member, not the row', () => {
     const { press } = screenOf();
     press('j');
-    const before = press().selected;
+    const before = press().selectedId;
     press('I');
-    expect(press().selected).toBe(before);
+    expect(press().selectedId).toBe(before);
   });
 
   test('Tab goes round, digits focus and hide, e zooms, Esc leaves and never quits', () => {
@@ -133,7 +133,7 @@ describe('keys go to what is on the screen', () => {
     const alone = press(digit);
     expect(alone).toMatchObject({ zoomed: true });
     expect(press('esc')).toMatchObject({ zoomed: false, focus: 'members' });
-    expect(press('down').selected).toBeDefined();
+    expect(press('down').selectedId).toBeDefined();
   });
 
   test('also when the terminal has become too small for the pane', () => {

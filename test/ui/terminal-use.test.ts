@@ -4,8 +4,8 @@ import { detectTerminal, type TerminalFacts } from '../../src/ui/terminal.ts';
 const utf8 = { TERM: 'xterm-256color', LANG: 'en_US.UTF-8' };
 
 function use(env: TerminalFacts['env'], facts: Partial<TerminalFacts> = {}): string {
-  const { mode, look, keys } = detectTerminal({ env, stdoutIsTerminal: true, stdinIsTerminal: true, ...facts });
-  return `${mode} ${look.glyphs} ${look.colors} ${keys ? 'keys' : 'no keys'}`;
+  const { mode, display, readsKeys } = detectTerminal({ env, stdoutIsTerminal: true, stdinIsTerminal: true, ...facts });
+  return `${mode} ${display.glyphs} ${display.colors} ${readsKeys ? 'keys' : 'no keys'}`;
 }
 
 describe('how a terminal is used', () => {
@@ -45,5 +45,5 @@ test.each<[TerminalFacts['env'], string, boolean]>([
   [{ ...utf8, NO_COLOR: '1' }, 'dark', false],
 ])('with %j the background is taken for %s, and queried: %s', (env, background, queriesBackground) => {
   const use = detectTerminal({ env, stdoutIsTerminal: true, stdinIsTerminal: true });
-  expect(use).toMatchObject({ look: { background }, queriesBackground });
+  expect(use).toMatchObject({ display: { background }, queriesBackground });
 });

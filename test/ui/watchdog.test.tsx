@@ -10,7 +10,7 @@ test('the watchdog sleeps while the frame is fresh, and then redraws each second
   vi.useFakeTimers({ now: at, toFake: ['setTimeout', 'clearTimeout', 'Date'] });
   const { screen } = screenOf({ now: () => Date.now() });
   const watch = vi.spyOn(screen, 'refreshIfStale');
-  const app = render(<App screen={screen} keys={false} onStart={() => {}} onResize={() => {}} />);
+  const app = render(<App screen={screen} readsKeys={false} onStart={() => {}} onResize={() => {}} />);
   const version = screen.version();
   vi.advanceTimersByTime(6000);
   expect(watch).not.toHaveBeenCalled();

@@ -84,7 +84,7 @@ export const runTryWriteStep: RunStep<TryWriteStep> = async function* (_, { writ
 };
 
 /** Runs `etcdoc diagnose keyspace` and returns its summary. */
-export const runContentsStep: RunStep<CountKeysStep> = async function* (_, context) {
+export const runCountKeysStep: RunStep<CountKeysStep> = async function* (_, context) {
   const { view, connection, client, deadlineMs, cancelled } = context;
   const started = performance.now();
   const runContext = { view, connection, client, deadlineMs, signal: cancelled, confirmed: false, load: {} };

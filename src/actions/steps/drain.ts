@@ -71,7 +71,7 @@ export const runBackStep: RunStep<WaitForRestartStep> = async function* ({ membe
   const { refresh, lock, cancelled } = context;
   const started = performance.now();
   const elapsed = () => getElapsedSeconds(started);
-  const prepared = await lock.readFor(member.id).catch(() => undefined);
+  const prepared = await lock.readForMember(member.id).catch(() => undefined);
   for (let view = context.view; ; view = await refresh(1000)) {
     const current = findMember(view, member);
     const problem = describeNotReady(current);
@@ -102,7 +102,7 @@ function describeNoRestart(label: string, { sample }: MemberView): string {
 /** Releases the lock of a member whose maintenance was called off. */
 export const runReleaseStep: RunStep<ReleaseStep> = async function* ({ member }, { lock }) {
   yield toProgress('reading the lock');
-  const existing = await lock.readFor(member.id);
+  const existing = await lock.readForMember(member.id);
   if (existing === undefined) return { text: `${member.label} holds no maintenance lock` };
   await lock.release(existing);
   return { text: `${member.label} stays up: the maintenance lock is released` };

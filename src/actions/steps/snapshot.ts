@@ -14,7 +14,7 @@ export const runSnapshotStep: RunStep<SnapshotStep> = async function* (step, con
     onProgress: (done, total) => {
       progress = `${formatBytes(done)} of ${formatBytes(total)} (${formatRatio(done / Math.max(1, total))})`;
     },
-    onNote: (text) => warnings.push(text),
+    onWarning: (text) => warnings.push(text),
   });
   do yield toProgress(`writing ${destination}: ${progress}`);
   while (!(await waitAtMost(saving, 300)));
@@ -26,18 +26,20 @@ export const runSnapshotStep: RunStep<SnapshotStep> = async function* (step, con
 };
 
 function transferSnapshot(
-  { member, file, replace }: SnapshotStep,
+  { member, file, overwrite }: SnapshotStep,
   context: StepContext,
-  callbacks: Pick<SaveOptions, 'onProgress' | 'onNote'>,
+  callbacks: Pick<SaveOptions, 'onProgress' | 'onWarning'>,
 ): Promise<SavedSnapshot> {
   const { client, connection, options, cancelled } = context;
   const transfer = { ...callbacks, signal: cancelled };
   if (file !== undefined)
-    return saveSnapshot(client(member.id), file, { ...transfer, replace, etcd: toDataLocation(connection) }).catch(
-      (error) => {
-        throw cancelled.aborted ? new Error(`${file} was not written`) : error;
-      },
-    );
+    return saveSnapshot(client(member.id), file, {
+      ...transfer,
+      replace: overwrite,
+      etcd: toDataLocation(connection),
+    }).catch((error) => {
+      throw cancelled.aborted ? new Error(`${file} was not written`) : error;
+    });
   if (options.output === undefined) throw new Error('a snapshot without a file needs an output');
   return sendSnapshot(client(member.id), options.output, transfer).then((sent) => ({ ...sent, revision: undefined }));
 }

@@ -7,7 +7,7 @@ import { type SavedViewSettings, type ViewKey, viewKeys, viewOptions } from '../
 import { errorMessage } from '../../text/errors.ts';
 import { customMetricSchema } from './custom-metric-schema.ts';
 import { asSeconds } from './parsers.ts';
-import { type ConfigType, legacySettings, legacyThresholds, type SettingDefinition, settings } from './settings.ts';
+import { allSettings, type ConfigType, legacySettings, legacyThresholds, type SettingDefinition } from './settings.ts';
 
 const settingText = z.union([z.string(), z.array(z.string())]);
 const threshold = z.number().nonnegative();
@@ -31,10 +31,16 @@ const optional = <K extends string, T extends z.ZodType>(keys: readonly K[], sch
   optionalEach(keys, () => schema);
 
 function buildGroupShape(group: string): Record<string, z.ZodOptional> {
-  const specs: readonly Pick<SettingDefinition, 'config' | 'holds'>[] = [...Object.values(settings), ...legacySettings];
+  const specs: readonly Pick<SettingDefinition, 'config' | 'configType'>[] = [
+    ...Object.values(allSettings),
+    ...legacySettings,
+  ];
   const inGroup = specs.filter(({ config }) => config.startsWith(`${group}.`));
   return Object.fromEntries(
-    inGroup.map(({ config, holds }) => [config.slice(group.length + 1), buildSettingSchema(holds).optional()]),
+    inGroup.map(({ config, configType }) => [
+      config.slice(group.length + 1),
+      buildSettingSchema(configType).optional(),
+    ]),
   );
 }
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
-import { type SettingDefinition, settings } from './settings.ts';
+import { allSettings, type SettingDefinition } from './settings.ts';
 import {
   matchChoice,
   normalizeInput,
@@ -159,7 +159,7 @@ function normalizeKey(entry: YamlEntry, path: readonly string[], schema: unknown
   const key = [first, first.replaceAll('-', '_')].find((spelling) => findChildSchema(schema, spelling) !== undefined);
   if (key !== undefined) return nestEntry(entry, key, rest);
   const name = `--${entry.key.replace(/^--/, '').replaceAll('_', '-')}`;
-  const setting = Object.values<SettingDefinition>(settings).find(({ flag }) => flag?.split(' ')[0] === name);
+  const setting = Object.values<SettingDefinition>(allSettings).find(({ flag }) => flag?.split(' ')[0] === name);
   if (setting === undefined || path.length > 1) return entry;
   const [group = '', configKey = ''] = setting.config.split('.');
   const adjusted =

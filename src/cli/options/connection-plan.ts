@@ -9,7 +9,7 @@ import type { DiscoveryResult } from './discovery.ts';
 import { asList, normalizeEndpoint } from './parsers.ts';
 import { getFlagName, parseSetting, type RawConnection, type RawSetting } from './read-settings.ts';
 import { checkReadable, checkTlsFiles, requireDirectory } from './readable-files.ts';
-import { type SettingDefinition, settings } from './settings.ts';
+import { allSettings, type SettingDefinition } from './settings.ts';
 import { parseUser, type UserSetting } from './user.ts';
 import { getFlagKind, splitCommaList } from './user-input.ts';
 
@@ -17,7 +17,7 @@ import { getFlagKind, splitCommaList } from './user-input.ts';
 export type ConnectionPlan = Omit<LocalConnection, 'user'> & {
   readonly user: UserSetting | undefined;
   /** The connection as needed by the etcdctl commands that remedies print. */
-  readonly reach: ConnectionSettings;
+  readonly connection: ConnectionSettings;
   readonly hasExplicitDaemonPort: boolean;
   /** If set, the endpoints come from these SRV records. */
   readonly srv?: { readonly domain: RawSetting; readonly name?: string | undefined } | undefined;
@@ -46,9 +46,9 @@ export function planConnection(raw: RawConnection, discovered?: DiscoveryResult,
     hostRoot: raw.hostRoot?.value,
     ...resolveDirectories(raw, discovered),
     distribution: discovered?.distribution,
-    reach: {
+    connection: {
       ...buildCommandSettings(raw, discovered, { endpoints, tls, configFile }),
-      ...(listEtcdctlPemWarnings(tls).length > 0 && { isNotForEtcdctl: true }),
+      ...(listEtcdctlPemWarnings(tls).length > 0 && { needsTlsConversion: true }),
     },
     srv,
     tls,
@@ -61,7 +61,7 @@ export function planConnection(raw: RawConnection, discovered?: DiscoveryResult,
     daemons: resolveDaemons(raw),
     hasExplicitDaemonPort: raw.daemonPort !== undefined,
     expand: !parseSetting(raw, 'noExpand'),
-    withoutNodes: parseSetting(raw, 'noNodes'),
+    skipNodes: parseSetting(raw, 'noNodes'),
   };
 }
 
@@ -184,7 +184,7 @@ function formatEnvFlags(raw: RawConnection, { endpoints, configFile }: CommandTa
   const keys = [...clusterKeys, ...credentialKeys];
   const args = keys.flatMap((key) => {
     const { from, value = '' } = raw[key] ?? {};
-    const { flag = '' }: SettingDefinition = settings[key];
+    const { flag = '' }: SettingDefinition = allSettings[key];
     if (from !== getFlagName(key)) return [];
     if (!flag.includes(' ')) return [from];
     const isPath = getFlagKind(flag) === 'path';

@@ -13,15 +13,15 @@ import type { ConnectionFlags } from './shared-flags.ts';
 
 export type ServeFlags = ConnectionFlags & FlagValues<DaemonKey>;
 
-export async function readConfiguration(flags: ServeFlags): Promise<DaemonConfig & { readonly plan: ConnectionPlan }> {
+export async function readDaemonConfig(flags: ServeFlags): Promise<DaemonConfig & { readonly plan: ConnectionPlan }> {
   const { plan, thresholds, config } = await readConnection(flags);
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
   const settings = readServeSettings(flags, process.env, config);
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
-  const reach = { ...plan.reach, user: plan.user?.name, proxy: undefined };
-  const daemonPlan = { ...plan, reach, daemons: resolvePeerDaemons(plan, settings) };
-  const open = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich: autoDiagnose() });
-  return { settings, plan: daemonPlan, open, thresholds, outputs };
+  const connection = { ...plan.connection, user: plan.user?.name, proxy: undefined };
+  const daemonPlan = { ...plan, connection, daemons: resolvePeerDaemons(plan, settings) };
+  const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich: autoDiagnose() });
+  return { settings, plan: daemonPlan, openFeed, thresholds, outputs };
 }
 
 export function readServeSettings(

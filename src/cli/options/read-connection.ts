@@ -26,12 +26,12 @@ type ConnectionSetup = {
 
 /** Reads flags, variables and the config file, and prompts for a missing password. */
 export async function readConnection(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
-  const setup = await readPlan(flags, envPrefix);
+  const setup = await readConnectionPlan(flags, envPrefix);
   return { ...setup, plan: await ensurePassword(setup.plan) };
 }
 
 /** Like `readConnection`, but never prompts. A replay ignores the connection settings. */
-export async function readPlan(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
+export async function readConnectionPlan(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
   if (flags.at !== undefined && flags.replay === undefined)
     throw new UsageError('--at', 'it applies only to a replay', 'add --replay FILE');
   const config = await readConfigFile(flags.config, process.env);
@@ -49,7 +49,7 @@ export async function readPlan(flags: ConnectionFlags, envPrefix?: string): Prom
   // `password: null` means no password, but the user could have meant the string "null".
   const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');
   if (pitfall) throw new UsageError(config?.locate('etcd.password'), pitfall);
-  const plan = { ...planned, reach: { ...planned.reach, proxy: readShellProxy(process.env) } };
+  const plan = { ...planned, connection: { ...planned.connection, proxy: readShellProxy(process.env) } };
   const customFamilies = thresholds?.customMetrics && { families: listCustomFamilies(thresholds) };
   return { plan: { ...plan, ...customFamilies }, thresholds, config };
 }
@@ -80,7 +80,7 @@ export const createConnector =
   ({ srv, user, ...plan }: ConnectionPlan) =>
   async (): Promise<LocalConnection> => {
     const endpoints = srv ? await lookUpSrvEndpoints(srv.domain, srv.name, plan.dialTimeoutMs) : plan.endpoints;
-    const credentials = user && { user: { name: user.name, password: user.password ?? '', doubt: user.doubt } };
+    const credentials = user && { user: { name: user.name, password: user.password ?? '', pitfall: user.pitfall } };
     const connection = { ...plan, endpoints, ...credentials };
     // If discovery already found no local etcd, there is no need to search again.
     const isFallback =

@@ -2,12 +2,12 @@ import type { Command } from 'commander';
 import type { Environment } from '../process/environment.ts';
 import type { Config } from './parse-config.ts';
 import {
+  allSettings,
   type ConnectionKey,
   legacySettings,
   type SettingDefinition,
   type SettingKey,
   type SettingValue,
-  settings,
   toSnakeCase,
 } from './settings.ts';
 import { getFlagKind, isListFlag, readVariable, splitCommaList } from './user-input.ts';
@@ -18,7 +18,7 @@ export type RawSetting = {
   readonly from: string;
   readonly rank: number;
   /** How YAML could have altered the value. */
-  readonly doubt?: string | undefined;
+  readonly pitfall?: string | undefined;
 };
 
 export type RawSettings<Key extends SettingKey> = { readonly [K in Key]?: RawSetting };
@@ -31,7 +31,7 @@ const ranks = { flag: 4, etcdoc: 3, etcdctl: 2, config: 1 };
 
 export function addFlags(command: Command, keys: readonly SettingKey[]): Command {
   for (const key of keys) {
-    const { flag, help, default: defaultValue = '' }: SettingDefinition = settings[key];
+    const { flag, help, default: defaultValue = '' }: SettingDefinition = allSettings[key];
     if (flag !== undefined) command.option(flag, help.replace('DEFAULT', defaultValue));
   }
   return command;
@@ -50,7 +50,7 @@ export function readSettings<Key extends SettingKey>(
     const value =
       readFlag(key, flags[key]) ??
       readVariables(key, env, envPrefix) ??
-      readConfigKey(settings[key].config, key, config) ??
+      readConfigKey(allSettings[key].config, key, config) ??
       readLegacy(key, env, config);
     if (value !== undefined) raw[key] = value;
   }
@@ -64,21 +64,21 @@ export function readSettings<Key extends SettingKey>(
 export function parseSetting<Key extends SettingKey>(
   raw: RawSettings<NoInfer<Key>>,
   key: Key,
-): SettingValue<(typeof settings)[Key]> {
-  const setting: SettingDefinition = settings[key];
+): SettingValue<(typeof allSettings)[Key]> {
+  const setting: SettingDefinition = allSettings[key];
   const text = raw[key]?.value ?? setting.default;
   const parse = setting.parser?.(raw[key]?.from ?? 'default');
-  return (text === undefined || parse === undefined ? text : parse(text)) as SettingValue<(typeof settings)[Key]>;
+  return (text === undefined || parse === undefined ? text : parse(text)) as SettingValue<(typeof allSettings)[Key]>;
 }
 
 export function getFlagName(key: SettingKey): string {
-  const { flag = '' }: SettingDefinition = settings[key];
+  const { flag = '' }: SettingDefinition = allSettings[key];
   return flag.split(' ')[0] ?? '';
 }
 
 /** Returns the ETCDOC_* name, then the ETCDCTL_* name if there is one. Config-only settings have neither. */
 export function listVariableNames(key: SettingKey): readonly string[] {
-  const setting: SettingDefinition = settings[key];
+  const setting: SettingDefinition = allSettings[key];
   if (setting.flag === undefined) return [];
   const name = toSnakeCase(key).toUpperCase();
   return [`ETCDOC_${name}`, ...(setting.config.startsWith('etcd.') ? [`ETCDCTL_${name}`] : [])];
@@ -93,7 +93,7 @@ function readFlag(key: SettingKey, value: string | boolean | undefined): RawSett
 function readVariables(key: SettingKey, env: Environment, envPrefix?: string): RawSetting | undefined {
   const [etcdoc = '', ...etcdctl] = listVariableNames(key);
   const prefixed = envPrefix === undefined || etcdctl.length === 0 ? [] : [etcdoc.replace('ETCDOC_', envPrefix)];
-  const { flag }: SettingDefinition = settings[key];
+  const { flag }: SettingDefinition = allSettings[key];
   for (const name of [etcdoc, ...prefixed, ...etcdctl]) {
     const value = dropEmptyList(key, readVariable(env, name, getFlagKind(flag)));
     if (value) return { value, from: name, rank: name.startsWith('ETCDOC_') ? ranks.etcdoc : ranks.etcdctl };
@@ -106,11 +106,11 @@ function readConfigKey(path: string, key: SettingKey, config: Config | undefined
   if (config === undefined || value === undefined) return undefined;
   const text = dropEmptyList(key, String(value));
   if (text === undefined && key !== 'endpoints') return undefined;
-  return { value: text ?? '', from: config.locate(path), rank: ranks.config, doubt: config.findPitfall(path) };
+  return { value: text ?? '', from: config.locate(path), rank: ranks.config, pitfall: config.findPitfall(path) };
 }
 
 function dropEmptyList(key: SettingKey, text: string | undefined): string | undefined {
-  const { flag }: SettingDefinition = settings[key];
+  const { flag }: SettingDefinition = allSettings[key];
   return isListFlag(flag) && splitCommaList(text ?? '').length === 0 ? undefined : text;
 }
 

@@ -21,7 +21,7 @@ export type SettingDefinition = {
   /** Group and key in the config file. */
   readonly config: string;
   /** Defaults to a scalar or a list of strings. */
-  readonly holds?: ConfigType;
+  readonly configType?: ConfigType;
   /** One line for `--help`. DEFAULT is replaced with the default value. */
   readonly help: string;
   /** Without a parser, the value is the text itself. */
@@ -119,7 +119,7 @@ const daemonSettings = {
   },
   logLevel: {
     config: 'logging.level',
-    holds: logLevels,
+    configType: logLevels,
     help: 'lowest level to print',
     parser: asEnum(logLevels),
     default: 'debug',
@@ -171,7 +171,7 @@ const daemonSettings = {
 } as const satisfies Record<string, SettingSpec>;
 
 /** Flags, variables, config keys and help are all generated from these definitions. */
-export const settings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSettings) };
+export const allSettings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSettings) };
 
 export type SettingValue<Spec> =
   | (Spec extends { readonly parser: (from: string) => (text: string) => infer T } ? T : string)
@@ -179,7 +179,7 @@ export type SettingValue<Spec> =
 
 export type ConnectionKey = keyof typeof connectionSettings;
 export type DaemonKey = keyof typeof daemonSettings;
-export type SettingKey = keyof typeof settings;
+export type SettingKey = keyof typeof allSettings;
 
 export const connectionKeys = Object.keys(connectionSettings) as readonly ConnectionKey[];
 export const daemonKeys = Object.keys(daemonSettings) as readonly DaemonKey[];
@@ -194,7 +194,7 @@ function addConfigKeys<Specs extends Record<string, SettingSpec>>(group: string,
   return Object.fromEntries(entries) as { readonly [Key in keyof Specs]: Specs[Key] & { readonly config: string } };
 }
 
-type LegacySetting = Pick<SettingDefinition, 'config' | 'holds'> & {
+type LegacySetting = Pick<SettingDefinition, 'config' | 'configType'> & {
   readonly setting: SettingKey;
   /** The full variable name. It overrides the config file. */
   readonly variable?: string;
@@ -205,9 +205,9 @@ type LegacySetting = Pick<SettingDefinition, 'config' | 'holds'> & {
 /** Setting names of the Go etcdoc, used as fallbacks. */
 export const legacySettings: readonly LegacySetting[] = [
   { setting: 'metricsUrls', config: 'etcd.metrics_url' },
-  { setting: 'metrics', config: 'observability.enabled', holds: 'switch' },
-  { setting: 'listen', config: 'observability.metrics_port', holds: 'port', convert: (port) => `0.0.0.0:${port}` },
-  { setting: 'logFormat', config: 'logging.format', holds: ['json', 'text'] },
+  { setting: 'metrics', config: 'observability.enabled', configType: 'switch' },
+  { setting: 'listen', config: 'observability.metrics_port', configType: 'port', convert: (port) => `0.0.0.0:${port}` },
+  { setting: 'logFormat', config: 'logging.format', configType: ['json', 'text'] },
   { setting: 'reportEvery', config: 'logging.diagnostic_interval', variable: 'DIAGNOSTIC_INTERVAL' },
 ];
 

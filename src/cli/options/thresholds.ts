@@ -42,7 +42,7 @@ export function readThresholds(env: Environment, config: Config | undefined): Th
       throw new UsageError(from, 'has no threshold', 'add warning or critical');
     for (const check of listMetricChecks(id)) waits[check] = seconds;
   }
-  const thresholds = { metrics, checks: dropEmpty(checks), waits: dropEmpty(waits), customMetrics };
+  const thresholds = { metrics, checks: dropEmpty(checks), alertDelays: dropEmpty(waits), customMetrics };
   return Object.values(thresholds).some((part) => dropEmpty(part)) ? thresholds : undefined;
 }
 

@@ -8,7 +8,7 @@ export type UserSetting = {
   readonly password?: string | undefined;
   readonly from: string;
   /** A likely typing mistake in the name or password. */
-  readonly doubt?: string | undefined;
+  readonly pitfall?: string | undefined;
 };
 
 /** Like etcdctl, accepts `name:password` or a separate password. */
@@ -22,11 +22,16 @@ export function parseUser(user: RawSetting | undefined, password: RawSetting | u
   const colon = password === undefined ? value.indexOf(':') : -1;
   const [name, inline] = colon < 0 ? [value] : [value.slice(0, colon), value.slice(colon + 1)];
   if (name === '') throw new UsageError(from, 'the user name is empty', 'use NAME or NAME:PASSWORD');
-  return { name, password: password?.value ?? inline, from, doubt: describePitfall(password) ?? describePitfall(user) };
+  return {
+    name,
+    password: password?.value ?? inline,
+    from,
+    pitfall: describePitfall(password) ?? describePitfall(user),
+  };
 }
 
 function describePitfall(setting: RawSetting | undefined): string | undefined {
-  const pitfall = setting && (findCredentialPitfall(setting.value) ?? setting.doubt);
+  const pitfall = setting && (findCredentialPitfall(setting.value) ?? setting.pitfall);
   return pitfall && `${setting?.from} ${pitfall}`;
 }
 

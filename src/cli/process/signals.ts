@@ -21,7 +21,7 @@ export function ignoreHangUpWithoutTerminal(): void {
  */
 export async function runUntilSignal(
   work: (cancelled: AbortSignal, getSignalCode: () => number | undefined) => Promise<number>,
-  { keepsCode = false }: { readonly keepsCode?: boolean } = {},
+  { keepExitCode = false }: { readonly keepExitCode?: boolean } = {},
 ): Promise<number> {
   const controller = new AbortController();
   let signalCode: number | undefined;
@@ -39,7 +39,7 @@ export async function runUntilSignal(
     });
   try {
     const exitCode = await work(controller.signal, () => signalCode);
-    return keepsCode ? exitCode : (signalCode ?? exitCode);
+    return keepExitCode ? exitCode : (signalCode ?? exitCode);
   } catch (error) {
     if (signalCode === undefined) throw error;
     return signalCode;

@@ -4,7 +4,7 @@ import type { PrintableText } from '../../text/clean.ts';
 import { describeWriteError, formatErrorLine } from '../../text/errors.ts';
 
 /** `closed` means that the reader closed the pipe. */
-export type WriteFailure = { readonly closed: boolean; readonly why: string };
+export type WriteFailure = { readonly closed: boolean; readonly reason: string };
 
 /** Resolves to undefined if all bytes were written. */
 type WriteBytes = (bytes: Buffer) => Promise<WriteFailure | undefined>;
@@ -37,7 +37,7 @@ export function createPrinter(write: WriteBytes) {
     finish: async (timeoutMs: number) => {
       for (let before = -1; before < chunks; ) {
         before = chunks;
-        if (await waitAtMost(lastWrite, timeoutMs)) return failure?.closed === false ? failure.why : undefined;
+        if (await waitAtMost(lastWrite, timeoutMs)) return failure?.closed === false ? failure.reason : undefined;
       }
       return `the reader has been blocked for ${timeoutMs / 1000} s`;
     },
@@ -56,7 +56,7 @@ export function print(text: PrintableText): Promise<boolean> {
 export async function writeData(data: Uint8Array): Promise<string | undefined> {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   const failure = await (isOutputFile() ? writeToFile(bytes) : writeToStream(bytes));
-  return failure?.closed === true ? 'the reader has exited' : failure?.why;
+  return failure?.closed === true ? 'the reader has exited' : failure?.reason;
 }
 
 /** Prints a short text synchronously. If it returns false, fall back to `print`, which reports the error. */
@@ -84,7 +84,7 @@ async function writeToFile(bytes: Buffer): Promise<WriteFailure | undefined> {
     for (let written = 0; written < bytes.length; ) written += writeSync(process.stdout.fd, bytes, written);
     return undefined;
   } catch (error) {
-    return { closed: false, why: describeWriteError(error) };
+    return { closed: false, reason: describeWriteError(error) };
   }
 }
 
@@ -92,7 +92,7 @@ async function writeToFile(bytes: Buffer): Promise<WriteFailure | undefined> {
 function writeToStream(bytes: Buffer): Promise<WriteFailure | undefined> {
   return new Promise((resolve) => {
     process.stdout.write(bytes, (error) =>
-      resolve(error ? { closed: true, why: describeWriteError(error) } : undefined),
+      resolve(error ? { closed: true, reason: describeWriteError(error) } : undefined),
     );
   });
 }

@@ -32,7 +32,7 @@ type ActionCommand = {
   /** Whether the action runs without `--yes` if there is no terminal. */
   readonly runsUnattended?: boolean | undefined;
   /** If stdout carries data, all text goes to stderr. */
-  readonly outputIsData?: boolean | undefined;
+  readonly isStdoutData?: boolean | undefined;
   readonly reportsMembers?: boolean | undefined;
   readonly getNote?: ((result: ActionResult) => string | undefined) | undefined;
 };
@@ -54,21 +54,27 @@ export function runActionCommand(flags: ActionFlags, command: ActionCommand): Pr
   const output = createOutput(flags, command);
   const run = async (cancelled: AbortSignal, getSignalCode: () => number | undefined) => {
     const members: CollectedStates | undefined = command.reportsMembers ? {} : undefined;
-    const { how, planned, result } = await planAndRun({ flags, command, output, members, cancelled });
+    const { status, planned, result } = await planAndRun({ flags, command, output, members, cancelled });
     const note = result && command.getNote?.(result);
     if (note !== undefined) await output.writeText(formatRunLine('note', note, output.getTimestamp()));
     if (result) await output.writeText(formatActionResult(result));
-    const exitCode = how === 'cancelled' ? (getSignalCode() ?? exitCodes[how]) : exitCodes[how];
+    const exitCode = status === 'cancelled' ? (getSignalCode() ?? exitCodes[status]) : exitCodes[status];
     const { action } = command;
     if (flags.output === 'json')
-      await output.write(formatActionJson({ action, at: Date.now(), how, exitCode, planned, result, members, note }));
+      await output.write(
+        formatActionJson({ action, at: Date.now(), status, exitCode, planned, result, members, note }),
+      );
     return exitCode;
   };
-  return runUntilSignal(run, { keepsCode: true });
+  return runUntilSignal(run, { keepExitCode: true });
 }
 
 type CollectedStates = { -readonly [When in keyof MemberStates]: MemberStates[When] };
-type RunOutcome = { readonly how: ActionStatus; readonly planned: ActionPlan | NoPlan; readonly result?: ActionResult };
+type RunOutcome = {
+  readonly status: ActionStatus;
+  readonly planned: ActionPlan | NoPlan;
+  readonly result?: ActionResult;
+};
 
 type RunContext = {
   readonly flags: ActionFlags;
@@ -89,14 +95,14 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
   const prepared = await preparing.finally(output.progress.clear).catch(failBeforeRun);
   if (!('plan' in prepared)) {
     await output.writeText(formatNoPlan(command.action, prepared));
-    return { how: prepared.kind, planned: prepared };
+    return { status: prepared.kind, planned: prepared };
   }
   const { plan } = prepared;
   await output.writeText(formatPlan(plan));
   if (isDryRun(flags)) {
     await reportMembers('before', context);
     await output.writeText(cleanLines('Nothing was changed (--dry-run).\n'));
-    return { how: 'planned', planned: plan };
+    return { status: 'planned', planned: plan };
   }
   if (flags.output === 'json' && flags.yes !== true && plan.confirm !== undefined && canPrompt())
     process.stderr.write(formatPlan(plan));
@@ -105,12 +111,12 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
   const run = await prepared.confirm(prompt).catch(failBeforeRun);
   if (run === undefined) {
     await output.writeText(cleanLines('Nothing was changed.\n'));
-    return { how: 'declined', planned: plan };
+    return { status: 'declined', planned: plan };
   }
   await reportMembers('before', context);
   const result = await printEvents(run(cancelled), context).finally(output.progress.clear);
   await reportMembers('after', context);
-  return { how: result.status, planned: plan, result };
+  return { status: result.status, planned: plan, result };
 }
 
 async function printEvents(events: AsyncIterable<ActionEvent>, { output }: RunContext): Promise<ActionResult> {
@@ -119,7 +125,7 @@ async function printEvents(events: AsyncIterable<ActionEvent>, { output }: RunCo
   for await (const event of events) {
     if (event.kind === 'progress') output.progress.show(event.text);
     else output.progress.clear();
-    const waitsFor = event.kind === 'progress' ? event.waitsFor : undefined;
+    const waitsFor = event.kind === 'progress' ? event.blockedBy : undefined;
     if (waitsFor !== undefined && waitsFor !== lastWait && !output.isTerminal)
       await output.writeText(formatWaitingLine(waitsFor, Date.now()));
     lastWait = waitsFor ?? lastWait;
@@ -138,9 +144,9 @@ async function reportMembers(when: keyof MemberStates, { command, output, member
     await output.writeText(formatRunLine(when, formatMemberHealth(state), output.getTimestamp()));
 }
 
-function createOutput(flags: ActionFlags, { outputIsData }: ActionCommand) {
-  const isTerminal = (outputIsData ? process.stderr : process.stdout).isTTY;
-  const write = async (text: PrintableText) => (outputIsData ? process.stderr.write(text) : print(text));
+function createOutput(flags: ActionFlags, { isStdoutData }: ActionCommand) {
+  const isTerminal = (isStdoutData ? process.stderr : process.stdout).isTTY;
+  const write = async (text: PrintableText) => (isStdoutData ? process.stderr.write(text) : print(text));
   return {
     isTerminal,
     progress: openProgress(),

@@ -30,7 +30,8 @@ type RunningProbe = { result?: WriteProbe };
 /** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
 export function createDrainCheck(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
   const isAll = name === 'all';
-  const assess = (view: ClusterView) => selectDrainsByName(assessDrains(view, plan.distribution, plan.reach), name);
+  const assess = (view: ClusterView) =>
+    selectDrainsByName(assessDrains(view, plan.distribution, plan.connection), name);
   const waitEndsAt = performance.now() + (wait ?? 0) * 1000;
   let firstAt: number | undefined;
   let lastReason: string | undefined;
@@ -94,13 +95,13 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
   }
 
   return {
-    more: {
+    extension: {
       isNeeded: wait === undefined ? canLearnMore : shouldKeepWaiting,
       refine: writeTest ? refine : undefined,
       maxMs: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
       intervalSeconds: 2,
-      watched: wait === undefined ? 'the members until there is enough data' : name,
-    } satisfies SamplingExtension & { watched: string },
+      label: wait === undefined ? 'the members until there is enough data' : name,
+    } satisfies SamplingExtension & { label: string },
 
     /** Whether the name matches no member or node, so that measuring any longer is pointless. */
     isUnknownMember: (view: ClusterView): boolean =>

@@ -44,7 +44,7 @@ type Reporter = (view: ClusterView, options: ReportOptions) => Promise<ExitCode>
 
 type SamplingPolicy = {
   /** `label` describes the extension in the progress line. */
-  readonly more: SamplingExtension & { readonly watched: string };
+  readonly extension: SamplingExtension & { readonly label: string };
   readonly enrich?: OpenEnricher;
   readonly isUnknownMember?: (view: ClusterView) => boolean;
 };
@@ -68,14 +68,14 @@ function dispatch(context: CheckContext): Promise<ExitCode> {
 async function runFullCheck(context: CheckContext): Promise<ExitCode> {
   const { flags, plan } = context;
   const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
-  const measurement = await measureWindow(context, { more: confirmProblems, enrich });
+  const measurement = await measureWindow(context, { extension: confirmProblems, enrich });
   const formatText = isBrief(flags) ? formatBriefReport : formatCheckReport;
   return printResult(context, measurement, createReporter(flags, formatText));
 }
 
 async function runQuickCheck(context: CheckContext): Promise<ExitCode> {
   const { flags, plan, settings } = context;
-  const view = await sampleFeed(createQuickFeed(plan), { ...settings, samples: 1, limitMs: undefined });
+  const view = await sampleFeed(createQuickFeed(plan), { ...settings, samples: 1, timeoutMs: undefined });
   const measurement = { view, samples: view === undefined ? 0 : 1 };
   return printResult(context, measurement, createReporter(flags, flags.brief ? formatBriefReport : formatQuickReport));
 }
@@ -95,7 +95,7 @@ async function createContext(flags: CheckFlags): Promise<CheckContext> {
     windowSeconds,
     thresholds,
     distribution: plan.distribution,
-    reach: plan.reach,
+    connection: plan.connection,
     rules: flags.rules,
     // Rules must be evaluated at both samples, and near the end of a recording.
     rulesStepSeconds: Math.min(windowSeconds, 30),
@@ -110,13 +110,13 @@ async function measureWindow({ flags, plan, settings }: CheckContext, policy: Sa
   const intervalSeconds = flags.window / (sampleCount - 1);
   const feed = createWindowFeed(createConnector(plan), intervalSeconds, plan.commandTimeoutMs, policy.enrich);
   const progress =
-    flags.wait === undefined ? openCheckProgress(flags.window, policy.more.watched, sampleCount) : undefined;
+    flags.wait === undefined ? openCheckProgress(flags.window, policy.extension.label, sampleCount) : undefined;
   let samples = 0;
   const view = await sampleFeed(feed, {
     ...settings,
     samples: sampleCount,
-    more: policy.more,
-    limitMs: flags.window * 1000 + plan.commandTimeoutMs,
+    extension: policy.extension,
+    timeoutMs: flags.window * 1000 + plan.commandTimeoutMs,
     isFutile: (latest) => isRefusedEverywhere(latest) || policy.isUnknownMember?.(latest) === true,
     onSample: (count, isExtended) => {
       samples = count;
@@ -141,11 +141,11 @@ async function printResult({ flags, plan, settings }: CheckContext, { view, samp
     await print(output === 'json' ? formatNoSampleJson(attempt) : formatNoSample(attempt));
     return assessCluster(undefined, failOn).exitCode;
   }
-  const { distribution, reach } = plan;
+  const { distribution, connection } = plan;
   const disabled = listDisabledChecks(settings.thresholds, flags.rules);
   const brief = output === 'text' && verbose !== true;
   const viewWithAdvice = disabled.has('version-advisory') ? view : addUpgradeAdvice(view, { distribution, brief });
-  return report(viewWithAdvice, { failOn, once, from, distribution, connection: reach, disabled, verbose });
+  return report(viewWithAdvice, { failOn, once, from, distribution, connection, disabled, verbose });
 }
 
 function createReporter(flags: CheckFlags, formatText: (...args: Parameters<Reporter>) => PrintableText): Reporter {
@@ -183,14 +183,14 @@ const isRefusedEverywhere = ({ members, endpoints }: ClusterView): boolean =>
  * Waits out an election before calling a voter partitioned, and waits for the node of a down member, which shows
  * whether the downtime is planned.
  */
-const confirmProblems: SamplingPolicy['more'] = {
+const confirmProblems: SamplingPolicy['extension'] = {
   isNeeded: (view) =>
     needsMoreSamples(view) ||
     isPeerProbePending(view) ||
     view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   maxMs: 6000,
   intervalSeconds: 1,
-  watched: 'an unconfirmed problem for a few seconds',
+  label: 'an unconfirmed problem for a few seconds',
 };
 
 /** Only the peer port distinguishes a frozen member from one that is connected to its peers and still starting. */

@@ -17,7 +17,7 @@ export async function withClusterKeys<Result>(
 ): Promise<Result> {
   const connection = await createConnector((await readConnection(flags)).plan)();
   const { commandTimeoutMs: deadlineMs, dialTimeoutMs, endpoints } = connection;
-  const options = { windowSeconds: 0, samples: 1, limitMs: 2 * (dialTimeoutMs + deadlineMs) };
+  const options = { windowSeconds: 0, samples: 1, timeoutMs: 2 * (dialTimeoutMs + deadlineMs) };
   const feed = createStatusFeed(async () => connection);
   const view = await sampleFeed(feed, options);
   if (view === undefined || view.members.length === 0) throw new Error(explainNoMember(view, endpoints));

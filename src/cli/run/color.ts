@@ -4,5 +4,7 @@ import { detectTerminal } from '../../ui/terminal.ts';
 export function shouldUseColor(color: ColorChoice): boolean {
   const stdoutIsTerminal = process.stdout.isTTY === true;
   if (color === 'auto' && !stdoutIsTerminal) return false;
-  return detectTerminal({ env: process.env, stdoutIsTerminal, stdinIsTerminal: false, color }).look.colors !== 'none';
+  return (
+    detectTerminal({ env: process.env, stdoutIsTerminal, stdinIsTerminal: false, color }).display.colors !== 'none'
+  );
 }

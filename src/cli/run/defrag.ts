@@ -30,9 +30,9 @@ export async function runDefragCommand(rawFlags: DefragCommandFlags): Promise<nu
   const connection = adjustConnection(isSecureOnly ? keepTlsEndpoints(resolved) : resolved, settings);
   const quotaBytes = settings.etcdStorageQuotaBytes;
   const condition = rule && { rule, quotaBytes };
-  const disarm = settings.autoDisalarm ? { below: settings.disalarmThreshold, quotaBytes } : undefined;
+  const disarm = settings.autoDisalarm ? { maxUsedRatio: settings.disalarmThreshold, quotaBytes } : undefined;
   const members = settings.cluster ? undefined : await identifyMembers(connection);
-  const request = { ...settings, condition, disarm, members, wholeCluster: connection.expand };
+  const request = { ...settings, condition, disarm, members, isWholeCluster: connection.expand };
   return runActionCommand(flags, {
     action: 'defrag',
     connection,

@@ -82,7 +82,7 @@ export async function runDiagnoseCommand(
       log: { files: logFiles, since: flags.since, isClusterImplicit: logFiles !== undefined && !isExplicit },
       load: { size: flags.load, seconds: flags.duration },
       backups: flags.backups,
-      earlier: baseline,
+      baseline,
     };
     const prompt = createTerminalPrompt(flags.yes === true, cancelled);
     // Prompt for everything first, so that the user does not have to wait between prompts.
@@ -155,7 +155,7 @@ async function observeCluster(
   const hostOnly = chosen.every(({ needs }) => needs !== 'members');
   const timeoutMs = Math.min(connection.commandTimeoutMs, hostOnly ? maxResponseMs : Number.POSITIVE_INFINITY);
   const feed = createWindowFeed(async () => connection, windowSeconds, timeoutMs);
-  const options = { windowSeconds, thresholds, samples: 2, limitMs: windowSeconds * 1000 + timeoutMs };
+  const options = { windowSeconds, thresholds, samples: 2, timeoutMs: windowSeconds * 1000 + timeoutMs };
   try {
     const view = await sampleFeed(feed, options);
     if (view !== undefined && view.members.length > 0) return { view };

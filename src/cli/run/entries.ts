@@ -38,23 +38,23 @@ type FilterFlags = {
 
 export type EntriesFlags = FilterFlags & { readonly output: 'text' | 'json'; readonly limit?: number | undefined };
 
-type EntryFormat = { readonly header: PrintableText; readonly lines: (entry: DetailedEntry) => PrintableText };
+type EntryFormat = { readonly header: PrintableText; readonly formatEntry: (entry: DetailedEntry) => PrintableText };
 
-const jsonFormat: EntryFormat = { header: clean(''), lines: formatWalEntryJson };
+const jsonFormat: EntryFormat = { header: clean(''), formatEntry: formatWalEntryJson };
 
 export const runEntriesCommand = (path: string, flags: EntriesFlags): Promise<number> =>
-  printEntries(path, flags, { header: timedEntryHeader, lines: formatTimedEntry });
+  printEntries(path, flags, { header: timedEntryHeader, formatEntry: formatTimedEntry });
 
 /** `etcdoc inspect --follow`, whose lines have no time. */
 export const runFollowCommand = (path: string, flags: EntriesFlags): Promise<number> =>
-  printEntries(path, flags, { header: walEntryHeader, lines: formatWalEntry });
+  printEntries(path, flags, { header: walEntryHeader, formatEntry: formatWalEntry });
 
 /** Prints the matching entries until stdout closes, and returns the exit code. Notes go to stderr. */
 async function printEntries(path: string, flags: EntriesFlags, textFormat: EntryFormat): Promise<number> {
   const { follow = false, output, limit = Number.POSITIVE_INFINITY } = flags;
   const wal = findWal(path, follow);
   const filter = await buildEntryFilter(flags, wal);
-  const { header, lines } = output === 'json' ? jsonFormat : textFormat;
+  const { header, formatEntry } = output === 'json' ? jsonFormat : textFormat;
   const { trackRead, clear } = openProgress();
   const search = createWalSearch(wal, filter, trackRead(path));
   const notes = createEntryNotes();
@@ -67,14 +67,14 @@ async function printEntries(path: string, flags: EntriesFlags, textFormat: Entry
     clear();
     if (batch.length === 0) continue;
     const heading = count === 0 && !follow ? [header] : [];
-    if (!(await print(joinPrintable([...heading, ...batch.map(lines)])))) return 0;
+    if (!(await print(joinPrintable([...heading, ...batch.map(formatEntry)])))) return 0;
     for (const entry of batch) notes.add(entry);
     count += batch.length;
     if (count >= limit) break;
   }
   const coverage = search.getCoverage();
   if (!follow)
-    process.stderr.write(notes.text(coverage, { ...filter, isTruncated: count >= limit }, output === 'text'));
+    process.stderr.write(notes.format(coverage, { ...filter, isTruncated: count >= limit }, output === 'text'));
   if (coverage.broken === 0) return 0;
   printError(`entries can be missing, because ${path} is damaged: run etcdoc inspect for details`);
   return 3;

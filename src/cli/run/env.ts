@@ -13,7 +13,7 @@ import { clean, cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
-import { createConnector, ensurePassword, readPlan } from '../options/read-connection.ts';
+import { createConnector, ensurePassword, readConnectionPlan } from '../options/read-connection.ts';
 import type { ConnectionFlags } from '../options/shared-flags.ts';
 import type { Environment } from '../process/environment.ts';
 import { print, printError } from '../process/standard-output.ts';
@@ -24,7 +24,7 @@ type Shell = {
   readonly programs: readonly string[];
   readonly set: (name: string, value: string) => string;
   readonly unset: (name: string) => string;
-  readonly read: (flags: string) => string;
+  readonly formatEval: (flags: string) => string;
 };
 
 export const shells = {
@@ -33,13 +33,13 @@ export const shells = {
     // The semicolon keeps an unquoted `eval $(etcdoc env)` working, which joins the lines.
     set: (name, value) => `export ${name}=${quoteShellArg(value)};`,
     unset: (name) => `unset ${name};`,
-    read: (flags) => `eval "$(etcdoc env${flags})"`,
+    formatEval: (flags) => `eval "$(etcdoc env${flags})"`,
   },
   fish: {
     programs: ['fish'],
     set: (name, value) => `set -gx ${name} '${value.replace(/[\\']/g, '\\$&')}';`,
     unset: (name) => `set -e ${name};`,
-    read: (flags) => `etcdoc env${flags} | source`,
+    formatEval: (flags) => `etcdoc env${flags} | source`,
   },
 } as const satisfies Readonly<Record<string, Shell>>;
 
@@ -60,7 +60,7 @@ const connectionVariables = [
 ];
 
 export async function runEnvCommand(flags: EnvFlags): Promise<number> {
-  const { plan } = await readPlan(flags);
+  const { plan } = await readConnectionPlan(flags);
   // With `--no-expand`, no member is contacted, so the password is not needed.
   const connection = await createConnector(plan.expand ? await ensurePassword(plan) : plan)();
   if (connection.endpoints.length === 0)
@@ -88,7 +88,7 @@ export async function runEnvCommand(flags: EnvFlags): Promise<number> {
     ...formatNoProxy([...endpoints, ...others], process.env, shell),
   ];
   const isPiped = process.stdout.isTTY !== true;
-  const hint = `# to use them: ${shell.read(plan.reach.envFlags ? ` ${plan.reach.envFlags}` : '')}`;
+  const hint = `# to use them: ${shell.formatEval(plan.connection.envFlags ? ` ${plan.connection.envFlags}` : '')}`;
   await print(cleanLines([...lines, ...(isPiped ? [] : [hint])].map((line) => `${clean(line)}\n`).join('')));
   return 0;
 }
@@ -124,7 +124,7 @@ async function pickEndpoints(connection: Connection): Promise<ExportedEndpoints>
 function sampleOnce(connection: Connection): Promise<ClusterView | undefined> {
   const commandTimeoutMs = Math.min(connection.commandTimeoutMs, maxResponseMs);
   const open = createStatusFeed(async () => ({ ...connection, commandTimeoutMs }));
-  return sampleFeed(open, { windowSeconds: 0, samples: 1, limitMs: 2 * maxResponseMs });
+  return sampleFeed(open, { windowSeconds: 0, samples: 1, timeoutMs: 2 * maxResponseMs });
 }
 
 function listFailures({ endpoints = [], members = [] }: Partial<ClusterView>): string[] {
@@ -144,16 +144,18 @@ export function detectShell(parent: string, { SHELL = '' }: Environment): keyof 
 
 /** Returns the lines that point etcdctl at this connection, in a shell whose variables are `env`. */
 export function formatExports(
-  { reach, user }: Pick<ConnectionPlan, 'reach' | 'user'>,
+  { connection, user }: Pick<ConnectionPlan, 'connection' | 'user'>,
   endpoints: readonly string[],
   env: Environment,
   shell: Shell,
 ): readonly string[] {
-  const values = toEtcdctlValues(reach, endpoints).map(([flag, value]) => [toEtcdctlVariable(flag), value] as const);
+  const values = toEtcdctlValues(connection, endpoints).map(
+    ([flag, value]) => [toEtcdctlVariable(flag), value] as const,
+  );
   const exported = new Map([['ETCDCTL_ENDPOINTS', endpoints.join()], ...values]);
   const kept = new Set<string>();
   // No user name here means that the shell exported it, possibly with a password in the same variable.
-  if (user !== undefined && reach.user === undefined) kept.add('ETCDCTL_USER');
+  if (user !== undefined && connection.user === undefined) kept.add('ETCDCTL_USER');
   if (user !== undefined && user.password === env.ETCDCTL_PASSWORD) kept.add('ETCDCTL_PASSWORD');
   const unset = connectionVariables.filter((name) => env[name] !== undefined && !exported.has(name) && !kept.has(name));
   return [...[...exported].map(([name, value]) => shell.set(name, value)), ...unset.map(shell.unset)];
@@ -165,7 +167,7 @@ export function formatNoProxy(endpoints: readonly string[], env: Environment, sh
   const hosts = listProxiedHosts(proxy, endpoints);
   if (proxy === undefined || hosts.length === 0) return [];
   return ['NO_PROXY', 'no_proxy'].map((name) => {
-    const existing = (env[name] || proxy.exceptions).split(',').map((entry) => entry.trim());
+    const existing = (env[name] || proxy.noProxy).split(',').map((entry) => entry.trim());
     return shell.set(name, [...new Set([...existing, ...hosts])].filter((entry) => entry !== '').join());
   });
 }

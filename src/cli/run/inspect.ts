@@ -32,7 +32,7 @@ export async function runInspectCommand(paths: readonly string[], flags: Inspect
   for (const path of [...paths, flags.walDir]) if (path !== undefined) checkExists(path);
   const files = await inspectPaths(paths, flags.walDir);
   const comparison = files.length > 1 ? compareFiles(files) : undefined;
-  const levels = files.map(({ judgement }) => judgement.level);
+  const levels = files.map(({ assessment }) => assessment.level);
   // Exit code 0 requires that every file could be assessed.
   const exitCode = levelsToExitCode(levels) || ([...levels, comparison?.level].includes('unknown') ? 3 : 0);
   if (flags.output === 'json') {
@@ -43,9 +43,9 @@ export async function runInspectCommand(paths: readonly string[], flags: Inspect
   const show = (text: PrintableText) => print(shouldUseColor(flags.color) ? colorizeReport(text) : text);
   if (comparison) await show(formatFileComparison(comparison));
   if (comparison === undefined || verbose)
-    for (const { inspected, judgement } of files) {
+    for (const { inspection, assessment } of files) {
       if (comparison) await print(cleanLines('\n'));
-      await show(formatInspectReport(inspected, judgement, { all: verbose }));
+      await show(formatInspectReport(inspection, assessment, { verbose }));
     }
   return exitCode;
 }
@@ -69,16 +69,16 @@ async function inspectPaths(paths: readonly string[], walDir: string | undefined
   const files: InspectedFile[] = [];
   try {
     for (const path of paths) {
-      const inspected = await inspectPath(path, { walDir, progress: trackRead(path) });
-      if (inspected === undefined)
+      const inspection = await inspectPath(path, { walDir, onProgress: trackRead(path) });
+      if (inspection === undefined)
         throw new UsageError(
           path,
           suggestNearbyPaths(path, 'etcdoc inspect', { several: true }) ??
             'it contains no etcd files: pass a data directory, a WAL directory, a database or a snapshot',
         );
-      if (walDir !== undefined && inspected.kind !== 'member')
+      if (walDir !== undefined && inspection.kind !== 'member')
         throw new UsageError('--wal-dir', 'it applies to a data directory', `${path} is not one`);
-      files.push({ inspected, judgement: assessInspection(inspected) });
+      files.push({ inspection, assessment: assessInspection(inspection) });
     }
   } finally {
     clear();

@@ -9,7 +9,7 @@ import {
   createTextListFormat,
   keyListColumns,
   type ListFormat,
-} from '../../report/files/list-text.ts';
+} from '../../report/files/list-formats.ts';
 import { wrapParagraph } from '../../report/text-layout.ts';
 import { clean, type PrintableText } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
@@ -37,7 +37,7 @@ type PagedList<Row> = {
   /** The name that `--after` matches. */
   readonly getName: (row: Row) => string;
   /** Called at the end with the number of rows. */
-  readonly notes: (count: number) => readonly string[];
+  readonly getNotes: (count: number) => readonly string[];
   readonly problem: () => string | undefined;
 };
 
@@ -80,7 +80,7 @@ function printKeys(list: KeyList, query: KeyListQuery, columns: 'names' | 'clust
     {
       pages,
       getName: ({ key }) => key,
-      notes: (count) => (count === 0 ? [emptyNote, ...list.notes] : list.notes),
+      getNotes: (count) => (count === 0 ? [emptyNote, ...list.notes] : list.notes),
       problem: () => list.problem,
     },
     flags.output === 'json' ? createJsonListFormat(header, 'keys') : createTextListFormat(keyListColumns[columns]),
@@ -91,21 +91,21 @@ function printKeys(list: KeyList, query: KeyListQuery, columns: 'names' | 'clust
 
 async function printBuckets(source: string, flags: KeysFlags): Promise<number> {
   const { trackRead, clear } = openProgress();
-  using database = await openDatabase(source, { progress: trackRead(source), allowForeign: true }).finally(clear);
+  using database = await openDatabase(source, { onProgress: trackRead(source), allowForeign: true }).finally(clear);
   const { bucket } = flags;
   const isJson = flags.output === 'json';
-  const list = { getName: ({ name }: { readonly name: string }) => name, problem: database.problem };
+  const list = { getName: ({ name }: { readonly name: string }) => name, problem: database.getProblem };
   if (bucket === undefined) {
     const format: ListFormat<BucketSummary> = isJson
       ? createJsonListFormat({ schema: 'etcdoc.buckets/v1', source }, 'buckets')
       : createTextListFormat(keyListColumns.buckets);
-    return await printList({ ...list, pages: [await listBuckets(database.bolt)], notes: () => [] }, format, flags);
+    return await printList({ ...list, pages: [await listBuckets(database.bolt)], getNotes: () => [] }, format, flags);
   }
   const format: ListFormat<BucketEntry> = isJson
     ? createJsonListFormat({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries')
     : createTextListFormat(keyListColumns.bucket);
-  const notes = (count: number) => (count > 0 ? [] : ['The bucket is empty.']);
-  return await printList({ ...list, pages: listBucketEntries(database.bolt, bucket), notes }, format, flags);
+  const getNotes = (count: number) => (count > 0 ? [] : ['The bucket is empty.']);
+  return await printList({ ...list, pages: listBucketEntries(database.bolt, bucket), getNotes }, format, flags);
 }
 
 /** Streams a list until stdout closes, and returns the exit code. Notes go to stderr. */
@@ -127,7 +127,7 @@ async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, ran
       const rows = page.slice(0, limit - count);
       const lastRow = rows.at(-1);
       if (lastRow !== undefined) {
-        if (!(await write(format.rows(rows, count)))) return 0;
+        if (!(await write(format.formatRows(rows, count)))) return 0;
         count += rows.length;
         lastName = list.getName(lastRow);
       }
@@ -140,8 +140,8 @@ async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, ran
   }
   const after = hasMore || failure !== undefined ? lastName : undefined;
   const problem = failure ?? list.problem();
-  const notes = problem !== undefined && count === 0 ? [] : list.notes(count);
-  if (!(await write(format.end({ count, after, problem, notes })))) return 0;
+  const notes = problem !== undefined && count === 0 ? [] : list.getNotes(count);
+  if (!(await write(format.formatEnd({ count, after, problem, notes })))) return 0;
   printListNotes(notes, problem, after);
   return problem === undefined ? 0 : 3;
 }

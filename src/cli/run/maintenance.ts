@@ -61,7 +61,7 @@ export async function runSnapshot(file: string, flags: SnapshotFlags): Promise<n
     );
   return connectAndRun('snapshot', flags, (view) => planSnapshot(view, undefined, replace), {
     options: { output: writeData },
-    outputIsData: true,
+    isStdoutData: true,
   });
 }
 
@@ -97,11 +97,11 @@ async function connectAndRun(
   action: ActionId,
   flags: ActionFlags,
   makePlan: (...args: [...Parameters<MakePlan>, clusterFlags: string]) => ReturnType<MakePlan>,
-  overrides: Pick<Parameters<typeof runActionCommand>[1], 'options' | 'outputIsData'> = {},
+  overrides: Pick<Parameters<typeof runActionCommand>[1], 'options' | 'isStdoutData'> = {},
 ): Promise<number> {
   const { plan } = await readConnection(flags);
   const connection = await createConnector(plan)();
-  const { envFlags = '' } = plan.reach;
+  const { envFlags = '' } = plan.connection;
   return runActionCommand(flags, {
     action,
     connection,

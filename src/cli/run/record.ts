@@ -30,7 +30,7 @@ export async function runRecordCommand(file: string, flags: RecordFlags): Promis
   const session = createSession({
     monitor,
     open: createLiveFeed(createConnector(plan), flags.interval, { followsPods: true, enrich: autoDiagnose() }),
-    writer: () => recording,
+    getRecorder: () => recording,
   });
   let problem: string | undefined;
   let written = recording.current();
@@ -55,6 +55,6 @@ export async function runRecordCommand(file: string, flags: RecordFlags): Promis
   recording.close();
   process.stderr.write(cleanLines(`${file}: ${monitor.newest + 1} samples, ${formatRecordingSize(bytes, files)}\n`));
   if (problem !== undefined) printError(problem);
-  const { exitCode } = assessCluster(monitor.latest && { ...monitor.latest, unasked: undefined });
+  const { exitCode } = assessCluster(monitor.latest && { ...monitor.latest, unpolled: undefined });
   return exitCode === 3 || !isComplete ? 3 : 0;
 }

@@ -163,7 +163,7 @@ async function* runDiagnosticById(id: string, options: RunOptions): AsyncGenerat
     connect(),
   ]);
   const baseline = id === 'keyspace' ? parseKeyspaceBaseline(firstResults.get(id)?.data) : undefined;
-  const run = await prepareDiagnostic(diagnostic, { view: monitor.latest, connection, earlier: baseline }, ask);
+  const run = await prepareDiagnostic(diagnostic, { view: monitor.latest, connection, baseline }, ask);
   if (run === undefined || signal.aborted) return;
   for await (const event of run(signal)) {
     if (event.kind === 'result' && !firstResults.has(id)) firstResults.set(id, event.result);

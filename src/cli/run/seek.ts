@@ -30,7 +30,7 @@ const previewMs = 15 * 60_000;
 const minSkippedSamples = 200;
 
 export function createSeek(full: Monitor, at: number | undefined): Seek {
-  let target = at;
+  let targetAt = at;
   let preview: Preview | undefined;
   let startAt: number | undefined;
   let notifiedAt = Number.NEGATIVE_INFINITY;
@@ -40,23 +40,23 @@ export function createSeek(full: Monitor, at: number | undefined): Seek {
     for (const listener of listeners) listener();
   };
   const notifyIfDue = () => {
-    if (target === undefined || performance.now() - notifiedAt >= progressIntervalMs) notify();
+    if (targetAt === undefined || performance.now() - notifiedAt >= progressIntervalMs) notify();
   };
   const finish = () => {
-    target = undefined;
+    targetAt = undefined;
     preview = undefined;
     notify();
   };
   return {
     monitor: switchMonitor(full, () => preview),
     progress() {
-      if (target === undefined) return undefined;
+      if (targetAt === undefined) return undefined;
       const now = full.latest?.at;
-      const share = now === undefined || startAt === undefined ? 0 : (now - startAt) / (target - startAt);
-      return { target, share: clamp(share, 0, 1), hasPreview: preview?.isReady === true };
+      const share = now === undefined || startAt === undefined ? 0 : (now - startAt) / (targetAt - startAt);
+      return { targetAt, fraction: clamp(share, 0, 1), hasPreview: preview?.isReady === true };
     },
     async loadPreview(path, monitor) {
-      const until = target;
+      const until = targetAt;
       if (until === undefined || !canReadTwice(path)) return;
       try {
         const { readSamplesFrom } = await import('../../collector/recording/read-samples.ts');

@@ -75,8 +75,8 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   const onScreen = terminal.mode === 'screen' && flags.batch !== true && flags.output === undefined && !quick;
   // The saved screen preferences do not affect batch output.
   const { interval = defaultIntervalSeconds, window: windowSeconds = defaultWindowSeconds } = onScreen ? view : flags;
-  const { distribution, reach } = plan;
-  const monitorOptions = { windowSeconds, thresholds, rules: flags.rules, distribution, reach };
+  const { distribution, connection } = plan;
+  const monitorOptions = { windowSeconds, thresholds, rules: flags.rules, distribution, connection };
   const monitor = createMonitor(monitorOptions);
   let recording: RecordingSwitch | undefined;
   // Messages about recording and report files are buffered until the screen closes.
@@ -100,7 +100,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   const session = createSession({
     monitor: report?.wrapMonitor(monitor, onMessage) ?? monitor,
     open: replay === undefined ? pickLiveFeed(flags, plan, interval) : openReplay(replay),
-    writer: () => recording,
+    getRecorder: () => recording,
   });
 
   async function runInBatchMode(): Promise<number> {
@@ -221,8 +221,8 @@ async function showScreen(
   // Fail before anything is drawn.
   throwFatal();
   await runScreen(host, {
-    look: terminal.look,
-    keys: terminal.keys,
+    display: terminal.display,
+    readsKeys: terminal.readsKeys,
     queriesBackground: terminal.queriesBackground,
     alternateScreen: flags.altScreen,
     signal: closing.signal,

@@ -44,7 +44,7 @@ export function pickClientPair(host: HostFiles, pairs: readonly ClientPair[]): P
   let denied: string | undefined;
   let parseError: string | undefined;
   for (const pair of pairs) {
-    const [cert, key] = [host.read(pair.cert).state, host.check(pair.key)];
+    const [cert, key] = [host.read(pair.cert).state, host.checkAccess(pair.key)];
     if (cert === 'denied') denied ??= pair.cert;
     if (cert !== 'text' || key === 'absent') continue;
     try {

@@ -16,7 +16,7 @@ export type ContainerRun = {
   readonly environment: Variables;
   readonly environmentFiles: readonly string[];
   /** Maps a container path to the host. An unmounted path gets the prefix `container:`, so it cannot be opened. */
-  readonly hostPath: (path: string) => string;
+  readonly toHostPath: (path: string) => string;
   /** Rewrites the listen URLs to the addresses where their ports are published. */
   readonly publishPorts: (settings: EtcdSettings) => EtcdSettings;
 };
@@ -28,7 +28,7 @@ type PodContainer = {
   readonly args: readonly string[];
   readonly environment: Variables;
   /** Maps a container path to the host. An unmounted path is returned unchanged. */
-  readonly hostPath: (path: string) => string;
+  readonly toHostPath: (path: string) => string;
 };
 
 /** Runtimes with a Docker-compatible `run` command, and the directory of their named volumes. */
@@ -74,7 +74,7 @@ export function parseContainerRun(
     args,
     environment: Object.fromEntries(variables),
     environmentFiles,
-    hostPath: (path) => resolveMountedPath(mounts, path) ?? `container:${path}`,
+    toHostPath: (path) => resolveMountedPath(mounts, path) ?? `container:${path}`,
     publishPorts: (settings) =>
       usesHostNetwork ? settings : mapPublishedPorts(settings, getValues('-p', '--publish')),
   };
@@ -134,13 +134,13 @@ const trimTrailingSlashes = (path: string): string => path.replace(/(?<!\/)\/+$/
 export function evaluatePod(
   host: HostFiles,
   path: string,
-  { pattern, otherwise }: { readonly pattern: RegExp; readonly otherwise: string },
+  { pattern, noMatchReason }: { readonly pattern: RegExp; readonly noMatchReason: string },
   evaluate: (container: PodContainer) => DiscoveryOutcome,
 ): DiscoveryOutcome {
   const read = readHostYaml(host, path);
   if (read.state !== 'value') return toFailedOutcome(path, read);
   const container = parsePodContainers(read.value).find(({ args }) => args.some((arg) => pattern.test(arg)));
-  return container === undefined ? { state: 'unusable', reason: `${path} ${otherwise}` } : evaluate(container);
+  return container === undefined ? { state: 'unusable', reason: `${path} ${noMatchReason}` } : evaluate(container);
 }
 
 export function parsePodContainers(manifest: unknown): PodContainer[] {
@@ -150,7 +150,7 @@ export function parsePodContainers(manifest: unknown): PodContainer[] {
       (arg) => toFlagValue(arg) ?? [],
     ),
     environment: Object.fromEntries(readPairs(getNested(container, 'env'), ['name'], ['value'])),
-    hostPath: createPathMapper(readPairs(getNested(container, 'volumeMounts'), ['mountPath'], ['name']), volumes),
+    toHostPath: createPathMapper(readPairs(getNested(container, 'volumeMounts'), ['mountPath'], ['name']), volumes),
   }));
 }
 

@@ -88,11 +88,11 @@ export function evaluateRead(host: HostFiles, read: SettingsRead, options?: Eval
 type LabeledPath = readonly [label: string, path: string | undefined];
 
 export function listReadableCerts(host: HostFiles, files: readonly LabeledPath[]): CertificateFile[] {
-  return filterFiles(host, files, (path) => host.check(path) === 'readable');
+  return filterFiles(host, files, (path) => host.checkAccess(path) === 'readable');
 }
 
 function listUnreadableCerts(host: HostFiles, files: readonly LabeledPath[]): Pick<DiscoveredEtcd, 'unreadFiles'> {
-  const unreadable = filterFiles(host, files, (path) => host.check(path) !== 'readable');
+  const unreadable = filterFiles(host, files, (path) => host.checkAccess(path) !== 'readable');
   return unreadable.length === 0 ? {} : { unreadFiles: unreadable };
 }
 

@@ -50,7 +50,7 @@ export function openHost(root = '/') {
       return read.state === 'text' ? read.text : undefined;
     },
     /** Checks read permission without opening the file, as private keys require. */
-    check: (hostPath: string) => {
+    checkAccess: (hostPath: string) => {
       try {
         accessSync(toGuardedPath(hostPath), constants.R_OK);
         return 'readable';
@@ -63,13 +63,13 @@ export function openHost(root = '/') {
     stat: (hostPath: string): Pick<Stats, 'uid' | 'mode'> | undefined =>
       orUndefined(() => statSync(toGuardedPath(hostPath))),
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
-    link: (hostPath: string) => orUndefined(() => readlinkSync(toGuardedPath(hostPath, join(root, hostPath)))),
+    readLink: (hostPath: string) => orUndefined(() => readlinkSync(toGuardedPath(hostPath, join(root, hostPath)))),
   };
 }
 
 /** Whether a file or directory exists, readable or not. */
 export function existsOnHost(host: HostFiles, path: string): boolean {
-  return host.check(path) !== 'absent';
+  return host.checkAccess(path) !== 'absent';
 }
 
 /** Expands `*`, `?` and `[...]` to sorted paths. A path without wildcards is returned even if it does not exist. */

@@ -1,4 +1,4 @@
-import type { ServerLogLocation } from '../../model/commands/distribution.ts';
+import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { getUrlPort } from '../../util/address.ts';
@@ -167,7 +167,7 @@ function findProcessLogs(
   pid: number,
   distribution: DistributionId,
 ): readonly ServerLogLocation[] | undefined {
-  const output = isInSameNamespace(host, pid, 'mnt') ? host.link(`/proc/${pid}/fd/2`) : undefined;
+  const output = isInSameNamespace(host, pid, 'mnt') ? host.readLink(`/proc/${pid}/fd/2`) : undefined;
   if (output?.startsWith('/') && !output.startsWith('/dev/')) return [{ files: output }];
   const cgroups = host.text(`/proc/${pid}/cgroup`) ?? '';
   const isPod = /kubepods/.test(cgroups);

@@ -11,7 +11,7 @@ export function readProcessOwner(host: HostFiles, process: Process, dataDir?: st
   const uid = Number(/^Uid:\s+(\d+)/m.exec(host.text(`/proc/${pid}/status`) ?? '')?.[1] ?? Number.NaN);
   const name = formatHostUser(host, uid);
   // Any user can start a setuid program under another name, and it then runs as root.
-  const program = host.link(`/proc/${pid}/exe`);
+  const program = host.readLink(`/proc/${pid}/exe`);
   if (program !== undefined && !basename(program).startsWith(basename(args[0] ?? '')))
     return { name, uid, trusted: false };
   const ownsDataDir =

@@ -41,9 +41,9 @@ export function openProcessRoot(host: HostFiles, { pid }: Process): HostFiles {
 
 /** Whether a process shares our mount or network namespace. Assumes so if that cannot be determined. */
 export function isInSameNamespace(host: HostFiles, pid: number, kind: 'mnt' | 'net'): boolean {
-  const namespace = host.link(`/proc/${pid}/ns/${kind}`);
+  const namespace = host.readLink(`/proc/${pid}/ns/${kind}`);
   // In a container, /proc/self belongs to the container, so compare with the host's PID 1.
-  const ownNamespace = openHost().link(
+  const ownNamespace = openHost().readLink(
     kind === 'mnt' && host.root !== '/' ? join(host.root, 'proc/1/ns/mnt') : `/proc/self/ns/${kind}`,
   );
   return namespace === undefined || ownNamespace === undefined || namespace === ownNamespace;

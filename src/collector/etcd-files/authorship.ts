@@ -90,7 +90,7 @@ function readProtobufAuthorship({ kind, raw }: ProtobufObject): Authorship {
     }
   });
   const isUnrecorded = isDeletion(last, deletesAt - graceSeconds) || (kind === 'Pod' && isBinding(raw, entries));
-  return { manager: isUnrecorded ? undefined : last?.by, owner, changedAt: last?.at };
+  return { manager: isUnrecorded ? undefined : last?.manager, owner, changedAt: last?.at };
 }
 
 /** Marking an object for deletion leaves no entry in managedFields, so the newest entry belongs to an earlier write. */
@@ -110,18 +110,21 @@ function isBinding(pod: Uint8Array, [only, ...others]: readonly FieldValue[]): b
   );
 }
 
-type Change = { readonly by: string | undefined; readonly at: number };
+type Change = { readonly manager: string | undefined; readonly at: number };
 
 /** Times have whole seconds, and entries of the same second are sorted by name, so a tie has no known author. */
 function pickLater(current: Change | undefined, next: Change): Change {
   if (current === undefined || next.at > current.at) return next;
-  return next.at === current.at && next.by !== current.by ? { by: undefined, at: current.at } : current;
+  return next.at === current.at && next.manager !== current.manager ? { manager: undefined, at: current.at } : current;
 }
 
 /** An entry of managedFields: manager=1, time=4 with seconds=1. */
 function readChange(entry: FieldValue): Change {
-  if (typeof entry === 'number') return { by: '', at: 0 };
-  return { by: readStringField(entry, 1), at: readNumberField(readBytesField(entry, 4) ?? new Uint8Array(), 1) ?? 0 };
+  if (typeof entry === 'number') return { manager: '', at: 0 };
+  return {
+    manager: readStringField(entry, 1),
+    at: readNumberField(readBytesField(entry, 4) ?? new Uint8Array(), 1) ?? 0,
+  };
 }
 
 /** An entry of ownerReferences: kind=1, name=3. */
@@ -143,10 +146,9 @@ function readJsonAuthorship({ kind, metadata }: JsonObject): Authorship {
   if (kind === 'Secret') return noAuthor;
   let last: Change | undefined;
   for (const { manager, time } of metadata?.managedFields ?? [])
-    if (typeof manager === 'string')
-      last = pickLater(last, { by: manager, at: (Date.parse(String(time)) || 0) / 1000 });
+    if (typeof manager === 'string') last = pickLater(last, { manager, at: (Date.parse(String(time)) || 0) / 1000 });
   const [owner] = metadata?.ownerReferences ?? [];
   const isUnrecorded = isDeletion(last, (Date.parse(String(metadata?.deletionTimestamp)) || 0) / 1000);
-  const manager = isUnrecorded ? undefined : last?.by;
+  const manager = isUnrecorded ? undefined : last?.manager;
   return { manager, owner: formatOwner(owner?.kind, owner?.name), changedAt: last?.at };
 }

@@ -130,7 +130,7 @@ const plainPattern = /^[ -[\]-~]*$/;
 export const unescapeKey = (text: string): Buffer =>
   Buffer.concat(text.split(/\\x([\da-f]{2})/).map((part, i) => Buffer.from(part, i % 2 === 1 ? 'hex' : 'utf8')));
 
-export function hasKeyPrefix(key: Uint8Array, prefix: Uint8Array): boolean {
+export function hasBytePrefix(key: Uint8Array, prefix: Uint8Array): boolean {
   for (let i = 0; i < prefix.length; i += 1) if (key[i] !== prefix[i]) return false;
   return true;
 }

@@ -72,7 +72,7 @@ export type LeaseState = {
   readonly holder: string;
   readonly acquiredAt: number | undefined;
   readonly renewedAt: number | undefined;
-  readonly seconds: number | undefined;
+  readonly durationSeconds: number | undefined;
   /** `host` and `program` come from the labels that an API server puts on its lease. */
   readonly host: string | undefined;
   readonly program: string | undefined;
@@ -86,7 +86,7 @@ export const parseLeaseState = (value: Uint8Array): LeaseState | undefined =>
       holder: shorten(getStringField(spec, 'holderIdentity', 1)),
       acquiredAt: getTimeField(spec, 'acquireTime', 3),
       renewedAt: getTimeField(spec, 'renewTime', 4),
-      seconds: seconds > 0 && seconds < 2 ** 31 ? seconds : undefined,
+      durationSeconds: seconds > 0 && seconds < 2 ** 31 ? seconds : undefined,
       host: labels.get('kubernetes.io/hostname'),
       program: labels.get('apiserver.kubernetes.io/identity'),
     };

@@ -1,5 +1,5 @@
 import { isRecord } from '../../util/json.ts';
-import { hasKeyPrefix } from './keys.ts';
+import { hasBytePrefix } from './keys.ts';
 import { decodeUtf8, readBytesField, readStringField } from './protobuf-fields.ts';
 
 /** An object as kube-apiserver stores it; the first field of `raw` is its metadata. */
@@ -21,7 +21,7 @@ const maxPrefixBytes = 512;
 
 /** Returns `other` for an unreadable value. */
 export function readObjectEnvelope(value: Uint8Array): ObjectEnvelope {
-  if (hasKeyPrefix(value, encryptedPrefix)) {
+  if (hasBytePrefix(value, encryptedPrefix)) {
     const start = Buffer.from(value.subarray(0, maxPrefixBytes)).toString('latin1');
     // For example, `k8s:enc:aescbc:v1:key1:` precedes the ciphertext.
     const [, provider = 'unknown', keyName = ''] = /^k8s:enc:([\w.-]+):v\d+:([^:\0]*):/.exec(start) ?? [];
@@ -40,7 +40,7 @@ export function readObjectEnvelope(value: Uint8Array): ObjectEnvelope {
   return { encoding: 'other' };
 }
 
-export const isProtobufObject = (value: Uint8Array): boolean => hasKeyPrefix(value, magic);
+export const isProtobufObject = (value: Uint8Array): boolean => hasBytePrefix(value, magic);
 
 /**
  * Reads a runtime.Unknown, which has typeMeta=1 (apiVersion=1, kind=2) and raw=2. Returns undefined for any other

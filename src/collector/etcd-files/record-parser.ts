@@ -59,11 +59,11 @@ export function createRecordParser() {
       return record;
     },
     /** The offset of the next record. */
-    at: () => offset,
+    getOffset: () => offset,
     /** Whether `next` stopped at an incomplete record: one that is being written, or a damaged one. */
     isPartial: () => partial,
     /** The bytes needed from `getOffset()` if `next` stopped at the end of the buffer, otherwise 0. */
-    needed: () => needed,
+    neededBytes: () => needed,
     /** Discards the buffered bytes and returns space for `length` new ones. */
     reserve: (length: number): Buffer => {
       if (length > buffer.length) {

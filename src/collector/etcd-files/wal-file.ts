@@ -16,14 +16,15 @@ export const parseFirstIndex = (name: string): number => Number.parseInt(name.sl
 
 /** Opens a WAL file for blocking reads, which only offline commands can afford. */
 export function openWalFile(path: string) {
-  const { handle } = openRegularFile(path);
+  const { fd } = openRegularFile(path);
   const parser = createRecordParser();
 
   const load = () => {
     // A damaged length can be any number.
-    const isLargeRecord = parser.needed() > walChunkBytes && parser.at() + parser.needed() <= fstatSync(handle).size;
-    const buffer = parser.reserve(isLargeRecord ? parser.needed() : walChunkBytes);
-    parser.setFilled(readSync(handle, buffer, 0, buffer.length, parser.at()));
+    const isLargeRecord =
+      parser.neededBytes() > walChunkBytes && parser.getOffset() + parser.neededBytes() <= fstatSync(fd).size;
+    const buffer = parser.reserve(isLargeRecord ? parser.neededBytes() : walChunkBytes);
+    parser.setFilled(readSync(fd, buffer, 0, buffer.length, parser.getOffset()));
   };
 
   return {
@@ -37,11 +38,11 @@ export function openWalFile(path: string) {
       }
       return record;
     },
-    offset: parser.at,
+    getOffset: parser.getOffset,
     isPartial: parser.isPartial,
     close: () => {
       parser.erase();
-      closeSync(handle);
+      closeSync(fd);
     },
   };
 }
@@ -99,13 +100,13 @@ const maxScanBytes = 64 * 1024 * 1024;
  */
 export function detectTornRecord(path: string, offset: number): 'torn' | 'length' | undefined {
   using file = openRegularFile(path);
-  const { handle, bytes } = file;
+  const { fd, bytes } = file;
   const header = Buffer.alloc(headerBytes);
-  if (readSync(handle, header, 0, headerBytes, offset) < headerBytes) return 'torn';
+  if (readSync(fd, header, 0, headerBytes, offset) < headerBytes) return 'torn';
   const length = header.readUInt32LE(0) + (header.readUInt32LE(4) & 0xffffff) * 2 ** 32;
   const available = Math.min(length, bytes - offset - headerBytes);
   const data = Buffer.alloc(Math.min(available, maxScanBytes));
-  readSync(handle, data, 0, data.length, offset + headerBytes);
+  readSync(fd, data, 0, data.length, offset + headerBytes);
   if (available === length && !hasZeroedSector(data, offset + headerBytes)) return undefined;
   return hasIntactRecords(data) ? 'length' : 'torn';
 }

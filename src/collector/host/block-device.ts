@@ -22,10 +22,10 @@ export function findBlockDevice(
 ): BlockDevice | undefined {
   if (depth > maxDepth) return undefined;
   if (mount.type === 'overlay') {
-    const upperMount = mount.upper === undefined ? undefined : findMountForPath(mounts, mount.upper);
+    const upperMount = mount.upperDir === undefined ? undefined : findMountForPath(mounts, mount.upperDir);
     return upperMount && findBlockDevice(host, mounts, upperMount, depth + 1);
   }
-  const link = host.link(`/sys/dev/block/${mount.device}`);
+  const link = host.readLink(`/sys/dev/block/${mount.device}`);
   const name = link === undefined ? findSourceDevice(host, mount.source) : basename(link);
   return name === undefined ? undefined : readDevice(host, mounts, name, depth);
 }
@@ -47,7 +47,7 @@ function readDevice(host: HostFiles, mounts: readonly MountInfo[], name: string,
 function readLowerDevices(host: HostFiles, mounts: readonly MountInfo[], name: string, depth: number): BlockDevice[] {
   const readLower = (lowerName: string) => readDevice(host, mounts, lowerName, depth);
   if (readAttribute(host, `${name}/partition`) !== undefined)
-    return [readLower(basename(dirname(host.link(`/sys/class/block/${name}`) ?? name)))];
+    return [readLower(basename(dirname(host.readLink(`/sys/class/block/${name}`) ?? name)))];
   const file = readAttribute(host, `${name}/loop/backing_file`);
   const mount = file === undefined ? undefined : findMountForPath(mounts, file);
   const device = mount && findBlockDevice(host, mounts, mount, depth);

@@ -14,7 +14,7 @@ export const readUptime = (host: HostFiles): number | undefined =>
 
 /** Lists hardware interfaces. Traffic on a bridge, bond or tunnel also passes through one of these. */
 export const listNetworkDevices = (host: HostFiles): readonly string[] =>
-  host.list('/sys/class/net').filter((name) => host.link(`/sys/class/net/${name}/device`) !== undefined);
+  host.list('/sys/class/net').filter((name) => host.readLink(`/sys/class/net/${name}/device`) !== undefined);
 
 function readCpu(host: HostFiles) {
   const fields = /^cpu +(.*)/.exec(host.text('/proc/stat') ?? '')?.[1]?.split(' ') ?? [];

@@ -36,9 +36,9 @@ type MemberRun = {
   local: LocalProcessMatch | undefined;
   disk?: MemberDisk | undefined;
   space?: CachedRead<HostStats>;
-  listed?: { readonly mono: number; readonly threads: number | undefined; readonly files: ProcessFiles };
+  processFiles?: { readonly mono: number; readonly threads: number | undefined; readonly files: ProcessFiles };
   readStartFiles?: () => Promise<StartFiles | undefined>;
-  inspected?: { readonly mono: number; readonly files: StartFiles | undefined };
+  startFiles?: { readonly mono: number; readonly files: StartFiles | undefined };
 };
 
 const measureEverySeconds = 10;
@@ -94,19 +94,19 @@ export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 
   const inspectStartFiles = async ({ mono, intervalSeconds }: ClusterSample) => {
     for (const run of runs.values()) {
       const process = run.local?.process;
-      if (process === undefined || !isDue(mono, run.inspected?.mono, inspectEverySeconds, intervalSeconds)) continue;
+      if (process === undefined || !isDue(mono, run.startFiles?.mono, inspectEverySeconds, intervalSeconds)) continue;
       run.readStartFiles ??= watchStartFiles(host, process);
-      run.inspected = { mono, files: await run.readStartFiles() };
+      run.startFiles = { mono, files: await run.readStartFiles() };
     }
   };
 
   const listFiles = (run: MemberRun, { pid, threads }: ProcessStat, member: MemberSample, sample: ClusterSample) => {
     const { mono, intervalSeconds } = sample;
     // A CPU limit that was just set could explain a slow response.
-    const isStale = hasSlowResponse(member) || isDue(mono, run.listed?.mono, listEverySeconds, intervalSeconds);
-    if (run.listed === undefined || run.listed.threads !== threads || isStale)
-      run.listed = { mono, threads, files: findProcessFiles(host, pid) };
-    return run.listed.files;
+    const isStale = hasSlowResponse(member) || isDue(mono, run.processFiles?.mono, listEverySeconds, intervalSeconds);
+    if (run.processFiles === undefined || run.processFiles.threads !== threads || isStale)
+      run.processFiles = { mono, threads, files: findProcessFiles(host, pid) };
+    return run.processFiles.files;
   };
 
   const readHostSample = (member: MemberSample, sample: ClusterSample, machine: HostSample): HostSample | undefined => {
@@ -121,7 +121,7 @@ export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 
     }
     const etcdStats = current && {
       etcdStartSeconds: current.startTicks / ticksPerSecond,
-      ...(run.inspected?.files && { startFiles: run.inspected.files }),
+      ...(run.startFiles?.files && { startFiles: run.startFiles.files }),
       ...readStallStats(host.polled, current, {
         ...listFiles(run, current, member, sample),
         swapUsedBytes: machine.swapUsedBytes,

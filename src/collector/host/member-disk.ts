@@ -5,7 +5,7 @@ import { findMountForPath } from '../../system/mount-table.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { type DataLocation, findWalOwner, resolveWalDirectory } from '../wal/wal-files.ts';
 import { findBlockDevice, readProcessMounts } from './block-device.ts';
-import { readDiskCounters } from './disk-statistics.ts';
+import { readDiskCounters } from './disk-stats.ts';
 import { listOpenFiles } from './member-process.ts';
 
 /** The location of a member's files, as paths that etcdoc can open. */

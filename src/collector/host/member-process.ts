@@ -96,5 +96,5 @@ const maxDescriptors = 2000;
 /** Returns paths in the mount namespace of the process, or none if permission is denied. */
 export function listOpenFiles(host: HostFiles, pid: number): readonly string[] {
   const descriptors = host.list(`/proc/${pid}/fd`).toSorted((a, b) => Number(a) - Number(b));
-  return descriptors.slice(0, maxDescriptors).flatMap((fd) => host.link(`/proc/${pid}/fd/${fd}`) ?? []);
+  return descriptors.slice(0, maxDescriptors).flatMap((fd) => host.readLink(`/proc/${pid}/fd/${fd}`) ?? []);
 }

@@ -65,7 +65,7 @@ async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessSt
   const [flags, environment] = [readFlags(process.args), readEtcdEnvironment(host, process)];
   if (environment === undefined) return [];
   const files = openProcessRoot(openHost(host.root), process);
-  const toAbsolute = (path: string) => resolve(host.link(`/proc/${pid}/cwd`) ?? '/', path);
+  const toAbsolute = (path: string) => resolve(host.readLink(`/proc/${pid}/cwd`) ?? '/', path);
   let readSetting = (flag: string) => flags[flag] ?? environment[`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`];
   const configFile = readSetting('config-file');
   if (configFile) {

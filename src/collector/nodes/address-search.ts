@@ -9,13 +9,13 @@ export type MemberAddresses = Pick<MemberSample, 'id' | 'name' | 'peerUrls' | 'c
 /** A paginated scan of all nodes for the addresses of members. */
 export type AddressSearch = {
   readonly hosts: readonly string[];
-  readonly count: number;
+  readonly nodeCount: number;
   /** Monotonic ms. */
   readonly startedAt: number;
   /** Minimum time until the next search. */
   readonly pauseMs: number;
   /** The key to continue from, or undefined once the search has finished. */
-  readonly next: Uint8Array | undefined;
+  readonly nextKey: Uint8Array | undefined;
   readonly pages: number;
   readonly matches: readonly { readonly host: string; readonly node: string }[];
   /** Why the result is unusable. */
@@ -36,26 +36,26 @@ export function listUniqueHosts(member: MemberAddresses, members: readonly Membe
   return listHosts(member).filter((host) => host !== '' && !isLoopback(host) && !others.includes(host));
 }
 
-type SearchQuery = { readonly prefix: string; readonly count: number; readonly hosts: readonly string[] };
+type SearchQuery = { readonly prefix: string; readonly nodeCount: number; readonly hosts: readonly string[] };
 
 /** Continues a search, or starts one if it is due: with backoff while the node count changes, otherwise hourly. */
 export async function advanceAddressSearch(
   read: ReadValues,
-  { prefix, count, hosts }: SearchQuery,
+  { prefix, nodeCount, hosts }: SearchQuery,
   last: AddressSearch | undefined,
   now: number,
 ): Promise<AddressSearch> {
   const hasSameHosts = last !== undefined && hosts.every((host) => last.hosts.includes(host));
-  if (hasSameHosts && last.next !== undefined) return readNextPage(read, prefix, last);
-  if (hasSameHosts && now - last.startedAt < (count === last.count ? backoff.maxMs : last.pauseMs)) return last;
+  if (hasSameHosts && last.nextKey !== undefined) return readNextPage(read, prefix, last);
+  if (hasSameHosts && now - last.startedAt < (nodeCount === last.nodeCount ? backoff.maxMs : last.pauseMs)) return last;
   const pauseMs = hasSameHosts ? Math.min(2 * last.pauseMs, backoff.maxMs) : backoff.minMs;
   const nextKey = toNodeRange(prefix).key;
-  let search: AddressSearch = { hosts, count, startedAt: now, pauseMs, next: nextKey, pages: 0, matches: [] };
-  if (count > maxScannedNodes) return { ...search, next: undefined, problem: tooManyNodes };
+  let search: AddressSearch = { hosts, nodeCount, startedAt: now, pauseMs, nextKey, pages: 0, matches: [] };
+  if (nodeCount > maxScannedNodes) return { ...search, nextKey: undefined, problem: tooManyNodes };
   const deadline = performance.now() + initialBudget.ms;
   const hasBudget = () => last === undefined && search.pages < initialBudget.pages && performance.now() < deadline;
   do search = await readNextPage(read, prefix, search);
-  while (search.next !== undefined && hasBudget());
+  while (search.nextKey !== undefined && hasBudget());
   return search;
 }
 
@@ -65,7 +65,7 @@ export function findNodeByAddress(
   search: AddressSearch | undefined,
 ): { readonly name?: string; readonly reason: string } {
   if (hosts.length === 0) return { reason: 'it has no unique address to search for' };
-  if (search === undefined || search.next !== undefined) return { reason: 'the search by address is still running' };
+  if (search === undefined || search.nextKey !== undefined) return { reason: 'the search by address is still running' };
   if (search.problem !== undefined) return { reason: search.problem };
   const [name, ...others] = new Set(search.matches.flatMap(({ host, node }) => (hosts.includes(host) ? [node] : [])));
   if (others.length > 0) return { reason: `${others.length + 1} nodes have its address` };
@@ -73,20 +73,20 @@ export function findNodeByAddress(
 }
 
 async function readNextPage(read: ReadValues, prefix: string, search: AddressSearch): Promise<AddressSearch> {
-  if (search.pages * nodesPerPage >= maxScannedNodes) return { ...search, next: undefined, problem: tooManyNodes };
+  if (search.pages * nodesPerPage >= maxScannedNodes) return { ...search, nextKey: undefined, problem: tooManyNodes };
   const range = toNodeRange(prefix);
-  const { kvs, more } = await read({ ...range, key: search.next ?? range.key, limit: nodesPerPage });
+  const { kvs, more } = await read({ ...range, key: search.nextKey ?? range.key, limit: nodesPerPage });
   const matches = [...search.matches];
   let nextKey: Uint8Array | undefined;
   for (const { key, value } of kvs.slice(0, nodesPerPage)) {
     const addresses = parseNodeAddresses(value)?.map(toUrlHost);
     if (addresses === undefined)
-      return { ...search, next: undefined, problem: 'node addresses are encrypted or unreadable' };
+      return { ...search, nextKey: undefined, problem: 'node addresses are encrypted or unreadable' };
     const node = decodeObjectName(key);
     for (const host of search.hosts) if (addresses.includes(host)) matches.push({ host, node });
     if (more) nextKey = Uint8Array.from([...key, 0]);
   }
-  return { ...search, next: nextKey, pages: search.pages + 1, matches };
+  return { ...search, nextKey, pages: search.pages + 1, matches };
 }
 
 const listHosts = ({ peerUrls, clientUrls }: MemberAddresses): string[] => [

@@ -8,8 +8,8 @@ import { type LeaseState, parseLeaseState } from '../etcd-files/kubernetes-objec
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import { isDenied } from '../transport/grpc/rpc-errors.ts';
+import { guardReader, type NodeReaders } from './node-cache.ts';
 import { decodeObjectName, type ReadValues } from './node-keys.ts';
-import { guardReader, type NodeReaders } from './node-reads.ts';
 import { createNodeRoles } from './node-roles.ts';
 import { deniedBackoffMs } from './read-nodes.ts';
 
@@ -126,7 +126,7 @@ async function readComponentLeases(
 }
 
 function toComponentLease(kind: ComponentKind, state: LeaseState): ComponentLease | undefined {
-  const { holder, acquiredAt, renewedAt, seconds = defaultLeaseSeconds, host, program } = state;
+  const { holder, acquiredAt, renewedAt, durationSeconds = defaultLeaseSeconds, host, program } = state;
   if (renewedAt === undefined) return undefined;
   if (kind === 'apiserver')
     return program === 'kube-apiserver'
@@ -134,5 +134,5 @@ function toComponentLease(kind: ComponentKind, state: LeaseState): ComponentLeas
       : undefined;
   // The holder identity is the host name and a UUID.
   const leader = holder === '' ? {} : { host: holder.replace(/_[0-9a-f-]{36}$/, ''), since: acquiredAt };
-  return { kind, ...leader, renewedAt, seconds };
+  return { kind, ...leader, renewedAt, seconds: durationSeconds };
 }

@@ -5,8 +5,8 @@ import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { NodeState } from '../etcd-files/kubernetes-objects.ts';
 import type { WalListener } from '../wal/write-counter.ts';
 import { createControlPlane } from './control-plane.ts';
+import { createNodeCache, guardReader, type NodeReaders } from './node-cache.ts';
 import { createNodePods } from './node-pods.ts';
-import { createNodeReads, guardReader, type NodeReaders } from './node-reads.ts';
 import { createNodeWalTracker } from './node-wal-tracker.ts';
 import type { StoredNode } from './read-nodes.ts';
 import { createReadSchedule } from './read-schedule.ts';
@@ -34,14 +34,14 @@ export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {
       isForced = false;
       return added;
     },
-    readNext: (): void => {
+    forceNextRead: (): void => {
       isForced = true;
     },
   };
 }
 
 function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }: NodeOptions) {
-  const cache = createNodeReads();
+  const cache = createNodeCache();
   const schedule = createReadSchedule();
   const walTracker = createNodeWalTracker();
   let addControlPlane: ReturnType<typeof createControlPlane> | undefined;
@@ -58,7 +58,7 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
   const toMemberNode = ({ name, state, lease }: StoredNode): MemberNode | undefined => {
     if (name === undefined || state === undefined) return undefined;
     const kubeletAt = Math.max(lease?.renewedAt ?? 0, walTracker.getRenewalTime(name) ?? 0) || undefined;
-    return { name, ...state, kubeletAt, ...pods?.describe(name) };
+    return { name, ...state, kubeletAt, ...pods?.getProgress(name) };
   };
 
   /** Reads pods from the member that the nodes came from, so that they are at least as recent as the cordon. */

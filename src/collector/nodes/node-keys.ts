@@ -10,12 +10,12 @@ export type ReadValues = (request: ValuesRequest) => ReturnType<EtcdClient['valu
 /** The API server's storage prefix: the default, and OpenShift's. */
 export const nodePrefixes: readonly string[] = ['/registry', '/kubernetes.io'];
 
-export const leaseNamespace = 'kube-node-lease';
+export const nodeLeaseNamespace = 'kube-node-lease';
 
 export const toNodeKey = (prefix: string, name: string): Uint8Array => Buffer.from(`${prefix}/minions/${name}`);
 
 export const toNodeLeaseKey = (prefix: string, name: string): Uint8Array =>
-  Buffer.from(`${prefix}/leases/${leaseNamespace}/${name}`);
+  Buffer.from(`${prefix}/leases/${nodeLeaseNamespace}/${name}`);
 
 export const toNodeRange = (prefix: string): KeyRange => toPrefixRange(`${prefix}/minions/`);
 

@@ -14,7 +14,7 @@ type Drain = {
   pods?: TrackedPod[] | undefined;
   evictedAt?: number;
   isUpgrading?: boolean;
-  work?: Promise<void> | undefined;
+  pendingRead?: Promise<void> | undefined;
 };
 
 type DrainProgress = Pick<MemberNode, 'podsLeft' | 'hasAllPods' | 'evictedAt' | 'isUpgrading'>;
@@ -32,18 +32,19 @@ export function createNodePods(prefix: string) {
       if (read === undefined) return;
       for (const [name, { cordonedAt = at }] of cordonedNodes) {
         const existing = drains.get(name);
-        if (existing?.work !== undefined) continue;
+        if (existing?.pendingRead !== undefined) continue;
         const drain = existing ?? {};
         drains.set(name, drain);
         const work = existing
           ? rereadPods(drain, read, at)
           : scanPods(drain, read, { prefix, node: name, cordonedAt }, at);
-        drain.work = work.catch(() => undefined).finally(() => (drain.work = undefined));
+        drain.pendingRead = work.catch(() => undefined).finally(() => (drain.pendingRead = undefined));
       }
-      if (drains.size > 0) await waitAtMost(Promise.all([...drains.values()].map(({ work }) => work)), limits.waitMs);
+      if (drains.size > 0)
+        await waitAtMost(Promise.all([...drains.values()].map(({ pendingRead }) => pendingRead)), limits.waitMs);
     },
 
-    describe(node: string): DrainProgress {
+    getProgress(node: string): DrainProgress {
       const { pods, evictedAt, isUpgrading } = drains.get(node) ?? {};
       return pods === undefined ? {} : { podsLeft: pods.length, hasAllPods: true, evictedAt, isUpgrading };
     },

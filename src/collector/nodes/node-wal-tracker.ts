@@ -2,14 +2,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { type NodeState, parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
 import type { WalListener } from '../wal/write-counter.ts';
-import { getKeyBasename, leaseNamespace } from './node-keys.ts';
+import { getKeyBasename, nodeLeaseNamespace } from './node-keys.ts';
 
 /** Node writes seen in the WAL since the previous sample. */
 export type NodeWalActivity = {
   /** A member's node was written with a new state. The write may have failed. */
-  changed: boolean;
-  written: boolean;
-  missed: boolean;
+  hasStateChange: boolean;
+  hasNodeWrite: boolean;
+  hasGap: boolean;
 };
 
 /** Tracks WAL writes to the members' nodes and their leases. */
@@ -19,16 +19,16 @@ export function createNodeWalTracker() {
   /** Returns a listener for one sample. `states` has every known or possible name of a member's node. */
   const listen = (states: ReadonlyMap<string, NodeState | undefined>): WalListener & { activity: NodeWalActivity } => {
     const names = new Set(states.keys());
-    const activity: NodeWalActivity = { changed: false, written: false, missed: false };
+    const activity: NodeWalActivity = { hasStateChange: false, hasNodeWrite: false, hasGap: false };
     for (const name of renewals.keys()) if (!names.has(name)) renewals.delete(name);
 
     const onNode = (name: string, write: KeyWrite): void => {
-      activity.written = true;
+      activity.hasNodeWrite = true;
       // An empty name is a range delete of all nodes.
-      activity.changed ||= name === '';
+      activity.hasStateChange ||= name === '';
       if (!names.has(name)) return;
       const state = write.kind === 'put' ? parseNodeState(write.value) : undefined;
-      activity.changed ||= !isDeepStrictEqual(state, states.get(name));
+      activity.hasStateChange ||= !isDeepStrictEqual(state, states.get(name));
     };
 
     const onLease = (name: string, write: KeyWrite): void => {
@@ -40,10 +40,10 @@ export function createNodeWalTracker() {
       onWrite: (key, { kubernetes, resource, namespace }, write) => {
         if (!kubernetes) return;
         if (resource === 'nodes') onNode(getKeyBasename(key), write);
-        else if (resource === 'leases' && namespace === leaseNamespace) onLease(getKeyBasename(key), write);
+        else if (resource === 'leases' && namespace === nodeLeaseNamespace) onLease(getKeyBasename(key), write);
       },
       onMissed: () => {
-        activity.missed = true;
+        activity.hasGap = true;
       },
     };
   };

@@ -68,12 +68,12 @@ export async function readNodes(request: NodeRequest, last: StoredNodes | undefi
   });
   await Promise.all(byName);
   const unmatched = members.filter(({ id }) => !nodes.has(id));
-  if (unmatched.length === 0) return { prefix, nodes, search: last?.search?.next ? undefined : last?.search };
-  const count = found?.count ?? (await countNodes(read, prefix));
-  if (count === 0) return { nodes };
+  if (unmatched.length === 0) return { prefix, nodes, search: last?.search?.nextKey ? undefined : last?.search };
+  const nodeCount = found?.count ?? (await countNodes(read, prefix));
+  if (nodeCount === 0) return { nodes };
   const hosts = unmatched.flatMap((member) => listUniqueHosts(member, members));
   const search =
-    hosts.length === 0 ? undefined : await advanceAddressSearch(read, { prefix, count, hosts }, last?.search, now);
+    hosts.length === 0 ? undefined : await advanceAddressSearch(read, { prefix, nodeCount, hosts }, last?.search, now);
   const byAddress = unmatched.map(async (member) => {
     const { name, reason } = findNodeByAddress(listUniqueHosts(member, members), search);
     const node = name === undefined ? undefined : await readNode(request, prefix, name, undefined);

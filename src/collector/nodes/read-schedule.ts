@@ -1,7 +1,7 @@
 import { seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import type { LastNodeRead } from './node-reads.ts';
+import type { LastNodeRead } from './node-cache.ts';
 import type { NodeWalActivity } from './node-wal-tracker.ts';
 
 /** Minimum time between reads. While one node is cordoned, a second cordon must be seen immediately. */
@@ -33,7 +33,7 @@ export function createReadSchedule() {
   const moveBarrier = (sample: ClusterSample, wal: NodeWalActivity, hasChanged: boolean, last?: LastNodeRead) => {
     const { mono, writes } = sample;
     const lacksNode = sample.members.some(({ id }) => last?.nodes.get(id)?.name === undefined);
-    if (hasChanged || wal.changed || wal.missed || (wal.written && lacksNode) || !isWalCaughtUp(sample))
+    if (hasChanged || wal.hasStateChange || wal.hasGap || (wal.hasNodeWrite && lacksNode) || !isWalCaughtUp(sample))
       barrier = { mono, index: writes?.index ?? 0 };
   };
 
@@ -41,7 +41,7 @@ export function createReadSchedule() {
     const hasNodes = last.prefix !== undefined;
     if (isFull && hasNodes) return true;
     const isUnchanged = isConfirmed(last) || (!isFull && isStillEmpty(sample, last));
-    if (isUnchanged && last.search?.next === undefined) return false;
+    if (isUnchanged && last.search?.nextKey === undefined) return false;
     const isUrgent = hasNodes && (isForced || sample.mono - changedAt < afterChangeMs);
     return isChangePending || isUrgent || sample.mono - last.sample.mono >= pickIntervalMs(last);
   };
@@ -58,13 +58,13 @@ export function createReadSchedule() {
       fingerprint = sample.members.map(fingerprintMember).join();
       const hasChanged = fingerprint !== previous;
       if (hasChanged) changedAt = sample.mono;
-      isChangePending = wal.changed || (isChangePending && !isConfirmed(last));
+      isChangePending = wal.hasStateChange || (isChangePending && !isConfirmed(last));
       moveBarrier(sample, wal, hasChanged, last);
       if (last === undefined) return { isFull: true, waitMs: previous === undefined ? waitMs.first : waitMs.normal };
       const isFull = last.sample.mono < changedAt;
       const hasNodes = last.prefix !== undefined;
       if (hasChanged && hasNodes) return { isFull, waitMs: waitMs.urgent };
-      if (!wal.changed && !shouldRefresh(sample, last, isFull, isForced)) return undefined;
+      if (!wal.hasStateChange && !shouldRefresh(sample, last, isFull, isForced)) return undefined;
       return { isFull, waitMs: isForced && hasNodes ? waitMs.urgent : waitMs.normal };
     },
   };
@@ -90,7 +90,7 @@ function isStillEmpty(sample: ClusterSample, { from, nodes }: LastNodeRead): boo
 
 function pickIntervalMs({ nodes, search }: LastNodeRead): number {
   const states = [...nodes.values()].flatMap(({ state }) => state ?? []);
-  if (search?.next !== undefined) return intervalMs.normal;
+  if (search?.nextKey !== undefined) return intervalMs.normal;
   if (states.length === 0) return intervalMs.withoutNodes;
   // Some clusters keep all of these nodes cordoned permanently.
   const cordoned = states.filter((state) => state.cordoned).length;

@@ -38,7 +38,7 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
       const hosts = [polled, ...peers].filter((host) => host && isMemberHost(host));
       return [...new Set(hosts)].map((host) => `${scheme}://${host}:${port}/member`);
     },
-    refresh: () => {
+    reloadTls: () => {
       if (tls.refresh()) pages.drop();
     },
   };

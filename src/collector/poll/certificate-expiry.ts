@@ -34,7 +34,7 @@ export function watchCertificates(files: readonly CertificateFile[]) {
   let dueAt = Number.NEGATIVE_INFINITY;
   return {
     /** Returns undefined if there are no certificates. */
-    ends: (): readonly CertificateSample[] | undefined => {
+    getExpiries: (): readonly CertificateSample[] | undefined => {
       if (performance.now() >= dueAt) {
         expiries = readCertificateExpiries(files);
         problems = listUnreadableCertificates(files).map(({ text }) => `${text}; its expiry is not monitored`);

@@ -16,7 +16,7 @@ export function createClusterContent(connection: LocalConnection, readsAll: bool
   };
 
   const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
-  const nodes = connection.withoutNodes ? undefined : createMemberNodes(addWrites, { controlPlane, followsPods });
+  const nodes = connection.skipNodes ? undefined : createMemberNodes(addWrites, { controlPlane, followsPods });
   const toNodeReader = ({ id, client }: VoterClient): [string, ReadValues] => [
     id,
     (request) => client.values(request, connection.commandTimeoutMs),
@@ -25,7 +25,7 @@ export function createClusterContent(connection: LocalConnection, readsAll: bool
   return {
     add: (sample: ClusterSample, readers: readonly VoterClient[]): Promise<ClusterSample> =>
       nodes?.add(sample, new Map(readers.map(toNodeReader))) ?? addWrites(sample),
-    readNext: (): void => nodes?.readNext(),
+    forceNextRead: (): void => nodes?.forceNextRead(),
     close: (): void => wal?.close(),
   };
 }

@@ -28,7 +28,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
     const at = Date.now();
     const started = performance.now();
     try {
-      const readKey = () => client.getLatest(lockKey, deadlineMs, signal);
+      const readKey = () => client.getLinearizable(lockKey, deadlineMs, signal);
       const { seconds } = await readKey().catch((error) => {
         if (error instanceof StalledConnectionError) return readKey();
         throw error;

@@ -1,6 +1,6 @@
 import { isStatusDenied } from '../../model/sample/access.ts';
 import {
-  type ClusterWeight,
+  type ClusterCandidate,
   isLikelier,
   isNeverWritten,
   shouldSwitchCluster,
@@ -51,7 +51,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   };
   const isPolled = ({ id }: ListedMember) => expand || configured.some((endpoint) => findOwner(endpoint) === id);
   const countVoters = (id: string) => lists.get(id)?.filter(({ learner }) => !learner).length || undefined;
-  const weigh = (id: string): ClusterWeight => ({
+  const weigh = (id: string): ClusterCandidate => ({
     endpoints: configured.filter((endpoint) => getClusterId(endpoint) === id).length,
     voters: countVoters(id),
     revision: revisions.get(id),

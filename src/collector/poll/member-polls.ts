@@ -63,7 +63,7 @@ export function createMemberPolls(context: MemberPollsContext) {
   });
 
   /** Polls the members that are missing from `samples`, and adds them. */
-  const poll = async (deadlines: RoundLimits, samples: Map<string, MemberSample>): Promise<void> => {
+  const poll = async (deadlines: RoundDeadlines, samples: Map<string, MemberSample>): Promise<void> => {
     const members = cluster.members().filter(({ id }) => !samples.has(id));
     for (const sample of await rounds.poll(members, deadlines)) samples.set(sample.id, sample);
   };
@@ -98,8 +98,8 @@ export function createMemberPolls(context: MemberPollsContext) {
     closeUnused: (): void => {
       const ids = new Set(cluster.members().map(({ id }) => id));
       for (const id of polls.keys()) if (!ids.has(id)) polls.delete(id);
-      for (const tracker of [rounds, shared, pages]) tracker.forget((id) => ids.has(id));
-      if (rounds.takeCarryOver()) return;
+      for (const tracker of [rounds, shared, pages]) tracker.retain((id) => ids.has(id));
+      if (rounds.takeReusedFlag()) return;
       for (const [key, etcd] of clients) {
         if (used.has(key)) continue;
         etcd.close();
@@ -111,13 +111,13 @@ export function createMemberPolls(context: MemberPollsContext) {
     drop: (): void => {
       for (const etcd of clients.values()) etcd.close();
       shared.drop();
-      pages.forget(() => false);
+      pages.retain(() => false);
     },
   };
 }
 
 /** In monotonic ms. `shortDeadlineAt` applies to members that timed out in the last round. */
-export type RoundLimits = { readonly deadlineAt: number; readonly shortDeadlineAt: number };
+export type RoundDeadlines = { readonly deadlineAt: number; readonly shortDeadlineAt: number };
 
 /**
  * Polls all members in rounds. A round waits only briefly for a member that timed out last time, so that a dead member
@@ -148,7 +148,7 @@ export function createPollRounds(pollMember: (member: ListedMember, deadlineAt: 
   };
 
   return {
-    poll: async (members: readonly ListedMember[], { deadlineAt, shortDeadlineAt }: RoundLimits) => {
+    poll: async (members: readonly ListedMember[], { deadlineAt, shortDeadlineAt }: RoundDeadlines) => {
       const results = new Map<string, MemberSample>();
       const timedOutBefore = new Map(timedOut);
       const pending = members.map(async (member) => {
@@ -161,7 +161,7 @@ export function createPollRounds(pollMember: (member: ListedMember, deadlineAt: 
       return members.flatMap((member) => getSample(member) ?? []);
     },
     /** Whether a round has reused a poll of an earlier round since the last call. */
-    takeCarryOver: () => {
+    takeReusedFlag: () => {
       const wasReused = hasReusedPoll;
       hasReusedPoll = false;
       return wasReused;
@@ -171,7 +171,7 @@ export function createPollRounds(pollMember: (member: ListedMember, deadlineAt: 
       inFlight.delete(id);
       timedOut.delete(id);
     },
-    forget: (isKnown: (id: string) => boolean) => {
+    retain: (isKnown: (id: string) => boolean) => {
       for (const id of timedOut.keys()) if (!isKnown(id)) timedOut.delete(id);
     },
   };

@@ -51,7 +51,7 @@ export function createPeerPorts({ dialTimeoutMs, tls }: LocalConnection, signal:
     if (state.isRunning || now < state.dueAt) return;
     state.isRunning = true;
     const clientWait = isFirst ? clientWaitMs.first : clientWaitMs.later;
-    const options = { timeoutMs: dialTimeoutMs, silenceMs: clientWait, caFile: tls.ca, signal };
+    const options = { timeoutMs: dialTimeoutMs, clientWaitMs: clientWait, caFile: tls.ca, signal };
     state.port = await probe.run(options).catch(() => undefined);
     state.isRunning = false;
     state.dueAt = performance.now() + clamp(now - state.since, pauseMs.min, pauseMs.max);

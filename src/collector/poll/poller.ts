@@ -10,6 +10,7 @@ import { createPasswordRule, createTokenCache } from '../transport/grpc/credenti
 import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { openTlsStore } from '../transport/tls-store.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
+import { createRejectionExplainer } from './cert-rejections.ts';
 import { watchCertificates } from './certificate-expiry.ts';
 import { createClusterContent } from './cluster-content.ts';
 import { createIntervalTimer } from './interval-timer.ts';
@@ -21,9 +22,8 @@ import { createMetricsOnlyReader } from './metrics-source.ts';
 import { createMetricsUrls, toMetricsUrl } from './metrics-urls.ts';
 import { createPeerPorts } from './peer-ports.ts';
 import { createPeerTls } from './peer-tls.ts';
-import { createRejectionExplainer } from './rejections.ts';
 import { createStartFlags } from './start-flags.ts';
-import { createUnknownAddresses } from './unknown-addresses.ts';
+import { createAddressChecker } from './unknown-addresses.ts';
 
 export type PollerOptions = {
   readonly intervalSeconds: number;
@@ -37,7 +37,7 @@ export type PollerOptions = {
    */
   readonly statusOnly?: boolean | undefined;
   /** Takes a sample early when a connection is lost, so that a member's exit is seen immediately. */
-  readonly sampleAfterLoss?: boolean | undefined;
+  readonly sampleOnDisconnect?: boolean | undefined;
   /** Scans the pods once when the node of a member is cordoned, and then follows its drain. */
   readonly followsPods?: boolean | undefined;
 };
@@ -57,13 +57,13 @@ export const defaultMinDeadlineMs = 1500;
 export function createPoller(connection: LocalConnection, options: PollerOptions): Poller {
   const closing = new AbortController();
   const context = createContext(connection, options, closing.signal, () => {
-    if (options.sampleAfterLoss) timer.runSoon();
+    if (options.sampleOnDisconnect) timer.runSoon();
   });
   const timer = createIntervalTimer((seconds) => takeSample(context, seconds), options.intervalSeconds);
   return {
     setInterval: timer.setInterval,
     sampleNow: () => {
-      context.content.readNext();
+      context.content.forceNextRead();
       timer.runNow();
     },
     close: () => {
@@ -115,7 +115,7 @@ function startRound({ connection, options, cluster, polls }: PollContext, interv
   const deadlineAt = time.mono + (options.statusOnly ? commandTimeoutMs : timeoutMs);
   const deadlines = { deadlineAt, shortDeadlineAt: time.mono + Math.max(150, intervalSeconds * 250) };
   const query = { client: polls.client, cluster, deadlineAt };
-  return { time, timeoutMs, limits: deadlines, query, samples: new Map<string, MemberSample>() };
+  return { time, timeoutMs, deadlines, query, samples: new Map<string, MemberSample>() };
 }
 
 function reloadTlsFiles(context: PollContext): void {
@@ -123,7 +123,7 @@ function reloadTlsFiles(context: PollContext): void {
     dropConnections(context);
     context.certificates.invalidate();
   }
-  context.peerDaemons?.refresh();
+  context.peerDaemons?.reloadTls();
 }
 
 async function pollNewCluster(context: PollContext, round: Round): Promise<void> {
@@ -131,7 +131,7 @@ async function pollNewCluster(context: PollContext, round: Round): Promise<void>
   const peers = connection.expand ? connection.peers : undefined;
   await Promise.all([identifyMetricsUrls(context, round), findCluster(endpoints, round.query, peers)]);
   // The deadline restarts, so that a slow search for the cluster cannot make a healthy member look hung.
-  await polls.poll({ ...round.limits, deadlineAt: performance.now() + round.timeoutMs }, round.samples);
+  await polls.poll({ ...round.deadlines, deadlineAt: performance.now() + round.timeoutMs }, round.samples);
 }
 
 async function pollKnownCluster(context: PollContext, round: Round): Promise<void> {
@@ -140,14 +140,14 @@ async function pollKnownCluster(context: PollContext, round: Round): Promise<voi
   await Promise.all([
     identifyEndpoints(cluster.listUnidentified(), round.query),
     refreshMemberList(rankMemberListSources(context), round.query),
-    identified.then(() => polls.poll(round.limits, round.samples)),
+    identified.then(() => polls.poll(round.deadlines, round.samples)),
   ]);
   // The refreshed list can have new members.
-  await polls.poll(round.limits, round.samples);
+  await polls.poll(round.deadlines, round.samples);
 }
 
 /** Waits for at most half of the deadline, to leave time for polling the members. */
-function identifyMetricsUrls({ metricsUrls, cluster }: PollContext, { time, limits: { deadlineAt } }: Round) {
+function identifyMetricsUrls({ metricsUrls, cluster }: PollContext, { time, deadlines: { deadlineAt } }: Round) {
   const identified = metricsUrls.identify(deadlineAt, cluster.clusterId() === undefined);
   return waitAtMost(identified, getRemainingMs((time.mono + deadlineAt) / 2));
 }
@@ -169,14 +169,14 @@ function assembleSample(context: PollContext, { time }: Round, members: readonly
     members: context.addFlags(members).map((member) => ({ ...member, linearizable: linearizable.getLast(member.id) })),
     endpoints: unassigned,
     given: context.connection.hasExplicitEndpoints && unassigned.length > 0 ? context.endpoints : undefined,
-    certificates: context.certificates.ends(),
+    certificates: context.certificates.getExpiries(),
   };
 }
 
 /** Samples only the configured metrics URLs, for when no endpoint returns a member list. */
 async function sampleWithoutCluster(
   context: PollContext,
-  { time, limits: deadlines, timeoutMs }: Round,
+  { time, deadlines, timeoutMs }: Round,
 ): Promise<ClusterSample> {
   const { connection, cluster, metricsUrls, certificates, readMetricsOnly } = context;
   const deadlineAt = Math.max(deadlines.deadlineAt, performance.now() + timeoutMs / 2);
@@ -185,7 +185,7 @@ async function sampleWithoutCluster(
   const members = await Promise.all(pages.map((page) => readMetricsOnly(page, failures[0]?.error, deadlineAt)));
   // Without endpoints only the metrics pages can fail.
   const endpoints = context.endpoints.length > 0 ? failures : metricsUrls.listFailed();
-  const sample = { ...time, certificates: certificates.ends(), members, endpoints, ...collectNotices(context) };
+  const sample = { ...time, certificates: certificates.getExpiries(), members, endpoints, ...collectNotices(context) };
   return addProbes(context, sample);
 }
 
@@ -232,7 +232,12 @@ function dropConnections({ scraper, peerDaemons, polls }: PollContext): void {
 /** The connections and state that last from one sample to the next. */
 type PollContext = ReturnType<typeof createContext>;
 
-function createContext(connection: LocalConnection, options: PollerOptions, signal: AbortSignal, onLost: () => void) {
+function createContext(
+  connection: LocalConnection,
+  options: PollerOptions,
+  signal: AbortSignal,
+  onDisconnect: () => void,
+) {
   const endpoints = connection.endpoints.map((endpoint) => parseEndpoint(endpoint).origin);
   const { dialTimeoutMs, commandTimeoutMs } = connection;
   const { statusOnly = false } = options;
@@ -248,7 +253,7 @@ function createContext(connection: LocalConnection, options: PollerOptions, sign
   const polls = createMemberPolls({
     cluster,
     endpoints,
-    clientContext: { dialTimeoutMs, tls, tokens, signal, onLost },
+    clientContext: { dialTimeoutMs, tls, tokens, signal, onDisconnect },
     openScraper,
     scraper: statusOnly ? undefined : scraper,
     metricsUrls,
@@ -279,6 +284,6 @@ function createContext(connection: LocalConnection, options: PollerOptions, sign
     addPeerPorts: createPeerPorts(connection, signal, statusOnly),
     addPeerTls: statusOnly ? undefined : createPeerTls(connection, signal),
     explainRejections: createRejectionExplainer(connection, signal),
-    markUnknownAddresses: createUnknownAddresses({ ...polls, readPages: pageSources }),
+    markUnknownAddresses: createAddressChecker({ ...polls, pageSources }),
   };
 }

@@ -93,7 +93,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
   /** Runs in the background, so that an unresponsive address cannot delay a sample. */
   const tryDirectAddresses = (member: MemberSample, members: readonly MemberSample[]) => {
     for (const address of listExclusiveAddresses(member, members).filter((url) => !shared.has(toEndpointKey(url)))) {
-      const client = createEtcdClient(address, { ...context, onLost: undefined });
+      const client = createEtcdClient(address, { ...context, onDisconnect: undefined });
       void client
         .memberList(searchMs)
         .then(({ from }) => from.memberId === member.id && direct.add(member.id))
@@ -140,7 +140,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
       if (addresses.length > 0) last.mono = performance.now();
       return found;
     },
-    forget: (isKnown: (id: string) => boolean): void => {
+    retain: (isKnown: (id: string) => boolean): void => {
       for (const id of wasPinned.keys()) {
         if (isKnown(id)) continue;
         release(id);

@@ -41,7 +41,7 @@ export function createSharedPages(openScraper: () => Scraper) {
       scrape: (url, ...rest) =>
         (toEndpointKey(url) === toEndpointKey(address) ? createScrape(id) : fallback.scrape)(url, ...rest),
     }),
-    forget: (isKnown: (id: string) => boolean): void => {
+    retain: (isKnown: (id: string) => boolean): void => {
       for (const [id, scraper] of pinned) {
         if (isKnown(id)) continue;
         scraper.drop();

@@ -24,7 +24,7 @@ type PageSources = { readonly scraper: Scraper; readonly urls: readonly string[]
 type Context = Clients & {
   readonly wasShared: (id: string) => boolean;
   /** Set if the polls read no metrics. One page is then read when a member is unreachable. */
-  readonly readPages: PageSources | undefined;
+  readonly pageSources: PageSources | undefined;
 };
 
 /** A member's state since its last response. */
@@ -33,7 +33,7 @@ type Outage = {
   readonly last?: { readonly endpoint: string; readonly mono: number };
   firstError?: SampleError | undefined;
   /** Whether the member's addresses are confirmed as the cause. This holds until the member responds. */
-  isProven?: boolean;
+  isConfirmed?: boolean;
   triedMono?: number;
   /** When its peers last had no connection to it. */
   lostMono?: number;
@@ -47,7 +47,7 @@ const readWaitMs = 200;
  * Distinguishes members without a working address from members that are down, and gives them an `address` error. A
  * member that its peers have lost is always down. Sends no requests while all members respond.
  */
-export function createUnknownAddresses(context: Context) {
+export function createAddressChecker(context: Context) {
   const outages = new Map<string, Outage>();
 
   const checkAddresses = async (
@@ -58,10 +58,10 @@ export function createUnknownAddresses(context: Context) {
     const outage = getOrCreate(outages, member.id, (): Outage => ({}));
     outage.firstError ??= member.statusError;
     const now = performance.now();
-    if (outage.isProven || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
+    if (outage.isConfirmed || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
     outage.triedMono = now;
     const confirmIf = async (check: Promise<boolean>) => {
-      if (await check) outage.isProven = true;
+      if (await check) outage.isConfirmed = true;
     };
     await Promise.all([
       waitAtMost(confirmIf(checkQuorum()), readWaitMs),
@@ -71,14 +71,14 @@ export function createUnknownAddresses(context: Context) {
 
   const classifyError = (id: string, error: SampleError, link: PeerLinkState, members: readonly MemberSample[]) => {
     const outage = outages.get(id) ?? {};
-    const { last, firstError = error, isProven } = outage;
+    const { last, firstError = error, isConfirmed } = outage;
     const hasMoved =
       context.wasShared(id) || members.some((other) => other.status && other.endpoint === last?.endpoint);
     if (link === 'lost') {
       outage.lostMono = performance.now();
-      return isProven || hasMoved ? lostByPeers : error;
+      return isConfirmed || hasMoved ? lostByPeers : error;
     }
-    if (isProven) return toAddressError(error);
+    if (isConfirmed) return toAddressError(error);
     // The failure of the connection that used to reach the member says more than its other addresses do.
     if (hasMoved && (firstError.kind === 'timeout' || link === 'unknown')) return firstError;
     // Peers can still report a connection to a frozen or powered-off member, but not to one whose port is closed.
@@ -98,7 +98,7 @@ export function createUnknownAddresses(context: Context) {
       return quorumCheck;
     };
     const [pages] = await Promise.all([
-      context.readPages ? readAnyPage(members, context.readPages) : listMetricSets(members),
+      context.pageSources ? readAnyPage(members, context.pageSources) : listMetricSets(members),
       ...unreachable.map((member) => checkAddresses(member, members, checkQuorumOnce)),
     ]);
     return members.map((member) => {

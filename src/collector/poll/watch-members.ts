@@ -6,17 +6,17 @@ import { createPoller, defaultMinDeadlineMs } from './poller.ts';
 type WatchOptions = {
   readonly windowSeconds: number;
   /** Threshold overrides from the configuration. */
-  readonly bounds?: ClusterView['bounds'];
+  readonly levelOverrides?: ClusterView['levelOverrides'];
   readonly signal: AbortSignal;
 };
 
 export type MemberWatch = ReturnType<typeof watchMembers>;
 
 /** Samples the cluster once a second, for actions and load tests that must watch their own effect. */
-export function watchMembers(connection: Connection, { windowSeconds, bounds, signal }: WatchOptions) {
+export function watchMembers(connection: Connection, { windowSeconds, levelOverrides, signal }: WatchOptions) {
   const minDeadlineMs = defaultMinDeadlineMs + getExtraDialMs(connection);
   const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs });
-  const monitor = createMonitor({ windowSeconds, thresholds: { metrics: bounds } });
+  const monitor = createMonitor({ windowSeconds, thresholds: { metrics: levelOverrides } });
   const samples = poller[Symbol.asyncIterator]();
   signal.addEventListener('abort', poller.close, { once: true });
   /** Waits for the next sample. Returns undefined once the signal has aborted. */
@@ -26,7 +26,7 @@ export function watchMembers(connection: Connection, { windowSeconds, bounds, si
   };
   return {
     next,
-    now: () => {
+    sampleNow: () => {
       poller.sampleNow();
       return next();
     },

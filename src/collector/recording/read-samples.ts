@@ -55,7 +55,7 @@ const addNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
 
 /** In a compressed file each sample is held back until the next, so that the last one can report a truncation. */
 async function* readFileSamples(content: InputFile, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
-  const { name, packing } = content;
+  const { name, formats } = content;
   let parseLine: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
   let pending: ClusterSample | undefined;
   let isTruncated = false;
@@ -67,7 +67,7 @@ async function* readFileSamples(content: InputFile, skip?: SkipLine): AsyncGener
     parseLine ??= createLineParser(name, parseHeader(name, line));
     if (sample === undefined) continue;
     if (pending !== undefined) yield pending;
-    if (packing.length > 0) pending = sample;
+    if (formats.length > 0) pending = sample;
     else yield sample;
   }
   if (parseLine === undefined) throw new NotRecordingError(`${name} is empty, not a recording`);

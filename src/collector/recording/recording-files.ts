@@ -159,13 +159,13 @@ export async function* readRecordedLines(
     return value;
   };
   try {
-    for await (const { texts, isUnterminated } of splitLineBatches(decodeTextStream(bytes), maxLineLength))
-      for (const text of texts) {
+    for await (const { lines, isUnterminated } of splitLineBatches(decodeTextStream(bytes), maxLineLength))
+      for (const text of lines) {
         const value = parseLine(text, isUnterminated);
         if (value !== undefined) yield { number, value };
       }
   } catch (error) {
-    if (error instanceof InputError && error.fault === 'cut' && parsedCount > 0) return onTruncated?.();
+    if (error instanceof InputError && error.kind === 'cut' && parsedCount > 0) return onTruncated?.();
     if (!(error instanceof InputError || 'code' in (error as Error))) throw error;
     throw toRecordingReadError(name, error);
   }

@@ -10,7 +10,9 @@ export type Connection = {
   readonly peers?: ConfiguredPeers | undefined;
   readonly tls: TlsFiles;
   /** `pitfall` describes a likely typing mistake, and is shown if etcd rejects the credentials. */
-  readonly user?: { readonly name: string; readonly password: string; readonly doubt?: string | undefined } | undefined;
+  readonly user?:
+    | { readonly name: string; readonly password: string; readonly pitfall?: string | undefined }
+    | undefined;
   readonly dialTimeoutMs: number;
   readonly commandTimeoutMs: number;
   /** Configured or discovered URLs. They are tried before the URLs derived from the endpoints. */
@@ -36,7 +38,7 @@ export type Connection = {
   /** Whether to poll every listed member. With `--no-expand`, only those at `endpoints` are polled. */
   readonly expand: boolean;
   /** Disables reading Kubernetes nodes, both from etcd and from the WAL. */
-  readonly withoutNodes?: boolean | undefined;
+  readonly skipNodes?: boolean | undefined;
 };
 
 /** `etcdoc serve` on the members' hosts. A CA enables TLS, and a token file enables bearer authentication. */

@@ -13,7 +13,7 @@ export type PageRequest = {
   readonly headers: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   /** Called with the response head and the body length so far. Throwing aborts the request with that error. */
-  readonly accept: (head: ResponseHead, bytes: number) => void;
+  readonly onProgress: (head: ResponseHead, bytes: number) => void;
 };
 
 /** Keeps one connection open per origin. Follows no redirects and uses no proxy. */
@@ -50,7 +50,7 @@ export function openPageAgent(connect: OpenSocket): PageAgent {
 
 /** Collects chunks directly, because a body stream would cost more than the page itself. */
 function collectResponse(
-  { signal, accept }: PageRequest,
+  { signal, onProgress }: PageRequest,
   resolve: (response: { head: ResponseHead; body: Buffer }) => void,
   reject: (error: Error) => void,
 ): Dispatcher.DispatchHandler {
@@ -66,12 +66,12 @@ function collectResponse(
     onResponseStart(_, statusCode, headers) {
       if (statusCode < 200) return;
       head = { statusCode, headers };
-      accept(head, 0);
+      onProgress(head, 0);
     },
     onResponseData(_, chunk) {
       buffer ??= createPageBuffer();
       const bytes = buffer.add(chunk);
-      if (head) accept(head, bytes);
+      if (head) onProgress(head, bytes);
     },
     onResponseEnd() {
       signal.removeEventListener('abort', onAbort);

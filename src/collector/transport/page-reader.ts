@@ -57,7 +57,7 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
     const { get } = await pageAgent;
     const sentAt = Date.now();
     let receivedAt = sentAt;
-    const onProgress: PageRequest['accept'] = (head, bytes) => {
+    const onProgress: PageRequest['onProgress'] = (head, bytes) => {
       if (bytes === 0) {
         onHead();
         receivedAt = Date.now();
@@ -66,7 +66,7 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
         throw new EtcdError('too-large', `the ${label} of ${url.host} is larger than ${maxMiB} MiB`);
       }
     };
-    const { head, body } = await get(url, { headers: requestHeaders, signal, accept: onProgress });
+    const { head, body } = await get(url, { headers: requestHeaders, signal, onProgress });
     return { body, clock: estimateClockOffset(head.headers.date, sentAt, receivedAt) };
   };
 

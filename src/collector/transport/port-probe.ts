@@ -12,7 +12,7 @@ import { describeCertificate } from './peer-certificate.ts';
 export type PeerPortOptions = {
   readonly timeoutMs: number;
   /** Minimum wait for the client port after the peer port has responded. */
-  readonly silenceMs: number;
+  readonly clientWaitMs: number;
   readonly caFile: string | undefined;
   readonly signal: AbortSignal;
 };
@@ -37,7 +37,7 @@ export async function probePeerPort(url: URL, { timeoutMs, caFile, signal }: Pee
 export async function probeBothPorts(
   endpoint: URL,
   probePeer: () => Promise<PeerPortSample | undefined>,
-  { timeoutMs, silenceMs, signal }: PeerPortOptions,
+  { timeoutMs, clientWaitMs, signal }: PeerPortOptions,
 ): Promise<PeerPortSample | undefined> {
   const done = new AbortController();
   const connected = Promise.withResolvers<boolean>();
@@ -47,7 +47,7 @@ export async function probeBothPorts(
   const startedAt = performance.now();
   const port = await probePeer();
   // A process that is short of CPU time is slow on both ports.
-  if (port?.state === 'answers') await waitAtMost(client, Math.max(silenceMs, 2 * (performance.now() - startedAt)));
+  if (port?.state === 'answers') await waitAtMost(client, Math.max(clientWaitMs, 2 * (performance.now() - startedAt)));
   done.abort();
   return port && { ...port, clientState: (await client).state };
 }

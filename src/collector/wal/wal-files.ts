@@ -17,20 +17,25 @@ export const listSegments = async (directory: string): Promise<string[]> =>
 /** Opens a WAL file that etcd can still be writing. `load` reads a chunk off the main thread, and `next` parses it. */
 export async function openSegment(directory: string, name: string) {
   const file = await guardedFs.open(join(directory, name));
-  const { next, at, isPartial, erase, ...parser } = createRecordParser();
+  const { next, getOffset, isPartial, erase, ...parser } = createRecordParser();
   let isAtEof = false;
   let [lastOffset, readBytes] = [0, 0];
 
   /** Whether the last chunk ended before the records did. */
-  const hasMore = () => parser.needed() > 0 && !isAtEof;
+  const hasMore = () => parser.neededBytes() > 0 && !isAtEof;
 
   const load = async () => {
     // A damaged length can be any number.
-    const fitsInFile = parser.needed() <= walChunkBytes || at() + parser.needed() <= (await file.stat()).size;
+    const fitsInFile =
+      parser.neededBytes() <= walChunkBytes || getOffset() + parser.neededBytes() <= (await file.stat()).size;
     // The size follows the write rate, so that one read per poll is usually enough.
-    readBytes = clamp(Math.max(2 * (at() - lastOffset), Math.floor(0.75 * readBytes)), minReadBytes, walChunkBytes);
-    const buffer = parser.reserve(Math.max(readBytes, fitsInFile ? parser.needed() : 0));
-    lastOffset = at();
+    readBytes = clamp(
+      Math.max(2 * (getOffset() - lastOffset), Math.floor(0.75 * readBytes)),
+      minReadBytes,
+      walChunkBytes,
+    );
+    const buffer = parser.reserve(Math.max(readBytes, fitsInFile ? parser.neededBytes() : 0));
+    lastOffset = getOffset();
     const count = await file.read(buffer, lastOffset);
     parser.setFilled(count);
     isAtEof = count < buffer.length || !fitsInFile;
@@ -41,7 +46,18 @@ export async function openSegment(directory: string, name: string) {
     file.close();
   };
 
-  return { name, inode: file.inode, load, next, at, isPartial, hasMore, isAtEof: () => isAtEof, erase, close };
+  return {
+    name,
+    inode: file.inode,
+    load,
+    next,
+    offset: getOffset,
+    isPartial,
+    hasMore,
+    isAtEof: () => isAtEof,
+    erase,
+    close,
+  };
 }
 
 /** `walDir` is set if the WAL is outside the data directory. */

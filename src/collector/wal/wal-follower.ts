@@ -58,17 +58,17 @@ export function createWalFollower(directory: string) {
 
   const throwIfDamaged = (segment: WalSegment) => {
     if (!segment.isPartial()) return;
-    stuck = { offset: segment.at(), reads: stuck.offset === segment.at() ? stuck.reads + 1 : 1 };
-    if (stuck.reads > maxPartialReads) throw new Error(`${segment.name} is damaged at byte ${segment.at()}`);
+    stuck = { offset: segment.offset(), reads: stuck.offset === segment.offset() ? stuck.reads + 1 : 1 };
+    if (stuck.reads > maxPartialReads) throw new Error(`${segment.name} is damaged at byte ${segment.offset()}`);
   };
 
   async function* loadNew(): AsyncGenerator<void, void> {
     for (let segment = current; segment !== undefined; segment = current) {
       const { name } = segment;
-      const startOffset = segment.at();
+      const startOffset = segment.offset();
       yield* loadChunks(segment);
       // etcd truncates a file before it starts the next, so a file that grew and still has free space is current.
-      if (segment.at() > startOffset && !segment.isAtEof()) return;
+      if (segment.offset() > startOffset && !segment.isAtEof()) return;
       const names = await listSegments(directory);
       const following = names.find((other) => other > name);
       if (following === undefined) return (await isReplaced(segment, names)) ? close() : throwIfDamaged(segment);

@@ -84,7 +84,7 @@ export function createWalSampler(location: DataLocation, skipNodes = false) {
     else unread = await readNew(follower, intervalSeconds * 1000 * maxCpuShare, listener);
     const isNew = await follower.openAtEnd();
     follower.erase();
-    const counts = counter.take();
+    const counts = counter.flush();
     const owner = follower.owner();
     if (isForeign())
       return { ...emptyWrites, problem: `${directory} belongs to another cluster (${owner?.clusterId})` };
@@ -114,7 +114,7 @@ export function createWalSampler(location: DataLocation, skipNodes = false) {
         return await readSample(intervalSeconds, clusterId, listener);
       } catch (error) {
         closeWal();
-        counter.take();
+        counter.flush();
         return { ...emptyWrites, problem: shorten(describeWalError(error)) };
       } finally {
         isReading = false;
@@ -141,7 +141,7 @@ const searchEveryMs = 60_000;
 
 /** Counts writes in the WAL of the local member, and keeps searching until that WAL is found. */
 export function createLocalWalSampler(connection: LocalConnection) {
-  const { dataDir, walDir, withoutNodes } = connection;
+  const { dataDir, walDir, skipNodes } = connection;
   const isPathFixed = connection.searchLocal === undefined;
   let sampler: ReturnType<typeof createWalSampler> | undefined;
   let isFirst = true;
@@ -158,14 +158,14 @@ export function createLocalWalSampler(connection: LocalConnection) {
       !isPathFixed &&
       walDir === undefined &&
       (await guardedFs.exists(await resolveWalDirectory({ dataDir }))) === false;
-    if (!isMissing && !isClosed) sampler = createWalSampler({ dataDir, walDir }, withoutNodes);
+    if (!isMissing && !isClosed) sampler = createWalSampler({ dataDir, walDir }, skipNodes);
   };
 
   const search = async (clusterId: string | undefined) => {
     const { location, reason, couldBeLocal } = await findLocalWal(connection, clusterId);
     if (location !== undefined && !isClosed) {
       sampler?.close();
-      sampler = createWalSampler(location, withoutNodes);
+      sampler = createWalSampler(location, skipNodes);
     }
     problem = couldBeLocal ? reason : undefined;
   };

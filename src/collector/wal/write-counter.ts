@@ -91,7 +91,7 @@ export function createWriteCounter(skipNodes = false) {
       for (const write of writes) addWrite(write, user, listener);
     },
     /** Returns the totals since the last call, and resets them. */
-    take: () => {
+    flush: () => {
       const sorted = [...rows.values()].sort((a, b) => weigh(b) - weigh(a));
       for (const { puts, deletes, bytes } of sorted.slice(maxReported.writers)) {
         others.puts += puts;

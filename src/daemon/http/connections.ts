@@ -10,12 +10,12 @@ type OpenConnection = {
   /** The raw TCP socket. */
   readonly socket: Socket;
   /** The socket that carries HTTP. With TLS, it is a different socket and is set after the handshake. */
-  http?: Socket;
+  httpSocket?: Socket;
   inFlight: number;
   /** `bytesRead` when the last response ended. Undefined before the first response and once more data arrives. */
   bytesHandled?: number | undefined;
   /** When the wait for a request, or for the rest of its headers, began. */
-  since: number;
+  waitingSince: number;
 };
 
 type ConnectionsOptions = {
@@ -54,19 +54,19 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
     const now = performance.now();
     for (const conn of active.values()) {
       // The TLS server times out handshakes, and `limitPendingResponses` times out slow readers.
-      if (!conn.http || conn.inFlight > 0) continue;
+      if (!conn.httpSocket || conn.inFlight > 0) continue;
       if (isIdle(conn)) {
-        if (now - conn.since >= limits.keepAliveMs) destroy(conn);
+        if (now - conn.waitingSince >= limits.keepAliveMs) destroy(conn);
         continue;
       }
       if (conn.bytesHandled !== undefined) {
         conn.bytesHandled = undefined;
-        conn.since = now;
+        conn.waitingSince = now;
       }
-      if (now - conn.since < limits.headersMs) continue;
-      conn.since = now;
+      if (now - conn.waitingSince < limits.headersMs) continue;
+      conn.waitingSince = now;
       traffic.countRejection('slow');
-      rejectSocket(conn.http, '408 Request Timeout');
+      rejectSocket(conn.httpSocket, '408 Request Timeout');
     }
   };
 
@@ -80,7 +80,7 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
       return;
     }
     const key = getSocketKey(socket);
-    const conn: OpenConnection = { key, address, socket, inFlight: 0, since: 0 };
+    const conn: OpenConnection = { key, address, socket, inFlight: 0, waitingSince: 0 };
     active.set(key, conn);
     traffic.openConnections = active.size;
     socket.once('close', () => {
@@ -94,8 +94,8 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
       socket.destroy();
       return;
     }
-    conn.http = socket;
-    conn.since = performance.now();
+    conn.httpSocket = socket;
+    conn.waitingSince = performance.now();
     http.emit('connection', socket);
   });
   http.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
@@ -105,7 +105,7 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
     response.once('close', () => {
       conn.inFlight -= 1;
       conn.bytesHandled = socket.bytesRead;
-      conn.since = performance.now();
+      conn.waitingSince = performance.now();
       if (active.get(conn.key) !== conn) return;
       active.delete(conn.key);
       active.set(conn.key, conn);
@@ -131,8 +131,8 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
 }
 
 /** Whether all responses are complete and no data has arrived since. */
-const isIdle = ({ http, inFlight, bytesHandled }: OpenConnection): boolean =>
-  inFlight === 0 && bytesHandled !== undefined && http?.bytesRead === bytesHandled;
+const isIdle = ({ httpSocket, inFlight, bytesHandled }: OpenConnection): boolean =>
+  inFlight === 0 && bytesHandled !== undefined && httpSocket?.bytesRead === bytesHandled;
 
 const getSocketKey = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
 

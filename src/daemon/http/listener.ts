@@ -40,7 +40,7 @@ export async function openListener(
   const traffic = createTrafficCounter();
   const metrics = createMetricsPage(daemonState, { version: options.version, traffic });
   const pages = options.metrics === false ? daemonPages.filter(({ path }) => path !== '/metrics') : daemonPages;
-  const data: PageData = { daemonState, version: options.version, pages, exposition: metrics.text, memberPage };
+  const data: PageData = { daemonState, version: options.version, pages, renderMetrics: metrics.text, memberPage };
   const http = createHttpServer(limits);
   const handleRequest = createRequestHandler({ data, token, limits, traffic });
   http.on('request', handleRequest);

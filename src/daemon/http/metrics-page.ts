@@ -44,7 +44,7 @@ export function createMetricsPage(daemonState: DaemonState, { version, traffic }
     const { view } = daemonState;
     return [
       ...collectDaemonMetrics(daemonState, { version, traffic, process: processMetrics.families() }),
-      ...(view ? buildViewFamilies(view, { silent: isLoopStalled(daemonState) }) : []),
+      ...(view ? buildViewFamilies(view, { isStale: isLoopStalled(daemonState) }) : []),
     ];
   }
 
@@ -99,7 +99,8 @@ function collectAlertMetrics({ firing, totals, view }: DaemonState): readonly Ex
   ];
 }
 
-const listCheckIds = (view: DaemonState['view']): readonly CheckId[] => listChecks(view?.bounds).map(({ id }) => id);
+const listCheckIds = (view: DaemonState['view']): readonly CheckId[] =>
+  listChecks(view?.levelOverrides).map(({ id }) => id);
 
 function collectLoopMetrics(daemonState: DaemonState): readonly ExportedFamily[] {
   const { sample, intervalSeconds, totals } = daemonState;
@@ -114,7 +115,7 @@ function collectLoopMetrics(daemonState: DaemonState): readonly ExportedFamily[]
     scalarGauge(
       'etcdoc_silent_seconds',
       'Time since the last sample, or since startup before the first one.',
-      daemonState.silentSeconds(),
+      daemonState.secondsSinceSample(),
     ),
     counterFamily(
       'etcdoc_scrape_errors_total',
@@ -150,12 +151,12 @@ function collectOutputMetrics({ totals }: DaemonState): readonly ExportedFamily[
   ];
 }
 
-function collectHttpMetrics({ answered, refused, openConnections }: HttpTraffic): readonly ExportedFamily[] {
+function collectHttpMetrics({ responses, rejections, openConnections }: HttpTraffic): readonly ExportedFamily[] {
   return [
     counterFamily(
       'etcdoc_http_requests_total',
       'HTTP requests served, by page and status.',
-      [...answered].map(([key, count]) => {
+      [...responses].map(([key, count]) => {
         const [page = '', code = ''] = key.split(' ');
         return [{ page, code }, count];
       }),
@@ -163,7 +164,7 @@ function collectHttpMetrics({ answered, refused, openConnections }: HttpTraffic)
     counterFamily(
       'etcdoc_http_refused_total',
       'Rejected requests and connections, by reason.',
-      [...refused].map(([reason, count]) => [{ reason }, count]),
+      [...rejections].map(([reason, count]) => [{ reason }, count]),
     ),
     scalarGauge('etcdoc_http_connections', 'Open connections to this listener.', openConnections),
   ];

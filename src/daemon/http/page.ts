@@ -20,7 +20,7 @@ export type PageData = {
   readonly daemonState: DaemonState;
   readonly version: string;
   readonly pages: readonly HttpPage[];
-  readonly exposition: (format: ExpositionFormat) => Promise<Buffer>;
+  readonly renderMetrics: (format: ExpositionFormat) => Promise<Buffer>;
   /** The last raw sample of the local member, as text; undefined while there is none. */
   readonly memberPage: () => string | undefined;
 };

@@ -27,7 +27,7 @@ export const daemonPages: readonly HttpPage[] = [
     description: "whether the daemon's polling loop is running, regardless of etcd",
     isPublic: true,
     render: ({ daemonState }) =>
-      daemonState.silentSeconds() > getDeadlockSeconds(daemonState)
+      daemonState.secondsSinceSample() > getDeadlockSeconds(daemonState)
         ? unavailable('the polling loop is stalled\n')
         : { ...ok('ok\n'), headers: { ...buildMemberHeader(daemonState), ...buildSilentHeader(daemonState) } },
   },
@@ -41,10 +41,10 @@ export const daemonPages: readonly HttpPage[] = [
     path: '/metrics',
     description: 'Prometheus metrics; OpenMetrics on request',
     isLarge: true,
-    render: async ({ exposition }, accept) => {
+    render: async ({ renderMetrics }, accept) => {
       const format = negotiateFormat(accept);
       const headers = { Vary: 'Accept' };
-      return { status: 200, type: expositionTypes[format], body: await exposition(format), headers };
+      return { status: 200, type: expositionTypes[format], body: await renderMetrics(format), headers };
     },
   },
   {

@@ -136,12 +136,12 @@ export function limitPendingResponses(limits: ListenerLimits, onSlow: () => void
     /** Tracks a new response. Returns false if its connection already has too many. */
     begin: ({ socket }: IncomingMessage, response: ServerResponse, isLarge: boolean): boolean => {
       const pending = getPending(socket);
-      if (pending.size >= limits.unansweredPerConnection) return false;
+      if (pending.size >= limits.pendingPerConnection) return false;
       if (isLarge) largeCount += 1;
       const timer = setTimeout(() => {
         onSlow();
         socket.destroy();
-      }, limits.answerMs);
+      }, limits.responseMs);
       const release = () => {
         if (!pending.delete(release)) return;
         clearTimeout(timer);

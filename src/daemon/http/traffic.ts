@@ -15,8 +15,8 @@ export type RejectReason = (typeof rejectReasons)[number];
 
 /** Counts since startup. `responses` is keyed by `PATH STATUS`. */
 export type HttpTraffic = {
-  readonly answered: ReadonlyMap<string, number>;
-  readonly refused: ReadonlyMap<RejectReason, number>;
+  readonly responses: ReadonlyMap<string, number>;
+  readonly rejections: ReadonlyMap<RejectReason, number>;
   readonly openConnections: number;
 };
 
@@ -27,14 +27,14 @@ export type TrafficCounter = HttpTraffic & {
 };
 
 export function createTrafficCounter(): TrafficCounter {
-  const answered = new Map<string, number>();
-  const refused = new Map<RejectReason, number>(rejectReasons.map((reason) => [reason, 0]));
+  const responses = new Map<string, number>();
+  const rejections = new Map<RejectReason, number>(rejectReasons.map((reason) => [reason, 0]));
   return {
-    answered,
-    refused,
+    responses,
+    rejections,
     openConnections: 0,
-    countResponse: (path, status) => answered.set(`${path} ${status}`, (answered.get(`${path} ${status}`) ?? 0) + 1),
-    countRejection: (reason) => refused.set(reason, (refused.get(reason) ?? 0) + 1),
+    countResponse: (path, status) => responses.set(`${path} ${status}`, (responses.get(`${path} ${status}`) ?? 0) + 1),
+    countRejection: (reason) => rejections.set(reason, (rejections.get(reason) ?? 0) + 1),
   };
 }
 
@@ -46,12 +46,12 @@ export const listenerLimits = {
   /** In-flight responses for large pages. */
   inFlight: 64,
   /** Pipelined requests. */
-  unansweredPerConnection: 16,
+  pendingPerConnection: 16,
   headerBytes: 8192,
   /** From the first byte of a connection to the end of the request's headers. */
   headersMs: 5000,
   /** The time that a client has to read a response. */
-  answerMs: 15_000,
+  responseMs: 15_000,
   keepAliveMs: 30_000,
   requestsPerConnection: 1000,
 };

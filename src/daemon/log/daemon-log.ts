@@ -27,8 +27,8 @@ export type DaemonLogEntry = {
 
 /** The daemon's log on stdout. It follows reloads of the format and level. */
 export type DaemonLog = Pick<LineQueue, 'dropped' | 'stuckSeconds' | 'end' | 'flush'> & {
-  readonly notifications: (notifications: readonly Notification[]) => void;
-  readonly entry: (entry: DaemonLogEntry) => void;
+  readonly writeNotifications: (notifications: readonly Notification[]) => void;
+  readonly writeEntry: (entry: DaemonLogEntry) => void;
   /** Logs a message about the daemon itself. */
   readonly message: (level: LogLevel, msg: string, text: string, fields?: LogFields) => void;
 };
@@ -56,8 +56,8 @@ export function createDaemonLog(
   };
   return {
     ...lines,
-    entry: (entry) => write(entry),
-    notifications: (notifications) => {
+    writeEntry: (entry) => write(entry),
+    writeNotifications: (notifications) => {
       for (const notification of notifications) write(toDaemonLogEntry(notification, node), isRoutine(notification));
     },
     message: (level, msg, text, fields = {}) => write(createEntry(level, msg, text, fields)),
@@ -115,8 +115,8 @@ function formatMessage(notification: AlertNotification): string {
 }
 
 /** Adds "was:" if the finding is gone or cannot be measured now. */
-export const formatFiring = ({ alert, findingGone }: AlertNotification): string =>
-  `${findingGone ? 'was: ' : ''}${alert.finding.text}`;
+export const formatFiring = ({ alert, isFindingGone }: AlertNotification): string =>
+  `${isFindingGone ? 'was: ' : ''}${alert.finding.text}`;
 
 function pickLogLevel({ state, severity }: AlertNotification): LogLevel {
   if (state === 'resolved') return 'info';

@@ -70,7 +70,7 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   const deliveries = config.urls.map((base) => {
     const url = toAlertsUrl(base);
     return createDelivery<SentAlert>({
-      batch: batchSize,
+      batchSize,
       limits: getDeliveryLimits(config.timeout_seconds),
       send: (alerts, signal) =>
         postToReceiver(config, url, { body: formatBody(alerts, resendMs) }, `etcdoc/${context.version}`, signal),
@@ -83,7 +83,7 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
     const { node } = context;
     const labels = previous
       ? { ...previous.content.labels, severity: extraLabels.severity ?? notification.severity }
-      : buildAlertLabels(notification, { node, clusterId: context.daemonState().view?.clusterId }, extraLabels);
+      : buildAlertLabels(notification, { node, clusterId: context.getState().view?.clusterId }, extraLabels);
     const startsAt = formatIsoTime(notification.alert.raisedAt);
     const content = { labels, annotations: buildAnnotations(notification, node), startsAt };
     return { key: JSON.stringify(labels), state: 'firing', occasion: 'repeated', content };
@@ -104,14 +104,14 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   }
 
   function deliver(messages: readonly AlertMessage<SentAlert>[]): void {
-    for (const delivery of deliveries) delivery.take(messages);
+    for (const delivery of deliveries) delivery.enqueue(messages);
   }
 
-  const take = (notifications: readonly AlertNotification[]) => deliver(notifications.flatMap(toMessages));
+  const enqueue = (notifications: readonly AlertNotification[]) => deliver(notifications.flatMap(toMessages));
 
-  take(context.daemonState().firing);
+  enqueue(context.getState().firing);
   const resendTimer = setInterval(() => {
-    const firing = new Set(context.daemonState().firing.map(({ alert }) => alert.key));
+    const firing = new Set(context.getState().firing.map(({ alert }) => alert.key));
     // If an alert vanished without a notification, another daemon has taken it over and will resolve it.
     for (const key of sent.keys()) if (!firing.has(key)) sent.delete(key);
     deliver([...sent.values()]);
@@ -119,8 +119,8 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
 
   return {
     id: 'alertmanager',
-    take,
-    delivered: () => sumDeliveries(deliveries.map((delivery) => delivery.delivered())),
+    enqueue,
+    getCounts: () => sumDeliveries(deliveries.map((delivery) => delivery.getCounts())),
     problem: () => deliveries.map((delivery) => delivery.problem()).find((text) => text !== undefined),
     async close(deadlineMs) {
       clearInterval(resendTimer);

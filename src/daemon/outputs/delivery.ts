@@ -9,8 +9,8 @@ export type AlertOutput = {
   /** Its key under `serve:` in the config file, and its label in /metrics. */
   readonly id: string;
   /** Adds notifications to a bounded queue. Never blocks or throws. */
-  readonly take: (notifications: readonly AlertNotification[]) => void;
-  readonly delivered: () => DeliveryCounts;
+  readonly enqueue: (notifications: readonly AlertNotification[]) => void;
+  readonly getCounts: () => DeliveryCounts;
   /** The error of the last attempt, or undefined if it succeeded. */
   readonly problem: () => string | undefined;
   /** Tries to send what is queued within `deadlineMs`, then closes every connection. */
@@ -20,28 +20,28 @@ export type AlertOutput = {
 export type OutputContext = {
   readonly node: string;
   readonly version: string;
-  readonly daemonState: () => Pick<DaemonState, 'view' | 'firing'>;
+  readonly getState: () => Pick<DaemonState, 'view' | 'firing'>;
   /** NODE_NAME, POD_NAME, POD_NAMESPACE, POD_UID and the address of the Kubernetes API. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The directory with the pod's token and CA. */
-  readonly serviceAccount?: string | undefined;
+  readonly serviceAccountDir?: string | undefined;
 };
 
 /** `reason` contains no secrets. */
 export type AttemptResult =
   | { readonly kind: 'sent' }
-  | { readonly kind: 'later'; readonly why: string; readonly afterMs?: number | undefined }
-  | { readonly kind: 'refused'; readonly why: string };
+  | { readonly kind: 'later'; readonly reason: string; readonly retryAfterMs?: number | undefined }
+  | { readonly kind: 'refused'; readonly reason: string };
 
 export const deliveryLimits = {
   /** Per attempt, from the DNS lookup to the end of the response. */
   timeoutMs: 5_000,
-  queue: 256,
+  maxQueued: 256,
   /** A message fails for good after this many attempts, or at this age. */
-  tries: 10,
-  ageMs: 10 * 60_000,
-  firstMs: 1_000,
-  maxMs: 60_000,
+  maxAttempts: 10,
+  maxAgeMs: 10 * 60_000,
+  minBackoffMs: 1_000,
+  maxBackoffMs: 60_000,
   maxRetryAfterMs: 120_000,
 };
 
@@ -53,17 +53,19 @@ export const getDeliveryLimits = (timeoutSeconds: number | undefined): DeliveryL
 });
 
 /** One queue to one receiver. */
-type Delivery<T> = Omit<AlertOutput, 'id' | 'take'> & { readonly take: (messages: readonly AlertMessage<T>[]) => void };
+type Delivery<T> = Omit<AlertOutput, 'id' | 'enqueue'> & {
+  readonly enqueue: (messages: readonly AlertMessage<T>[]) => void;
+};
 
 type DeliveryOptions<T> = {
-  readonly batch: number;
+  readonly batchSize: number;
   readonly send: (contents: readonly T[], signal: AbortSignal) => Promise<AttemptResult>;
   readonly limits: DeliveryLimits;
 };
 
 /** Sends messages in order, one attempt at a time, and retries transient failures with backoff. */
-export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): Delivery<T> {
-  const queue = createMessageQueue<T>(limits.queue);
+export function createDelivery<T>({ batchSize, send, limits }: DeliveryOptions<T>): Delivery<T> {
+  const queue = createMessageQueue<T>(limits.maxQueued);
   let [sent, failed, failureStreak] = [0, 0, 0];
   let problem: string | undefined;
   let retryTimer: NodeJS.Timeout | undefined;
@@ -73,8 +75,8 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
 
   function sendNext(): void {
     if (retryTimer !== undefined || attempt !== undefined || state === 'closed') return;
-    failed += queue.expire(performance.now() - limits.ageMs);
-    const contents = queue.begin(batch);
+    failed += queue.expire(performance.now() - limits.maxAgeMs);
+    const contents = queue.begin(batchSize);
     if (contents.length === 0) {
       onIdle?.();
       return;
@@ -88,15 +90,15 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
   }
 
   function settle(outcome: AttemptResult): void {
-    problem = outcome.kind === 'sent' ? undefined : outcome.why;
+    problem = outcome.kind === 'sent' ? undefined : outcome.reason;
     failureStreak = outcome.kind === 'later' ? failureStreak + 1 : 0;
     if (outcome.kind === 'sent') sent += queue.end();
     else if (outcome.kind === 'refused') failed += queue.end();
     else {
-      failed += queue.requeue(limits.tries, performance.now() - limits.ageMs);
+      failed += queue.requeue(limits.maxAttempts, performance.now() - limits.maxAgeMs);
       // There is no time for another attempt while the output closes.
       if (state === 'closing') onIdle?.();
-      else retryTimer = setTimeout(resume, getRetryDelayMs(outcome.afterMs));
+      else retryTimer = setTimeout(resume, getRetryDelayMs(outcome.retryAfterMs));
       return;
     }
     sendNext();
@@ -111,12 +113,12 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
     Math.max(computeBackoffMs(failureStreak, limits, Math.random()), Math.min(requestedMs, limits.maxRetryAfterMs));
 
   return {
-    take(messages) {
+    enqueue(messages) {
       if (state !== 'open') return;
       for (const message of messages) queue.add(message, performance.now());
       sendNext();
     },
-    delivered: () => ({ sent, failed, dropped: queue.dropped() }),
+    getCounts: () => ({ sent, failed, dropped: queue.dropped() }),
     problem: () => problem,
     async close(deadlineMs) {
       if (state !== 'open') return;
@@ -141,7 +143,7 @@ async function tryOnce<T>(
   controller: AbortController,
   timeoutMs: number,
 ): Promise<AttemptResult> {
-  const timedOut: AttemptResult = { kind: 'later', why: `no response within ${timeoutMs / 1000} s` };
+  const timedOut: AttemptResult = { kind: 'later', reason: `no response within ${timeoutMs / 1000} s` };
   const timers: NodeJS.Timeout[] = [setTimeout(() => controller.abort(), timeoutMs)];
   const hardTimeout = new Promise<AttemptResult>((resolve) => {
     timers.push(setTimeout(() => resolve(timedOut), timeoutMs + 1_000));
@@ -151,17 +153,17 @@ async function tryOnce<T>(
     return await Promise.race([send(contents, controller.signal), hardTimeout]);
   } catch (error) {
     if (controller.signal.aborted) return timedOut;
-    return { kind: 'later', why: errorMessage(error) };
+    return { kind: 'later', reason: errorMessage(error) };
   } finally {
     for (const timer of timers) clearTimeout(timer);
   }
 }
 
-type Backoff = Pick<DeliveryLimits, 'firstMs' | 'maxMs'>;
+type Backoff = Pick<DeliveryLimits, 'minBackoffMs' | 'maxBackoffMs'>;
 
 /** Exponential backoff. `jitter` (0 to 1) removes up to half the delay, so that daemons do not retry in lockstep. */
-export function computeBackoffMs(failures: number, { firstMs, maxMs }: Backoff, jitter: number): number {
-  const delayMs = Math.min(maxMs, firstMs * 2 ** Math.min(failures - 1, 20));
+export function computeBackoffMs(failures: number, { minBackoffMs, maxBackoffMs }: Backoff, jitter: number): number {
+  const delayMs = Math.min(maxBackoffMs, minBackoffMs * 2 ** Math.min(failures - 1, 20));
   return delayMs * (0.5 + 0.5 * jitter);
 }
 

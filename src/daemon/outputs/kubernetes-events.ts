@@ -31,7 +31,7 @@ const maxInstanceBytes = 128;
  */
 export function openKubernetesEvents(config: KubernetesEventsConfig, context: OutputContext): AlertOutput {
   const { node, version, environment } = context;
-  const directory = context.serviceAccount ?? defaultAccountDir;
+  const directory = context.serviceAccountDir ?? defaultAccountDir;
   const account = { bearer_token_file: join(directory, 'token'), ca_file: join(directory, 'ca.crt') };
   const server = getApiServerUrl(environment);
   const regarding = buildObjectRef(config.object ?? 'node', context);
@@ -39,7 +39,7 @@ export function openKubernetesEvents(config: KubernetesEventsConfig, context: Ou
   const url = new URL(`/apis/events.k8s.io/v1/namespaces/${getEventNamespace(regarding)}/events`, server);
   const reporter = { node, instance: environment.POD_NAME || node };
   const delivery = createDelivery<ReturnType<typeof toKubeEvent>>({
-    batch: 1,
+    batchSize: 1,
     limits: getDeliveryLimits(config.timeout_seconds),
     // 409 means that an earlier attempt succeeded but its response was lost.
     send: ([event], signal) =>
@@ -58,7 +58,11 @@ export function openKubernetesEvents(config: KubernetesEventsConfig, context: Ou
 
   const toMessage = (notification: AlertNotification) =>
     toAlertMessage(notification, toKubeEvent(notification, regarding, reporter));
-  return { ...delivery, id, take: (notifications) => delivery.take(notifications.filter(needsEvent).map(toMessage)) };
+  return {
+    ...delivery,
+    id,
+    enqueue: (notifications) => delivery.enqueue(notifications.filter(needsEvent).map(toMessage)),
+  };
 }
 
 function getApiServerUrl(environment: OutputContext['environment']): URL {

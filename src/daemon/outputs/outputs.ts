@@ -54,7 +54,7 @@ export function createOutputs(version: string) {
 
   const sumCounts = (output: AlertOutput): DeliveryCounts => {
     const retired = retiredCounts.get(output.id);
-    return sumDeliveries([...(retired ? [retired] : []), output.delivered()]);
+    return sumDeliveries([...(retired ? [retired] : []), output.getCounts()]);
   };
 
   async function retire(output: AlertOutput, deadlineMs: number): Promise<void> {
@@ -65,20 +65,20 @@ export function createOutputs(version: string) {
   return {
     /** Replaces the outputs. If one cannot be opened, throws a UsageError and keeps the old ones. */
     open(config: OutputsConfig, daemonState: DaemonState): void {
-      const context = { node: daemonState.node, version, daemonState: () => daemonState, environment: process.env };
+      const context = { node: daemonState.node, version, getState: () => daemonState, environment: process.env };
       const opened = openOutputs(config, context);
       for (const output of outputs) void retire(output, retireMs);
       outputs = opened;
     },
-    take(notifications: readonly AlertNotification[]): void {
-      for (const output of outputs) output.take(notifications);
+    enqueue(notifications: readonly AlertNotification[]): void {
+      for (const output of outputs) output.enqueue(notifications);
     },
-    delivered: (): ReadonlyMap<string, DeliveryCounts> => {
+    getCounts: (): ReadonlyMap<string, DeliveryCounts> => {
       const counts = new Map(retiredCounts);
       for (const output of outputs) counts.set(output.id, sumCounts(output));
       return counts;
     },
-    newProblems: () =>
+    takeNewProblems: () =>
       outputs.flatMap((output) => {
         const problem = output.problem();
         if (problem === lastProblems.get(output.id)) return [];

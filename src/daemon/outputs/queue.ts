@@ -13,7 +13,7 @@ export function toAlertMessage<T>({ alert, state, occasion }: AlertNotification,
 }
 
 /** `isFirst` means that the receiver does not know this alert yet. */
-type QueuedMessage<T> = AlertMessage<T> & { readonly since: number; readonly first: boolean; tries: number };
+type QueuedMessage<T> = AlertMessage<T> & { readonly queuedAt: number; readonly isFirst: boolean; attempts: number };
 
 /**
  * A FIFO queue whose head can be in flight. Above `limit`, it drops repeats first, then the oldest messages. Dropping
@@ -34,7 +34,7 @@ export function createMessageQueue<T>(limit: number) {
         return false;
       }
       if (!shouldRemove(message, index)) return true;
-      if (message.first) unannounced.add(message.key);
+      if (message.isFirst) unannounced.add(message.key);
       return false;
     });
     return before - queue.length;
@@ -51,7 +51,7 @@ export function createMessageQueue<T>(limit: number) {
         dropped += 1;
         return;
       }
-      queue.push({ ...message, since: now, first: isUnannounced || startsAlert(message), tries: 0 });
+      queue.push({ ...message, queuedAt: now, isFirst: isUnannounced || startsAlert(message), attempts: 0 });
       while (queue.length > Math.max(limit, inFlight)) {
         const repeat = queue.findIndex(({ occasion }, index) => index >= inFlight && occasion === 'repeated');
         const victim = repeat >= 0 ? repeat : inFlight;
@@ -62,7 +62,7 @@ export function createMessageQueue<T>(limit: number) {
     begin(count: number): readonly T[] {
       inFlight = Math.min(count, queue.length);
       return queue.slice(0, inFlight).map((message) => {
-        message.tries += 1;
+        message.attempts += 1;
         return message.content;
       });
     },
@@ -76,10 +76,10 @@ export function createMessageQueue<T>(limit: number) {
     /** Requeues the in-flight messages. Removes those that are out of attempts or too old, and returns their count. */
     requeue(maxAttempts: number, oldest: number): number {
       inFlight = 0;
-      return remove((message) => message.tries >= maxAttempts || message.since < oldest);
+      return remove((message) => message.attempts >= maxAttempts || message.queuedAt < oldest);
     },
     /** Removes the messages added before `oldest` and returns their count. */
-    expire: (oldest: number) => remove(({ since }) => since < oldest),
+    expire: (oldest: number) => remove(({ queuedAt }) => queuedAt < oldest),
     /** The number of messages dropped because the queue was full. */
     dropped: () => dropped,
   };

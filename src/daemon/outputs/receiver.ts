@@ -68,10 +68,10 @@ export async function postToReceiver(
     const headers = { 'user-agent': userAgent, ...(header !== undefined && { authorization: header }) };
     const result = await postJsonOnce({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
     const hasSkippedCa = result.kind === 'later' && ca?.warning !== undefined;
-    return hasSkippedCa ? { ...result, why: clean(`${result.why}; ${ca.warning}`) } : result;
+    return hasSkippedCa ? { ...result, reason: clean(`${result.reason}; ${ca.warning}`) } : result;
   } catch (error) {
     // The file could be in the middle of a rotation. The next attempt reads it again.
-    return { kind: 'later', why: clean(errorMessage(error)) };
+    return { kind: 'later', reason: clean(errorMessage(error)) };
   }
 }
 
@@ -109,12 +109,12 @@ export async function postJsonOnce(request: PostRequest, signal: AbortSignal) {
   const hidden = [...secrets, url.pathname + url.search, url.pathname, url.search].filter((text) => text.length > 1);
   const describe = (text: string) => `${url.host}: ${toExcerpt(text, hidden)}`;
   const headers = { ...request.headers, 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-  const reply = sendHttpRequest({ method: 'POST', url, headers, body, ca, bodyBytes: maxBodyBytes, signal });
+  const reply = sendHttpRequest({ method: 'POST', url, headers, body, ca, maxBodyBytes, signal });
   try {
     return classifyResponse(await reply, okStatuses, describe);
   } catch (error) {
     const reason = signal.aborted ? 'timed out' : describeFailure(error as Error);
-    return { kind: 'later', why: describe(reason) } as const;
+    return { kind: 'later', reason: describe(reason) } as const;
   }
 }
 
@@ -124,10 +124,10 @@ function classifyResponse(
   describe: (text: string) => string,
 ): AttemptResult {
   if ((status >= 200 && status < 300) || okStatuses.includes(status)) return { kind: 'sent' };
-  const why = describe(`returned ${status}${body.trim() === '' ? '' : `: ${body}`}`);
+  const reason = describe(`returned ${status}${body.trim() === '' ? '' : `: ${body}`}`);
   const isRetryable = status === 408 || status === 429 || status >= 500;
-  if (!isRetryable) return { kind: 'refused', why };
-  return { kind: 'later', why, afterMs: parseRetryAfter(headers['retry-after'], Date.now()) };
+  if (!isRetryable) return { kind: 'refused', reason };
+  return { kind: 'later', reason, retryAfterMs: parseRetryAfter(headers['retry-after'], Date.now()) };
 }
 
 function describeFailure(error: Error): string {

@@ -23,11 +23,11 @@ export function openWebhook(config: WebhookConfig, { node, version }: OutputCont
   checkReceiver('webhook', config);
   const url = new URL(config.url);
   const delivery = createDelivery<string>({
-    batch: 1,
+    batchSize: 1,
     limits: getDeliveryLimits(config.timeout_seconds),
     send: ([line = ''], signal) => postToReceiver(config, url, { body: line }, `etcdoc/${version}`, signal),
   });
   const toMessage = (notification: AlertNotification) =>
     toAlertMessage(notification, formatLogLine(toDaemonLogEntry(notification, node), 'json').trimEnd());
-  return { ...delivery, id: 'webhook', take: (notifications) => delivery.take(notifications.map(toMessage)) };
+  return { ...delivery, id: 'webhook', enqueue: (notifications) => delivery.enqueue(notifications.map(toMessage)) };
 }

@@ -19,14 +19,14 @@ type PeerProbeOptions = {
 };
 
 export type DnsPeersOptions = PeerProbeOptions & {
-  readonly everyMs?: number | undefined;
+  readonly intervalMs?: number | undefined;
   readonly resolveHosts?: ((name: string) => Promise<readonly string[]>) | undefined;
 };
 
 type PeerLivenessOptions = PeerProbeOptions &
-  Pick<DnsPeersOptions, 'everyMs' | 'resolveHosts'> & {
+  Pick<DnsPeersOptions, 'intervalMs' | 'resolveHosts'> & {
     /** A DNS name for all daemons, used if the member list cannot be read. */
-    readonly name: () => string | undefined;
+    readonly getDnsName: () => string | undefined;
   };
 
 type PeerState = { isAlive?: boolean | undefined; failures: number; probedMono: number };
@@ -40,7 +40,7 @@ const maxHosts = 16;
 
 /** Probes `/livez` on the other members' hosts, at this daemon's own port. */
 export function watchPeerLiveness(options: PeerLivenessOptions) {
-  const { everyMs = probeIntervalMs } = options;
+  const { intervalMs = probeIntervalMs } = options;
   const peers = new Map<string, PeerState>();
   const inFlight = new Set<string>();
   const dnsPeers = watchDnsPeers(options);
@@ -58,7 +58,7 @@ export function watchPeerLiveness(options: PeerLivenessOptions) {
   return {
     /** Starts the probes that are due in the background. */
     probe(view: ClusterView, localId: string | undefined): void {
-      const name = options.name();
+      const name = options.getDnsName();
       usesDns = view.clusterId === undefined && name !== undefined;
       if (view.clusterId === undefined && name !== undefined) dnsPeers.probe(name);
       const others = view.members.filter(({ id, role }) => id !== localId && role !== 'unstarted');
@@ -66,7 +66,7 @@ export function watchPeerLiveness(options: PeerLivenessOptions) {
       for (const member of others) {
         const host = getMemberHost(member);
         const last = peers.get(member.id)?.probedMono ?? Number.NEGATIVE_INFINITY;
-        if (host === undefined || inFlight.has(member.id) || performance.now() - last < everyMs) continue;
+        if (host === undefined || inFlight.has(member.id) || performance.now() - last < intervalMs) continue;
         if (isSelf(host, options)) {
           peers.set(member.id, { isAlive: false, failures: 0, probedMono: performance.now() });
           continue;
@@ -76,7 +76,7 @@ export function watchPeerLiveness(options: PeerLivenessOptions) {
       }
     },
     /** Returns undefined if the daemon has not been probed yet or its host is unknown. */
-    answers: (id: string) => peers.get(id)?.isAlive ?? (usesDns ? dnsPeers.answers(id) : undefined),
+    isAlive: (id: string) => peers.get(id)?.isAlive ?? (usesDns ? dnsPeers.isAlive(id) : undefined),
     problem: () => (usesDns ? dnsPeers.problem() : undefined),
   };
 }
@@ -88,7 +88,7 @@ function getMemberHost({ sample }: MemberView): string | undefined {
 
 /** Probes the daemons behind a DNS name, such as a headless Service. Keeps the last addresses if DNS fails. */
 function watchDnsPeers(options: DnsPeersOptions) {
-  const { everyMs = probeIntervalMs, resolveHosts = lookUpAddresses } = options;
+  const { intervalMs = probeIntervalMs, resolveHosts = lookUpAddresses } = options;
   /** Consecutive failures of each daemon that has responded before, by member id. */
   const failures = new Map<string, number>();
   let hosts: readonly string[] = [];
@@ -121,7 +121,7 @@ function watchDnsPeers(options: DnsPeersOptions) {
   return {
     /** Starts the probes in the background if they are due. */
     probe(name: string) {
-      if (performance.now() - probedMono < everyMs) return;
+      if (performance.now() - probedMono < intervalMs) return;
       probedMono = performance.now();
       if (hosts.length > 0) void probeAll();
       // A lookup can hang, so only one runs at a time.
@@ -130,7 +130,7 @@ function watchDnsPeers(options: DnsPeersOptions) {
       const isFirst = hosts.length === 0;
       void resolve(name).then(() => (isFirst ? probeAll() : undefined));
     },
-    answers: (memberId: string) => failures.has(memberId),
+    isAlive: (memberId: string) => failures.has(memberId),
     problem: () => (hosts.length === 0 ? problem : undefined),
   };
 }
@@ -156,7 +156,7 @@ async function probeDaemon(
       url: new URL(`${secure ? 'https' : 'http'}://${joinHostPort(stripBrackets(host), listen.port)}/livez`),
       // The certificate need not name the member's address, and nothing in the response has to be trusted.
       checkCertificate: false,
-      bodyBytes: 0,
+      maxBodyBytes: 0,
       signal: AbortSignal.timeout(timeoutMs),
     });
     if (status !== 200 || headers.server !== serverName || headers[silentHeader] !== undefined) return undefined;

@@ -17,9 +17,9 @@ export type DaemonState = {
   /** The id of the member on this host, if known. */
   readonly localId: string | undefined;
   /** Whether the host has just booted and etcd has not responded yet. */
-  readonly waitsForEtcd?: boolean | undefined;
+  readonly isWaitingForEtcd?: boolean | undefined;
   /** Counts from startup before the first sample. Uses the monotonic clock. */
-  readonly silentSeconds: () => number;
+  readonly secondsSinceSample: () => number;
   /** Firing alerts, worst first, including those about the daemon itself. */
   readonly firing: readonly AlertNotification[];
   readonly totals: DaemonTotals;
@@ -52,10 +52,10 @@ export function sumDeliveries(counts: readonly DeliveryCounts[]): DeliveryCounts
 
 /** The cluster status for /health and the heartbeat. */
 export function getHealthStatus(daemonState: DaemonState): Heartbeat['status'] {
-  const { view, firing, waitsForEtcd } = daemonState;
+  const { view, firing, isWaitingForEtcd } = daemonState;
   // Check this first, because the alerts and causes of a stale sample are out of date.
   if (isLoopStalled(daemonState)) return 'stale';
-  if (view === undefined || waitsForEtcd) return 'initializing';
+  if (view === undefined || isWaitingForEtcd) return 'initializing';
   if (view.freshness.state === 'stale') return 'stale';
   // Automation acts on this status, while warnings are for people. As in `check`, only critical alerts count.
   const hasAlert = firing.some(({ severity }) => severity === 'critical');
@@ -67,7 +67,7 @@ export function getHealthStatus(daemonState: DaemonState): Heartbeat['status'] {
 }
 
 export function isLoopStalled(daemonState: DaemonState): boolean {
-  return daemonState.silentSeconds() > getStaleSeconds(daemonState);
+  return daemonState.secondsSinceSample() > getStaleSeconds(daemonState);
 }
 
 export function getStaleSeconds({ intervalSeconds }: DaemonState): number {

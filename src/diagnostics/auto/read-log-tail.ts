@@ -8,7 +8,7 @@ import { type EtcdLocation, type LogSelection, type LogTail, runToEnd } from '..
 import { readLogEvidence } from '../server-log/evidence.ts';
 import { describeServerExit, exitKinds, type ServerExit } from '../server-log/exits.ts';
 import { findServerLog, getLogLocations } from '../server-log/find-logs.ts';
-import { formatExitLine, joinError } from '../server-log/line-stats.ts';
+import { formatExitLine, getMessageWithError } from '../server-log/line-stats.ts';
 import type { LogPattern } from '../server-log/log-pattern.ts';
 import { extractLoggedSeconds, fatalPattern, matchLogPattern, storageError } from '../server-log/match-pattern.ts';
 import { rankCrashLine } from '../server-log/parse/crash.ts';
@@ -168,11 +168,11 @@ const fatalKinds: readonly (readonly [kind: string, regex: RegExp])[] = [
 ];
 
 function classifyExit({ kind, line }: ServerExit): Pick<LoggedExit, 'kind' | 'subject'> {
-  const text = line === undefined ? '' : shorten(joinError(line));
+  const text = line === undefined ? '' : shorten(getMessageWithError(line));
   const match = kind === fatalPattern ? fatalKinds.find(([, regex]) => regex.test(text)) : undefined;
   return match
     ? { kind: match[0], subject: match[1].exec(text)?.[1] }
-    : { kind: kind.id, subject: kind.subject?.(text) };
+    : { kind: kind.id, subject: kind.extractSubject?.(text) };
 }
 
 /** When the WAL was last written; 0 if unknown. It reveals a later run that logged elsewhere, or not at all. */

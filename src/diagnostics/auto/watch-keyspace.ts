@@ -20,7 +20,7 @@ export function watchKeyspace(connection: Connection): Watcher {
     observe(sample) {
       const inUseBytes = last && pickMember(sample)?.status?.dbInUseBytes;
       if (last && inUseBytes && Math.abs(inUseBytes / last.inUseBytes - 1) > outdatedRatio) last = undefined;
-      if (last || sample.mono < nextRunMono || connection.withoutNodes || sample.lockProblem === 'denied') return false;
+      if (last || sample.mono < nextRunMono || connection.skipNodes || sample.lockProblem === 'denied') return false;
       return sample.members.some(isNearlyFull);
     },
     async run(sample, signal) {

@@ -10,7 +10,7 @@ const recheckMs = { first: 2000, max: 30_000 };
 /** An exit explains a crash loop for this long after etcd has started again. */
 const exitRetentionMs = 120_000;
 
-type MemberUptime = { readonly answeredAt: number; readonly startedAt: number | undefined };
+type MemberUptime = { readonly respondedAt: number; readonly startedAt: number | undefined };
 type LogTailResult = {
   readonly fingerprint: string | undefined;
   readonly exit: LoggedExit | undefined;
@@ -36,7 +36,7 @@ export function watchExits(findServers: FindServers): Watcher {
       const before = uptimes.get(id)?.startedAt;
       const now = (metrics && getStartTime(metrics.set)) ?? before;
       if (before !== undefined && now !== before) restarted.add(id);
-      uptimes.set(id, { answeredAt: at, startedAt: now });
+      uptimes.set(id, { respondedAt: at, startedAt: now });
     }
   };
 
@@ -79,7 +79,7 @@ export function watchExits(findServers: FindServers): Watcher {
       const current = exits.flatMap((exit) => {
         // Without a WAL, only the name identifies the member.
         const memberId = exit.memberId ?? members.find(({ name }) => name === exit.name)?.id;
-        const respondedAt = uptimes.get(memberId ?? '')?.answeredAt ?? 0;
+        const respondedAt = uptimes.get(memberId ?? '')?.respondedAt ?? 0;
         const hasRestarted = exit.hasRestarted || respondedAt > exit.at + 1000;
         return (hasRestarted || down.length === 0) && at > exit.at + exitRetentionMs
           ? []
@@ -90,7 +90,7 @@ export function watchExits(findServers: FindServers): Watcher {
       const warnings = downReads.flatMap(({ warning }) => warning ?? []);
       const starts = downReads
         .flatMap(({ start }) => start ?? [])
-        .filter(({ memberId = '', at }) => at > (uptimes.get(memberId)?.answeredAt ?? 0));
+        .filter(({ memberId = '', at }) => at > (uptimes.get(memberId)?.respondedAt ?? 0));
       if (current.length + warnings.length + starts.length === 0) return undefined;
       return {
         ...(current.length > 0 && { exits: current }),

@@ -12,7 +12,7 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   readonly nonSnapshots: readonly NonSnapshot[];
   /** The value of --backups. */
   readonly explicitDir: string | undefined;
-  readonly more: number;
+  readonly uncheckedCount: number;
   readonly directories: readonly string[];
   /** Where the distribution stores its backups, if not on this host. */
   readonly elsewhere: string | undefined;
@@ -42,16 +42,18 @@ export function assessBackups(evidence: BackupEvidence): readonly BackupProblem[
 }
 
 function explainNoneIntact(evidence: BackupEvidence): BackupProblem {
-  const { checked, more, denied, unfinished, explicitDir, elsewhere, settings } = evidence;
+  const { checked, uncheckedCount, denied, partlySearched, explicitDir, elsewhere, settings } = evidence;
   const unverified = checked.find(({ state }) => state === 'unread');
   if (unverified !== undefined)
     return unknown(`it is unknown whether an intact snapshot exists: ${unverified.path} was not verified`);
-  const [unsearched] = unfinished;
+  const [unsearched] = partlySearched;
   if (unsearched !== undefined)
     return unknown(`no intact snapshot was found, but ${unsearched} was only partly searched`);
   if (denied.length > 0) return unknown(`permission denied for ${summarizeNames(denied)}: run as root`);
   if (checked.length > 0)
-    return critical(more > 0 ? `the newest ${checked.length} snapshots are all damaged` : 'no snapshot is intact');
+    return critical(
+      uncheckedCount > 0 ? `the newest ${checked.length} snapshots are all damaged` : 'no snapshot is intact',
+    );
   const where = explicitDir === undefined ? 'on this host' : `in ${explicitDir}`;
   if (settings?.bucket !== undefined) return unknown(`no snapshot was found ${where}; S3 was not checked`);
   if (elsewhere !== undefined) return unknown(`no snapshot was found on this host: ${elsewhere}`);

@@ -57,10 +57,10 @@ export const backupDiagnostic: Diagnostic = {
       if (!hadIntact && result.state === 'whole')
         deadline = Math.min(deadline, performance.now() + extraVerifySeconds * 1000);
     }
-    const elsewhere = backups === undefined ? getBackupLocations(location.distribution).elsewhere : undefined;
+    const elsewhere = backups === undefined ? getBackupLocations(location.distribution).remoteHint : undefined;
     const evidence: BackupEvidence = {
       checked,
-      more: snapshots.length - checked.length - nonSnapshots.length,
+      uncheckedCount: snapshots.length - checked.length - nonSnapshots.length,
       nonSnapshots,
       directories,
       ...searched,
@@ -93,7 +93,7 @@ const getDataDir = ({ root, dataDir, distribution }: EtcdLocation): string =>
   dataDir ?? openHost(root).path(`/var/lib/rancher/${distribution}/server/db/etcd`);
 
 function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Conclusion {
-  const { checked, more, directories, settings, view, at } = evidence;
+  const { checked, uncheckedCount, directories, settings, view, at } = evidence;
   const [first, ...others] = assessBackups(evidence);
   const intact = checked.find(({ state }) => state === 'whole');
   return {
@@ -113,14 +113,14 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
       ...describeSkipped(evidence),
       describeLag(intact, view),
       settings && describeSettings(settings),
-      `Searched: ${directories.join(', ') || 'nothing on this host'}${more > 0 ? `; not shown: ${more} older` : ''}.`,
+      `Searched: ${directories.join(', ') || 'nothing on this host'}${uncheckedCount > 0 ? `; not shown: ${uncheckedCount} older` : ''}.`,
       ...buildNextSteps(location, view),
     ],
     data: {
       directories,
       snapshots: checked.map((snapshot) => toSnapshotData(snapshot, at)),
-      more,
-      notSearched: [...evidence.denied, ...evidence.unfinished],
+      more: uncheckedCount,
+      notSearched: [...evidence.denied, ...evidence.partlySearched],
       settings: settings ?? null,
       points: [first, ...others].filter((problem) => problem !== undefined),
     },
@@ -143,14 +143,23 @@ const formatKeyCount = (snapshot: CheckedSnapshot | undefined): string =>
   snapshot?.database?.keys === undefined ? '' : `: ${formatInteger(snapshot.database.keys)} keys`;
 
 /** Lists the files that are not snapshots, and the directories that were not fully searched. */
-function describeSkipped({ checked, nonSnapshots, others, denied, unfinished }: BackupEvidence): (string | false)[] {
-  const rest = [...nonSnapshots.slice(maxListedFiles).map(({ path }) => path), ...(checked.length === 0 ? others : [])];
+function describeSkipped({
+  checked,
+  nonSnapshots,
+  ignored,
+  denied,
+  partlySearched,
+}: BackupEvidence): (string | false)[] {
+  const rest = [
+    ...nonSnapshots.slice(maxListedFiles).map(({ path }) => path),
+    ...(checked.length === 0 ? ignored : []),
+  ];
   return [
     ...nonSnapshots.slice(0, maxListedFiles).map(({ path, reason }) => `${path}: ${reason}`),
     rest.length > 0 && `Ignored, because they are not snapshots: ${summarizeNames(rest)}.`,
     denied.length > 0 && `Not searched (permission denied): ${summarizeNames(denied)}.`,
-    unfinished.length > 0 &&
-      `Only partly searched (too many files or levels): ${summarizeNames(unfinished)}. Pass a subdirectory with --backups.`,
+    partlySearched.length > 0 &&
+      `Only partly searched (too many files or levels): ${summarizeNames(partlySearched)}. Pass a subdirectory with --backups.`,
   ];
 }
 

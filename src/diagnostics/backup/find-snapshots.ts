@@ -22,10 +22,10 @@ export type SnapshotSearch = {
   /** Newest first. */
   readonly snapshots: readonly SnapshotCandidate[];
   /** Other files, and skipped directories. */
-  readonly others: readonly string[];
+  readonly ignored: readonly string[];
   /** Directories that are not readable, and directories that were too large to search completely. */
   readonly denied: readonly string[];
-  readonly unfinished: readonly string[];
+  readonly partlySearched: readonly string[];
 };
 
 type SearchOptions = {
@@ -42,7 +42,7 @@ export const findSnapshots = (directories: readonly string[], options: SearchOpt
 function* searchAll(directories: readonly string[], options: SearchOptions): Generator<void, SnapshotSearch> {
   const { isDedicated, dataDir } = options;
   const found = new Map<string, SnapshotCandidate>();
-  const [others, denied, unfinished]: [string[], string[], string[]] = [[], [], []];
+  const [ignored, denied, partlySearched]: [string[], string[], string[]] = [[], [], []];
   const memberDir = dataDir === undefined ? undefined : tryStatPath(join(dataDir, 'member'));
   for (const directory of directories) {
     const isForEtcd = (path: string) =>
@@ -53,7 +53,7 @@ function* searchAll(directories: readonly string[], options: SearchOptions): Gen
       // A general backup directory can contain whole file systems.
       const isRelevant = depth === 1 || isForEtcd(path) || /^\d/.test(name);
       const isSkipped = isInUse || !isRelevant || name === '.metadata';
-      if (isSkipped) others.push(`${path}/`);
+      if (isSkipped) ignored.push(`${path}/`);
       return !isSkipped;
     };
     const steps = walkDirectory(directory, shouldEnter);
@@ -63,14 +63,19 @@ function* searchAll(directories: readonly string[], options: SearchOptions): Gen
       if (!stat.isFile()) continue;
       const kind = detectKind(step.value, isForEtcd(path), isDedicated);
       const { size: bytes, mtimeMs: changedAt, dev: device } = stat;
-      if (kind === undefined) others.push(path);
+      if (kind === undefined) ignored.push(path);
       else found.set(`${device} ${stat.ino}`, { path, kind, bytes, changedAt, device });
       yield;
     }
     denied.push(...step.value.denied);
-    if (step.value.isUnfinished) unfinished.push(directory);
+    if (step.value.isTruncated) partlySearched.push(directory);
   }
-  return { snapshots: [...found.values()].toSorted((a, b) => b.changedAt - a.changedAt), others, denied, unfinished };
+  return {
+    snapshots: [...found.values()].toSorted((a, b) => b.changedAt - a.changedAt),
+    ignored,
+    denied,
+    partlySearched,
+  };
 }
 
 const backupName = /etcd|snapshot|on-demand|k0s_backup/i;

@@ -50,7 +50,7 @@ export async function verifyBackup(
 
 function checkTruncation({ path, bytes }: SnapshotCandidate): SnapshotStatus {
   const [meta] = readMetas(readFirstPages(path) ?? Buffer.alloc(0));
-  const needed = meta === undefined ? 0 : meta.pages * meta.pageBytes;
+  const needed = meta === undefined ? 0 : meta.pageCount * meta.pageBytes;
   return bytes < needed
     ? { state: 'damaged', reason: `it is truncated: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
     : { state: 'unread', reason: 'skipped to save time' };

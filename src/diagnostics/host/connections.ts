@@ -69,7 +69,7 @@ async function findSocketOwners(host: HostFiles, inodes: ReadonlySet<string>, si
   if (inodes.size === 0) return owners;
   await visitProcesses(host, signal, (pid) => {
     for (const file of host.list(`/proc/${pid}/fd`)) {
-      const inode = /^socket:\[(\d+)\]$/.exec(host.link(`/proc/${pid}/fd/${file}`) ?? '')?.[1];
+      const inode = /^socket:\[(\d+)\]$/.exec(host.readLink(`/proc/${pid}/fd/${file}`) ?? '')?.[1];
       // Keep the first owner, because child processes inherit the socket.
       if (inode !== undefined && inodes.has(inode) && !owners.has(inode))
         owners.set(inode, { pid, name: readProcessName(host, pid) ?? '' });

@@ -146,7 +146,7 @@ const readParentPid = (host: HostFiles, pid: number): number =>
 /** Lists the files open for writing, with their mount IDs. Empty if access is denied. */
 function listWrittenFiles(host: HostFiles, pid: number): readonly { readonly path: string; readonly mount: string }[] {
   return host.list(`/proc/${pid}/fd`).flatMap((file) => {
-    const path = host.link(`/proc/${pid}/fd/${file}`);
+    const path = host.readLink(`/proc/${pid}/fd/${file}`);
     if (path === undefined || !/^\/(?!dev\/|proc\/|sys\/)/.test(path)) return [];
     const info = host.text(`/proc/${pid}/fdinfo/${file}`) ?? '';
     const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(info)?.[1] ?? '0', 8);

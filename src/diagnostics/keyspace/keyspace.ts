@@ -98,9 +98,9 @@ function conclude(groups: readonly MeasuredGroup[], member: MemberView, context:
   const inUse = member.readings.dbInUseBytes.value;
   const databaseBytes = member.readings.dbSizeBytes.value;
   const share = first?.size === undefined || bytes === 0 ? undefined : first.size.bytes / bytes;
-  const comparedId = context.earlier?.clusterId;
+  const comparedId = context.baseline?.clusterId;
   const isOtherCluster = comparedId !== undefined && view.clusterId !== undefined && comparedId !== view.clusterId;
-  const baseline = isOtherCluster ? undefined : context.earlier;
+  const baseline = isOtherCluster ? undefined : context.baseline;
   const changes = diffKeyGroups(groups, baseline);
   const content =
     first === undefined || share === undefined

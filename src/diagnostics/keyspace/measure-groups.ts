@@ -21,12 +21,12 @@ export type GroupSize = {
 /** A range with `count` objects. `batches` has the sampled sizes, one array per read. */
 export type RangeSample = {
   readonly count: number;
-  readonly parts: readonly (readonly number[])[];
+  readonly batches: readonly (readonly number[])[];
   /** A range that was chosen for its size does not represent the unsampled ranges. */
   readonly isLarge: boolean;
 };
 
-type SampledSizes = Pick<RangeSample, 'count' | 'parts'> & { readonly largest: LargeObject | undefined };
+type SampledSizes = Pick<RangeSample, 'count' | 'batches'> & { readonly largest: LargeObject | undefined };
 
 const maxRanges = 12;
 /** The member must send these values, so it is better to read few objects at many points. */
@@ -54,7 +54,7 @@ export async function measureGroup(
     samples.push({ ...sizes, isLarge: seed < maxRanges / 2 });
   }
   const largest = samples.flatMap((sample) => sample.largest ?? []).toSorted((a, b) => b.bytes - a.bytes)[0];
-  const read = samples.flatMap(({ parts }) => parts.flat()).length;
+  const read = samples.flatMap(({ batches }) => batches.flat()).length;
   return { ...estimateGroupSize(samples, group.count), read, largest };
 }
 
@@ -76,14 +76,14 @@ async function readSizes(
   { key, end }: KeyRange,
   { limit, jumps, seed }: { readonly limit: number; readonly jumps: number; readonly seed: number },
 ): Promise<SampledSizes> {
-  const parts: number[][] = [];
+  const batches: number[][] = [];
   let largest: LargeObject | undefined;
   let next = key;
   const read = async (from: Uint8Array) => {
     const response = await fetchKeys({ key: from, end, limit, want: 'sizes' });
     const last = response.keys.at(-1);
     if (last !== undefined) next = Buffer.concat([last.key, Buffer.of(0)]);
-    if (response.keys.length > 0) parts.push(response.keys.map((entry) => entry.key.length + entry.valueBytes));
+    if (response.keys.length > 0) batches.push(response.keys.map((entry) => entry.key.length + entry.valueBytes));
     for (const entry of response.keys) {
       const bytes = entry.key.length + entry.valueBytes;
       if (bytes > (largest?.bytes ?? 0)) largest = { key: shorten(decodeUtf8(entry.key)), bytes };
@@ -94,7 +94,7 @@ async function readSizes(
   const { count, keys } = await read(key);
   const [first, last] = [keys[0]?.key, keys.at(-1)?.key];
   if (first === undefined || last === undefined || count <= keys.length || end === unboundedKey)
-    return { count, parts, largest };
+    return { count, batches, largest };
   const shared = findCommonPrefix(first, last);
   const namespace = first.subarray(0, first.lastIndexOf(slash) + 1);
   const prefix = (await findDominantPrefix(fetchKeys, count, [shared, namespace])) ?? toPrefix(end);
@@ -102,7 +102,7 @@ async function readSizes(
   for (const point of spreadPoints(prefix, nonNumeric.count > count / 10 ? characters : digits, jumps, seed))
     if (Buffer.compare(point, next) > 0 && Buffer.compare(point, end) < 0) await read(point);
   // The first objects are often the oldest and differ in size, so they would skew a small sample.
-  return { count, parts: parts.length > 2 && parts.length < 6 ? parts.slice(1) : parts, largest };
+  return { count, batches: batches.length > 2 && batches.length < 6 ? batches.slice(1) : batches, largest };
 }
 
 /** Returns the first prefix that most keys share, such as `web-` for `web-1` and `web-2`. */
@@ -143,22 +143,22 @@ function toPrefix(end: Uint8Array): Uint8Array {
  * similar, so each read counts as one observation.
  */
 export function estimateGroupSize(sampled: readonly RangeSample[], count: number): Pick<GroupSize, 'bytes' | 'error'> {
-  const ranges = sampled.filter(({ parts }) => parts.length > 0);
+  const ranges = sampled.filter(({ batches }) => batches.length > 0);
   if (ranges.length === 0) return { bytes: 0, error: 0 };
   const { pooledVariance, freedom } = poolVariance(ranges);
   let [bytes, variance, covered] = [0, 0, 0];
-  for (const { parts, count: inRange } of ranges) {
-    const sizes = parts.flat();
+  for (const { batches, count: inRange } of ranges) {
+    const sizes = batches.flat();
     bytes += average(sizes) * inRange;
     covered += inRange;
     if (sizes.length < inRange)
-      variance += (inRange ** 2 * pooledVariance * (1 - sizes.length / inRange)) / parts.length;
+      variance += (inRange ** 2 * pooledVariance * (1 - sizes.length / inRange)) / batches.length;
   }
   const rest = count - covered;
   const error = approximateT(freedom) * Math.sqrt(variance);
   if (rest <= 0) return { bytes, error };
   const typical = ranges.filter(({ isLarge }) => !isLarge);
-  const means = (typical.length > 0 ? typical : ranges).map(({ parts }) => average(parts.flat()));
+  const means = (typical.length > 0 ? typical : ranges).map(({ batches }) => average(batches.flat()));
   const varianceOfMean =
     (means.length > 1 ? sumSquaredDeviations(means) / (means.length - 1) : pooledVariance) / means.length;
   const restError = approximateT(means.length - 1) * rest * Math.sqrt(varianceOfMean);
@@ -177,9 +177,9 @@ const sumSquaredDeviations = (values: readonly number[]): number => {
 
 /** Each range has only a few reads, so the variance is pooled over all ranges. */
 function poolVariance(ranges: readonly RangeSample[]): { readonly pooledVariance: number; readonly freedom: number } {
-  const hasSeveralReads = ranges.some(({ parts }) => parts.length > 1);
+  const hasSeveralReads = ranges.some(({ batches }) => batches.length > 1);
   // With only one read per range, the individual objects have to serve as observations.
-  const observations = ranges.map(({ parts }) => (hasSeveralReads ? parts.map(average) : parts.flat()));
+  const observations = ranges.map(({ batches }) => (hasSeveralReads ? batches.map(average) : batches.flat()));
   const freedom = sumBy(observations, ({ length }) => length - 1);
   return { pooledVariance: sumBy(observations, sumSquaredDeviations) / Math.max(1, freedom), freedom };
 }

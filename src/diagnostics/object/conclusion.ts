@@ -21,7 +21,7 @@ import {
   parseStoredValue,
   type StorageFormat,
   type StoredValue,
-  writeFormatComment,
+  toFormatComment,
 } from './storage-format.ts';
 import { decodePrintable, encodeByteFields, wrapBigInts } from './values.ts';
 import { formatObjectYaml } from './yaml.ts';
@@ -86,7 +86,7 @@ function formatDocument({ object, storedAs, bodyNotShown: _, ...description }: O
   const { key, createRevision, modRevision, version, lease } = description;
   const fields = Object.entries({ key, createRevision, modRevision, version, lease }).filter(([, value]) => value);
   const comments = fields.length === 0 ? '' : formatObjectYaml(Object.fromEntries(fields)).replace(/^(?=.)/gm, '# ');
-  return comments + writeFormatComment(storedAs) + formatObjectYaml(object);
+  return comments + toFormatComment(storedAs) + formatObjectYaml(object);
 }
 
 function buildNotes(description: ObjectDescription, value: Uint8Array): readonly string[] {

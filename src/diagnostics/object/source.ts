@@ -32,7 +32,7 @@ export async function readObjectInput(path: string | undefined, signal: AbortSig
   const name = path ?? 'standard input';
   if (path === undefined && process.stdin.isTTY) throw new Error(`${name} is a terminal: pipe a value into it`);
   const input = await readInputBytes(path ?? standardInput, maxInputMiB, signal).catch((error: unknown) => {
-    if (error instanceof InputError) throw new InputError(error.fault, `${name}: ${error.reason}`, error.fix);
+    if (error instanceof InputError) throw new InputError(error.kind, `${name}: ${error.reason}`, error.fix);
     const isLarge = (error as NodeJS.ErrnoException).code === 'EFBIG';
     throw new Error(
       isLarge ? `${name} is larger than ${maxInputMiB} MiB: select fewer keys` : `${name}: ${describeFileError(error)}`,

@@ -63,7 +63,7 @@ function omitResourceVersion(object: KubernetesObject): KubernetesObject {
 export const encodingNames = { protobuf: 'protobuf', json: 'JSON', cbor: 'CBOR' } as const;
 
 /** This YAML comment lets --encode restore the original format. */
-export const writeFormatComment = ({ encoding, release }: StorageFormat): string =>
+export const toFormatComment = ({ encoding, release }: StorageFormat): string =>
   `# stored as ${encodingNames[encoding]}${release === undefined ? '' : `, with the empty fields of Kubernetes 1.${release}`}\n`;
 
 export function parseFormatComment(text: string): StorageFormat | undefined {

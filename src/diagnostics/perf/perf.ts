@@ -44,7 +44,7 @@ export const perfDiagnostic: Diagnostic = {
     const { bytes } = planLoad(load);
     if (!confirmed) return concludeNotRun(findLoadBlocker(view, bytes) ?? 'not confirmed');
     using watch = toDisposable(
-      watchMembers(connection, { windowSeconds: baselineSeconds, bounds: view.bounds, signal }),
+      watchMembers(connection, { windowSeconds: baselineSeconds, levelOverrides: view.levelOverrides, signal }),
     );
     let before = view;
     // Check again, because the cluster can have changed while the prompt was open.
@@ -83,9 +83,9 @@ async function* runBenchmark(
   });
   let during = before;
   let clientCores = 0;
-  let stopped: string | undefined;
+  let stopReason: string | undefined;
   let outcome: LoadOutcome;
-  let left: string | undefined;
+  let cleanupError: string | undefined;
   try {
     while (isRunning && !signal.aborted) {
       const done = Math.min(seconds, Math.round(elapsed()));
@@ -94,19 +94,21 @@ async function* runBenchmark(
       watch.setWindow(Math.max(1, elapsed()));
       const { user, system } = process.cpuUsage(cpuBefore);
       clientCores = (user + system) / 1e6 / elapsed();
-      if (isRunning) stopped ??= findStopReason(during, 0);
-      if (stopped !== undefined) controller.abort();
+      if (isRunning) stopReason ??= findStopReason(during, 0);
+      if (stopReason !== undefined) controller.abort();
     }
     yield createProgress(seconds, seconds, 'deleting the keys');
   } catch (error) {
-    stopped = errorMessage(error);
+    stopReason = errorMessage(error);
   } finally {
     controller.abort();
     outcome = await running;
-    left = await keys.remove();
+    cleanupError = await keys.remove();
   }
-  if (!signal.aborted) return concludePerf({ size, outcome, before, during, clientCores, stopped, left });
-  return left === undefined ? undefined : { verdict: 'warning', summary: left, notes: [], data: { left } };
+  if (!signal.aborted) return concludePerf({ size, outcome, before, during, clientCores, stopReason, cleanupError });
+  return cleanupError === undefined
+    ? undefined
+    : { verdict: 'warning', summary: cleanupError, notes: [], data: { left: cleanupError } };
 }
 
 const concludeNotRun = (blocker: string) => concludeUnknown(`no load was written: ${blocker}`);

@@ -16,9 +16,9 @@ export type PerfEvidence = {
   readonly during: ClusterView;
   /** The cores that etcdoc itself used. */
   readonly clientCores: number;
-  readonly stopped: string | undefined;
+  readonly stopReason: string | undefined;
   /** A message about keys that could not be deleted. */
-  readonly left: string | undefined;
+  readonly cleanupError: string | undefined;
 };
 
 /** The pass criteria of `etcdctl check perf`. */
@@ -34,7 +34,7 @@ const comparedMetrics = [
 ] as const satisfies readonly MetricId[];
 
 export function concludePerf(evidence: PerfEvidence): Conclusion {
-  const { size, outcome, before, during, clientCores, stopped, left } = evidence;
+  const { size, outcome, before, during, clientCores, stopReason, cleanupError } = evidence;
   const { latencies, errors, seconds } = outcome;
   const target = perfLoads[size].perSecond;
   const perSecond = latencies.length / seconds;
@@ -44,7 +44,7 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
   const bottleneck = passes ? undefined : findBottleneck(during, clientCores);
   const measured = `${formatCount(Math.round(perSecond))} of ${formatCount(target)} writes/s, p50 ${orDash(p50, formatSeconds)}, p99 ${orDash(p99, formatSeconds)}`;
   return {
-    verdict: passes ? (left === undefined ? 'ok' : 'warning') : 'critical',
+    verdict: passes ? (cleanupError === undefined ? 'ok' : 'warning') : 'critical',
     summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[measured, ...failures].join('; ')}`,
     table: {
       columns: ['MEMBER', 'FSYNC P99', 'COMMIT P99', 'PEER RTT', 'CPU CORES'],
@@ -55,7 +55,7 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
       }),
     },
     notes: [
-      left ?? 'All test keys were deleted.',
+      cleanupError ?? 'All test keys were deleted.',
       passes
         ? 'No bottleneck was reached: the cluster handled the whole load.'
         : `The bottleneck was ${bottleneck?.text ?? "not visible in etcd's metrics; check the hosts and the network"}.`,
@@ -72,16 +72,16 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
       slowestSeconds: slowest ?? null,
       errors: Object.fromEntries(errors),
       limit: bottleneck ?? null,
-      stopped: stopped ?? null,
-      left: left ?? null,
+      stopped: stopReason ?? null,
+      left: cleanupError ?? null,
     },
   };
 }
 
-function listFailures({ size, outcome, stopped }: PerfEvidence, perSecond: number, slowest = 0): string[] {
+function listFailures({ size, outcome, stopReason }: PerfEvidence, perSecond: number, slowest = 0): string[] {
   const failed = sum([...outcome.errors.values()]);
   return [
-    stopped === undefined ? undefined : `stopped early, ${stopped}`,
+    stopReason === undefined ? undefined : `stopped early, ${stopReason}`,
     failed === 0 ? undefined : `${formatCount(failed)} ${plural(failed, 'put')} failed`,
     perSecond > perfLoads[size].perSecond * minThroughputRatio ? undefined : 'throughput is too low',
     slowest <= maxLatencySeconds ? undefined : `the slowest took ${formatSeconds(slowest)}`,

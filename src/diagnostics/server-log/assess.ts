@@ -5,7 +5,7 @@ import { formatDayTime } from '../../util/time.ts';
 import type { Conclusion } from '../diagnostic.ts';
 import { type LogEvidence, type MemberEvidence, minBurstStarts, restartedKind } from './evidence.ts';
 import { exitKinds } from './exits.ts';
-import { formatExitLine, joinError, type LineStats } from './line-stats.ts';
+import { formatExitLine, getMessageWithError, type LineStats } from './line-stats.ts';
 import type { LogKind } from './log-pattern.ts';
 import { fatalPattern } from './match-pattern.ts';
 import { startPattern } from './patterns.ts';
@@ -30,15 +30,17 @@ export const formatOccurrences = (count: number): string => (count === 1 ? 'once
 /** Sorted by importance. `end` is the end of the log, and `down` lists the members whose log ends with an exit. */
 export function buildLogRows(evidence: LogEvidence, end: number, down: readonly MemberEvidence[]): LogSummaryRow[] {
   const { kinds, members, read } = evidence;
-  const isPerMember = members.length > 1 && !read.isMixed;
+  const isPerMember = members.length > 1 && !read.isInterleaved;
   const formatScope = (list: readonly { readonly label: string }[]) => (isPerMember ? formatMembers(list) : '');
   const rows = [...kinds].map(([pattern, stats]): LogSummaryRow => {
     const byMember = members.flatMap(({ label, kinds: memberKinds }) => {
       const memberStats = isPerMember ? memberKinds.get(pattern) : undefined;
       return memberStats === undefined ? [] : { ...memberStats, label };
     });
-    const longest = stats.seconds === undefined ? '' : `, longest ${formatSeconds(stats.seconds)}`;
-    const title = [pattern.title, pattern.subject?.(joinError(stats.example))].filter(Boolean).join(' ');
+    const longest = stats.longestSeconds === undefined ? '' : `, longest ${formatSeconds(stats.longestSeconds)}`;
+    const title = [pattern.title, pattern.extractSubject?.(getMessageWithError(stats.example))]
+      .filter(Boolean)
+      .join(' ');
     const reason = pattern === fatalPattern ? ` (${formatExitLine(stats.example)})` : '';
     const row: LogSummaryRow = {
       ...stats,
@@ -49,9 +51,9 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
       description: `${title} ${formatOccurrences(stats.count)}${formatScope(byMember)}${longest}${reason}`,
       name: title,
     };
-    const [looping] = members.toSorted((a, b) => (b.burst?.to ?? 0) - (a.burst?.to ?? 0));
-    if (pattern === startPattern && looping?.burst !== undefined) {
-      const { count, from, to } = looping.burst;
+    const [looping] = members.toSorted((a, b) => (b.lastBurst?.to ?? 0) - (a.lastBurst?.to ?? 0));
+    if (pattern === startPattern && looping?.lastBurst !== undefined) {
+      const { count, from, to } = looping.lastBurst;
       const description = `etcd started ${count} times within ${formatDuration((to - from) / 1000)}${formatScope([looping])}`;
       const name = isNearLogEnd(to, end) ? description : `${description}, until ${formatDayTime(to)}`;
       return { ...row, severity: 'warning', isRecent: isNearLogEnd(to, end), description, name };
@@ -91,12 +93,12 @@ function rankRows(unranked: readonly LogSummaryRow[]): LogSummaryRow[] {
 const effectDelayMs = 30_000;
 
 /** Whether the worst or latest line of `effect` coincides with the first, worst or last line of the cause. */
-function canExplain({ pattern, first, last, seconds, example }: LogSummaryRow, effect: LogSummaryRow): boolean {
+function canExplain({ pattern, first, last, longestSeconds, example }: LogSummaryRow, effect: LogSummaryRow): boolean {
   const { at } = effect.example;
   if (at === undefined || !pattern.explains?.includes(effect.pattern.id)) return false;
-  if (pattern.duration !== undefined && (seconds ?? 0) < 1) return false;
+  if (pattern.duration !== undefined && (longestSeconds ?? 0) < 1) return false;
   return [first, example.at, last].some(
-    (end) => end !== undefined && at >= end - (seconds ?? 0) * 1000 - effectDelayMs && at <= end + effectDelayMs,
+    (end) => end !== undefined && at >= end - (longestSeconds ?? 0) * 1000 - effectDelayMs && at <= end + effectDelayMs,
   );
 }
 

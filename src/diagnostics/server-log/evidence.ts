@@ -10,7 +10,7 @@ import {
   toExitReport,
 } from './exits.ts';
 import { readHostExits } from './host-exits.ts';
-import { joinError, type LineStats, mergeLineStats, toLineStats } from './line-stats.ts';
+import { getMessageWithError, type LineStats, mergeLineStats, toLineStats } from './line-stats.ts';
 import type { LogKind } from './log-pattern.ts';
 import { extractLoggedSeconds, matchLogPattern, otherErrorPattern } from './match-pattern.ts';
 import type { LogMember, LogWriter } from './members.ts';
@@ -35,7 +35,7 @@ type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
   readonly kinds: ReadonlyMap<LogKind, LineStats>;
   /** The most recent exits, oldest first. */
   readonly exits: readonly ServerExit[];
-  readonly burst: StartBurst | undefined;
+  readonly lastBurst: StartBurst | undefined;
   /** The last exit, unless the log shows etcd running after it. */
   readonly finalExit: ServerExit | undefined;
 };
@@ -139,15 +139,19 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   }));
   const total = createMemberTally();
   for (const { kinds } of members) for (const [kind, stats] of kinds) addStats(total, kind, stats);
-  for (const { longestSeconds: seconds, ...slow } of apiServer.slow)
-    addStats(total, slowApiServerKind, { ...slow, seconds, example: toLogLine(formatApiRequest(slow), slow.last) });
+  for (const { longestSeconds, ...slow } of apiServer.slow)
+    addStats(total, slowApiServerKind, {
+      ...slow,
+      longestSeconds,
+      example: toLogLine(formatApiRequest(slow), slow.last),
+    });
   const read = { ...serverLog, notes: [...serverLog.notes, ...problems] };
   const topErrors = [...errors.values()].toSorted((a, b) => b.count - a.count);
   return { kinds: total.kinds, members, errors: topErrors, apiServer, read };
 }
 
 /** Masks numbers, addresses and IDs, so that similar errors are grouped. */
-const normalizeError = (line: LogLine): string => joinError(line).replace(/[0-9a-f]{8,}|\d+/g, '0');
+const normalizeError = (line: LogLine): string => getMessageWithError(line).replace(/[0-9a-f]{8,}|\d+/g, '0');
 
 const createMemberTally = (): MemberTally => ({ kinds: new Map(), reports: [], starts: [] });
 
@@ -194,7 +198,7 @@ function summarizeTallies(parts: readonly MemberTally[]): MemberLogSummary {
   return {
     kinds: total.kinds,
     exits: exits.slice(-maxExits),
-    burst: findLastBurst(parts.flatMap(({ starts }) => starts)),
+    lastBurst: findLastBurst(parts.flatMap(({ starts }) => starts)),
     finalExit: parts.some(isActiveAfterExit) ? undefined : last,
     restartCounter: counters.length === 0 ? undefined : Math.max(...counters),
   };

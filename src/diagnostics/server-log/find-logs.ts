@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
-import type { ServerLogLocation } from '../../model/commands/distribution.ts';
+import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
@@ -71,7 +71,7 @@ function findLogFiles(pattern: string, root: string, since: number, maxBytes = d
   const glob = quoteShellArg(root === '/' ? pattern : root + pattern);
   const limit = `Only the newest ${formatBytes(maxBytes)} of ${formatBytes(maxBytes - budget)} were read. To read all of it: etcdoc diagnose logs --log-file ${glob}`;
   // Oldest first, like the lines within a file.
-  return { sources: sources.reverse(), limit: budget < 0 ? limit : undefined };
+  return { sources: sources.reverse(), limitNote: budget < 0 ? limit : undefined };
 }
 
 function statFile(path: string) {
@@ -89,7 +89,7 @@ const createTailSource = (path: string, start: number, bytes: number): LogSource
   ...createFileSource(path, bytes, true),
   async *open(options) {
     for await (const content of openInputFiles(path, options))
-      yield content.packing.length > 0 || content.kind !== undefined
+      yield content.formats.length > 0 || content.kind !== undefined
         ? content
         : { ...content, bytes: skipPartialLine(streamRawBytes(path, options, start)) };
   },

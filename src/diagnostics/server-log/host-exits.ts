@@ -1,6 +1,6 @@
 import { existsOnHost, globHostFiles, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { getNested } from '../../collector/discovery/yaml-values.ts';
-import type { ServerLogLocation } from '../../model/commands/distribution.ts';
+import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { tryParseJson } from '../../util/json.ts';
 import type { Progress } from '../diagnostic.ts';
 import { classifyExitCode, type ExitReport, exitKinds, type OtherLine, parseServiceEvent } from './exits.ts';

@@ -7,24 +7,24 @@ export type LineStats = {
   readonly count: number;
   readonly first?: number | undefined;
   readonly last?: number | undefined;
-  readonly seconds?: number | undefined;
+  readonly longestSeconds?: number | undefined;
   /** The line with the longest duration, or else the newest. */
   readonly example: LogLine;
 };
 
-export function toLineStats(line: LogLine, seconds?: number): LineStats {
-  return { count: 1, first: line.at, last: line.at, seconds, example: line };
+export function toLineStats(line: LogLine, longestSeconds?: number): LineStats {
+  return { count: 1, first: line.at, last: line.at, longestSeconds, example: line };
 }
 
 export function mergeLineStats(current: LineStats | undefined, added: LineStats): LineStats {
   if (current === undefined) return added;
-  const isLonger = (added.seconds ?? 0) > (current.seconds ?? 0);
-  const isNewer = current.seconds === undefined && (added.last ?? 0) >= (current.last ?? 0);
+  const isLonger = (added.longestSeconds ?? 0) > (current.longestSeconds ?? 0);
+  const isNewer = current.longestSeconds === undefined && (added.last ?? 0) >= (current.last ?? 0);
   return {
     count: current.count + added.count,
     first: minDefined(current.first, added.first),
     last: maxDefined(current.last, added.last),
-    seconds: isLonger ? added.seconds : current.seconds,
+    longestSeconds: isLonger ? added.longestSeconds : current.longestSeconds,
     example: isLonger || isNewer ? added.example : current.example,
   };
 }
@@ -45,7 +45,7 @@ const detailFields: readonly (readonly [label: string, fields: readonly string[]
   ['error', ['error']],
 ];
 
-export const joinError = ({ message, fields }: LogLine): string => `${message} ${fields.error ?? ''}`;
+export const getMessageWithError = ({ message, fields }: LogLine): string => `${message} ${fields.error ?? ''}`;
 
 /** etcd logs these for any error at startup. "discovery failed" rarely has to do with discovery. */
 const genericExit = /^(?:discovery failed|listener failed|failed to start etcd|failed to verify flags|server error)$/;

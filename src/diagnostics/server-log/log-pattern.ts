@@ -22,7 +22,7 @@ export type LogPattern = {
   /** The message explains why a running member cannot join its peers. */
   readonly blocksJoin?: true | undefined;
   /** Extracts the flag, file or address from the message and its error. */
-  readonly subject?: ((text: string) => string | undefined) | undefined;
+  readonly extractSubject?: ((text: string) => string | undefined) | undefined;
 };
 
 /** The kind of a result row, which need not come from a log message. */

@@ -24,7 +24,7 @@ export type FoundLogs = {
   /** Messages about logs that are known to be missing. */
   readonly gaps?: readonly string[] | undefined;
   /** Set if the size limit cut off the oldest part. */
-  readonly limit?: string | undefined;
+  readonly limitNote?: string | undefined;
 };
 
 /** A decompressed file. A journal has only a name and bytes. */
@@ -98,7 +98,7 @@ export async function* readLogSources(
   return { names, failures, nonLogs, assumptions: [...assumptions] };
 }
 
-const isTruncation = (error: unknown): boolean => error instanceof InputError && error.fault === 'cut';
+const isTruncation = (error: unknown): boolean => error instanceof InputError && error.kind === 'cut';
 
 /** A truncated archive fails twice: in its last file, and then as a whole. */
 const isSameFailure = (a: unknown, b: unknown): boolean => a === b || (isTruncation(a) && isTruncation(b));
@@ -114,7 +114,7 @@ const recentWriteMs = 60_000;
 
 /** Entries before a read error are still emitted. */
 async function readLog(content: LogContent, isLocal: boolean, signal: AbortSignal, emit: LogEntryHandler) {
-  const { changedAt, packing = [] } = content;
+  const { mtimeMs, formats = [] } = content;
   let failure: unknown;
   let endsWithNewline = true;
   async function* readChunks(): AsyncGenerator<Buffer, void> {
@@ -135,12 +135,12 @@ async function readLog(content: LogContent, isLocal: boolean, signal: AbortSigna
   }
   // Hold back a truncated line until the next entry shows that it was not the last one.
   let truncated: ServerLogEntry | undefined;
-  const timeNotes = await readLogEntries(decodeChunks(), { changedAt, isLocal }, (entry) => {
+  const timeNotes = await readLogEntries(decodeChunks(), { changedAt: mtimeMs, isLocal }, (entry) => {
     if (truncated !== undefined) emit(truncated);
-    truncated = entry.kind === 'unread' && entry.why === 'cut' ? entry : undefined;
+    truncated = entry.kind === 'unread' && entry.reason === 'cut' ? entry : undefined;
     if (truncated === undefined) emit(entry);
   });
-  const isBeingWritten = !endsWithNewline && packing.length === 0 && Date.now() - (changedAt ?? 0) < recentWriteMs;
+  const isBeingWritten = !endsWithNewline && formats.length === 0 && Date.now() - (mtimeMs ?? 0) < recentWriteMs;
   if (truncated !== undefined && !isBeingWritten) emit(truncated);
   return { timeNotes, failure };
 }

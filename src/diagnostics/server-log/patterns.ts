@@ -113,7 +113,7 @@ export const logPatterns: readonly LogPattern[] = [
     id: 'unknown-flag',
     title: 'unknown flag',
     regex: /flag provided but not defined/,
-    subject: (text) => /not defined: -+([\w.-]{1,80})/.exec(text)?.[1]?.replace(/^/, '--'),
+    extractSubject: (text) => /not defined: -+([\w.-]{1,80})/.exec(text)?.[1]?.replace(/^/, '--'),
     severity: 'critical',
     advice:
       'This release does not start with that flag. 3.6 removed the v2 API and proxy flags, and 3.7 removed every --experimental-... flag. Remove it from the arguments.',
@@ -122,7 +122,7 @@ export const logPatterns: readonly LogPattern[] = [
     id: 'address-in-use',
     title: 'address in use',
     regex: /listen tcp\d? \S{1,99}: bind: address already in use/,
-    subject: (text) => /listen tcp\d? (\S{1,99}): bind/.exec(text)?.[1],
+    extractSubject: (text) => /listen tcp\d? (\S{1,99}): bind/.exec(text)?.[1],
     severity: 'critical',
     advice: 'Another process listens on an address that etcd needs. To find it, run ss -ltnp.',
   },

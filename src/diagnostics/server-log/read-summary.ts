@@ -17,8 +17,8 @@ const unparsedAdvice: Readonly<Record<UnparsedReason, string>> = {
 };
 
 /** Returns undefined if the whole log was read. Otherwise the verdict cannot be ok, as a gap could hide a problem. */
-export function summarizeLogGaps({ unread, dropped, failures }: LogReadResult): string | undefined {
-  const count = sumBy(unread, (group) => group.count);
+export function summarizeLogGaps({ unparsed, dropped, failures }: LogReadResult): string | undefined {
+  const count = sumBy(unparsed, (group) => group.count);
   const parts = [
     count > 0 && `${plural(count, '# line')} could not be read`,
     dropped > 0 && `journald dropped ${plural(dropped, '# line')}`,
@@ -30,10 +30,10 @@ export function summarizeLogGaps({ unread, dropped, failures }: LogReadResult): 
 const maxListed = 5;
 const formatList = (names: readonly string[]): string => joinFirstFew(names, maxListed);
 
-export const buildLogGapNotes = ({ unread, dropped, failures }: LogReadResult): Conclusion['notes'] => [
-  ...unread.map(
-    ({ why, count, log, line }) =>
-      `Not counted: ${plural(count, '# line')} from etcd, ${count === 1 ? '' : 'starting at '}line ${line} of ${log}, ${unparsedAdvice[why]}.`,
+export const buildLogGapNotes = ({ unparsed, dropped, failures }: LogReadResult): Conclusion['notes'] => [
+  ...unparsed.map(
+    ({ reason, count, log, line }) =>
+      `Not counted: ${plural(count, '# line')} from etcd, ${count === 1 ? '' : 'starting at '}line ${line} of ${log}, ${unparsedAdvice[reason]}.`,
   ),
   dropped > 0 &&
     `journald dropped ${plural(dropped, '# line')} of the service, so the real counts are higher. Raise LogRateLimitBurst= in the unit to keep more.`,
@@ -42,38 +42,38 @@ export const buildLogGapNotes = ({ unread, dropped, failures }: LogReadResult): 
 ];
 
 export function explainEmptyLog(read: LogReadResult): string {
-  const { names, nonLogs, unread, window } = read;
+  const { names, nonLogs, unparsed, window } = read;
   const [only] = names.length === 0 && nonLogs.length === 1 ? nonLogs : [];
   if (only !== undefined) return `${only.name} is not a log: ${only.reason}`;
-  if (unread.length > 0) return 'no etcd log line could be read';
+  if (unparsed.length > 0) return 'no etcd log line could be read';
   return `no etcd log line was found${window.older > 0 ? ` since ${formatDayTime(window.since)}` : ''}`;
 }
 
 /** Describes which logs were read, and what was skipped. */
 export function buildLogReadNotes(read: LogReadResult, members: readonly { label: string }[], log: LogSelection) {
-  const { names, withLines, nonLogs, lines, cut, failures } = read;
-  const shown = withLines.length > 0 ? withLines : names;
+  const { names, etcdLogs, nonLogs, lines, truncated, failures } = read;
+  const shown = etcdLogs.length > 0 ? etcdLogs : names;
   const skipped = names.length - shown.length + (names.length > 0 || nonLogs.length > 1 ? nonLogs.length : 0);
-  const isEmpty = withLines.length + failures.length === 0;
+  const isEmpty = etcdLogs.length + failures.length === 0;
   return [
     ...read.notes,
     isEmpty &&
       names.some((name) => name.startsWith('the journal of ')) &&
       process.geteuid?.() !== 0 &&
       `The journal possibly has more: ${journalAccessHint}.`,
-    cut > 0 &&
-      `${plural(cut, '# line')} ${plural(cut, 'is', 'are')} truncated, so some figures can be missing. Use journalctl --no-pager.`,
+    truncated > 0 &&
+      `${plural(truncated, '# line')} ${plural(truncated, 'is', 'are')} truncated, so some figures can be missing. Use journalctl --no-pager.`,
     describeWindow(read, log),
     ...read.assumptions.slice(0, maxListed),
     members.length > 1 &&
-      `Lines from ${members.length} members: ${formatList(members.map(({ label }) => label).sort())}.${read.isMixed ? ' Most lines do not name their member. Pass one file per member, or use kubectl logs --prefix.' : ''}`,
+      `Lines from ${members.length} members: ${formatList(members.map(({ label }) => label).sort())}.${read.isInterleaved ? ' Most lines do not name their member. Pass one file per member, or use kubectl logs --prefix.' : ''}`,
     shown.length > 0 &&
-      (withLines.length > 0 || failures.length === 0) &&
+      (etcdLogs.length > 0 || failures.length === 0) &&
       `Read: ${formatList(shown)}: ${plural(lines, '# line')} from etcd; times are UTC.`,
     skipped > 0 && `Skipped: ${plural(skipped, '# file')} without etcd log lines.`,
     read.unconfirmed.length > 0 &&
       `Nothing shows that etcd wrote ${formatList(read.unconfirmed)}. Pass it as the only file to read it as an etcd log.`,
-    withLines.length === 0 &&
+    etcdLogs.length === 0 &&
       log.files === undefined &&
       'Pass another log with --log-file FILE, or - for standard input.',
   ];
@@ -92,11 +92,16 @@ function describeWindow({ window: { since, older, end }, lines }: LogReadResult,
 }
 
 export const toLogReadData = (read: LogReadResult) => ({
-  files: read.withLines,
+  files: read.etcdLogs,
   since: toIsoOrNull(Number.isFinite(read.window.since) ? read.window.since : undefined),
   isComplete: summarizeLogGaps(read) === undefined,
-  cutLines: read.cut,
-  unreadLines: read.unread.map(({ why, count, log, line }) => ({ why, count, file: log, firstLine: line })),
+  cutLines: read.truncated,
+  unreadLines: read.unparsed.map(({ reason, count, log, line }) => ({
+    why: reason,
+    count,
+    file: log,
+    firstLine: line,
+  })),
   droppedLines: read.dropped,
   notRead: read.failures.map(formatStep),
 });

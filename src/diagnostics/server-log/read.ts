@@ -12,7 +12,7 @@ import { canBeApiTrace } from './parse/programs.ts';
 
 /** Lines that look like etcd's but failed to parse for one reason, with the position of the first. */
 type UnparsedLines = {
-  readonly why: UnparsedReason;
+  readonly reason: UnparsedReason;
   readonly count: number;
   readonly log: string;
   readonly line: number;
@@ -20,13 +20,13 @@ type UnparsedLines = {
 
 export type LogReadResult = SourcesRead & {
   /** The logs that contain lines from or about etcd. */
-  readonly withLines: readonly string[];
+  readonly etcdLogs: readonly string[];
   /** The files that were ignored because another Go program could have written them. */
   readonly unconfirmed: readonly string[];
   /** The number of etcd lines, and how many of them are truncated. */
   readonly lines: number;
-  readonly cut: number;
-  readonly unread: readonly UnparsedLines[];
+  readonly truncated: number;
+  readonly unparsed: readonly UnparsedLines[];
   /** The number of lines that journald dropped. */
   readonly dropped: number;
   /** The times of the first and last etcd line, in epoch ms. */
@@ -36,7 +36,7 @@ export type LogReadResult = SourcesRead & {
   readonly window: { readonly since: number; readonly older: number; readonly end?: number | undefined };
   readonly members: readonly LogMember[];
   /** Whether the lines of several members are interleaved and cannot be attributed. */
-  readonly isMixed: boolean;
+  readonly isInterleaved: boolean;
   readonly notes: readonly string[];
 };
 
@@ -75,7 +75,11 @@ export async function* readServerLog(
   let since =
     files === undefined || (requested && 'at' in requested) ? resolveLocalSince(log) : Number.NEGATIVE_INFINITY;
   const findLocal = () => findServerLog(locations, location, since, log.tail);
-  const { sources, gaps = [], limit } = files === undefined ? await runBlockingReads(findLocal) : expandLogPaths(files);
+  const {
+    sources,
+    gaps = [],
+    limitNote,
+  } = files === undefined ? await runBlockingReads(findLocal) : expandLogPaths(files);
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
   let older = 0;
@@ -119,11 +123,11 @@ export async function* readServerLog(
   return {
     ...read,
     ...counts,
-    withLines: [...withLines],
+    etcdLogs: [...withLines],
     unconfirmed: [...unconfirmed],
     ...(files === undefined && { members: [toLogMember(counts.members.flatMap(({ writers }) => writers))] }),
     // If older lines were seen, the size limit skipped only lines outside the window.
-    failures: [...gaps, ...read.failures, ...(limit === undefined || older > 0 ? [] : [limit])],
+    failures: [...gaps, ...read.failures, ...(limitNote === undefined || older > 0 ? [] : [limitNote])],
     window: { since, older, end },
     notes: files === undefined && sources.length === 0 ? [describeMissingLog(locations)] : [],
   };
@@ -135,7 +139,7 @@ const keepFinite = (at: number) => (Number.isFinite(at) ? at : undefined);
 function createTally(listener: ServerLogListener, units: readonly string[]) {
   const { getWriter, members, isMixed } = createMemberTracker();
   const unread = new Map<UnparsedReason, UnparsedLines>();
-  let [lines, cut, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let [lines, truncated, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   const addOther = (entry: OtherLine, log: string, origin: string, at: number | undefined) => {
     const event = parseServiceEvent({ ...entry, at }, units);
     if (event?.type === 'dropped') dropped += event.count;
@@ -147,18 +151,18 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
       if (entry.kind === 'etcd') {
         const line = entry.line.at === at ? entry.line : { ...entry.line, at };
         lines += 1;
-        if (entry.isCut) cut += 1;
+        if (entry.isTruncated) truncated += 1;
         from = Math.min(from, at ?? from);
         to = Math.max(to, at ?? to);
         listener.onLine(line, getWriter(origin, line), log);
       } else if (entry.kind === 'unread') {
-        const first = unread.get(entry.why) ?? { why: entry.why, count: 0, log, line: entry.lineNumber };
-        unread.set(entry.why, { ...first, count: first.count + 1 });
+        const first = unread.get(entry.reason) ?? { reason: entry.reason, count: 0, log, line: entry.lineNumber };
+        unread.set(entry.reason, { ...first, count: first.count + 1 });
       } else addOther(entry, log, origin, at);
     },
     finish: () => ({
-      ...{ lines, cut, unread: [...unread.values()], dropped },
-      ...{ from: keepFinite(from), to: keepFinite(to), members: members(), isMixed: isMixed() },
+      ...{ lines, truncated, unparsed: [...unread.values()], dropped },
+      ...{ from: keepFinite(from), to: keepFinite(to), members: members(), isInterleaved: isMixed() },
     }),
   };
 }
@@ -175,12 +179,12 @@ export async function* readOtherLog(
 ): AsyncGenerator<Progress, OtherLogRead> {
   const since = resolveLocalSince(log);
   const locations = patterns.map((files) => ({ files }));
-  const { sources, limit } = await runBlockingReads(() => findServerLog(locations, location, since, log.tail));
+  const { sources, limitNote } = await runBlockingReads(() => findServerLog(locations, location, since, log.tail));
   let hasOlder = false;
   const { names, failures } = yield* readLogSources(sources.length > 0 ? sources : fallback, signal, () => (entry) => {
     if (entry.kind !== 'other') return;
     if ((entry.at ?? since) < since) hasOlder = true;
     else emit(entry);
   });
-  return { names, notes: [...(limit === undefined || hasOlder ? [] : [limit]), ...failures.map(formatStep)] };
+  return { names, notes: [...(limitNote === undefined || hasOlder ? [] : [limitNote]), ...failures.map(formatStep)] };
 }

@@ -23,7 +23,7 @@ export async function readDatabase(
   onProgress: OnProgress = () => undefined,
 ): Promise<DatabaseSummary | undefined> {
   using file = openRegularFile(path);
-  const { handle: fd, bytes: fileBytes } = file;
+  const { fd, bytes: fileBytes } = file;
   const contentBytes = getDatabaseBytes(fileBytes);
   const bolt = readBoltFile(fd, contentBytes);
   if (bolt === undefined) return undefined;
@@ -40,11 +40,11 @@ export async function scanDatabase(
   onProgress: OnProgress,
 ): Promise<DatabaseSummary> {
   const collector = createContentCollector();
-  await runInSlices(readPages(bolt, collector.bucket), onProgress);
+  await runInSlices(readPages(bolt, collector.visitBucket), onProgress);
   const { meta, metas } = bolt;
   return {
     fileBytes,
-    neededBytes: meta.pages * meta.pageBytes,
+    neededBytes: meta.pageCount * meta.pageBytes,
     pageBytes: meta.pageBytes,
     usedBytes: bolt.usedBytes(),
     checksum,
@@ -88,7 +88,7 @@ function createContentCollector() {
   };
 
   return {
-    bucket: (name: string) => {
+    visitBucket: (name: string) => {
       const read = Object.hasOwn(readers, name) ? readers[name] : undefined;
       hash = crc32c(Buffer.from(name, 'latin1'), hash);
       return (key: Buffer, value: Buffer): void => {

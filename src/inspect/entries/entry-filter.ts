@@ -1,4 +1,4 @@
-import { hasKeyPrefix, unescapeKey } from '../../collector/etcd-files/keys.ts';
+import { hasBytePrefix, unescapeKey } from '../../collector/etcd-files/keys.ts';
 import type { DetailedEntry, DetailedWrite } from '../../model/files/wal.ts';
 
 /** An entry must match every field that is set. Both ranges are inclusive. */
@@ -46,7 +46,7 @@ export function isKeySelected(write: Pick<DetailedWrite, 'key' | 'end'>, filter:
   const start = unescapeKey(write.key);
   const isInRange = createRangeMatcher(write);
   if (key !== undefined) return start.equals(key) || isInRange(key);
-  return prefixes.some((prefix) => hasKeyPrefix(start, prefix) || isInRange(prefix));
+  return prefixes.some((prefix) => hasBytePrefix(start, prefix) || isInRange(prefix));
 }
 
 /** Returns a test for whether a key is in the range that a write deletes. */

@@ -14,7 +14,7 @@ export function createLeaseTracker(filter: EntryFilter) {
   const keysByLease = new Map<string, Map<string, DetailedWrite['branch']>>();
   const granted = new Set<string>();
   let olderLeases = 0;
-  let tooManyLeased = false;
+  let hasTooManyLeasedKeys = false;
 
   const detach = (key: string): void => {
     for (const lease of leasesByKey.get(key) ?? []) keysByLease.get(lease)?.delete(key);
@@ -39,7 +39,7 @@ export function createLeaseTracker(filter: EntryFilter) {
 
   const attach = ({ key, branch }: DetailedWrite, lease: string): void => {
     const leases = leasesByKey.get(key);
-    if (leases === undefined && leasesByKey.size >= maxLeasedKeys) tooManyLeased = true;
+    if (leases === undefined && leasesByKey.size >= maxLeasedKeys) hasTooManyLeasedKeys = true;
     else {
       if (!leases?.includes(lease)) leasesByKey.set(key, [...(leases ?? []), lease]);
       getOrCreate(keysByLease, lease, () => new Map()).set(key, branch && 'then');
@@ -68,6 +68,9 @@ export function createLeaseTracker(filter: EntryFilter) {
       granted.add(lease);
       return entry;
     },
-    getCoverage: (): Pick<WalCoverage, 'olderLeases' | 'tooManyLeased'> => ({ olderLeases, tooManyLeased }),
+    getCoverage: (): Pick<WalCoverage, 'olderLeases' | 'hasTooManyLeasedKeys'> => ({
+      olderLeases,
+      hasTooManyLeasedKeys,
+    }),
   };
 }

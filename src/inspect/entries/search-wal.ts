@@ -47,7 +47,7 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: 
   function* readPast(files: readonly string[] = wal.files): Generator<readonly DetailedEntry[]> {
     const isLive = findFileLock(join(directory, files.at(-1) ?? '')) !== undefined;
     let reportedBytes = 0;
-    for (const bytes of readWalFiles(directory, files, isLive, commitBuffer.reader)) {
+    for (const bytes of readWalFiles(directory, files, isLive, commitBuffer.visitor)) {
       if (bytes - reportedBytes < batchSize.bytes) continue;
       reportedBytes = bytes;
       onProgress(bytes);
@@ -105,7 +105,7 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: 
     /** Describes the part of the existing WAL that has been read. */
     getCoverage: (): WalCoverage => ({
       olderLeases: 0,
-      tooManyLeased: false,
+      hasTooManyLeasedKeys: false,
       ...commitBuffer.getCoverage(),
       ...clock.getCoverage(),
       ...leases?.getCoverage(),
@@ -164,7 +164,7 @@ function createCommitBuffer(emit: (entry: DetailedEntry) => void) {
   };
 
   return {
-    reader: visitor,
+    visitor,
     /** Emits the remaining entries at the end of the WAL. */
     flush: (): void => emitUpTo(Number.POSITIVE_INFINITY),
     getCoverage: (): Pick<WalCoverage, 'first' | 'last' | 'missing' | 'broken'> => ({ first, last, missing, broken }),

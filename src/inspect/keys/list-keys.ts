@@ -1,6 +1,6 @@
 import type { BoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { formatBucketKey, readRevision, readStoredKey } from '../../collector/etcd-files/database-entries.ts';
-import { escapeKey, hasKeyPrefix } from '../../collector/etcd-files/keys.ts';
+import { escapeKey, hasBytePrefix } from '../../collector/etcd-files/keys.ts';
 import { forEachField } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { BucketEntry, BucketSummary, KeyList } from '../../model/files/key-list.ts';
 import { runInSlices } from '../../system/slices.ts';
@@ -19,7 +19,7 @@ export async function listKeysInFile(
   { prefixes, after, order, withDeleted }: KeyListQuery & { readonly withDeleted: boolean },
   onProgress: OnProgress = () => undefined,
 ): Promise<KeyList> {
-  using database = await openDatabase(path, { progress: onProgress });
+  using database = await openDatabase(path, { onProgress });
   const table = createKeyTable();
   const findRow = createRowLookup(table);
   let [revision, unreadable] = [0, 0];
@@ -31,7 +31,7 @@ export async function listKeysInFile(
     if (stored.length === 0) return;
     const key = readStoredKey(stored);
     if (parsed === undefined || key === undefined) unreadable += 1;
-    else if (prefixes.some((prefix) => hasKeyPrefix(key, prefix)) && (!after || Buffer.compare(key, after) > 0)) {
+    else if (prefixes.some((prefix) => hasBytePrefix(key, prefix)) && (!after || Buffer.compare(key, after) > 0)) {
       const version = parsed.isTombstone ? { size: 0, writes: 0 } : readVersion(stored);
       if (version === undefined) unreadable += 1;
       else recordVersion(table, findRow(key), parsed.revision, version);
@@ -41,7 +41,8 @@ export async function listKeysInFile(
   const steps = database.bolt.read((bucket) => (bucket === 'key' ? add : () => undefined));
   await runInSlices(steps, () => onProgress(database.bolt.usedBytes()));
   const problem =
-    database.problem() ?? (unreadable > 0 ? `${path} is damaged: ${unreadable} revisions cannot be read` : undefined);
+    database.getProblem() ??
+    (unreadable > 0 ? `${path} is damaged: ${unreadable} revisions cannot be read` : undefined);
   return { source: path, revision, pages: table.sorted(order, stats, withDeleted), notes: [], problem };
 }
 

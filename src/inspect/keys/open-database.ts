@@ -23,7 +23,7 @@ export function findDatabaseFile(path: string): string | undefined {
 export type OpenedDatabase = Disposable & {
   readonly bolt: BoltFile;
   /** Returns a message if the data read so far can be incomplete. */
-  readonly problem: () => string | undefined;
+  readonly getProblem: () => string | undefined;
 };
 
 /** `allowForeign` also accepts an uncompressed bbolt database of another program. */
@@ -36,11 +36,11 @@ type OpenOptions = UnpackOptions & { readonly allowForeign?: boolean | undefined
 export async function openDatabase(path: string, options: OpenOptions): Promise<OpenedDatabase> {
   const foreign = options.allowForeign ? undefined : await detectForeignFile(path);
   if (foreign !== undefined) throw new UsageError(path, formatSnapshotFailure(foreign));
-  const { handle, bytes } = openRegularFile(path);
-  const close = () => closeSync(handle);
-  const bolt = readBoltFile(handle, getDatabaseBytes(bytes));
+  const { fd, bytes } = openRegularFile(path);
+  const close = () => closeSync(fd);
+  const bolt = readBoltFile(fd, getDatabaseBytes(bytes));
   if (bolt !== undefined)
-    return { bolt, problem: () => describeReadProblem(bolt, path, false), [Symbol.dispose]: close };
+    return { bolt, getProblem: () => describeReadProblem(bolt, path, false), [Symbol.dispose]: close };
   close();
   return await openCompressed(path, options);
 }
@@ -52,11 +52,11 @@ function createFixableError(reason: string, fix: FileFix): UsageError {
 }
 
 async function openCompressed(path: string, options: UnpackOptions): Promise<OpenedDatabase> {
-  const onLarge = (bytes: number, command: string): never => {
+  const onTooLarge = (bytes: number, command: string): never => {
     const reason = `the snapshot in it is ${formatBytes(bytes)}, too large to hold in memory`;
     throw createFixableError(`${path}: ${reason}`, { where: 'unpack it first', command });
   };
-  const { found, packed } = await unpackSnapshot(path, { ...options, onLarge });
+  const { snapshot, packed } = await unpackSnapshot(path, { ...options, onTooLarge });
   if (packed !== undefined && packed.others.length > 0) {
     const reason = `it contains several snapshots (${summarizeNames([packed.entry ?? '', ...packed.others])})`;
     const where = 'unpack the one that you need first';
@@ -64,14 +64,15 @@ async function openCompressed(path: string, options: UnpackOptions): Promise<Ope
       ? new UsageError(path, reason, where)
       : createFixableError(`${path}: ${reason}`, { where, command: packed.unpack });
   }
-  if ('state' in found) {
-    const [step] = found.steps;
-    if (typeof step !== 'object' || step.where === undefined) throw new UsageError(path, formatSnapshotFailure(found));
-    throw createFixableError(`${path}: ${found.text}`, { ...step, where: step.where });
+  if ('state' in snapshot) {
+    const [step] = snapshot.steps;
+    if (typeof step !== 'object' || step.where === undefined)
+      throw new UsageError(path, formatSnapshotFailure(snapshot));
+    throw createFixableError(`${path}: ${snapshot.text}`, { ...step, where: step.where });
   }
-  const { bolt, outline } = found;
+  const { bolt, outline } = snapshot;
   const isDamaged = outline.checksum === 'wrong' || (outline.checksum === 'none' && packed?.fault !== undefined);
-  return { bolt, problem: () => describeReadProblem(bolt, path, isDamaged), [Symbol.dispose]: () => {} };
+  return { bolt, getProblem: () => describeReadProblem(bolt, path, isDamaged), [Symbol.dispose]: () => {} };
 }
 
 function describeReadProblem(bolt: BoltFile, path: string, isDamaged: boolean): string | undefined {
@@ -93,7 +94,7 @@ export async function findKeyInFile(path: string, name: string, signal: AbortSig
     found = readRevision(revisionKey)?.isTombstone === false ? Uint8Array.from(value) : undefined;
   });
   await runInSlices(steps, () => signal.throwIfAborted());
-  const problem = database.problem();
+  const problem = database.getProblem();
   if (found === undefined && problem !== undefined) throw new Error(`the key was not found, but ${problem}`);
   return found;
 }

@@ -17,7 +17,7 @@ export type SnapshotResult = { readonly packed?: ArchiveInfo | undefined } & (
 export async function readSnapshot(path: string, options: UnpackOptions): Promise<SnapshotResult> {
   const onProgress = (bytes: number): void => {
     options.signal?.throwIfAborted();
-    options.progress?.(bytes);
+    options.onProgress?.(bytes);
   };
   if (path !== standardInput) {
     const foreign = await detectForeignFile(path);
@@ -25,17 +25,17 @@ export async function readSnapshot(path: string, options: UnpackOptions): Promis
     const database = await readDatabase(path, onProgress);
     if (database !== undefined) return { kind: 'database', database };
   }
-  const { found, packed } = await unpackSnapshot(path, options);
-  if ('state' in found) return { kind: 'none', failure: found, packed };
-  if (!found.isInMemory) return { kind: 'outline', outline: found.outline, packed };
-  const database = await scanDatabase(found.bolt, found.outline, () => options.signal?.throwIfAborted());
+  const { snapshot, packed } = await unpackSnapshot(path, options);
+  if ('state' in snapshot) return { kind: 'none', failure: snapshot, packed };
+  if (!snapshot.isInMemory) return { kind: 'outline', outline: snapshot.outline, packed };
+  const database = await scanDatabase(snapshot.bolt, snapshot.outline, () => options.signal?.throwIfAborted());
   return { kind: 'database', database, packed };
 }
 
 /** Recognizes an uncompressed bbolt database of another program. */
 export async function detectForeignFile(path: string): Promise<SnapshotFailure | undefined> {
   using file = openRegularFile(path);
-  const bolt = readBoltFile(file.handle, file.bytes);
+  const bolt = readBoltFile(file.fd, file.bytes);
   const foreign = bolt && (await detectForeignBolt(bolt));
   // A running etcd reuses pages, so the bucket names read meanwhile are unreliable.
   return bolt?.hasChanged() ? undefined : foreign;

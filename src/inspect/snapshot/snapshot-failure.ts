@@ -80,7 +80,7 @@ export function classifyUnknownFile(head: Buffer, path: string): SnapshotFailure
 
 /** Recognizes another program's bbolt database. Returns undefined if it is etcd's or its buckets are unreadable. */
 export async function detectForeignBolt(bolt: BoltFile): Promise<SnapshotFailure | undefined> {
-  const names = await runInSlices(bolt.bucketNames());
+  const names = await runInSlices(bolt.readBucketNames());
   if (names === undefined || names.includes('key')) return undefined;
   const buckets =
     names.length === 0 ? 'no buckets' : `buckets: ${summarizeNames(names.map((name) => name.slice(0, 40)))}`;

@@ -24,13 +24,13 @@ import {
 
 export type UnpackOptions = {
   readonly signal?: AbortSignal | undefined;
-  readonly progress?: OnProgress | undefined;
+  readonly onProgress?: OnProgress | undefined;
   /** Called before streaming a database that does not fit in memory. Throw to abort. */
-  readonly onLarge?: ((bytes: number, unpackCommand: string) => void) | undefined;
+  readonly onTooLarge?: ((bytes: number, unpackCommand: string) => void) | undefined;
 };
 
 export type UnpackResult = {
-  readonly found: StreamedDatabase | SnapshotFailure;
+  readonly snapshot: StreamedDatabase | SnapshotFailure;
   readonly packed: ArchiveInfo | undefined;
 };
 
@@ -41,15 +41,15 @@ type StreamedDatabase = {
   readonly isInMemory: boolean;
 };
 
-type ProbeResult = { readonly found: StreamedDatabase | SnapshotFailure; readonly fault?: string | undefined };
+type ProbeResult = { readonly snapshot: StreamedDatabase | SnapshotFailure; readonly fault?: string | undefined };
 
 /** `index` is the position among the archive's snapshots. */
-type Candidate = ProbeResult & { readonly content: InputFile; readonly index: number };
+type Candidate = ProbeResult & { readonly file: InputFile; readonly index: number };
 
 type ArchiveScan = {
   readonly names: Record<'snapshots' | 'closed' | 'other', string[]>;
-  logFiles: number;
-  chosen?: Candidate;
+  walFiles: number;
+  best?: Candidate;
   fault?: string | undefined;
 };
 
@@ -62,58 +62,58 @@ const maxNames = 10_000;
 
 /** Streams a file through its compression and archive layers, and finds the newest snapshot in it by content. */
 export async function unpackSnapshot(path: string, options: UnpackOptions): Promise<UnpackResult> {
-  const { signal, progress } = options;
+  const { signal, onProgress } = options;
   let reportedAt = 0;
   const onRead = (bytes: number): void => {
     if (performance.now() - reportedAt < progressIntervalMs) return;
     reportedAt = performance.now();
-    progress?.(bytes);
+    onProgress?.(bytes);
   };
-  const scan: ArchiveScan = { names: { snapshots: [], closed: [], other: [] }, logFiles: 0 };
+  const scan: ArchiveScan = { names: { snapshots: [], closed: [], other: [] }, walFiles: 0 };
   // Shared by all databases in an archive, because one is not yet freed when the next is read.
   const budget = { bytes: getMemoryBudget() };
   try {
     for await (const file of openInputFiles(path, { signal, onRead })) {
       const probe = await probeFile(file, path, budget, options);
-      if (file.entry === undefined && 'state' in probe.found) return { found: probe.found, packed: undefined };
-      addCandidate(scan, { ...probe, content: file, index: scan.names.snapshots.length }, path);
+      if (file.entry === undefined && 'state' in probe.snapshot) return { snapshot: probe.snapshot, packed: undefined };
+      addCandidate(scan, { ...probe, file, index: scan.names.snapshots.length }, path);
     }
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof InputError)) throw error;
-    if (error.fault === 'refused') return { found: failAsUnopenable(error.reason, error.fix), packed: undefined };
+    if (error.kind === 'refused') return { snapshot: failAsUnopenable(error.reason, error.fix), packed: undefined };
     scan.fault = error.message;
   }
   return summarizeScan(scan, path);
 }
 
 function addCandidate(scan: ArchiveScan, candidate: Candidate, path: string): void {
-  const { found: snapshot, content: file } = candidate;
+  const { snapshot, file } = candidate;
   const category = 'state' in snapshot && snapshot.state !== 'damaged' ? snapshot.state : 'snapshots';
   if (category !== 'snapshots') scan.fault ??= candidate.fault;
-  else if (scan.chosen === undefined || rankCandidate(candidate) >= rankCandidate(scan.chosen)) scan.chosen = candidate;
+  else if (scan.best === undefined || rankCandidate(candidate) >= rankCandidate(scan.best)) scan.best = candidate;
   if (scan.names[category].length < maxNames) scan.names[category].push(shorten(file.entry ?? path));
-  if (isWalFile(basename(file.entry ?? ''))) scan.logFiles += 1;
+  if (isWalFile(basename(file.entry ?? ''))) scan.walFiles += 1;
 }
 
-function summarizeScan({ names, logFiles, chosen, fault }: ArchiveScan, path: string): UnpackResult {
-  if (chosen === undefined) return { found: explainMissingSnapshot(names, fault), packed: undefined };
-  const { packing, entry } = chosen.content;
+function summarizeScan({ names, walFiles, best, fault }: ArchiveScan, path: string): UnpackResult {
+  if (best === undefined) return { snapshot: explainMissingSnapshot(names, fault), packed: undefined };
+  const { formats, entry } = best.file;
   const packed = {
-    packing,
+    packing: formats,
     entry: entry === undefined ? undefined : shorten(entry),
-    unpack: path === standardInput ? undefined : buildUnpackCommand(path, chosen.content),
-    fault: 'state' in chosen.found ? undefined : (chosen.fault ?? fault),
-    others: names.snapshots.toSpliced(chosen.index, 1),
+    unpack: path === standardInput ? undefined : buildUnpackCommand(path, best.file),
+    fault: 'state' in best.snapshot ? undefined : (best.fault ?? fault),
+    others: names.snapshots.toSpliced(best.index, 1),
     closed: names.closed,
-    logFiles,
+    logFiles: walFiles,
   };
-  return { found: chosen.found, packed };
+  return { snapshot: best.snapshot, packed };
 }
 
 /** The newest file wins, but a file that only has a snapshot's name ranks last. */
-const rankCandidate = ({ found: snapshot, content: file }: Candidate): number =>
-  'state' in snapshot && !hasBoltPages(file.head) ? -1 : (file.changedAt ?? 0);
+const rankCandidate = ({ snapshot, file }: Candidate): number =>
+  'state' in snapshot && !hasBoltPages(file.head) ? -1 : (file.mtimeMs ?? 0);
 
 function explainMissingSnapshot(names: ArchiveScan['names'], fault: string | undefined): SnapshotFailure {
   if (fault !== undefined) return failAsDamaged(fault);
@@ -129,36 +129,36 @@ async function probeFile(
   file: InputFile,
   path: string,
   budget: { bytes: number },
-  { signal, onLarge }: UnpackOptions,
+  { signal, onTooLarge }: UnpackOptions,
 ): Promise<ProbeResult> {
-  const { kind, entry, packing } = file;
+  const { kind, entry, formats } = file;
   if (kind !== undefined && kind.isContainer !== true) {
     const hint = kind.id === 'sqlite' ? ', which K3s uses when it does not run etcd' : '';
-    return { found: failAsOtherFile(kind.name + hint) };
+    return { snapshot: failAsOtherFile(kind.name + hint) };
   }
   const { head, rest, failure } = await splitHead(file.bytes, signal);
   const [meta] = readMetas(head);
   let snapshot: StreamedDatabase | SnapshotFailure | undefined;
   if (meta !== undefined) {
-    const bytes = meta.pages * meta.pageBytes;
+    const bytes = meta.pageCount * meta.pageBytes;
     const isInMemory = bytes <= budget.bytes;
     if (isInMemory) budget.bytes -= bytes;
-    else onLarge?.(bytes, buildUnpackCommand(path, file));
+    else onTooLarge?.(bytes, buildUnpackCommand(path, file));
     const streamed = await streamDatabase(head, rest, meta, isInMemory);
     snapshot = streamed && ((await detectForeignBolt(streamed.bolt)) ?? streamed);
   }
   snapshot ??= classifyUnknownFile(head, path);
   // A corrupt compressed stream yields garbage, and only fails at its end.
-  if ('state' in snapshot && snapshot.state === 'closed' && entry === undefined && packing.length > 0)
+  if ('state' in snapshot && snapshot.state === 'closed' && entry === undefined && formats.length > 0)
     for await (const _ of rest);
   const error = failure();
-  if (error?.fault === 'refused') return { found: failAsUnopenable(error.reason, error.fix) };
+  if (error?.kind === 'refused') return { snapshot: failAsUnopenable(error.reason, error.fix) };
   const fault = error?.message;
-  if (!('state' in snapshot) || snapshot.state === 'other') return { found: snapshot, fault };
+  if (!('state' in snapshot) || snapshot.state === 'other') return { snapshot, fault };
   // Empty and unknown files are normal in an archive, and do not count as damaged snapshots.
   if (entry !== undefined && !hasBoltPages(head) && !snapshotName.test(basename(entry).slice(-255)))
-    return { found: failAsOtherFile('a file'), fault };
-  return { found: fault === undefined ? snapshot : failAsDamaged(fault) };
+    return { snapshot: failAsOtherFile('a file'), fault };
+  return { snapshot: fault === undefined ? snapshot : failAsDamaged(fault) };
 }
 
 /** Splits off the head of a stream. `rest` ends early on an input error, which `failure` then returns. */
@@ -199,11 +199,11 @@ function getMemoryBudget(): number {
 async function streamDatabase(
   head: Buffer,
   rest: AsyncIterable<Buffer>,
-  { pages, pageBytes, root }: BoltMeta,
+  { pageCount, pageBytes, rootPage }: BoltMeta,
   isInMemory: boolean,
 ): Promise<StreamedDatabase | undefined> {
-  const neededBytes = pages * pageBytes;
-  const from = isInMemory ? 0 : root * pageBytes;
+  const neededBytes = pageCount * pageBytes;
+  const from = isInMemory ? 0 : rootPage * pageBytes;
   const buffer = Buffer.allocUnsafe(isInMemory ? neededBytes : pageBytes);
   const verifier = createTrailingChecksum();
   let [fileBytes, filled] = [0, 0];
@@ -215,8 +215,8 @@ async function streamDatabase(
   add(head);
   for await (const chunk of rest) add(chunk);
   const parts = [
-    { at: 0, bytes: head },
-    { at: from, bytes: buffer.subarray(0, filled) },
+    { offset: 0, bytes: head },
+    { offset: from, bytes: buffer.subarray(0, filled) },
   ];
   const bolt = readBoltFile(parts, getDatabaseBytes(fileBytes));
   const checksum = hasChecksum(fileBytes) ? (verifier.verify().isValid ? 'right' : 'wrong') : 'none';
@@ -226,7 +226,10 @@ async function streamDatabase(
 const isArchive = (format: string): boolean => format === 'tar' || format === 'zip';
 
 /** Builds a shell command that extracts into the working directory. For nested archives, it extracts the outer one. */
-function buildUnpackCommand(path: string, { packing, entry = '' }: Pick<InputFile, 'packing' | 'entry'>): string {
+function buildUnpackCommand(
+  path: string,
+  { formats: packing, entry = '' }: Pick<InputFile, 'formats' | 'entry'>,
+): string {
   const isNested = packing.filter(isArchive).length > 1;
   const formats = isNested ? packing.slice(0, packing.findIndex(isArchive) + 1) : packing;
   const commands = formats.map((format, i) => {

@@ -59,7 +59,7 @@ export function* readWalFiles(
       return isLive ? 'torn' : detectTornRecord(join(directory, name), offset);
     };
     for (const fileBytes of readRecords(file, visitor.add, onCorrupt, detectTorn)) yield bytes + fileBytes;
-    bytes += file.offset();
+    bytes += file.getOffset();
   }
   return bytes;
 }
@@ -74,7 +74,7 @@ function* readRecords(
   detectTorn: (offset: number) => 'torn' | 'length' | undefined,
 ): Generator<number, void> {
   for (;;) {
-    const offset = file.offset();
+    const offset = file.getOffset();
     const record = file.next();
     if (record === undefined) {
       if (!file.isPartial()) return;
@@ -84,7 +84,7 @@ function* readRecords(
       if (file.next(false) === undefined) return onCorrupt(offset, 'end');
     }
     if (record === undefined || !add(record)) onCorrupt(offset, 'checksum');
-    yield file.offset();
+    yield file.getOffset();
   }
 }
 

@@ -36,7 +36,7 @@ export type DefragRequest = {
   /** Skips members that advertise only loopback addresses. Ignored if `members` is set. */
   readonly excludeLocalhost?: boolean | undefined;
   /** Whether the view covers all members rather than only the selected ones. */
-  readonly wholeCluster: boolean;
+  readonly isWholeCluster: boolean;
 };
 
 /** The members at the user's endpoints, and an error for each unreachable endpoint. */
@@ -85,8 +85,8 @@ export function planDefragmentation(
     skipped,
     cautions: listDefragCautions(view, targets, request, disk),
     confirm: isSingle ? confirmMember(first) : confirmCluster(view),
-    adapt: adaptToLeader,
-    next: (current, isDone) => (isDone && isAlarmActive(current, 'NOSPACE') ? disarmAdvice : undefined),
+    reorder: adaptToLeader,
+    suggestNext: (current, isDone) => (isDone && isAlarmActive(current, 'NOSPACE') ? disarmAdvice : undefined),
   };
 }
 
@@ -109,7 +109,7 @@ function toDefragStep(member: MemberView, view: ClusterView, request: DefragRequ
     isLeader: member.id === view.leader.id,
     movesLeader: moveLeader && view.members.filter(isVoter).length > 1,
     stopsIfFull,
-    condition: condition && { ...condition, now: shouldDefragment(member, condition, view) ?? false },
+    condition: condition && { ...condition, isMet: shouldDefragment(member, condition, view) ?? false },
   };
 }
 
@@ -117,7 +117,7 @@ function toDefragStep(member: MemberView, view: ClusterView, request: DefragRequ
 function adaptToLeader(steps: readonly PlanStep[], view: ClusterView): readonly PlanStep[] {
   const [next, ...rest] = orderLeaderLast(steps, view);
   const needsTransfer = next?.kind === 'defragment' && next.movesLeader && next.member.id === view.leader.id;
-  if (!needsTransfer || checkStep(next, view).go !== 'on') return next === undefined ? [] : [next, ...rest];
+  if (!needsTransfer || checkStep(next, view).kind !== 'on') return next === undefined ? [] : [next, ...rest];
   return [{ kind: 'move-leader', from: next.member }, { ...next, movesLeader: false }, ...rest];
 }
 
@@ -131,13 +131,13 @@ function orderLeaderLast(steps: readonly PlanStep[], { leader }: Pick<ClusterVie
 function listDefragCautions(
   view: ClusterView,
   targets: readonly MemberView[],
-  { moveLeader, compaction, wholeCluster }: DefragRequest,
+  { moveLeader, compaction, isWholeCluster }: DefragRequest,
   disk: LocalDiskSpace | undefined,
 ): string[] {
   const maxSeconds = Math.max(...targets.map((member) => estimateDefragSeconds(member) ?? 0));
   const pause = maxSeconds > 0 ? `, for about ${formatDuration(Math.max(1, maxSeconds))}` : '';
   const leader = targets.find(({ role }) => role === 'leader');
-  const isOnlyVoter = wholeCluster && view.quorum.voters === 1;
+  const isOnlyVoter = isWholeCluster && view.quorum.voters === 1;
   const cautions = [
     ...listBugCautions(targets, evaluateConditions(view)),
     ...listDiskCautions(targets, view, compaction, disk),
@@ -146,7 +146,7 @@ function listDefragCautions(
       : "A member's clients are blocked while it is defragmented. Other members keep serving.",
   ];
   // Measured with 3.4 and 3.5: a member keeps participating in raft while it defragments.
-  if (wholeCluster && !isOnlyVoter)
+  if (isWholeCluster && !isOnlyVoter)
     cautions.push(
       `The member keeps voting, so the cluster still tolerates ${plural(view.quorum.canLose, '# failure')}.`,
     );
@@ -189,7 +189,7 @@ export function adviseDefragCleanup(label: string, version: string | undefined, 
   const leftover = 'member/snap/db.tmp.* in its data directory';
   if (!/no space left|quota exceeded/i.test(problem))
     return `check that ${label} is running and has disk space: ${leftover} can be left over`;
-  const willCrash = findDefragBugs(version ?? '').some(({ defragmenting }) => defragmenting === 'without room');
+  const willCrash = findDefragBugs(version ?? '').some(({ defragWarning }) => defragWarning === 'without room');
   return willCrash
     ? `${label} runs ${version} and will crash on the next write: free disk space, remove ${leftover} and restart it`
     : `free disk space and remove ${leftover}`;

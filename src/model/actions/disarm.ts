@@ -29,7 +29,7 @@ export function planDisarm(view: ClusterView, requested: readonly KnownAlarm[] =
     title: `disarm ${formatAlarmTypes(alarms)}`,
     steps: [
       ...(needsComparison ? ([{ kind: 'compare' }] as const) : []),
-      { kind: 'disarm', alarms, below: quotaFullRatio },
+      { kind: 'disarm', alarms, maxUsedRatio: quotaFullRatio },
       // While another alarm stays active, etcd would reject the test write.
       ...(remaining === undefined ? ([{ kind: 'try-write' }] as const) : []),
     ],
@@ -44,7 +44,7 @@ export function planDisarm(view: ClusterView, requested: readonly KnownAlarm[] =
     ],
     confirm: confirmCluster(view),
     stopsOnFailure: true,
-    next: (current) =>
+    suggestNext: (current) =>
       needsComparison && isAlarmActive(current, 'NOSPACE') && !isAlarmActive(current, 'CORRUPT')
         ? { where: 'free space before you restart a member', command: 'etcdoc rescue nospace' }
         : undefined,
@@ -64,7 +64,7 @@ function reportNoMatchingAlarm(view: ClusterView): NoPlan {
 }
 
 function refuseIfFull(view: ClusterView): NoPlan | undefined {
-  const full = listFullMembers(view, { below: quotaFullRatio });
+  const full = listFullMembers(view, { maxUsedRatio: quotaFullRatio });
   if (full.length === 0) return undefined;
   return refuseAction(`${full.join('; ')}: the alarm would come back`, {
     where: 'free space first',
@@ -74,7 +74,7 @@ function refuseIfFull(view: ClusterView): NoPlan | undefined {
 
 /** Space cannot be freed while CORRUPT is active, so NOSPACE can return if both are disarmed together. */
 function listQuotaCautions(view: ClusterView): string[] {
-  const full = listFullMembers(view, { below: quotaFullRatio });
+  const full = listFullMembers(view, { maxUsedRatio: quotaFullRatio });
   if (full.length > 0) return [`${full.join('; ')}: the NOSPACE alarm will come back with the next write.`];
   const isUnknown = view.members.some(
     ({ readings: { quotaBytes } }) => quotaBytes.value === undefined && !hasNoQuota(quotaBytes),

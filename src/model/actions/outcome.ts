@@ -24,7 +24,7 @@ export type StepOutcome = {
 export type ActionEvent =
   | { readonly kind: 'planned'; readonly planned: ActionPlan | NoPlan }
   /** `blockedBy` describes who or what this run is waiting for, possibly for a long time. */
-  | { readonly kind: 'progress'; readonly text: string; readonly waitsFor?: string | undefined }
+  | { readonly kind: 'progress'; readonly text: string; readonly blockedBy?: string | undefined }
   | { readonly kind: 'step'; readonly outcome: StepOutcome }
   | { readonly kind: 'result'; readonly result: ActionResult };
 
@@ -60,11 +60,11 @@ type FinishedRun = {
   readonly remaining: readonly PlanStep[];
   readonly cancelled: boolean;
   /** The view after the last step. A step whose effect is gone by then counts as failed. */
-  readonly now?: ClusterView | undefined;
+  readonly view?: ClusterView | undefined;
 };
 
 export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult {
-  const { outcomes, remaining, now: view } = run;
+  const { outcomes, remaining, view } = run;
   const cancelled = run.cancelled && (remaining.length > 0 || outcomes.some(({ isInterrupted }) => isInterrupted));
   const failures = outcomes.filter(
     ({ step, status, isFatal }) =>
@@ -84,7 +84,7 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
     ...(remaining.length === 0 ? [] : [`not done: ${remaining.map(getStepName).join(', ')}`]),
   ];
   const summary = parts.length > 0 ? parts.join('; ') : describeSuccess(outcomes);
-  const next = view && plan.next?.(view, status === 'done');
+  const next = view && plan.suggestNext?.(view, status === 'done');
   return { plan, status: status === 'skipped' ? 'done' : status, summary, next, outcomes, remaining };
 }
 

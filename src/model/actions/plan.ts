@@ -41,7 +41,7 @@ export type DefragmentStep = {
   /** Stops the run if the member's live data fills its quota. */
   readonly stopsIfFull?: boolean | undefined;
   /** If omitted, the member is always defragmented. `isMet` is the rule's result at planning time. */
-  readonly condition?: (DefragCondition & { readonly now: boolean }) | undefined;
+  readonly condition?: (DefragCondition & { readonly isMet: boolean }) | undefined;
 };
 
 /** Evaluated right before each member's step, because a compaction changes the sizes. */
@@ -65,7 +65,7 @@ export type DisarmStep = {
   readonly kind: 'disarm';
   readonly alarms: readonly KnownAlarm[];
   /** The share of its quota above which a member still counts as full. */
-  readonly below: number;
+  readonly maxUsedRatio: number;
   /** Overrides each member's quota. */
   readonly quotaBytes?: number | undefined;
 };
@@ -105,7 +105,7 @@ export type SnapshotStep = {
   readonly member: NamedMember;
   /** Undefined for standard output. */
   readonly file?: string | undefined;
-  readonly replace: boolean;
+  readonly overwrite: boolean;
   /** The database size at planning time. */
   readonly bytes?: number | undefined;
 };
@@ -125,11 +125,11 @@ export type ActionPlan = {
   /** Each step depends on the previous one, so a failure stops the run despite --continue-on-error. */
   readonly stopsOnFailure?: boolean | undefined;
   /** Down members that the user excluded with --without. The run ignores them. */
-  readonly without?: readonly NamedMember[] | undefined;
+  readonly excludedMembers?: readonly NamedMember[] | undefined;
   /** Suggests the user's next step, given the view after the run. */
-  readonly next?: ((view: ClusterView, isDone: boolean) => Step | undefined) | undefined;
+  readonly suggestNext?: ((view: ClusterView, isDone: boolean) => Step | undefined) | undefined;
   /** Reorders the remaining steps for the current state of the cluster. */
-  readonly adapt?: ((remaining: readonly PlanStep[], view: ClusterView) => readonly PlanStep[]) | undefined;
+  readonly reorder?: ((remaining: readonly PlanStep[], view: ClusterView) => readonly PlanStep[]) | undefined;
 };
 
 /** The action is unsafe (`refused`) or unnecessary (`nothing`), or the state of the cluster is `unknown`. */

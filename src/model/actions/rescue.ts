@@ -48,8 +48,8 @@ export function planRescue(
       `${mismatch.text}, and a compaction cannot free enough`,
       `${mismatch.remedy}${hasAlarm ? ', then run etcdoc disarm' : ''}`,
     );
-  const disarm = hasAlarm ? { below: quotaFullRatio } : undefined;
-  const defrag: DefragRequest = { compaction: true, moveLeader: true, stopsIfFull: true, disarm, wholeCluster: true };
+  const disarm = hasAlarm ? { maxUsedRatio: quotaFullRatio } : undefined;
+  const defrag: DefragRequest = { compaction: true, moveLeader: true, stopsIfFull: true, disarm, isWholeCluster: true };
   const plan = planDefragmentation(view, defrag, disk);
   if (!isPlan(plan)) return suggestWithoutFlag(plan, fullView, request);
   if (!hasAlarm && usedRatio < minUsedRatio)
@@ -67,8 +67,8 @@ export function planRescue(
       ...(plan.skipped ?? []),
     ],
     cautions: excluded.length === 0 ? plan.cautions : [...listExclusionCautions(view, excluded), ...plan.cautions],
-    without,
-    next: (current, isDone) => {
+    excludedMembers: without,
+    suggestNext: (current, isDone) => {
       if (isDone) return excluded.length === 0 ? undefined : describeReturnRisk(excluded);
       const retry = planRescue(current, undefined, request);
       return isPlan(retry) ? undefined : retry.advice;

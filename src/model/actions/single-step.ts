@@ -101,7 +101,7 @@ export function planSnapshot(view: ClusterView, file: string | undefined, overwr
         kind: 'snapshot',
         member: toNamedMember(source),
         file,
-        replace: overwrite,
+        overwrite,
         bytes: source.readings.dbSizeBytes.value,
       },
     ],

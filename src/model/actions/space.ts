@@ -11,12 +11,12 @@ const defaultQuotaBytes = 2 * 2 ** 30;
 /** Returns one line for each member that uses more than `maxUsedRatio` of its quota. */
 export function listFullMembers(
   { members }: Pick<ClusterView, 'members'>,
-  { below, quotaBytes }: Omit<DisarmStep, 'kind' | 'alarms'>,
+  { maxUsedRatio, quotaBytes }: Omit<DisarmStep, 'kind' | 'alarms'>,
 ): string[] {
   return members.flatMap(({ label, readings }) => {
     const quota = quotaBytes ?? readings.quotaBytes.value;
     const size = readings.dbSizeBytes.value;
-    if (quota === undefined || size === undefined || size <= quota * below) return [];
+    if (quota === undefined || size === undefined || size <= quota * maxUsedRatio) return [];
     return [`${label} uses ${formatRatio(size / quota)} of its quota`];
   });
 }

@@ -25,7 +25,7 @@ import { describeLagging, findChangeBlocker, findDisarmBlocker, findLeaderBlocke
 import { formatDbSizes, isFullOfLiveData, listFullMembers, shouldDefragment } from './space.ts';
 
 /** `skip` means that the step is no longer needed. `stop` means that it and all later steps are unsafe. */
-export type StepVerdict = { readonly go: 'on' } | { readonly go: 'skip' | 'stop'; readonly reason: string };
+export type StepVerdict = { readonly kind: 'on' } | { readonly kind: 'skip' | 'stop'; readonly reason: string };
 
 type StepDefinition<T extends PlanStep> = {
   /** Such a step is recorded as an event, and runs only while the cluster is safe to change. */
@@ -33,7 +33,7 @@ type StepDefinition<T extends PlanStep> = {
   /** Replaces the default safety check, `findChangeBlocker`. */
   readonly findBlocker?: ((step: T, view: ClusterView) => NoPlan | undefined) | undefined;
   /** The plan succeeds even if this step fails. */
-  readonly optional?: boolean | undefined;
+  readonly isOptional?: boolean | undefined;
   /** A short noun phrase: "the compaction". */
   readonly name: (step: T) => string;
   /** The step's line in the printed plan. */
@@ -49,7 +49,7 @@ type StepDefinition<T extends PlanStep> = {
 const getDefinition = (step: PlanStep) => definitions[step.kind] as StepDefinition<PlanStep>;
 
 export const changesCluster = (step: PlanStep): boolean => getDefinition(step).changesCluster ?? false;
-export const isOptionalStep = (step: PlanStep): boolean => getDefinition(step).optional ?? false;
+export const isOptionalStep = (step: PlanStep): boolean => getDefinition(step).isOptional ?? false;
 export const isDisruptive = (step: PlanStep): boolean => getDefinition(step).isDisruptive ?? false;
 /** Whether the step relies on the other members being able to store writes. */
 export const needsHealthyPeers = (step: PlanStep): boolean => changesCluster(step) || isDisruptive(step);
@@ -66,9 +66,9 @@ export function checkStep(step: PlanStep, view: ClusterView): StepVerdict {
   return blocker === undefined ? (check?.(step, view) ?? proceed) : stopRun(blocker.reason);
 }
 
-const proceed: StepVerdict = { go: 'on' };
-const skip = (reason: string): StepVerdict => ({ go: 'skip', reason });
-export const stopRun = (reason: string): StepVerdict => ({ go: 'stop', reason });
+const proceed: StepVerdict = { kind: 'on' };
+const skip = (reason: string): StepVerdict => ({ kind: 'skip', reason });
+export const stopRun = (reason: string): StepVerdict => ({ kind: 'stop', reason });
 
 export const compactionCaution = 'Clients that read or watch an older revision get an error and must start over.';
 
@@ -92,7 +92,7 @@ const defragment: StepDefinition<DefragmentStep> = {
   isDisruptive: true,
   name: ({ member }) => `the defragmentation of ${member.label}`,
   describe: ({ member, sizeBytes, inUseBytes, seconds, isLeader, movesLeader, condition }) => {
-    const clause = condition === undefined ? '' : ` if the rule is true at that point (now ${condition.now})`;
+    const clause = condition === undefined ? '' : ` if the rule is true at that point (now ${condition.isMet})`;
     const details = [
       formatDbSizes(sizeBytes, inUseBytes),
       seconds === undefined ? '' : `its clients are blocked for about ${formatDuration(Math.max(1, seconds))}`,
@@ -184,13 +184,13 @@ const compare: StepDefinition<CompareStep> = {
 };
 
 const countKeys: StepDefinition<CountKeysStep> = {
-  optional: true,
+  isOptional: true,
   name: () => 'the key count',
   describe: () => 'count the keys, to see what fills the database',
 };
 
 const growth: StepDefinition<GrowthStep> = {
-  optional: true,
+  isOptional: true,
   name: () => 'the search for writers',
   describe: ({ seconds }) =>
     `watch writes for ${formatDuration(seconds)} to see who will fill it again and when (without a local WAL, one member sends all writes)`,

@@ -1,6 +1,6 @@
 import type { Check } from '../checks/check.ts';
 import type { Severity } from '../core/severity.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 
@@ -28,11 +28,13 @@ export function getPendingSeconds(
  */
 export function getAlertDelay(
   finding: Finding,
-  { waits, causes }: Pick<ClusterView, 'waits' | 'causes'>,
+  { alertDelays, causes }: Pick<ClusterView, 'alertDelays' | 'causes'>,
   fallback = 0,
 ): number {
-  const delay = waits?.[finding.check];
-  if (waits === undefined || delay !== undefined || finding.severity === 'critical') return delay ?? fallback;
+  const delay = alertDelays?.[finding.check];
+  if (alertDelays === undefined || delay !== undefined || finding.severity === 'critical') return delay ?? fallback;
   const checks = causes.find(({ explains }) => explains.includes(finding))?.because ?? [];
-  return checks.length === 0 ? fallback : Math.max(fallback, Math.min(...checks.map((check) => waits[check] ?? 0)));
+  return checks.length === 0
+    ? fallback
+    : Math.max(fallback, Math.min(...checks.map((check) => alertDelays[check] ?? 0)));
 }

@@ -3,7 +3,7 @@ import type { Check } from '../checks/check.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import { compareSeverity, maxSeverity } from '../core/severity.ts';
 import { hasNoData, hasResponded } from '../sample/access.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type AlertDelay, getPendingSeconds } from './alert-delay.ts';
@@ -100,10 +100,10 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
       states.delete(key);
       return undefined;
     }
-    state.alert = { ...before, goneAt: state.goneSince.at };
+    state.alert = { ...before, absentSince: state.goneSince.at };
     if (now.ms - state.goneSince.ms < (state.check.clearSeconds ?? 0) * 1000) return undefined;
     const clearedAt = state.goneSince.at;
-    const alert = { ...before, goneAt: undefined, clearedAt, ...(isMemberRemoved && { isMemberRemoved }) };
+    const alert = { ...before, absentSince: undefined, clearedAt, ...(isMemberRemoved && { isMemberRemoved }) };
     states.delete(key);
     resolved = [{ alert, ms: state.goneSince.ms }, ...resolved].slice(0, maxResolvedAlerts);
     return toChange(before, alert, state, state.goneSince);
@@ -135,7 +135,7 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
       const isAllUnreachable = facts.members.every(({ sample }) => hasNoData(sample));
       for (const [key, state] of states) {
         const member = facts.members.find(({ id }) => id === state.finding.subject);
-        if (present.has(key) || isAllUnreachable || state.check.unknown?.(facts, member)) continue;
+        if (present.has(key) || isAllUnreachable || state.check.isInconclusive?.(facts, member)) continue;
         const change = updateMissing(key, state, now, state.finding.subjectType === 'member' && member === undefined);
         if (change) changes.push(change);
       }
@@ -169,7 +169,7 @@ export function describeResolvedAlert(alert: Alert, seconds: number): string {
   if (alert.isMemberRemoved) return 'is no longer a member';
   const check = findCheck(alert.check);
   const after = `after ${alert.preexisting && alert.flaps === 0 ? 'at least ' : ''}${formatDuration(seconds)}`;
-  return check?.cleared?.(alert, after) ?? `${check?.title ?? alert.check}: resolved ${after}`;
+  return check?.formatCleared?.(alert, after) ?? `${check?.title ?? alert.check}: resolved ${after}`;
 }
 
 function trackFinding(finding: Finding, since: Timestamp, preexisting: boolean): TrackedFinding | undefined {
@@ -194,7 +194,15 @@ function reopenAlert(alert: Alert): Alert {
 
 function updateAlert(alert: Alert, { finding, foundAt, range }: TrackedFinding): Alert {
   const severity = maxSeverity(alert.severity, finding.severity);
-  return { ...alert, ...range, goneAt: undefined, finding, foundAt, subjectName: finding.subjectName, severity };
+  return {
+    ...alert,
+    ...range,
+    absentSince: undefined,
+    finding,
+    lastMeasuredAt: foundAt,
+    subjectName: finding.subjectName,
+    severity,
+  };
 }
 
 function toChange(before: Alert | undefined, alert: Alert, { check, since }: TrackedFinding, at: Timestamp) {

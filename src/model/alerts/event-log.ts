@@ -39,12 +39,12 @@ export function deriveEvents(
 
 export const formatResolvedNotice = (text: string): string => `resolved: ${text}`;
 
-const tagEvents = (about: EventEntry['about'], events: readonly EventEntry[]): EventEntry[] =>
-  events.map((event) => ({ ...event, about }));
+const tagEvents = (category: EventEntry['category'], events: readonly EventEntry[]): EventEntry[] =>
+  events.map((event) => ({ ...event, category }));
 
 function toStartEvent(sample: ClusterSample): EventEntry {
   const details = [plural(sample.members, '# member'), `interval ${formatDuration(sample.intervalSeconds)}`];
-  return { at: sample.at, kind: 'INFO', about: 'start', ...withDetails('etcdoc started', details) };
+  return { at: sample.at, kind: 'INFO', category: 'start', ...withDetails('etcdoc started', details) };
 }
 
 function listMarkEvents(sample: ClusterSample): EventEntry[] {
@@ -123,7 +123,7 @@ function toAlertEvent(
   { kind, alert, check, seconds }: AlertChange,
   causes: readonly Cause[],
 ): EventEntry | undefined {
-  if (check.silent || alert.flaps > maxLoggedFlaps) return undefined;
+  if (check.omitsEvents || alert.flaps > maxLoggedFlaps) return undefined;
   const subject = alert.subject === 'cluster' ? undefined : alert.subject;
   const base = { at: sample.at, subject, subjectName: subject && alert.subjectName, alertKey: alert.key };
   if (kind !== 'cleared') {
@@ -150,7 +150,7 @@ const stepTexts: Readonly<Record<NodeStep, string>> = {
 };
 
 function listStepEvents(moment: Moment): EventEntry[] {
-  const changes = moment.changes('nodeSteps');
+  const changes = moment.changes('maintenances');
   const change = changes.at(-1);
   if (change?.sampleNumber !== moment.sampleNumber) return [];
   const previous = changes.at(-2)?.value;
@@ -168,7 +168,9 @@ const listNewSteps = (current: NodeMaintenance, before: NodeMaintenance | undefi
   (Object.keys(stepTexts) as NodeStep[]).filter((step) => {
     const at = current[`${step}At`];
     if (at === undefined || at === before?.[`${step}At`]) return false;
-    return step === 'down' ? !current.foundDown && !current.unplanned : before !== undefined || at === current.seenAt;
+    return step === 'down'
+      ? !current.wasAlreadyDown && !current.isUnplanned
+      : before !== undefined || at === current.seenAt;
   });
 
 /** Cordons and uncordons of nodes without a member, as read from the WAL. */
@@ -181,7 +183,7 @@ function listCordonEvents(moment: Moment): EventEntry[] {
   const isDeleted = ({ name }: CordonedNode) =>
     moment.sample.writes?.nodes?.findLast((node) => node.name === name)?.state === 'deleted';
   const released = before.filter((node) => !isAmong(change.value, node));
-  const maintenances = moment.changes('nodeSteps').at(-1)?.value ?? [];
+  const maintenances = moment.changes('maintenances').at(-1)?.value ?? [];
   const memberNodes = maintenances.map(({ node }) => node);
   const nodesByChange = {
     // Skip nodes that were already cordoned when first seen.

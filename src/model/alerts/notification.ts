@@ -12,7 +12,7 @@ export type AlertNotification = {
   readonly occasion: AlertChangeKind | 'repeated';
   readonly alert: Alert;
   /** The finding cannot be measured, or it has disappeared and the alert is about to resolve. */
-  readonly findingGone?: boolean | undefined;
+  readonly isFindingGone?: boolean | undefined;
   /** The current severity. `alert.severity` is the worst so far. */
   readonly severity: Severity;
   /** Undefined if the subject is the cluster, an endpoint or a file. */

@@ -1,6 +1,6 @@
 import { isDue } from '../../util/time.ts';
 import { findCause } from '../causes/causes.ts';
-import { quietChecks } from '../checks/checks.ts';
+import { nonAlertingChecks } from '../checks/checks.ts';
 import { compareSeverity, type Severity } from '../core/severity.ts';
 import { formatStatusLine } from '../summary/status-line.ts';
 import type { Alert } from '../view/finding.ts';
@@ -16,7 +16,7 @@ type Notifier = {
   raiseSelfAlert(alert: Alert, at: number, mono: number): NotificationBatch;
   /** All firing alerts, worst first, including those reported by other daemons. */
   readonly firing: readonly AlertNotification[];
-  setRepeat(seconds: number): void;
+  setRepeatSeconds(seconds: number): void;
 };
 
 export type NotificationBatch = {
@@ -37,7 +37,7 @@ type FiringAlert = {
   /** The severity at the last change or report, used to detect escalation. */
   readonly severity: Severity;
   /** Whether this daemon was responsible for the alert at the last sample. */
-  readonly ours: boolean;
+  readonly isOwned: boolean;
   readonly handedOverMono?: number | undefined;
   readonly reportedMono?: number | undefined;
   readonly goneMono?: number | undefined;
@@ -55,7 +55,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
     const last = before && { ...before.notification.alert, severity: before.severity };
     const current = { ...alert, raisedAt: Math.min(alert.raisedAt, last?.raisedAt ?? alert.raisedAt) };
     const change = classifyAlertChange(last ?? ended.get(alert.key), { ...current, severity });
-    const takenOver = isOwned && before?.ours === false;
+    const takenOver = isOwned && before?.isOwned === false;
     const repeated = isDue(mono, before?.reportedMono, repeatSeconds, view.intervalSeconds);
     const reported = isOwned && (change !== undefined || takenOver || repeated);
     const occasion = change ?? (before?.reportedMono === undefined ? 'raised' : 'repeated');
@@ -64,8 +64,8 @@ export function createNotifier(repeatSeconds: number): Notifier {
     firing.set(alert.key, {
       notification,
       severity: unchanged?.severity ?? severity,
-      ours: isOwned,
-      handedOverMono: before?.ours && !isOwned ? mono : before?.handedOverMono,
+      isOwned,
+      handedOverMono: before?.isOwned && !isOwned ? mono : before?.handedOverMono,
       reportedMono: reported ? mono : before?.reportedMono,
     });
     return toBatch(notification, change !== undefined, reported);
@@ -85,7 +85,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
     const resolved: AlertNotification = { ...notification, at: view.at, state: 'resolved', occasion: 'cleared', alert };
     // The daemon that took over might never have seen the alert. A duplicate resolution is better than none.
     const justHandedOver = mono - (before.handedOverMono ?? Number.NEGATIVE_INFINITY) <= 2000 * view.intervalSeconds;
-    const isOwned = before.ours || justHandedOver || ownsAlert(alert);
+    const isOwned = before.isOwned || justHandedOver || ownsAlert(alert);
     return toBatch(resolved, true, isOwned && reportedMono !== undefined);
   }
 
@@ -95,7 +95,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
         (alert) =>
           alert.clearedAt === undefined &&
           alert.finding.severity !== 'info' &&
-          !quietChecks.includes(alert.check) &&
+          !nonAlertingChecks.includes(alert.check) &&
           (firing.has(alert.key) || !findCause(alert, view.causes)?.isInGracePeriod),
       );
       const keys = new Set(present.map(({ key }) => key));
@@ -119,7 +119,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
       const notification: AlertNotification = { kind: 'alert', at, state: 'firing', occasion, alert, severity };
       // Insert it first, so that its resolution is reported before the others.
       firing.delete(alert.key);
-      firing = new Map([[alert.key, { notification, severity, ours: true, reportedMono: mono }], ...firing]);
+      firing = new Map([[alert.key, { notification, severity, isOwned: true, reportedMono: mono }], ...firing]);
       return { changes: before ? [] : [notification], reported: [notification] };
     },
     get firing() {
@@ -127,7 +127,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
         .map(({ notification }) => notification)
         .sort((a, b) => compareSeverity(a.severity, b.severity) || a.alert.raisedAt - b.alert.raisedAt);
     },
-    setRepeat(seconds) {
+    setRepeatSeconds(seconds) {
       repeatSeconds = seconds;
     },
   };
@@ -146,7 +146,7 @@ function toFiring(view: ClusterView, alert: Alert, occasion: AlertNotification['
     state: 'firing',
     occasion,
     alert,
-    findingGone: !hasFinding(alert, view),
+    isFindingGone: !hasFinding(alert, view),
     severity: alert.finding.severity,
     memberId: alert.finding.subjectType === 'member' ? alert.subject : undefined,
     endpoint: findEndpoint(view, alert),
@@ -187,7 +187,7 @@ export function createQuietNotifier(): (view: ClusterView, ownsAlert: AlertFilte
   let sent: readonly Alert[] = [];
   return ({ at, alerts }, ownsAlert) => {
     const isSent = ({ key, raisedAt }: Alert) => sent.some((old) => old.key === key && old.raisedAt === raisedAt);
-    const quiet = alerts.filter(({ check }) => quietChecks.includes(check));
+    const quiet = alerts.filter(({ check }) => nonAlertingChecks.includes(check));
     const unsent = quiet.filter((alert) => alert.clearedAt === undefined && !isSent(alert) && ownsAlert(alert));
     sent = [...quiet.filter(isSent), ...unsent];
     return unsent.map((alert) => ({ kind: 'quiet', at, alert }));

@@ -76,7 +76,7 @@ function isCausedByReboot({ check, subject, severity }: Finding, tags: readonly 
     const steps = isRebooting(context, member) ? findPlannedReboot(view, member) : undefined;
     if (steps === undefined || check === 'planned-reboot') return false;
     if (subject === member.id || (check === 'quorum-margin' && severity !== 'critical')) return true;
-    return steps.led && tags.includes('election') && measureRebootSeconds(view, steps) <= timings.failoverSeconds;
+    return steps.wasLeader && tags.includes('election') && measureRebootSeconds(view, steps) <= timings.failoverSeconds;
   });
 }
 
@@ -85,12 +85,12 @@ const retainSeconds = 10;
 
 /** Keeps the recent findings of a member that responds but has no metrics in this sample. */
 function retainFindings({ view, findings, alerts }: CauseContext): readonly Finding[] {
-  return alerts.flatMap(({ check, subject, finding, foundAt = 0, goneAt, clearedAt }) => {
-    if (clearedAt !== undefined || goneAt !== undefined || finding.severity === 'info') return [];
+  return alerts.flatMap(({ check, subject, finding, lastMeasuredAt = 0, absentSince, clearedAt }) => {
+    if (clearedAt !== undefined || absentSince !== undefined || finding.severity === 'info') return [];
     if (findings.some((other) => other.check === check && other.subject === subject)) return [];
     const member = view.members.find(({ id }) => id === subject);
-    if (member?.access !== 'api-only' || view.at - foundAt > retainSeconds * 1000) return [];
-    return findCheck(check)?.unknown?.(view, member) ? { ...finding, isCarriedOver: true } : [];
+    if (member?.access !== 'api-only' || view.at - lastMeasuredAt > retainSeconds * 1000) return [];
+    return findCheck(check)?.isInconclusive?.(view, member) ? { ...finding, isCarriedOver: true } : [];
   });
 }
 

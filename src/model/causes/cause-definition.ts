@@ -6,7 +6,7 @@ import { isPresent, type Optional, type Step } from '../core/step.ts';
 import type { ChartId, ProblemTraits } from '../core/traits.ts';
 import type { Moment } from '../history/moment.ts';
 import type { CauseId, Confidence } from '../view/cause.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 
@@ -15,7 +15,7 @@ export type CauseDefinition = ProblemTraits & {
   readonly id: CauseId;
   readonly title: string;
   /** The data that `find` reads, for the generated documentation. */
-  readonly reads: string;
+  readonly inputs: string;
   /** At severity info, the screen shows the cause as a note. */
   readonly isNote?: true;
   /** Another field of the status line already shows the cause. */
@@ -42,7 +42,7 @@ export type PossibleCause = {
   /** The alternative that was ruled out, such as "not a crash: ...". */
   readonly against?: string | undefined;
   /** The symptom, such as "slow commits", if a saturated host CPU could produce it too. */
-  readonly canBeCpu?: Optional<string>;
+  readonly cpuSymptom?: Optional<string>;
   /** Safest first. */
   readonly steps: readonly Optional<Detailed<Step>>[];
   readonly dont?: string | undefined;

@@ -2,9 +2,9 @@ import type { Cause } from '../view/cause.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { CauseDefinition } from './cause-definition.ts';
 import { clusterMismatch } from './config/cluster-mismatch.ts';
+import { duplicateName } from './config/duplicate-name.ts';
 import { endpointsUnlisted } from './config/endpoints-unlisted.ts';
 import { proxySet } from './config/proxy-set.ts';
-import { sameName } from './config/same-name.ts';
 import { timeoutsDiffer } from './config/timeouts-differ.ts';
 import { busyHost } from './host/busy-host.ts';
 import { clockDrift } from './host/clock-drift.ts';
@@ -20,17 +20,17 @@ import { nodesCordoned, plannedReboot } from './members/node-maintenance.ts';
 import { restart, restartRisk } from './members/restart.ts';
 import { downgradeInProgress, upgradeInProgress } from './members/upgrade-downgrade.ts';
 import { addressUnknown } from './network/address-unknown.ts';
-import { noAnswer } from './network/no-answer.ts';
+import { clusterUnreachable } from './network/cluster-unreachable.ts';
 import { partition } from './network/partition.ts';
 import { slowNetwork } from './network/slow-network.ts';
-import { entriesNotStored } from './raft/entries-not-stored.ts';
 import { leaderFlapping } from './raft/leader-flapping.ts';
 import { notCatchingUp, snapshotFailing } from './raft/not-catching-up.ts';
 import { quorumLost } from './raft/quorum-lost.ts';
+import { replicationStalled } from './raft/replication-stalled.ts';
 import { certificate } from './security/certificate.ts';
 import { peerCertificate } from './security/peer-certificate.ts';
 import { dataDiffers } from './storage/data-differs.ts';
-import { fragmentation, noCompaction, quotaDiffers, quotaExhausted, quotaSoon } from './storage/database-size.ts';
+import { fragmentation, noCompaction, quotaDiffers, quotaExhausted, quotaNearlyFull } from './storage/database-size.ts';
 import { defragmentation } from './storage/defragmentation.ts';
 import { earlierStall, recentStall } from './storage/past-stall.ts';
 import { dataRollback } from './storage/rollback.ts';
@@ -46,7 +46,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   expensiveCalls,
   busyHost,
   memberStarting,
-  noAnswer,
+  clusterUnreachable,
   addressUnknown,
   quorumLost,
   dataRollback,
@@ -54,7 +54,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   plannedReboot,
   timeoutsDiffer,
   partition,
-  entriesNotStored,
+  replicationStalled,
   memberHung,
   upgradeInProgress,
   downgradeInProgress,
@@ -67,7 +67,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   overload,
   leaderFlapping,
   leaseLeak,
-  quotaSoon,
+  quotaNearlyFull,
   quotaDiffers,
   runawayWriter,
   noCompaction,
@@ -80,7 +80,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   restartRisk,
   resourceLeak,
   recentStall,
-  sameName,
+  duplicateName,
   proxySet,
   clockDrift,
   writeBurst,

@@ -7,7 +7,7 @@ import { getSecondsSinceRestart } from '../history/member-history.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CauseContext } from './cause-definition.ts';

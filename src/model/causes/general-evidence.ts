@@ -29,12 +29,12 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
     ...differences.map((text) => (member && cause.confidence === 'high' ? detail(text) : text)),
   ];
   if (host === undefined) return differences.length === 0 ? cause : { ...cause, evidence };
-  if (!cause.canBeCpu) return { ...cause, evidence: [...evidence, describeSaturation(host)] };
+  if (!cause.cpuSymptom) return { ...cause, evidence: [...evidence, describeSaturation(host)] };
   const brief = `The host CPU of ${joinLabels(saturated)} is saturated`;
   return {
     ...cause,
     confidence: 'low',
-    headline: `${brief}, which possibly causes the ${cause.canBeCpu}.`,
+    headline: `${brief}, which possibly causes the ${cause.cpuSymptom}.`,
     brief,
     effect: 'Reads and writes work, but can be slow.',
     against: undefined,

@@ -8,7 +8,7 @@ import { type AnyMetricId, getReading, isInRegistry } from '../metrics/custom-me
 import { type CheckTraits, type Levels, type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { CheckThresholds, LevelsLookup } from '../metrics/thresholds.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding, UnmeasuredCheck } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 
@@ -17,7 +17,7 @@ export type Check = CheckTraits & {
   readonly id: CheckId;
   readonly title: string;
   /** For the documentation only, like `thresholdUnit`. */
-  readonly reads: string;
+  readonly inputs: string;
   readonly thresholdUnit?: string | undefined;
   /** Set if the check reads a single metric. The list of passed checks shows its values. */
   readonly metric?: AnyMetricId | undefined;
@@ -37,13 +37,13 @@ export type Check = CheckTraits & {
   /** Returns the reason if the check can never apply to these members. It then counts as disabled, not passed. */
   readonly notApplicable?: ((members: readonly MemberView[]) => string | undefined) | undefined;
   /** Whether the member or cluster cannot be measured now, in which case its alert keeps its state. */
-  readonly unknown?: ((facts: Facts, member: MemberView | undefined) => boolean) | undefined;
+  readonly isInconclusive?: ((facts: Facts, member: MemberView | undefined) => boolean) | undefined;
   /** Overrides the default event text for a cleared alert. `after` is a phrase such as "after 40s". */
-  readonly cleared?: ((alert: Alert, after: string) => string) | undefined;
+  readonly formatCleared?: ((alert: Alert, after: string) => string) | undefined;
   /** Set if another event already reports the same. */
-  readonly silent?: boolean | undefined;
+  readonly omitsEvents?: boolean | undefined;
   /** If set, the daemon only logs one info line. */
-  readonly quiet?: boolean | undefined;
+  readonly neverAlerts?: boolean | undefined;
 };
 
 type MemberEvaluator = (member: MemberView, context: CheckContext, facts: Facts) => CheckFinding | undefined;
@@ -63,10 +63,10 @@ export type CheckContext = {
   /** The member that this daemon is responsible for. Without its metrics, nobody monitors its disk. */
   readonly localId?: string | undefined;
   /** This check's thresholds, including overrides from the config file. */
-  readonly bounds: Levels & CheckThresholds;
+  readonly thresholds: Levels & CheckThresholds;
 };
 
-export type SharedCheckContext = Omit<CheckContext, 'bounds'>;
+export type SharedCheckContext = Omit<CheckContext, 'thresholds'>;
 
 export const toMemberSubject = ({ id, label }: Pick<MemberView, 'id' | 'label'>) =>
   ({ subjectType: 'member', subject: id, subjectName: label }) as const;
@@ -147,8 +147,8 @@ export function explainUnknownMetric(metric: AnyMetricId, unknown: UnknownValue)
   const { reason } = unknown;
   const { text } = unknownReasons[reason];
   if (reason !== 'not-exposed' || !isInRegistry(metric)) return { reason, text };
-  const { needs, sinceVersion } = metricRegistry[metric];
-  if (needs) return { text: `exposed only with ${needs}` };
+  const { requiredOption, sinceVersion } = metricRegistry[metric];
+  if (requiredOption) return { text: `exposed only with ${requiredOption}` };
   return { reason, text: sinceVersion ? `${text} (since ${sinceVersion})` : text };
 }
 

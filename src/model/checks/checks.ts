@@ -13,7 +13,7 @@ import { leaseLeakCheck } from './load/lease-leak.ts';
 import { requestsRefusedCheck } from './load/requests-refused.ts';
 import { steadyGrowthCheck } from './load/steady-growth.ts';
 import { unusualCpuCheck } from './load/unusual-cpu.ts';
-import { unusualWritesCheck, writeLoadCheck } from './load/unusual-writes.ts';
+import { unusualWritesCheck, writeLoadCheck } from './load/write-rate.ts';
 import { memberDownCheck, memberRestartedCheck, metricsUnavailableCheck } from './members/availability.ts';
 import {
   evenMembersCheck,
@@ -23,7 +23,7 @@ import {
   sameNameCheck,
   tooManyMembersCheck,
 } from './members/membership.ts';
-import { pastTroubleCheck } from './members/past-trouble.ts';
+import { pastFailuresCheck } from './members/past-failures.ts';
 import { levelChecks } from './metric-levels.ts';
 import { addressUnknownCheck } from './network/address-unknown.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './network/endpoints.ts';
@@ -37,7 +37,7 @@ import { accessDeniedCheck } from './security/access-denied.ts';
 import { peerCertificateCheck } from './security/peer-certificate.ts';
 import { certExpiryCheck, clientUrlCheck } from './security/tls.ts';
 import { alarmCorruptCheck, alarmNospaceCheck, alarmUnknownCheck } from './storage/alarms.ts';
-import { compactionCheck, fragmentationCheck, growthCheck } from './storage/database-size.ts';
+import { compactionCheck, fragmentationCheck, growthForecastCheck } from './storage/database-size.ts';
 import { diskSpaceCheck, fileSystemHungCheck } from './storage/file-system.ts';
 import { defragInFlightCheck, snapshotInFlightCheck } from './storage/in-flight.ts';
 import { rollbackCheck } from './storage/rollback.ts';
@@ -75,7 +75,7 @@ export const checks: readonly Check[] = [
   alarmCorruptCheck,
   alarmUnknownCheck,
   fragmentationCheck,
-  growthCheck,
+  growthForecastCheck,
   diskSpaceCheck,
   compactionCheck,
   ...levelChecks,
@@ -106,7 +106,7 @@ export const checks: readonly Check[] = [
   failuresRisingCheck,
   steadyGrowthCheck,
   memberDiffersCheck,
-  pastTroubleCheck,
+  pastFailuresCheck,
 ];
 
 const metricCheckIds = metricIds.flatMap((id) => metricRegistry[id].check?.id ?? metricRegistry[id].checkedBy ?? []);
@@ -121,7 +121,9 @@ export const lowerThresholdChecks: readonly CheckId[] = checks
   .filter(({ levels }) => levels?.below)
   .map(({ id }) => id);
 
-export const quietChecks: readonly CheckId[] = checks.filter(({ quiet }) => quiet).map(({ id }) => id);
+export const nonAlertingChecks: readonly CheckId[] = checks
+  .filter(({ neverAlerts }) => neverAlerts)
+  .map(({ id }) => id);
 
 export const listChecksTagged = (...requested: readonly CheckTag[]): readonly CheckId[] =>
   checks.filter(({ tags }) => tags?.some((tag) => requested.includes(tag))).map(({ id }) => id);

@@ -1,7 +1,7 @@
 import { memoizeRecent, toList } from '../../util/collections.ts';
 import { sortBySeverity } from '../core/severity.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
 import {
   type CheckContext,
@@ -28,7 +28,7 @@ export function evaluateChecks(facts: Facts, shared: SharedCheckContext, thresho
   const { moment, getLevels, alerts, etcdctl, localId } = shared;
   for (const check of listEnabledChecks(thresholds)) {
     const { id } = check;
-    const context: CheckContext = { moment, getLevels, alerts, etcdctl, localId, bounds: check.levels };
+    const context: CheckContext = { moment, getLevels, alerts, etcdctl, localId, thresholds: check.levels };
     if (check.evaluateMember)
       for (const member of facts.members) {
         const finding = check.evaluateMember(member, context, facts);

@@ -20,21 +20,21 @@ export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
   return {
     ...rule,
     title,
-    reads: metric,
+    inputs: metric,
     metric,
     clearSeconds: rule.clearSeconds ?? 10,
     evaluateMember: (member, { getLevels }, facts) => {
       const breach = toBreach(getReading(member, metric), getLevels(metric));
       if (breach === undefined) return undefined;
       const { value, threshold } = breach;
-      const { title: fullTitle, brief = fullTitle, unit } = getMetric(facts, metric);
+      const { title: fullTitle, shortTitle = fullTitle, unit } = getMetric(facts, metric);
       const comparison = formatComparison(value, threshold, unit, getLevels(metric)?.below === true);
-      const shorter = [`${brief} ${comparison}`, `${brief} ${formatValue(value, unit)}`];
+      const shorter = [`${shortTitle} ${comparison}`, `${shortTitle} ${formatValue(value, unit)}`];
       return { ...breach, unit, text: `${fullTitle} ${comparison}`, shorter, remedy: rule.remedy, source: rule.source };
     },
     unmeasured: (facts, { getLevels }) => (hasThresholds(getLevels(metric)) ? listMissingReadings(facts, metric) : []),
-    unknown: (_, member) => inconclusiveReasons.has(member && getReading(member, metric).unknown?.reason),
-    cleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {
+    isInconclusive: (_, member) => inconclusiveReasons.has(member && getReading(member, metric).unknown?.reason),
+    formatCleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {
       const worst = value < threshold ? formatExtreme('min', min, unit) : formatExtreme('max', max, unit);
       return `${title} is back to normal ${after}${worst}`;
     },

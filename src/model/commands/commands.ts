@@ -3,7 +3,7 @@ import { quoteShellArg } from '../../util/strings.ts';
 import { addRemark, type CommandStep, onHost, type Step, type SuggestedAction } from '../core/step.ts';
 import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
-import { buildHostStep, buildLogStep } from './distribution.ts';
+import { buildHostStep, buildLogStep } from './distribution-profile.ts';
 import { type DistributionId, genericProfile, getDistributionProfile } from './distributions.ts';
 import {
   type Addressable,
@@ -35,7 +35,7 @@ export type Commands = {
   /** See `buildLogStep`. */
   readonly logs: (target: CommandTarget, remark?: string) => CommandStep;
   /** Shows whether etcd is running on a member's host. */
-  readonly state: (target: CommandTarget, remark?: string) => CommandStep;
+  readonly processStatus: (target: CommandTarget, remark?: string) => CommandStep;
   /** Runs etcdoc against the same cluster, through the member `via` if that matters. */
   readonly etcdoc: (args: string, remark?: string, via?: CommandTarget) => CommandStep;
   readonly etcdctl: (member: CommandTarget, command: EtcdctlCommand, ...args: readonly string[]) => CommandStep;
@@ -55,16 +55,16 @@ export type Commands = {
   readonly showClientCertificates: readonly CommandStep[];
   /** Adds instructions for getting a shell, on distributions whose hosts have none. */
   readonly addShellHint: (step: Step) => Step;
-  readonly certificates: Step;
+  readonly renewCertificates: Step;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
   readonly stopEtcd: (member: CommandTarget) => Step;
   /** Makes a host without data join through `peer`, where the distribution adds the member itself. */
   readonly rejoin: (host: string, peer: CommandTarget | undefined) => readonly Step[];
   /** The distribution's procedure for rebuilding the cluster from one member. Undefined if etcd's tools are used. */
-  readonly newCluster: (survivor: CommandTarget) => RecoverySteps | undefined;
+  readonly recovery: (survivor: CommandTarget) => RecoverySteps | undefined;
   /** Whether etcdoc discovers the local member, and so needs no endpoint. */
-  readonly findsMember: boolean;
+  readonly discoversLocalMember: boolean;
   /** The hosts that etcdctl in this shell would reach through a proxy, and the variable that sets the proxy. */
   readonly proxied: { readonly variable: string; readonly hosts: readonly string[] } | undefined;
   /** The command that exports the ETCDCTL_* variables. Undefined if they are already set or not needed. */
@@ -107,7 +107,9 @@ export function createCommands(
       short: `${executable} ${args}`,
       needsExports: true,
       ...(profile.lacksEtcdctl && { where: `with your own etcdctl (${profile.name} does not include one)` }),
-      ...(connection.isNotForEtcdctl && { where: `${locateStep(first).where ?? ''} ${plainCopiesHint}`.trimStart() }),
+      ...(connection.needsTlsConversion && {
+        where: `${locateStep(first).where ?? ''} ${plainCopiesHint}`.trimStart(),
+      }),
     };
   }
 
@@ -171,7 +173,7 @@ export function createCommands(
 
   return {
     logs: (target, remark) => buildLogStep(profile, target, remark),
-    state: (target, remark) => ({ ...buildHostStep(profile, 'state', target), remark }),
+    processStatus: (target, remark) => ({ ...buildHostStep(profile, 'state', target), remark }),
     etcdoc,
     etcdctl: buildMemberCommand,
     rescue: (remark) =>
@@ -206,23 +208,23 @@ export function createCommands(
       path === undefined ? [] : { command: `openssl x509 -noout -subject -issuer -enddate -in ${quoteShellArg(path)}` },
     ),
     addShellHint: (step) =>
-      typeof step === 'object' && step.needsShell && profile.shell !== undefined
-        ? { ...step, where: `${step.where}, ${profile.shell}` }
+      typeof step === 'object' && step.needsShell && profile.shellHint !== undefined
+        ? { ...step, where: `${step.where}, ${profile.shellHint}` }
         : step,
-    certificates: profile.certificates,
+    renewCertificates: profile.certRenewal,
     addsMembers: profile.addsMembers,
     stopEtcd: (member) =>
-      profile.rejoin ? onHost(member, profile.rejoin.stop, 'stops its etcd') : `Stop etcd on ${member.label}`,
+      profile.rejoin ? onHost(member, profile.rejoin.stopCommand, 'stops its etcd') : `Stop etcd on ${member.label}`,
     rejoin: (host, peer) =>
       profile.rejoin?.join(host, peer) ?? [
         `Join ${host} to the cluster as a new node. The distribution adds the member`,
       ],
-    newCluster: (survivor) =>
-      profile.newCluster && {
-        save: profile.newCluster.save?.(survivor),
-        steps: profile.newCluster.steps(survivor, connection),
+    recovery: (survivor) =>
+      profile.recovery && {
+        save: profile.recovery.save?.(survivor),
+        steps: profile.recovery.steps(survivor, connection),
       },
-    findsMember: distribution !== undefined,
+    discoversLocalMember: distribution !== undefined,
     proxied:
       connection.proxy && proxiedHosts.length > 0
         ? { variable: connection.proxy.variable, hosts: proxiedHosts }

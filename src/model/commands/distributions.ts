@@ -1,6 +1,6 @@
 import { quoteShellArg } from '../../util/strings.ts';
 import type { Step } from '../core/step.ts';
-import type { BackupLocations, DistributionProfile, ServerLogLocation } from './distribution.ts';
+import type { BackupLocations, DistributionProfile, ServerLogLocation } from './distribution-profile.ts';
 import { buildTalosctl, type CommandTarget } from './endpoint.ts';
 import {
   type ConnectionSettings,
@@ -50,8 +50,8 @@ const kubeadm: DistributionProfile = {
   name: 'kubeadm',
   manifest: '/etc/kubernetes/manifests/etcd.yaml',
   logs: [podLogs],
-  state: 'crictl ps -a --name etcd',
-  certificates: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
+  statusCommand: 'crictl ps -a --name etcd',
+  certRenewal: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
   addsMembers: true,
   bundlesEtcd: true,
   etcdctl: execInPod(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
@@ -60,8 +60,8 @@ const kubeadm: DistributionProfile = {
 const createServiceProfile = (name: string, unit = 'etcd'): DistributionProfile => ({
   name,
   logs: [{ unit }],
-  state: `systemctl status ${unit}`,
-  certificates: showExpiryStep,
+  statusCommand: `systemctl status ${unit}`,
+  certRenewal: showExpiryStep,
   addsMembers: false,
 });
 
@@ -71,22 +71,22 @@ export const genericProfile: DistributionProfile = {
   logs: [podLogs, { unit: 'etcd' }],
   logCommand: 'journalctl _COMM=etcd --since -10min',
   logRemark: 'or the log of its container',
-  state: 'ps -fC etcd,k3s-server',
-  certificates: showExpiryStep,
+  statusCommand: 'ps -fC etcd,k3s-server',
+  certRenewal: showExpiryStep,
   addsMembers: false,
 };
 
 const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): DistributionProfile => ({
   name,
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
-  state: `systemctl status ${unit}`,
-  certificates: {
+  statusCommand: `systemctl status ${unit}`,
+  certRenewal: {
     where: 'one server at a time',
     command: `systemctl stop ${unit} && ${id} certificate rotate && systemctl start ${unit}`,
   },
   backups: { directories: [], siblingDirectory: 'snapshots' },
   snapshot: () => ({ command: `${id} etcd-snapshot save` }),
-  newCluster: createRancherRecovery(id, unit),
+  recovery: createRancherRecovery(id, unit),
   rejoin: createRancherJoin(id, unit),
   addsMembers: true,
   bundlesEtcd: true,
@@ -119,27 +119,27 @@ export const distributionProfiles = {
   },
   k3s: { ...createRancherProfile('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
   kubeadm: { ...kubeadm, rejoin: kubeadmJoin },
-  minikube: { ...kubeadm, name: 'minikube', certificates: 'Run minikube start, which renews expired certificates' },
+  minikube: { ...kubeadm, name: 'minikube', certRenewal: 'Run minikube start, which renews expired certificates' },
   kind: { ...kubeadm, name: 'kind' },
   'eks-anywhere': {
     ...kubeadm,
     name: 'EKS Anywhere on Bottlerocket',
     manifest: undefined,
-    state: genericProfile.state,
-    certificates: { where: 'on the admin machine', command: 'eksctl anywhere renew certificates -f FILE' },
+    statusCommand: genericProfile.statusCommand,
+    certRenewal: { where: 'on the admin machine', command: 'eksctl anywhere renew certificates -f FILE' },
   },
   k0s: {
     name: 'k0s',
     logs: [{ unit: 'k0scontroller', isShared: true }],
-    state: 'systemctl status k0scontroller; k0s status',
-    certificates: {
+    statusCommand: 'systemctl status k0scontroller; k0s status',
+    certRenewal: {
       where: 'one controller at a time (a restart renews them)',
       command: 'systemctl restart k0scontroller',
     },
     // `k0s backup` writes to the working directory.
     backups: { directories: [...backupDirs, '/root'] },
     snapshot: () => ({ command: 'k0s backup', remark: 'writes to this directory, including the certificate keys' }),
-    newCluster: k0sRecovery,
+    recovery: k0sRecovery,
     rejoin: k0sJoin,
     addsMembers: true,
     bundlesEtcd: true,
@@ -152,16 +152,16 @@ export const distributionProfiles = {
   openshift: {
     name: 'OpenShift',
     logs: [{ files: '/var/log/pods/openshift-etcd_etcd-*/etcd/*.log*' }],
-    state: "crictl ps -a --name '^etcd$'",
-    certificates: { where: 'the etcd operator renews them; check its status', command: 'oc get clusteroperator etcd' },
+    statusCommand: "crictl ps -a --name '^etcd$'",
+    certRenewal: { where: 'the etcd operator renews them; check its status', command: 'oc get clusteroperator etcd' },
     backups: {
       directories: ['/home/core/assets/backup', '/home/core/backup', '/etc/kubernetes/cluster-backup', ...backupDirs],
-      elsewhere: 'OpenShift writes them to one control-plane host, possibly another one',
+      remoteHint: 'OpenShift writes them to one control-plane host, possibly another one',
     },
     snapshot: (target) => ({
       command: `oc debug node/${toNodeName(target)} -- chroot /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup`,
     }),
-    newCluster: openShiftRecovery,
+    recovery: openShiftRecovery,
     addsMembers: true,
     bundlesEtcd: true,
     kubectl: () => 'oc',
@@ -173,7 +173,7 @@ export const distributionProfiles = {
   microshift: {
     ...createServiceProfile('MicroShift', 'microshift-etcd.scope'),
     bundlesEtcd: true,
-    certificates: 'Restart MicroShift, which renews them: systemctl restart microshift',
+    certRenewal: 'Restart MicroShift, which renews them: systemctl restart microshift',
     kubectl: () => 'oc --kubeconfig /var/lib/microshift/resources/kubeadmin/kubeconfig',
     uncordon: 'adm uncordon',
     lacksEtcdctl: true,
@@ -184,10 +184,13 @@ export const distributionProfiles = {
       { files: '/var/log/pods/kube-system_etcd-manager-main-*/etcd-manager/*.log*' },
       { files: '/var/log/etcd.log' },
     ],
-    state: 'crictl ps -a --name etcd-manager',
-    certificates: 'Restart the etcd-manager container, one host at a time. It renews them at startup',
-    backups: { directories: [], elsewhere: "etcd-manager writes them to the cluster's backup store, not to this host" },
-    newCluster: referToGuide('etcd-manager restores a backup from its store, which can be older'),
+    statusCommand: 'crictl ps -a --name etcd-manager',
+    certRenewal: 'Restart the etcd-manager container, one host at a time. It renews them at startup',
+    backups: {
+      directories: [],
+      remoteHint: "etcd-manager writes them to the cluster's backup store, not to this host",
+    },
+    recovery: referToGuide('etcd-manager restores a backup from its store, which can be older'),
     addsMembers: true,
     bundlesEtcd: true,
     lacksEtcdctl: true,
@@ -196,16 +199,16 @@ export const distributionProfiles = {
     name: 'Talos',
     logs: [{ files: '/var/log/etcd.log' }],
     logCommand: 'logs etcd --tail 200',
-    state: 'service etcd',
-    onNode: (target, args) => ({ command: buildTalosctl(target, args) }),
-    shell: 'in a pod from kubectl debug -n kube-system node/NODE',
-    certificates: {
+    statusCommand: 'service etcd',
+    wrapCommand: (target, args) => ({ command: buildTalosctl(target, args) }),
+    shellHint: 'in a pod from kubectl debug -n kube-system node/NODE',
+    certRenewal: {
       where: 'Talos renews them automatically; to force it, one node at a time',
       command: 'talosctl -n NODE reboot',
     },
-    backups: { directories: [], elsewhere: 'talosctl writes them to the host where you run it' },
+    backups: { directories: [], remoteHint: 'talosctl writes them to the host where you run it' },
     snapshot: (target) => ({ command: buildTalosctl(target, 'etcd snapshot backup.db') }),
-    newCluster: talosRecovery,
+    recovery: talosRecovery,
     addsMembers: true,
     bundlesEtcd: true,
     lacksEtcdctl: true,
@@ -213,7 +216,7 @@ export const distributionProfiles = {
   },
   'k8s-snap': {
     ...createServiceProfile('Canonical Kubernetes', 'snap.k8s.etcd'),
-    newCluster: referToGuide('k8sd has its own database, which lost quorum with the same nodes'),
+    recovery: referToGuide('k8sd has its own database, which lost quorum with the same nodes'),
     addsMembers: true,
     bundlesEtcd: true,
     kubectl: () => 'k8s kubectl',

@@ -11,7 +11,7 @@ export type ConnectionSettings = {
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
   /** Whether one of the TLS files has a format that etcdoc can read but etcdctl cannot. */
-  readonly isNotForEtcdctl?: boolean | undefined;
+  readonly needsTlsConversion?: boolean | undefined;
   readonly insecureSkipVerify?: boolean | undefined;
   readonly user?: string | undefined;
   /** The endpoints come from SRV records, which etcdctl prefers to explicit endpoints. */
@@ -135,10 +135,10 @@ export function insertExportsStep(
   steps: readonly Step[],
   exports: string | undefined,
   isShown: (command: string) => boolean = () => true,
-): { readonly steps: readonly Step[]; readonly at: number } {
+): { readonly steps: readonly Step[]; readonly index: number } {
   const needsExports = (step: Step) =>
     typeof step === 'object' && step.needsExports === true && isShown(step.short ?? '');
   const index = exports === undefined ? -1 : steps.findIndex(needsExports);
-  if (exports === undefined || index < 0) return { steps, at: index };
-  return { steps: steps.toSpliced(index, 0, { command: exports, remark: 'once per shell' }), at: index };
+  if (exports === undefined || index < 0) return { steps, index };
+  return { steps: steps.toSpliced(index, 0, { command: exports, remark: 'once per shell' }), index };
 }

@@ -3,7 +3,7 @@ import { joinNames } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { KnownPeer, PeerPortSample } from '../sample/peer-port-sample.ts';
 import type { EndpointSample, SampleError } from '../sample/sample.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CommandTarget, parseUrlHost, parseUrlPort } from './endpoint.ts';
 

@@ -5,19 +5,19 @@ import { parseUrlHost, parseUrlPort } from './endpoint.ts';
 export type ShellProxy = {
   /** The name of the environment variable that sets the proxy. */
   readonly variable: string;
-  readonly exceptions: string;
+  readonly noProxy: string;
 };
 
 /** gRPC reads the HTTPS variables even for an endpoint without TLS. The uppercase one takes precedence. */
 export function readShellProxy(env: Readonly<Record<string, string | undefined>>): ShellProxy | undefined {
   const variable = ['HTTPS_PROXY', 'https_proxy'].find((name) => env[name]);
-  return variable === undefined ? undefined : { variable, exceptions: env.NO_PROXY || env.no_proxy || '' };
+  return variable === undefined ? undefined : { variable, noProxy: env.NO_PROXY || env.no_proxy || '' };
 }
 
 /** The hosts that etcdctl would contact through the proxy, following Go's rules. */
 export function listProxiedHosts(proxy: ShellProxy | undefined, endpoints: readonly string[]): readonly string[] {
   if (proxy === undefined) return [];
-  const exceptions = proxy.exceptions.split(',').map((entry) => entry.trim().toLowerCase());
+  const exceptions = proxy.noProxy.split(',').map((entry) => entry.trim().toLowerCase());
   const hosts = endpoints.flatMap((endpoint) => {
     const host = /^https?:/i.test(endpoint) ? parseUrlHost(endpoint)?.toLowerCase() : undefined;
     // Go does not treat the unspecified address (0.0.0.0 or ::) as local.

@@ -14,7 +14,7 @@ export type RecoveryProcedure = {
 
 /** How a host without data joins the existing cluster, if a plain start would create a new one. */
 export type RejoinProcedure = {
-  readonly stop: string;
+  readonly stopCommand: string;
   readonly join: (hostLabel: string, peer: CommandTarget | undefined) => readonly Step[];
 };
 
@@ -22,7 +22,7 @@ const newClusterWarning = 'it would create a second, empty cluster';
 
 export const createRancherJoin = (id: 'k3s' | 'rke2', unit: string): RejoinProcedure => ({
   // Stopping the RKE2 unit leaves etcd running.
-  stop: id === 'rke2' ? 'rke2-killall.sh' : `systemctl stop ${unit}`,
+  stopCommand: id === 'rke2' ? 'rke2-killall.sh' : `systemctl stop ${unit}`,
   join: (hostLabel, peer) => {
     const host = parseUrlHost(peer?.sample.peerUrls?.[0] ?? '') ?? 'OTHER_SERVER';
     const server = `https://${joinHostPort(host, id === 'rke2' ? 9345 : 6443)}`;
@@ -35,7 +35,7 @@ export const createRancherJoin = (id: 'k3s' | 'rke2', unit: string): RejoinProce
 });
 
 export const k0sJoin: RejoinProcedure = {
-  stop: 'k0s stop',
+  stopCommand: 'k0s stop',
   join: (hostLabel) => [
     onHost('on a healthy controller', 'k0s token create --role=controller'),
     `On ${hostLabel}, run k0s reset and install the controller with that token. Without a token ${newClusterWarning}`,
@@ -43,7 +43,7 @@ export const k0sJoin: RejoinProcedure = {
 };
 
 export const kubeadmJoin: RejoinProcedure = {
-  stop: 'mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.old',
+  stopCommand: 'mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.old',
   join: (hostLabel) => [
     `On ${hostLabel}, run kubeadm reset, then kubeadm join --control-plane. Do not restore the old manifest: on the first node ${newClusterWarning}`,
   ],

@@ -14,9 +14,9 @@ export type Confirmation = {
 export type AskUser = (prompt: ConsentPrompt) => Promise<boolean>;
 
 /** An operation and the prompt that guards it. The prompt is undefined if no confirmation is needed. */
-export type GuardedRun<Run> = { readonly question: ConsentPrompt | undefined; readonly run: Run };
+export type GuardedRun<Run> = { readonly prompt: ConsentPrompt | undefined; readonly run: Run };
 
 /** Returns `run` unless the user declines. All confirmations go through here, so no caller can forget to prompt. */
-export async function requireConsent<Run>({ question, run }: GuardedRun<Run>, ask: AskUser): Promise<Run | undefined> {
-  return question === undefined || (await ask(question)) ? run : undefined;
+export async function requireConsent<Run>({ prompt, run }: GuardedRun<Run>, ask: AskUser): Promise<Run | undefined> {
+  return prompt === undefined || (await ask(prompt)) ? run : undefined;
 }

@@ -8,7 +8,7 @@ export type ProblemTraits = {
   /** The cluster states that the problem explains. In these states it takes the headline, whatever its severity. */
   readonly states?: readonly ClusterStateId[] | undefined;
   /** Problems about missing members turn into each other, so the headline and the timeline group them. */
-  readonly isAbsence?: true | undefined;
+  readonly reportsDowntime?: true | undefined;
 };
 
 export type ClusterStateId =

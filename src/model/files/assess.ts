@@ -19,7 +19,7 @@ import { type DataDirSummary, getIfReadable, type Inspection, isUnreadableFile }
 import { adviseMemberRecovery, isOnlyVoter } from './remedies.ts';
 import type { WalSummary } from './wal.ts';
 
-type MemberFiles = { readonly database: DatabaseSummary; readonly log: WalSummary; readonly member: DataDirSummary };
+type MemberFiles = { readonly database: DatabaseSummary; readonly wal: WalSummary; readonly member: DataDirSummary };
 
 export function assessInspection(inspection: Inspection): FileAssessment {
   const { packed } = inspection;
@@ -38,7 +38,7 @@ function assessDataDir(member: DataDirSummary): FileAssessment {
   const { database, log } = member;
   const unreadable = [database, log].filter(isUnreadableFile);
   const [db, wal] = [getIfReadable(database), getIfReadable(log)];
-  const files = db && wal && { database: db, log: wal, member };
+  const files = db && wal && { database: db, wal, member };
   const problems = sortBySeverity([
     ...unreadable.map(({ text, broken }): FileNote => ({ severity: broken ? 'critical' : 'warning', text })),
     ...(db ? assessDatabase(db).notes : []),
@@ -49,13 +49,13 @@ function assessDataDir(member: DataDirSummary): FileAssessment {
   const recovery = (files && planRepair(files, problems)) ?? adviseMemberRecovery(wal, db);
   const notes = problems.map(withRecoverySteps(recovery));
   const level = getNotesLevel(notes);
-  if (files && (isAheadOfWal(files) || wouldLoseWrites(files.log)))
+  if (files && (isAheadOfWal(files) || wouldLoseWrites(files.wal)))
     return { level: 'critical', headline: 'Do not start this member from these files: it would lose writes.', notes };
   if (level === 'critical') return { level, headline: 'This member cannot start from these files.', notes };
   if (files === undefined)
     return { level: 'unknown', headline: 'It is unknown whether this member can start from these files.', notes };
   if (isEmpty(files)) return { level, headline: 'These files contain no entries and no members.', notes };
-  const lock = files.database.lock ?? files.log.lock;
+  const lock = files.database.lock ?? files.wal.lock;
   if (lock !== undefined || files.database.changed) return assessRunning(files, notes, lock);
   return { level, headline: `This member can start: ${describeStart(files)}.`, notes };
 }
@@ -71,8 +71,8 @@ function assessRunning({ database }: MemberFiles, notes: readonly FileNote[], lo
   return { level: getNotesLevel(notes), headline: `${prefix}, and its files are intact.`, notes: others };
 }
 
-function describeStart({ database, log }: MemberFiles): string {
-  const unapplied = log.committed - (database.index ?? 0);
+function describeStart({ database, wal }: MemberFiles): string {
+  const unapplied = wal.committed - (database.index ?? 0);
   const revision = `revision ${formatInteger(database.revision)}`;
   if (unapplied <= 0) return `its database has every committed WAL entry, up to ${revision}`;
   return `its database is at ${revision}, and it will apply ${plural(unapplied, '# more entry', '# more entries')} from its WAL`;
@@ -96,10 +96,10 @@ const isBefore = (release: string, { storageVersion, clusterVersion }: DatabaseS
 const needsSnapFiles = (database: DatabaseSummary): boolean => isBefore('3.7', database);
 
 /** Returns the index after which etcd replays the WAL: that of the newest usable, committed snapshot, or 0. */
-function findReplayStart({ database, log, member }: MemberFiles): number {
+function findReplayStart({ database, wal, member }: MemberFiles): number {
   const intact = member.snapshots.flatMap(({ whole, index }) => (whole ? index : []));
-  const usable = log.snapshots.filter((index) => !needsSnapFiles(database) || intact.includes(index));
-  return Math.max(0, ...usable.filter((index) => index <= log.committed));
+  const usable = wal.snapshots.filter((index) => !needsSnapFiles(database) || intact.includes(index));
+  return Math.max(0, ...usable.filter((index) => index <= wal.committed));
 }
 
 /** Returns the entry at which the WAL resumes, if a replay from `start` hits a gap that needs a later snapshot. */
@@ -111,8 +111,8 @@ function findEntryAfterGap(start: number, { first, gaps, snapshots }: WalSummary
 
 /** Entries reach the WAL or a received snapshot before the database, so a database that is ahead proves a loss. */
 const isAheadOfWal = (files: MemberFiles): boolean =>
-  findFatalRecord(files.log.broken) === undefined &&
-  (files.database.index ?? 0) > Math.max(files.log.last ?? 0, findReplayStart(files));
+  findFatalRecord(files.wal.broken) === undefined &&
+  (files.database.index ?? 0) > Math.max(files.wal.last ?? 0, findReplayStart(files));
 
 function isDatabaseTooOld(files: MemberFiles): boolean {
   const { index = 0 } = files.database;
@@ -121,18 +121,18 @@ function isDatabaseTooOld(files: MemberFiles): boolean {
 }
 
 /** The first entries of every cluster add its members. Empty files come from a start that received none of them. */
-const isEmpty = ({ database, log }: MemberFiles): boolean =>
-  log.entries === 0 && !log.snapshots.some((index) => index > 0) && database.members.length === 0;
+const isEmpty = ({ database, wal }: MemberFiles): boolean =>
+  wal.entries === 0 && !wal.snapshots.some((index) => index > 0) && database.members.length === 0;
 
 const consistencyRules: readonly FileRule<MemberFiles>[] = [
   (files) =>
     isEmpty(files) && {
       severity: 'warning',
       text: 'That is normal only for a member that was just added. A member that ran before has lost its data, and exits at each start with "tocommit ... is out of range". Look for its original directory or an unmounted volume. Use the steps below only if the data is permanently lost.',
-      steps: adviseMemberRecovery(files.log),
+      steps: adviseMemberRecovery(files.wal),
     },
   (files) => {
-    const next = findEntryAfterGap(findReplayStart(files), files.log);
+    const next = findEntryAfterGap(findReplayStart(files), files.wal);
     if (next === undefined) return undefined;
     return {
       severity: 'critical',
@@ -151,7 +151,7 @@ const consistencyRules: readonly FileRule<MemberFiles>[] = [
   (files) =>
     isAheadOfWal(files) && {
       severity: 'critical',
-      text: `The database is ahead of the WAL: it has entries up to ${formatInteger(files.database.index ?? 0)}, and the WAL ends at ${formatInteger(files.log.last ?? 0)}. etcd would start, and ${isBefore('3.6', files.database) ? '' : 'serve no clients and '}skip new writes until it is past that entry.`,
+      text: `The database is ahead of the WAL: it has entries up to ${formatInteger(files.database.index ?? 0)}, and the WAL ends at ${formatInteger(files.wal.last ?? 0)}. etcd would start, and ${isBefore('3.6', files.database) ? '' : 'serve no clients and '}skip new writes until it is past that entry.`,
     },
   ({ database, member: { snapshots } }) => {
     const corrupt = snapshots.find(({ whole }) => !whole);
@@ -165,9 +165,9 @@ const consistencyRules: readonly FileRule<MemberFiles>[] = [
 
 /** A member with peers is replaced instead, which needs no change to etcd's files. */
 function planRepair(files: MemberFiles, notes: readonly FileNote[]) {
-  const { database, log } = files;
+  const { database, wal } = files;
   const isOnlyProblem = isDatabaseTooOld(files) && notes.filter(({ severity }) => severity === 'critical').length === 1;
-  if (!isOnlyProblem || !needsSnapFiles(database) || !isOnlyVoter(log, database)) return undefined;
+  if (!isOnlyProblem || !needsSnapFiles(database) || !isOnlyVoter(wal, database)) return undefined;
   return planWalReplay(files);
 }
 
@@ -175,7 +175,7 @@ function planRepair(files: MemberFiles, notes: readonly FileNote[]) {
  * Repairs a database that is older than the newest raft snapshot. Without the newer snapshot files, etcd up to 3.6
  * starts from an older one and applies the WAL again. Undefined unless the files prove that no write is lost.
  */
-function planWalReplay({ member, database, log: wal }: MemberFiles): readonly Step[] | undefined {
+function planWalReplay({ member, database, wal }: MemberFiles): readonly Step[] | undefined {
   const { paths, snapshots } = member;
   const { index: applied = 0 } = database;
   if (paths === undefined || database.lock || wal.lock || database.changed) return undefined;

@@ -24,12 +24,12 @@ export type FileComparison = {
   readonly positions: readonly Position[];
 };
 
-type AssessedFile = { readonly inspected: Inspection; readonly judgement: FileAssessment };
+type AssessedFile = { readonly inspection: Inspection; readonly assessment: FileAssessment };
 
 /** Decides which path has the newest data. The positions are sorted newest first. */
 export function compareFiles(files: readonly AssessedFile[]): FileComparison {
   const positions = files.map(toPosition).toSorted(compareNewestFirst);
-  const unread = files.filter(hasUnknownPosition).map(({ inspected }) => inspected.path);
+  const unread = files.filter(hasUnknownPosition).map(({ inspection }) => inspection.path);
   if (unread.length === 0) return { ...decideNewest(positions), positions };
   const usable = positions.filter(({ path, level }) => !unread.includes(path) && level !== 'critical');
   const rest = usable.length > 1 ? ` Of the others: ${decideNewest(usable).headline}` : '';
@@ -37,8 +37,8 @@ export function compareFiles(files: readonly AssessedFile[]): FileComparison {
   return { level: 'unknown', headline, positions };
 }
 
-const hasUnknownPosition = ({ inspected: { kind }, judgement }: AssessedFile): boolean =>
-  (kind === 'outline' || kind === 'unread') && judgement.level !== 'critical';
+const hasUnknownPosition = ({ inspection: { kind }, assessment }: AssessedFile): boolean =>
+  (kind === 'outline' || kind === 'unread') && assessment.level !== 'critical';
 
 type Verdict = Omit<FileComparison, 'positions'>;
 
@@ -72,9 +72,9 @@ function decideNewest(positions: readonly Position[]): Verdict {
   return ahead ? toWarning(`${headline} ${ahead.path} is newer, but damaged.`) : { level: 'ok', headline };
 }
 
-function toPosition({ inspected, judgement: { level } }: AssessedFile): Position {
-  const { path } = inspected;
-  const { database, log: wal } = getReadableParts(inspected);
+function toPosition({ inspection, assessment: { level } }: AssessedFile): Position {
+  const { path } = inspection;
+  const { database, wal } = getReadableParts(inspection);
   const committed = Math.max(wal?.committed ?? 0, database?.index ?? 0);
   return {
     path,

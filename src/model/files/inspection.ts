@@ -40,13 +40,13 @@ export type DataDirSummary = {
 
 export function getReadableParts(inspection: Inspection): {
   readonly database?: DatabaseSummary | undefined;
-  readonly log?: WalSummary | undefined;
+  readonly wal?: WalSummary | undefined;
 } {
   if (inspection.kind === 'database') return { database: inspection.database };
-  if (inspection.kind === 'log') return { log: inspection.log };
+  if (inspection.kind === 'log') return { wal: inspection.log };
   if (inspection.kind !== 'member') return {};
   const { database, log } = inspection.member;
-  return { database: getIfReadable(database), log: getIfReadable(log) };
+  return { database: getIfReadable(database), wal: getIfReadable(log) };
 }
 
 export const isUnreadableFile = (result: object | undefined): result is UnreadableFile =>

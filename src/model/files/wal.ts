@@ -129,5 +129,5 @@ export type WalCoverage = {
   /** The number of revoked leases whose keys were searched for, but which were granted before the WAL begins. */
   readonly olderLeases: number;
   /** There were too many leased keys to track. */
-  readonly tooManyLeased: boolean;
+  readonly hasTooManyLeasedKeys: boolean;
 };

@@ -15,16 +15,16 @@ export type ClusterValues = {
   readonly leader: ReportedLeader;
   readonly quorumSeesLeader: boolean;
   /** Since when (wall ms) the leader has had pending proposals without a commit. Undefined while it commits. */
-  readonly commitsNothing: number | undefined;
+  readonly commitStall: number | undefined;
   readonly writes: WritesState;
   /** A recent loss of data or voters. */
-  readonly wentBack: Rollback | undefined;
+  readonly rollback: Rollback | undefined;
   /** Whether every member that was ever started responded. */
-  readonly allAnswered: boolean;
-  readonly anyAnswered: boolean;
+  readonly allResponded: boolean;
+  readonly anyResponded: boolean;
   readonly cordoned: readonly CordonedNode[];
   /** Each maintenance of a member's node, oldest first. */
-  readonly nodeSteps: readonly NodeMaintenance[];
+  readonly maintenances: readonly NodeMaintenance[];
 };
 
 export type MemberValues = {
@@ -53,13 +53,13 @@ export function createClusterChanges(): ClusterChanges {
   const cluster: ChangeLists<ClusterValues> = {
     leader: createValueChanges(isSameLeader),
     quorumSeesLeader: createValueChanges(),
-    commitsNothing: createValueChanges(),
+    commitStall: createValueChanges(),
     writes: createValueChanges(),
-    wentBack: createValueChanges(),
-    allAnswered: createValueChanges(),
-    anyAnswered: createValueChanges(),
+    rollback: createValueChanges(),
+    allResponded: createValueChanges(),
+    anyResponded: createValueChanges(),
     cordoned: createValueChanges(),
-    nodeSteps: createValueChanges(),
+    maintenances: createValueChanges(),
   };
   const detectCommitStall = createCommitStallDetector();
   const detectRollback = createRollbackDetector();
@@ -75,14 +75,14 @@ export function createClusterChanges(): ClusterChanges {
       const voters = countVoters(sample);
       cluster.quorumSeesLeader.record(time, voters.healthy >= voters.needed);
       const stalledSince = detectCommitStall(sample);
-      cluster.commitsNothing.record(time, stalledSince);
+      cluster.commitStall.record(time, stalledSince);
       if (gapFrom !== undefined)
         cluster.writes.record({ sampleNumber: time.sampleNumber, mono: time.mono, at: gapFrom }, 'unknown');
       cluster.writes.record(time, deriveWritesState(sample, stalledSince !== undefined));
-      cluster.wentBack.record(time, detectRollback(sample));
+      cluster.rollback.record(time, detectRollback(sample));
       const started = sample.members.filter((member) => !isUnstarted(member));
-      cluster.allAnswered.record(time, started.length > 0 && !started.some(hasNoData));
-      cluster.anyAnswered.record(time, sample.members.some(hasResponded));
+      cluster.allResponded.record(time, started.length > 0 && !started.some(hasNoData));
+      cluster.anyResponded.record(time, sample.members.some(hasResponded));
       const cordoned = trackCordons(sample);
       cluster.cordoned.record(time, cordoned);
       const restarted = new Set<string>();
@@ -94,7 +94,7 @@ export function createClusterChanges(): ClusterChanges {
         changes.divergence.record(time, divergence.get(member.id));
         if (changes.record(time, sample, member)) restarted.add(member.id);
       }
-      cluster.nodeSteps.record(time, trackMaintenance(sample, { cordoned, restarted }));
+      cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, restarted }));
       dropOldestEntries(members, Math.max(64, 2 * sample.members.length));
     },
   };

@@ -52,8 +52,8 @@ type InferredMaintenance = {
   readonly cordonedAt: number | undefined;
   readonly downAt?: number;
   readonly backAt?: number | undefined;
-  readonly foundDown?: boolean;
-  readonly unplanned?: boolean;
+  readonly wasAlreadyDown?: boolean;
+  readonly isUnplanned?: boolean;
 };
 
 /** Infers the progress of a maintenance that predates the history. Returns undefined for a permanent cordon. */
@@ -73,8 +73,8 @@ export function inferMaintenance(
   }
   const downAt = findKubeletStopTime(sample, node);
   if (downAt === undefined)
-    return { cordonedAt, downAt: at, foundDown: true, unplanned: at - (cordonedAt ?? at) > maxRebootMs };
-  return { cordonedAt, downAt, foundDown: true, unplanned: downAt + leaseRenewalMs < (cordonedAt ?? downAt) };
+    return { cordonedAt, downAt: at, wasAlreadyDown: true, isUnplanned: at - (cordonedAt ?? at) > maxRebootMs };
+  return { cordonedAt, downAt, wasAlreadyDown: true, isUnplanned: downAt + leaseRenewalMs < (cordonedAt ?? downAt) };
 }
 
 /** Returns when the kubelet missed a renewal. If no other kubelet renews, the API server or a clock is at fault. */

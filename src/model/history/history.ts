@@ -30,7 +30,7 @@ export type History = {
   readonly newest: number;
   at(sampleNumber: number): Moment | undefined;
   /** Returns the last sample number at or before wall time `at`, clamped to the retained range. */
-  numberAt(at: number): number;
+  sampleNumberAt(at: number): number;
 };
 
 export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes = defaultMaxBytes): History {
@@ -62,11 +62,11 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
       const before = moments.at(-1);
       const shared = shareLists(sample, before?.sample);
       const sampleNumber = before ? before.sampleNumber + 1 : 0;
-      const comparableFrom = before && !isGapBetween(before.sample, sample) ? before.comparableFrom : sampleNumber;
-      const forwardFrom = before && sample.at >= before.at ? before.forwardFrom : sampleNumber;
-      const moment = new Moment(state, shared, { sampleNumber, comparableFrom, forwardFrom });
+      const firstAfterGap = before && !isGapBetween(before.sample, sample) ? before.firstAfterGap : sampleNumber;
+      const firstAfterClockReset = before && sample.at >= before.at ? before.firstAfterClockReset : sampleNumber;
+      const moment = new Moment(state, shared, { sampleNumber, firstAfterGap, firstAfterClockReset });
       moments.push(moment);
-      state.changes.record(moment, shared, comparableFrom === sampleNumber ? before?.at : undefined);
+      state.changes.record(moment, shared, firstAfterGap === sampleNumber ? before?.at : undefined);
       state.columns.keepMembers(shared.members);
       // Samples without members count toward the limit too.
       const memberCount = Math.max(1, shared.members.length);
@@ -85,7 +85,7 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
       return moments.at(-1)?.sampleNumber ?? -1;
     },
     at: (sampleNumber) => moments[sampleNumber - oldest()],
-    numberAt: (at) => moments.findLast((moment) => moment.at <= at)?.sampleNumber ?? oldest(),
+    sampleNumberAt: (at) => moments.findLast((moment) => moment.at <= at)?.sampleNumber ?? oldest(),
   };
 }
 

@@ -11,7 +11,7 @@ import { getLocalStartTime, getStartTime } from './process-start.ts';
 /** A series of closely spaced exits of a member's process. */
 export type ExitSeries = {
   /** Empty for a healthy member. */
-  readonly seen: readonly MemberExit[];
+  readonly observed: readonly MemberExit[];
   /** The exits that followed a restart. */
   readonly repeated: readonly MemberExit[];
   /** Whether there are so many exits that the member is unlikely to recover by itself. */
@@ -24,7 +24,7 @@ export type MemberExit = {
   /** Monotonic ms. */
   readonly mono: number;
   /** The evidence that the process ran: its responses, its peers' connections, or a port that was briefly open. */
-  readonly by: 'answers' | 'peers' | 'address';
+  readonly evidence: 'answers' | 'peers' | 'address';
   readonly ranSeconds: number;
 };
 
@@ -40,7 +40,7 @@ const shortRunSeconds = 20;
 /** Two restarts in a row are part of many upgrades. */
 const crashLoopExits = 3;
 
-const noExits: ExitSeries = { seen: [], repeated: [], isLoop: false, isOngoing: false };
+const noExits: ExitSeries = { observed: [], repeated: [], isLoop: false, isOngoing: false };
 const getCache = memoizeRecent<Moment, Map<string, ExitSeries>>(() => new Map());
 
 /** Returns a member's recent exits, including those of runs that fell between two samples. */
@@ -72,42 +72,44 @@ export function findFrequentDisconnects({ at, sample: { members } }: Moment, id:
 }
 
 function assessExits(moment: Moment, id: string): ExitSeries {
-  const { seen, run, initial } = scanHistory(moment, id);
-  const last = seen.at(-1);
-  const wasInitiallyDown = initial?.isGone === true;
-  const repeated = wasInitiallyDown ? seen : seen.slice(1);
-  const weights = repeated.map(({ by, ranSeconds }) => (by === 'address' || ranSeconds >= shortRunSeconds ? 0.5 : 1));
+  const { observed, run, initial } = scanHistory(moment, id);
+  const last = observed.at(-1);
+  const wasInitiallyDown = initial?.isDown === true;
+  const repeated = wasInitiallyDown ? observed : observed.slice(1);
+  const weights = repeated.map(({ evidence, ranSeconds }) =>
+    evidence === 'address' || ranSeconds >= shortRunSeconds ? 0.5 : 1,
+  );
   // The peers' counters also cover the time before the first sample.
   const disconnects = initial && findFrequentDisconnects(moment, id);
-  const hasEarlierExits = wasInitiallyDown && last?.by === 'peers' && disconnects !== undefined;
+  const hasEarlierExits = wasInitiallyDown && last?.evidence === 'peers' && disconnects !== undefined;
   const wasInitiallyLooping =
     initial !== undefined &&
-    (findFrequentDisconnects(initial.at, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
+    (findFrequentDisconnects(initial.moment, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
     (wasInitiallyDown
-      ? last !== undefined || run?.by === 'answers'
-      : hasStartedWithin(initial.at, id, timings.startSeconds));
+      ? last !== undefined || run?.evidence === 'answers'
+      : hasStartedWithin(initial.moment, id, timings.startSeconds));
   const isLoop = wasInitiallyLooping || (hasEarlierExits ? 2 : 1) + sum(weights) >= crashLoopExits;
   if (run !== undefined) {
     const expectedSeconds = Math.max(timings.startSeconds, ...repeated.map(({ ranSeconds }) => 2 * ranSeconds));
     const isOngoing = moment.secondsSince(run.from) < Math.min(expectedSeconds, recoverySeconds);
-    return { seen, repeated, isLoop, isOngoing };
+    return { observed, repeated, isLoop, isOngoing };
   }
   if (last === undefined) return noExits;
-  const before = seen.findLast(({ mono }) => mono < last.mono);
+  const before = observed.findLast(({ mono }) => mono < last.mono);
   const backoff = before === undefined ? maxBackoffSeconds : (last.mono - before.mono) / 1000;
   const waitSeconds = clamp(backoff * backoffFactor, minWaitSeconds, maxBackoffSeconds);
   const isOngoing = moment.secondsSince(last) < waitSeconds + moment.sample.intervalSeconds;
-  return { seen, repeated, isLoop, isOngoing };
+  return { observed, repeated, isLoop, isOngoing };
 }
 
-type Run = { readonly by: MemberExit['by']; readonly from: Moment; to: Moment };
+type Run = { readonly evidence: MemberExit['evidence']; readonly from: Moment; to: Moment };
 
 type Scan = {
-  seen: MemberExit[];
+  observed: MemberExit[];
   /** The run that is still in progress. */
   run?: Run | undefined;
   /** The state at the start of the scan. A long run clears it. */
-  initial?: { readonly at: Moment; readonly isGone: boolean } | undefined;
+  initial?: { readonly moment: Moment; readonly isDown: boolean } | undefined;
   previous?: Observation | undefined;
   lastStart?: number | undefined;
 };
@@ -116,12 +118,12 @@ type Scan = {
 function scanHistory(moment: Moment, id: string): Scan {
   const restarts = new Set(listRestarts(moment, id).map(({ sampleNumber }) => sampleNumber));
   const starts = moment.column(startColumn, id);
-  const scan: Scan = { seen: [] };
+  const scan: Scan = { observed: [] };
   for (const past of moment.past(crashLoopExits * maxBackoffSeconds)) {
     const { sampleNumber } = past;
     const hasRestarted = restarts.has(sampleNumber);
     // Most samples only extend the current run, and need not be unpacked.
-    if (scan.run?.by === 'answers' && scan.previous?.by === 'answers' && !hasRestarted) {
+    if (scan.run?.evidence === 'answers' && scan.previous?.evidence === 'answers' && !hasRestarted) {
       const start = starts.at(sampleNumber);
       if (start !== undefined && start === starts.at(sampleNumber - 1)) {
         scan.run.to = past;
@@ -136,17 +138,18 @@ function scanHistory(moment: Moment, id: string): Scan {
 function advanceScan(scan: Scan, moment: Moment, now: Observation, hasRestarted: boolean): void {
   const { previous, run } = scan;
   // The same process is back, so only the network path to it had failed.
-  if (run === undefined && now.startedAt !== undefined && now.startedAt === scan.lastStart) scan.seen = [];
+  if (run === undefined && now.startedAt !== undefined && now.startedAt === scan.lastStart) scan.observed = [];
   scan.lastStart = now.startedAt ?? scan.lastStart;
   // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
-  if (now.by === 'answers') scan.seen = scan.seen.filter(({ by }) => by !== 'address');
-  const isDown = now.by === undefined && (now.port === 'refuses' || now.port === 'resets');
-  const unseen = isDown && previous?.by === undefined ? countUnseenExits(previous, now) : 0;
-  const hasExited = isDown && (run?.by !== 'address' || now.port === 'refuses');
-  if (run?.by === 'address' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
-  else if (run && (hasExited || (hasRestarted && run.by === 'answers'))) recordExit(scan, run, moment, isDown);
-  for (let count = 0; count < unseen; count++) scan.seen.push({ mono: moment.mono, by: 'peers', ranSeconds: 0 });
-  if (previous === undefined) scan.initial = { at: moment, isGone: isDown };
+  if (now.evidence === 'answers') scan.observed = scan.observed.filter(({ evidence }) => evidence !== 'address');
+  const isDown = now.evidence === undefined && (now.port === 'refuses' || now.port === 'resets');
+  const unseen = isDown && previous?.evidence === undefined ? countUnseenExits(previous, now) : 0;
+  const hasExited = isDown && (run?.evidence !== 'address' || now.port === 'refuses');
+  if (run?.evidence === 'address' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
+  else if (run && (hasExited || (hasRestarted && run.evidence === 'answers'))) recordExit(scan, run, moment, isDown);
+  for (let count = 0; count < unseen; count++)
+    scan.observed.push({ mono: moment.mono, evidence: 'peers', ranSeconds: 0 });
+  if (previous === undefined) scan.initial = { moment, isDown };
   scan.run = startOrExtendRun(scan, moment, now);
   scan.previous = now;
 }
@@ -157,18 +160,23 @@ const wasHostOff = (run: Run, now: Observation): boolean =>
 
 function recordExit(scan: Scan, run: Run, { mono }: Moment, isDown: boolean): void {
   const ranSeconds = run.to.secondsSince(run.from);
-  if (ranSeconds >= recoverySeconds) [scan.seen, scan.initial] = [[], undefined];
+  if (ranSeconds >= recoverySeconds) [scan.observed, scan.initial] = [[], undefined];
   // The last page of an exiting process can look like the first page of a new one.
-  const isSameExit = isDown && ranSeconds === 0 && scan.seen.at(-1)?.mono === run.from.mono;
-  if (!isSameExit) scan.seen.push({ mono, by: run.by, ranSeconds });
+  const isSameExit = isDown && ranSeconds === 0 && scan.observed.at(-1)?.mono === run.from.mono;
+  if (!isSameExit) scan.observed.push({ mono, evidence: run.evidence, ranSeconds });
   scan.run = undefined;
 }
 
 function startOrExtendRun({ run, previous }: Scan, moment: Moment, now: Observation): Run | undefined {
-  if (run !== undefined) return { by: run.by === 'answers' ? run.by : (now.by ?? run.by), from: run.from, to: moment };
+  if (run !== undefined)
+    return {
+      evidence: run.evidence === 'answers' ? run.evidence : (now.evidence ?? run.evidence),
+      from: run.from,
+      to: moment,
+    };
   const hasPortOpened = previous?.port === 'refuses' && (now.port === 'silent' || now.port === 'resets');
-  const by = now.by ?? (hasPortOpened ? 'address' : undefined);
-  return by && { by, from: moment, to: moment };
+  const evidence = now.evidence ?? (hasPortOpened ? 'address' : undefined);
+  return evidence && { evidence, from: moment, to: moment };
 }
 
 /** When a member's process started: 0 if unknown, and undefined if the member did not respond. */
@@ -179,14 +187,14 @@ const startColumn: ColumnDefinition = (moment, id) => {
 
 /** The evidence about a process in one sample. */
 type Observation = {
-  readonly by: 'answers' | 'peers' | undefined;
+  readonly evidence: 'answers' | 'peers' | undefined;
   readonly port: 'refuses' | 'resets' | 'silent' | 'unreachable';
   readonly startedAt?: number | undefined;
   /** The disconnect count of each peer, by peer id. */
   readonly disconnects: ReadonlyMap<string, number>;
 };
 
-const responding: Observation = { by: 'answers', port: 'silent', disconnects: new Map() };
+const responding: Observation = { evidence: 'answers', port: 'silent', disconnects: new Map() };
 
 function observeProcess({ sample: { members } }: Moment, id: string): Observation {
   const member = members.find((candidate) => candidate.id === id);
@@ -194,7 +202,7 @@ function observeProcess({ sample: { members } }: Moment, id: string): Observatio
     return { ...responding, startedAt: member.metrics && getStartTime(member.metrics.set) };
   const peers = members.filter((peer) => peer.id !== id && peer.metrics !== undefined);
   return {
-    by: hasConnectedPeer(members, id) ? 'peers' : undefined,
+    evidence: hasConnectedPeer(members, id) ? 'peers' : undefined,
     port: classifyPort(member?.statusError),
     disconnects: new Map(peers.map((peer) => [peer.id, countDisconnects(peer, id) ?? 0])),
   };

@@ -37,7 +37,7 @@ export function measureLeaderless(moment: Moment, id: string): number | undefine
 /** Whether an unresponsive member was just added or first started, and is therefore joining rather than hung. */
 export function isJoining(moment: Moment, id: string): boolean {
   let past: Moment | undefined = moment;
-  for (; past && moment.secondsSince(past) <= timings.joinSeconds; past = past.before) {
+  for (; past && moment.secondsSince(past) <= timings.joinSeconds; past = past.previous) {
     const member = past.member(id);
     if (!member || isUnstarted(member)) return past !== moment;
     if (hasResponded(member)) return false;
@@ -90,7 +90,7 @@ export type MemberRestart = SampleTime & {
   /** The old and the new version, if they differ. */
   readonly versions?: readonly [string, string] | undefined;
   /** The last response before the restart, in wall ms. */
-  readonly lastAt: number;
+  readonly lastSeenAt: number;
   /** From the first to the last response of the previous process, including any unresponsive periods. */
   readonly ranSeconds: number;
 };
@@ -110,11 +110,18 @@ function extractRestarts(runs: readonly ValueChange<ProcessRun>[]): readonly Mem
   for (let index = 1; index < runs.length; index++) {
     const [before, after] = [runs[index - 1], runs[index]];
     if (!first || !before || !after || after.value.run === before.value.run) continue;
-    const lastAt = after.previousAt ?? after.at;
+    const lastSeenAt = after.previousAt ?? after.at;
     const [from, to] = [before.value.version, after.value.version];
     const versions = from && to && from !== to ? ([from, to] as const) : undefined;
-    const ranSeconds = Math.max(0, lastAt - first.at) / 1000;
-    restarts.push({ sampleNumber: after.sampleNumber, at: after.at, mono: after.mono, versions, lastAt, ranSeconds });
+    const ranSeconds = Math.max(0, lastSeenAt - first.at) / 1000;
+    restarts.push({
+      sampleNumber: after.sampleNumber,
+      at: after.at,
+      mono: after.mono,
+      versions,
+      lastSeenAt,
+      ranSeconds,
+    });
     first = after;
   }
   return restarts;
@@ -122,13 +129,13 @@ function extractRestarts(runs: readonly ValueChange<ProcessRun>[]): readonly Mem
 
 /** Returns the seconds of uninterrupted responses before a restart. Earlier ones may be from another process. */
 export function measureUptimeBefore(moment: Moment, id: string, restart: MemberRestart): number {
-  const { sampleNumber, lastAt, ranSeconds } = restart;
+  const { sampleNumber, lastSeenAt, ranSeconds } = restart;
   const changes = moment.memberChanges(id, 'access');
   const recovery = changes.findLast(
     (change, index) =>
-      change.sampleNumber <= sampleNumber && change.at <= lastAt && changes[index - 1]?.value === 'down',
+      change.sampleNumber <= sampleNumber && change.at <= lastSeenAt && changes[index - 1]?.value === 'down',
   );
-  return recovery === undefined ? ranSeconds : Math.min(ranSeconds, (lastAt - recovery.at) / 1000);
+  return recovery === undefined ? ranSeconds : Math.min(ranSeconds, (lastSeenAt - recovery.at) / 1000);
 }
 
 export const findLastRestart = (moment: Moment, id: string): MemberRestart | undefined =>

@@ -18,16 +18,16 @@ export type ColumnDefinition = (moment: Moment, id: string) => number | undefine
 type Position = {
   readonly sampleNumber: number;
   /** The number of the first sample after the last gap. */
-  readonly comparableFrom: number;
+  readonly firstAfterGap: number;
   /** The number of the first sample since the wall clock was last set back. */
-  readonly forwardFrom: number;
+  readonly firstAfterClockReset: number;
 };
 
 /** A sample with its history. It gives no access to later samples. */
 export class Moment {
   readonly sampleNumber: number;
-  readonly comparableFrom: number;
-  readonly forwardFrom: number;
+  readonly firstAfterGap: number;
+  readonly firstAfterClockReset: number;
   /** Wall ms. */
   readonly at: number;
   /** Monotonic ms. */
@@ -35,10 +35,14 @@ export class Moment {
   readonly #stored: StoredSample;
   readonly #history: HistoryState;
 
-  constructor(history: HistoryState, sample: ClusterSample, { sampleNumber, comparableFrom, forwardFrom }: Position) {
+  constructor(
+    history: HistoryState,
+    sample: ClusterSample,
+    { sampleNumber, firstAfterGap, firstAfterClockReset }: Position,
+  ) {
     this.sampleNumber = sampleNumber;
-    this.comparableFrom = comparableFrom;
-    this.forwardFrom = forwardFrom;
+    this.firstAfterGap = firstAfterGap;
+    this.firstAfterClockReset = firstAfterClockReset;
     this.at = sample.at;
     this.mono = sample.mono;
     this.#stored = history.samples.add(sample);
@@ -75,8 +79,8 @@ export class Moment {
   }
 
   /** Undefined after a gap. */
-  get before(): Moment | undefined {
-    return this.sampleNumber > this.comparableFrom ? this.earlier(this.sampleNumber - 1) : undefined;
+  get previous(): Moment | undefined {
+    return this.sampleNumber > this.firstAfterGap ? this.earlier(this.sampleNumber - 1) : undefined;
   }
 
   /** Looks up this or an earlier moment, even across a gap. Returns undefined if it was evicted. */
@@ -95,7 +99,7 @@ export class Moment {
     const { moments } = this.#history;
     const first = this.oldest.sampleNumber;
     const from = this.mono - seconds * 1000;
-    let low = Math.max(this.comparableFrom, first);
+    let low = Math.max(this.firstAfterGap, first);
     let high = this.sampleNumber;
     // Samples are almost evenly spaced, so the first two probes usually find the answer.
     const guess =
@@ -110,7 +114,7 @@ export class Moment {
   }
 
   /** Searches the moments of the last `seconds`, oldest first. */
-  first(predicate: (moment: Moment) => boolean, seconds: number): Moment | undefined {
+  findFirst(predicate: (moment: Moment) => boolean, seconds: number): Moment | undefined {
     for (let number = this.since(seconds).sampleNumber; number <= this.sampleNumber; number += 1) {
       const moment = this.earlier(number);
       if (moment && predicate(moment)) return moment;
@@ -125,8 +129,12 @@ export class Moment {
   }
 
   /** Searches the moments of the last `seconds`, newest first. */
-  last(predicate: (moment: Moment) => boolean, seconds = Number.POSITIVE_INFINITY): Moment | undefined {
-    for (let moment: Moment | undefined = this; moment && this.secondsSince(moment) <= seconds; moment = moment.before)
+  findLast(predicate: (moment: Moment) => boolean, seconds = Number.POSITIVE_INFINITY): Moment | undefined {
+    for (
+      let moment: Moment | undefined = this;
+      moment && this.secondsSince(moment) <= seconds;
+      moment = moment.previous
+    )
       if (predicate(moment)) return moment;
     return undefined;
   }
@@ -144,7 +152,7 @@ export class Moment {
   secondsWhile(predicate: (moment: Moment) => boolean | undefined, maxSeconds = Number.POSITIVE_INFINITY): number {
     let since: Moment = this;
     let moment: Moment | undefined = this;
-    for (; moment && this.secondsSince(since) <= maxSeconds; moment = moment.before) {
+    for (; moment && this.secondsSince(since) <= maxSeconds; moment = moment.previous) {
       const matches = predicate(moment);
       if (matches === false) break;
       if (matches) since = moment;

@@ -13,11 +13,11 @@ export type NodeMaintenance = {
   readonly drainedAt?: number | undefined;
   readonly downAt?: number | undefined;
   /** The member was already down in the first sample, possibly since long before `downAt`. */
-  readonly foundDown?: boolean | undefined;
+  readonly wasAlreadyDown?: boolean | undefined;
   /** The member appears to have failed before the maintenance, rather than been stopped for it. */
-  readonly unplanned?: boolean | undefined;
+  readonly isUnplanned?: boolean | undefined;
   /** Whether the member was the leader when it went down. */
-  readonly led?: boolean | undefined;
+  readonly wasLeader?: boolean | undefined;
   readonly backAt?: number | undefined;
   readonly uncordonedAt?: number | undefined;
   /** The kubelet version at the cordon. */
@@ -33,8 +33,8 @@ export const isMaintenanceOpen = (record: NodeMaintenance): boolean =>
   record.uncordonedAt === undefined || isStillDown(record);
 
 /** Returns undefined unless both the shutdown and the return were observed. */
-export const getDowntimeSeconds = ({ downAt, backAt, foundDown }: NodeMaintenance): number | undefined =>
-  downAt === undefined || backAt === undefined || foundDown ? undefined : Math.max(0, backAt - downAt) / 1000;
+export const getDowntimeSeconds = ({ downAt, backAt, wasAlreadyDown }: NodeMaintenance): number | undefined =>
+  downAt === undefined || backAt === undefined || wasAlreadyDown ? undefined : Math.max(0, backAt - downAt) / 1000;
 
 type DerivedState = { readonly cordoned: readonly CordonedNode[]; readonly restarted: ReadonlySet<string> };
 
@@ -43,7 +43,7 @@ type Observation = {
   readonly cordoned: boolean | undefined;
   readonly downSince: number | undefined;
   readonly hadStatus: boolean;
-  readonly led: boolean;
+  readonly wasLeader: boolean;
 };
 
 const maxRecords = 100;
@@ -98,8 +98,8 @@ function observeMember(at: number, member: MemberSample, node?: MemberNode, befo
   // While etcd stops or starts, it serves metrics but not its API.
   const isOffline = isSilent && (metrics === undefined || hadStatus);
   const downSince = isOffline ? (before?.downSince ?? at) : undefined;
-  const wasLeader = status ? status.leaderId === member.id : before?.led === true;
-  return { at, cordoned: node?.cordoned, downSince, hadStatus, led: wasLeader };
+  const wasLeader = status ? status.leaderId === member.id : before?.wasLeader === true;
+  return { at, cordoned: node?.cordoned, downSince, hadStatus, wasLeader };
 }
 
 /** A cordon can be reported this long after the member went down. */
@@ -124,7 +124,7 @@ function startMaintenance(
     return inferred && { ...record, ...inferred };
   }
   const downAt = before?.downSince;
-  return { ...record, cordonedAt: at, downAt, unplanned: downAt !== undefined && at - downAt > maxCordonDelayMs };
+  return { ...record, cordonedAt: at, downAt, isUnplanned: downAt !== undefined && at - downAt > maxCordonDelayMs };
 }
 
 type Transition = {
@@ -164,7 +164,7 @@ function updateDowntime(record: NodeMaintenance, transition: Transition): Partia
   const { downAt, backAt } = record;
   if (isStillDown(record)) return now.downSince === undefined && seesLeader(member) ? { backAt: now.at } : {};
   const wasShort = downAt !== undefined && backAt !== undefined && now.at - backAt < shortRunMs;
-  const shutdown = { foundDown: false, unplanned: false, led: before?.led };
+  const shutdown = { wasAlreadyDown: false, isUnplanned: false, wasLeader: before?.wasLeader };
   if (now.downSince !== undefined) return { ...(!wasShort && { ...shutdown, downAt: now.at }), backAt: undefined };
   // The member restarted between two samples.
   return restarted && backAt === undefined ? { ...shutdown, downAt: before?.at, backAt: now.at } : {};

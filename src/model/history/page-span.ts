@@ -13,8 +13,8 @@ export type PageSpan = {
 export function getPageSpan(moment: Moment, id: string, seconds: number): PageSpan | undefined {
   if (!moment.member(id)?.metrics) return undefined;
   const hasPage = (past: Moment) => past.member(id)?.metrics !== undefined;
-  const first = moment.first(hasPage, seconds + moment.sample.intervalSeconds / 2);
-  const start = first === moment ? moment.before?.last(hasPage) : first;
+  const first = moment.findFirst(hasPage, seconds + moment.sample.intervalSeconds / 2);
+  const start = first === moment ? moment.previous?.findLast(hasPage) : first;
   return start && getPageSpanBetween(findOlderPage(start, moment, id), moment, id);
 }
 
@@ -29,7 +29,7 @@ export function getPageSpanBetween(start: Moment, end: Moment, id: string): Page
 /** Returns the last moment up to `start` with an older page than `end`. A relayed page appears in several samples. */
 export function findOlderPage(start: Moment, end: Moment, id: string): Moment {
   const last = end.member(id)?.metrics;
-  return (last?.relay && start.last((past) => (past.member(id)?.metrics?.mono ?? last.mono) < last.mono)) || start;
+  return (last?.relay && start.findLast((past) => (past.member(id)?.metrics?.mono ?? last.mono) < last.mono)) || start;
 }
 
 /** The first and the last page are enough, except around each restart. */

@@ -20,7 +20,7 @@ type Block = { readonly rate: number; readonly isWritable: boolean };
 
 /** The current and the baseline rate of a counter, per second. */
 export type RateOverTime = {
-  readonly now: number;
+  readonly current: number;
   readonly baseline: number;
   readonly baselineSeconds: number;
   /** The rate of each block, newest first. */
@@ -56,7 +56,7 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   const blockSeconds = getBlockSeconds(moment);
   const blocks: Block[] = [];
   const pauses = moment.changes('writes').filter(({ value }) => value !== 'work');
-  const recovery = moment.changes('anyAnswered').at(-1);
+  const recovery = moment.changes('anyResponded').at(-1);
   // A restore may have raised the revision while all members were down.
   if (recovery?.previousAt !== undefined && recovery.sampleNumber > moment.since(blockSeconds).sampleNumber)
     return undefined;
@@ -76,7 +76,7 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   const before = listRatesBeforeBurst(blocks, latest.rate) ?? listWritableRates(others);
   if (before.length < minBlocks) return undefined;
   return {
-    now: latest.rate,
+    current: latest.rate,
     baseline: median(before),
     baselineSeconds: before.length * blockSeconds,
     blocks: blocks.map(({ rate }) => rate),
@@ -103,10 +103,10 @@ function computeRate(from: number | undefined, to: number | undefined, seconds: 
 export function createRateReader(now: Moment, counter: Counter): (moment: Moment) => number | undefined {
   const counts = now.column(getCounterColumn(counter));
   return (moment) => {
-    const { before } = moment;
-    const from = before && counts.at(before.sampleNumber);
+    const { previous } = moment;
+    const from = previous && counts.at(previous.sampleNumber);
     const to = counts.at(moment.sampleNumber);
-    return before && from !== undefined && to !== undefined ? (to - from) / moment.secondsSince(before) : undefined;
+    return previous && from !== undefined && to !== undefined ? (to - from) / moment.secondsSince(previous) : undefined;
   };
 }
 
@@ -124,7 +124,7 @@ export function measureRateStreak({ blocks, blockSeconds }: RateOverTime, matche
 
 /** "48/s revisions now, 5/s in the previous 10m00s". */
 export const describeRateChange = (rate: RateOverTime, format: (value: number) => string, suffix = ''): string =>
-  `${format(rate.now)}${suffix} now, ${format(rate.baseline)} in the previous ${formatDuration(rate.baselineSeconds)}`;
+  `${format(rate.current)}${suffix} now, ${format(rate.baseline)} in the previous ${formatDuration(rate.baselineSeconds)}`;
 
 /** `perSecond` is negative after a restore. */
 type RevisionRate = { readonly perSecond: number; readonly seconds: number };
@@ -137,8 +137,8 @@ export function measureRevisionRate(
   moment: Moment,
   read: (past: Moment) => bigint | undefined,
 ): RevisionRate | undefined {
-  const first = moment.first((past) => read(past) !== undefined, revisionWindowSeconds);
-  const before = first === moment ? moment.before : first;
+  const first = moment.findFirst((past) => read(past) !== undefined, revisionWindowSeconds);
+  const before = first === moment ? moment.previous : first;
   const [from, to] = [before && read(before), read(moment)];
   if (before === undefined || from === undefined || to === undefined) return undefined;
   const seconds = moment.secondsSince(before);

@@ -13,7 +13,7 @@ export type EventStreak = {
   readonly intervals: number;
   readonly longestPauseSeconds: number;
   /** The streak reaches back to the start of the searched range, so it may have begun earlier. */
-  readonly isOpen: boolean;
+  readonly isPartial: boolean;
 };
 
 type StreakLimits = { readonly seconds: number; readonly pauseSeconds: number };
@@ -25,16 +25,22 @@ export function findLastStreak(
   hasOccurred: (from: Moment, to: Moment) => boolean,
 ): EventStreak | undefined {
   let streak: EventStreak | undefined;
-  for (let to = moment, from = to.before; from !== undefined; to = from, from = to.before) {
+  for (let to = moment, from = to.previous; from !== undefined; to = from, from = to.previous) {
     const pause = (streak?.from ?? moment).secondsSince(to);
-    if (pause > pauseSeconds) return streak && { ...streak, isOpen: false };
+    if (pause > pauseSeconds) return streak && { ...streak, isPartial: false };
     if (moment.secondsSince(to) > seconds) break;
     if (!hasOccurred(from, to)) continue;
     const longestPauseSeconds = streak === undefined ? 0 : Math.max(streak.longestPauseSeconds, pause);
-    streak = { from, to: streak?.to ?? to, intervals: (streak?.intervals ?? 0) + 1, longestPauseSeconds, isOpen: true };
+    streak = {
+      from,
+      to: streak?.to ?? to,
+      intervals: (streak?.intervals ?? 0) + 1,
+      longestPauseSeconds,
+      isPartial: true,
+    };
   }
   if (streak === undefined) return undefined;
-  return { ...streak, isOpen: streak.from.before === undefined || moment.secondsSince(streak.from) > seconds };
+  return { ...streak, isPartial: streak.from.previous === undefined || moment.secondsSince(streak.from) > seconds };
 }
 
 /** Sums the increase of a counter family over a span. An unknown increase counts as 0. */

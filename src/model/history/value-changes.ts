@@ -11,7 +11,7 @@ export type ValueChanges<T> = {
   /** Changes up to sample `sampleNumber`, oldest first. */
   upTo(sampleNumber: number): readonly ValueChange<T>[];
   /** Drops the changes that no sample from `sampleNumber` on needs. */
-  forgetBefore(sampleNumber: number): void;
+  evictBefore(sampleNumber: number): void;
 };
 
 const evictionBatch = 256;
@@ -33,7 +33,7 @@ export function createValueChanges<T>(isEqual = (a: T, b: T) => a === b, maxChan
       if ((changes[changes.length - 1]?.sampleNumber ?? 0) <= sampleNumber) return changes;
       return changes.slice(0, changes.findLastIndex((change) => change.sampleNumber <= sampleNumber) + 1);
     },
-    forgetBefore(sampleNumber) {
+    evictBefore(sampleNumber) {
       // Dropping many at once is cheaper than shifting the array for each.
       while ((changes[evictionBatch]?.sampleNumber ?? Number.POSITIVE_INFINITY) <= sampleNumber)
         changes.splice(0, evictionBatch);

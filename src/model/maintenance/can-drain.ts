@@ -6,7 +6,7 @@ import type { ConnectionSettings } from '../commands/etcdctl.ts';
 import { listForms, type Message, withDetails } from '../core/message.ts';
 import type { Step } from '../core/step.ts';
 import type { Access } from '../sample/access.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import { selectMembersByName } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';

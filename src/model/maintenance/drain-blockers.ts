@@ -4,10 +4,10 @@ import type { Step } from '../core/step.ts';
 import { lacksAddress } from '../sample/access.ts';
 import { getAlarmName } from '../sample/alarms.ts';
 import { findAlarmDenial } from '../sample/connection-errors.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
-import { findActiveNodeSteps, findPlannedReboot, listCordonedVoters } from '../view/reboots.ts';
+import { findOpenMaintenance, findPlannedReboot, listCordonedVoters } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
 import { describeLock, grantLockPermission, isLockObsolete, lockPermission } from './lock.ts';
 import { findLargestGroup, listPartitionedPairs } from './peer-links.ts';
@@ -208,7 +208,7 @@ function checkNodes({ facts, member, others }: DrainContext): Blocker | undefine
     };
   const cordoned = listCordonedVoters(facts).find(({ id }) => id !== member.id);
   if (cordoned) {
-    const isBack = findActiveNodeSteps(facts, cordoned)?.backAt !== undefined;
+    const isBack = findOpenMaintenance(facts, cordoned)?.backAt !== undefined;
     const remedy = `finish the maintenance of ${cordoned.label} and uncordon its node`;
     if (isBack) return wait('still-cordoned', `${cordoned.label} is still cordoned`, remedy);
     return wait('cordoned', `${cordoned.label} is cordoned`, remedy);
@@ -222,8 +222,8 @@ function checkNodes({ facts, member, others }: DrainContext): Blocker | undefine
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */
 function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefined {
   const { needed } = facts.quorum;
-  const verified = healthy.filter((other) => !other.untested && !isRecentlyStarted(other));
-  const unverified = healthy.filter((other) => other.untested);
+  const verified = healthy.filter((other) => !other.isDiskUnverified && !isRecentlyStarted(other));
+  const unverified = healthy.filter((other) => other.isDiskUnverified);
   if (unverified.length === 0 || findLargestGroup(verified, facts).length >= needed) return undefined;
 
   const reason = `the cluster is idle, so the ${plural(unverified, 'disk')} of ${joinLabels(unverified)} ${plural(unverified, 'is', 'are')} not verified`;

@@ -7,7 +7,7 @@ import { timings } from '../core/timings.ts';
 import { getClockOffsetMs, getStartTime } from '../history/process-start.ts';
 import { getMemberLabel } from '../sample/access.ts';
 import type { MaintenanceLock } from '../sample/sample.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 import { explainIneligibility, isCaughtUp } from './voter-problems.ts';
 
@@ -81,13 +81,13 @@ export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: stri
     reason: `${brief}, until it has restarted (${deadline})`,
     release: {
       where: `if ${name} stays up, release the lock`,
-      command: `etcdoc drain-ready ${quoteShellArg(name)} --release ${facts.flags ?? ''}`.trimEnd(),
+      command: `etcdoc drain-ready ${quoteShellArg(name)} --release ${facts.connectionFlags ?? ''}`.trimEnd(),
     },
   };
 }
 
-function findLockedName({ memberId }: MaintenanceLock, { members, unasked = [] }: Facts): string | undefined {
-  const listed = unasked.find(({ id }) => id === memberId);
+function findLockedName({ memberId }: MaintenanceLock, { members, unpolled = [] }: Facts): string | undefined {
+  const listed = unpolled.find(({ id }) => id === memberId);
   return listed ? getMemberLabel(listed) : members.find(({ id }) => id === memberId)?.label;
 }
 

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 
 /** The best-connected member and the members that it reaches, which together could elect it. */

@@ -74,7 +74,7 @@ export function summarizeEndedMaintenance(view: ClusterView): string | undefined
   if (maintenance?.endedAt === undefined) return undefined;
   const { since, endedAt, steps } = maintenance;
   // The summary would be misleading if writes have failed or a member has restarted since.
-  if (sumWriteOutage(view.writesStates ?? [], endedAt, view.at).failedSeconds > 0) return undefined;
+  if (sumWriteOutage(view.writeAvailability ?? [], endedAt, view.at).failedSeconds > 0) return undefined;
   if (view.members.some(({ startedAt = 0 }) => startedAt > endedAt)) return undefined;
   const seconds = Math.round((endedAt - since) / 1000);
   const duration = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
@@ -82,9 +82,9 @@ export function summarizeEndedMaintenance(view: ClusterView): string | undefined
   const [onlyNode] = view.quorum.voters === 1 ? steps.values() : [];
   const downSeconds = onlyNode && getDowntimeSeconds(onlyNode);
   if (downSeconds !== undefined) return `${summary}; etcd was down for ${formatDuration(Math.round(downSeconds))}.`;
-  const { failedSeconds, unknownSeconds } = sumWriteOutage(view.writesStates ?? [], since, endedAt);
+  const { failedSeconds, unknownSeconds } = sumWriteOutage(view.writeAvailability ?? [], since, endedAt);
   if (failedSeconds > 0) return `${summary}; writes stopped for ${formatDuration(failedSeconds)}.`;
-  const includedLeader = [...steps.values()].some((node) => node.led);
+  const includedLeader = [...steps.values()].some((node) => node.wasLeader);
   if (unknownSeconds > (includedLeader ? timings.failoverSeconds : 0))
     return `${summary}; etcdoc did not see all of it.`;
   return `${summary}; writes ${includedLeader ? 'paused only for leader elections' : 'never stopped'}.`;

@@ -4,7 +4,7 @@ import type { Message } from '../core/message.ts';
 import { getDowntimeSeconds, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
-import { findActiveNodeSteps, formatRebootDowntime, formatRebootProgress, isRebooting } from '../view/reboots.ts';
+import { findOpenMaintenance, formatRebootDowntime, formatRebootProgress, isRebooting } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { assessDrain, type DrainAssessment } from './can-drain.ts';
 import { findActiveMaintenance, isOnlyLocalMember, isPossiblyDone, type RollingMaintenance } from './progress.ts';
@@ -45,7 +45,7 @@ function findStage(view: ClusterView): MaintenanceStage | undefined {
   const conflict = view.quorum.state === 'ok' ? findCordonConflict(view) : undefined;
   if (conflict) return { headline: `${conflict.text}.`, goOn: stop(conflict.remedy) };
   const inProgress = view.members.flatMap((member) => {
-    const steps = findActiveNodeSteps(view, member);
+    const steps = findOpenMaintenance(view, member);
     return steps ? [{ member, steps }] : [];
   });
   const current = inProgress.find(({ steps }) => isStillDown(steps)) ?? inProgress[0];
@@ -137,7 +137,7 @@ function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance
   if (next === undefined) return undefined;
   // If etcdoc started mid-maintenance, it missed the earlier nodes.
   const wasStartedLate = [...steps.values()].some(
-    ({ seenAt, backAt = seenAt, foundDown }) => foundDown || backAt < seenAt,
+    ({ seenAt, backAt = seenAt, wasAlreadyDown }) => wasAlreadyDown || backAt < seenAt,
   );
   const isUncertain = wasStartedLate && isPossiblyDone(next, since);
   const headline = `${isUncertain ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
@@ -169,4 +169,5 @@ function toBlockedSignal(drain: DrainAssessment): MaintenanceSignal | undefined 
 }
 
 /** Names no successor, because the best candidate changes from sample to sample. */
-const formatMoveLeader = ({ flags = '' }: ClusterView): string => `etcdoc move-leader ${flags}`.trimEnd();
+const formatMoveLeader = ({ connectionFlags = '' }: ClusterView): string =>
+  `etcdoc move-leader ${connectionFlags}`.trimEnd();

@@ -1,4 +1,4 @@
-import type { Facts } from '../view/derive-view.ts';
+import type { Facts } from '../view/facts.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { listReachableMembers } from './peer-links.ts';

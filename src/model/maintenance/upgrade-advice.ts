@@ -150,11 +150,15 @@ function reportKnownBugs(version: string, { conditions, owner }: Cluster, brief:
   return [toFinding({ text, remedy: buildUpgradeRemedy(version, bugs, owner), source })];
 }
 
-function buildUpgradeRemedy(version: string, { fixed, isPatch }: KnownBugSummary, owner: string | undefined): string {
-  const minor = toMinorVersion(fixed);
+function buildUpgradeRemedy(
+  version: string,
+  { fixVersion, isPatch }: KnownBugSummary,
+  owner: string | undefined,
+): string {
+  const minor = toMinorVersion(fixVersion);
   if (owner !== undefined)
-    return `Upgrade ${owner} to a release with etcd ${isPatch ? fixed : findLatestPatch(minor)} or later.`;
-  if (isPatch) return `Upgrade to the latest ${minor} (${fixed} or later).`;
+    return `Upgrade ${owner} to a release with etcd ${isPatch ? fixVersion : findLatestPatch(minor)} or later.`;
+  if (isPatch) return `Upgrade to the latest ${minor} (${fixVersion} or later).`;
   return `No ${toMinorVersion(version)} release fixes all of them. Upgrade one minor release at a time, to at least the latest ${minor}.`;
 }
 
@@ -172,7 +176,7 @@ export type KnownBugSummary = {
   /** Only the number of bugs. */
   readonly summary: string;
   /** The release that fixes them, and whether it is a patch of the same minor release. */
-  readonly fixed: string;
+  readonly fixVersion: string;
   readonly isPatch: boolean;
 };
 
@@ -215,10 +219,11 @@ function describeCategory({ label, rareLabel, bugs }: BugCategory, subject: stri
 }
 
 /** Prefers the patch with all fixes in this minor release, and otherwise the next supported release with a fix. */
-function findFixRelease(version: string, bugs: readonly KnownBug[]): Pick<KnownBugSummary, 'fixed' | 'isPatch'> {
-  if (compareVersions(version, oldestSupportedVersion) < 0) return { fixed: oldestSupportedVersion, isPatch: false };
+function findFixRelease(version: string, bugs: readonly KnownBug[]): Pick<KnownBugSummary, 'fixVersion' | 'isPatch'> {
+  if (compareVersions(version, oldestSupportedVersion) < 0)
+    return { fixVersion: oldestSupportedVersion, isPatch: false };
   const fixes = bugs.flatMap((bug) => findAffectedRange(bug, version)?.[1] ?? []).toSorted(compareVersions);
   const patch = fixes.findLast((fix) => toMinorVersion(fix) === toMinorVersion(version));
-  if (patch !== undefined) return { fixed: patch, isPatch: true };
-  return { fixed: fixes.find((fix) => toMinorVersion(fix) !== toMinorVersion(version)) ?? '', isPatch: false };
+  if (patch !== undefined) return { fixVersion: patch, isPatch: true };
+  return { fixVersion: fixes.find((fix) => toMinorVersion(fix) !== toMinorVersion(version)) ?? '', isPatch: false };
 }

@@ -100,13 +100,14 @@ export const hasSuspectedStall = ({ members }: ClusterView): boolean =>
   members.some(
     (member) =>
       isVoter(member) &&
-      member.untested &&
+      member.isDiskUnverified &&
       (member.readings.raftIndexLag.value ?? 0) > 0 &&
       !hasIssue(member, 'stalled'),
   );
 
 /** A lower bound for the uptime. Without metrics, it is how long the member has been responding. */
-const getMinUptime = ({ readings, seenSeconds = 0 }: MemberView): number => readings.uptimeSeconds.value ?? seenSeconds;
+const getMinUptime = ({ readings, observedUptimeSeconds = 0 }: MemberView): number =>
+  readings.uptimeSeconds.value ?? observedUptimeSeconds;
 export const isRecentlyStarted = (member: MemberView): boolean => getMinUptime(member) < timings.minVoterUptimeSeconds;
 export const reportsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
 

@@ -49,7 +49,7 @@ export function createCustomMetric(
     title: name,
     unit: unit ?? inferUnit(query),
     query,
-    column: { header: name, width: 7, weight: 85, show: 'withUnit' },
+    column: { header: name, width: 7, weight: 85, format: 'withUnit' },
     ...(below && { below }),
     help: `From the config file: ${describeQuery(query)}.`,
   };
@@ -57,7 +57,7 @@ export function createCustomMetric(
 
 /** Infers the unit from the family name, by the Prometheus naming conventions. */
 export function inferUnit(query: MetricQuery): Unit {
-  if (query.kind === 'ratio') return inferRatioUnit(query.over, query.under);
+  if (query.kind === 'ratio') return inferRatioUnit(query.numerator, query.denominator);
   const [family = ''] = listQueryFamilies(query);
   const [, suffix] = /_(bytes|seconds)(?:_total|_sum)?$/.exec(family) ?? [];
   if (query.kind === 'rate') return suffix === 'bytes' ? 'bytesPerSecond' : 'perSecond';
@@ -73,7 +73,7 @@ function inferRatioUnit(numerator: MetricQuery, denominator: MetricQuery): Unit 
 }
 
 function describeQuery(query: MetricQuery): string {
-  if (query.kind === 'ratio') return `${describeQuery(query.over)} divided by ${describeQuery(query.under)}`;
+  if (query.kind === 'ratio') return `${describeQuery(query.numerator)} divided by ${describeQuery(query.denominator)}`;
   const series = `${listQueryFamilies(query).join()}${'where' in query ? describeFilter(query.where) : ''}`;
   if (query.kind === 'quantile') return `p${Number((query.q * 100).toFixed(4))} of ${series}`;
   return query.kind === 'rate' ? `the rate of ${series}` : series;

@@ -57,7 +57,7 @@ export function evaluateQuery(query: MetricQuery, context: MetricContext): Evalu
     case 'untilFull':
       return evaluateUntilFull(query, context);
     case 'ratio':
-      return combine(query.over, query.under, context, (a, b) => (b > 0 ? a / b : undefined));
+      return combine(query.numerator, query.denominator, context, (a, b) => (b > 0 ? a / b : undefined));
     case 'difference':
       return combine(query.left, query.right, context, (left, right) => Math.max(0, left - right));
     case 'quota': {
@@ -106,7 +106,7 @@ function evaluateLinearizable({ member, moment }: MetricContext): Evaluation {
   if (!read) return unknownValue('not-asked');
   if (read.seconds === undefined) return unknownValue('down');
   if (read.seconds <= slowReadSeconds) return knownValue(read.seconds);
-  const earlier = moment.last((past) => past.member(member.id)?.linearizable?.at !== read.at);
+  const earlier = moment.findLast((past) => past.member(member.id)?.linearizable?.at !== read.at);
   const previous = earlier?.member(member.id)?.linearizable;
   const confirmedValue = previous ? Math.min(read.seconds, previous.seconds ?? read.seconds) : 0;
   return { ...stillCollecting(moment.sample.intervalSeconds), value: read.seconds, confirmedValue };
@@ -184,9 +184,9 @@ function evaluateLag(field: LagField, context: MetricContext): Evaluation {
 
 /** Returns the growth of the field per second since the previous sample. */
 function measureRate(field: LagField, highest: StatusSample, moment: Moment): number {
-  const { before } = moment;
-  const old = before && findHighestStatus(before.sample, field);
-  return before && old ? Math.max(0, Number(highest[field] - old[field])) / moment.secondsSince(before) : 0;
+  const { previous } = moment;
+  const old = previous && findHighestStatus(previous.sample, field);
+  return previous && old ? Math.max(0, Number(highest[field] - old[field])) / moment.secondsSince(previous) : 0;
 }
 
 /** Host metrics are unavailable for most members, which is not an error. */
@@ -221,6 +221,6 @@ function findFirstHostSample(now: HostSample, context: MetricContext): HostSampl
     const host = past.member(member.id)?.host;
     return host !== undefined && host.upSeconds < now.upSeconds && host.etcdStartSeconds === now.etcdStartSeconds;
   };
-  const inWindow = moment.first(isEarlier, windowSeconds + moment.sample.intervalSeconds / 2);
-  return (inWindow ?? moment.last(isEarlier, maxHostLookbackSeconds))?.member(member.id)?.host;
+  const inWindow = moment.findFirst(isEarlier, windowSeconds + moment.sample.intervalSeconds / 2);
+  return (inWindow ?? moment.findLast(isEarlier, maxHostLookbackSeconds))?.member(member.id)?.host;
 }

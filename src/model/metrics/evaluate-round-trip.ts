@@ -24,7 +24,7 @@ const windowSeconds = 300;
 const carryOverWeight = (7 / 8) ** 7;
 
 /** The mean RTT that the probers recorded at one time, and whether one of them got no response. */
-type ProbeRecord = { readonly seconds: number; readonly observations: number; readonly unanswered: boolean };
+type ProbeRecord = { readonly seconds: number; readonly observations: number; readonly hasFailedProbe: boolean };
 
 /** Returns the RTT to one peer, or else the highest RTT. The level uses the part that two records in a row confirm. */
 export function evaluateRoundTrip(to: string | undefined, context: MetricContext): Evaluation {
@@ -63,7 +63,7 @@ const toLinkKey = ({ id }: MemberSample, to: string): string => `${id} ${to}`;
 function computePeerRtt(id: string, context: MetricContext): Evaluation {
   if (isRoundTripOutdated(context.moment, context.member.id, id)) return unknownValue('no-observations');
   const [last, before] = getLastRecords(id, context);
-  if (!last || last.unanswered || before?.unanswered) return stillCollecting(periodSeconds);
+  if (!last || last.hasFailedProbe || before?.hasFailedProbe) return stillCollecting(periodSeconds);
   const { seconds: value, observations } = last;
   if (!before) return { value, confirmedValue: 0, observations, ...stillCollecting(periodSeconds) };
   // After one slow probe, each record is less than half of the previous one and says nothing about the network now.
@@ -78,13 +78,13 @@ function getLastRecords(id: string, { moment, member }: MetricContext): readonly
   const first = moment.since(windowSeconds).sampleNumber;
   const where = { To: id };
   const link = toLinkKey(member, id);
-  const { before } = moment;
-  const cached = before && getSearchCache(before).get(link);
+  const { previous } = moment;
+  const cached = previous && getSearchCache(previous).get(link);
   // etcd records every 30 seconds, so most samples can reuse the previous result.
   const isSame =
     cached !== undefined &&
     cached.from >= first &&
-    readCount(member, where) === readCount(before?.member(member.id), where);
+    readCount(member, where) === readCount(previous?.member(member.id), where);
   const search = isSame ? cached : findRecords(moment, member.id, where, first);
   getSearchCache(moment).set(link, search);
   return search.records;
@@ -100,7 +100,7 @@ function readCount(member: MemberSample | undefined, where: LabelFilter): number
 }
 
 function findRecords(moment: Moment, id: string, where: LabelFilter, first: number): RecordSearch {
-  const records: { seconds: number; observations: number; unanswered: boolean; mono: number }[] = [];
+  const records: { seconds: number; observations: number; hasFailedProbe: boolean; mono: number }[] = [];
   const read = (past: Moment) => {
     const page = past.member(id)?.metrics;
     if (!page) return undefined;
@@ -108,8 +108,8 @@ function findRecords(moment: Moment, id: string, where: LabelFilter, first: numb
     return { mono: page.mono, count, sum: sumSeries(page.set, toSumFamily(roundTripFamily), where) ?? 0 };
   };
   let later = read(moment);
-  let past = moment.before;
-  for (; past && past.sampleNumber >= first && later; past = past.before) {
+  let past = moment.previous;
+  for (; past && past.sampleNumber >= first && later; past = past.previous) {
     const page = read(past);
     if (!page) continue;
     if (page.count === later.count) {
@@ -126,10 +126,10 @@ function findRecords(moment: Moment, id: string, where: LabelFilter, first: numb
       record.seconds =
         (record.seconds * record.observations + seconds * observations) / (record.observations + observations);
       record.observations += observations;
-      record.unanswered ||= record.observations > maxExpected;
+      record.hasFailedProbe ||= record.observations > maxExpected;
     } else if (observations > 0) {
       if (records.length === 2) break;
-      records.push({ seconds, observations, unanswered: observations > maxExpected, mono: later.mono });
+      records.push({ seconds, observations, hasFailedProbe: observations > maxExpected, mono: later.mono });
     }
     if (restarted) break;
     later = page;

@@ -71,7 +71,7 @@ export function evaluateCounter(query: QueryOfKind<'increase' | 'rate'>, context
   return evaluateWindow(query.family, query.window, context, ({ pairs, seconds }) => {
     const isRate = query.kind === 'rate';
     const increase =
-      isRate && query.persists
+      isRate && query.isPersistent
         ? computeIndexIncrease(pairs, query.family)
         : sumPairs(pairs, (pair) => computeIncrease(pair, query.family, query.where));
     if (increase === undefined) return undefined;

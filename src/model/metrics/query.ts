@@ -7,7 +7,7 @@ export type MetricQuery =
   /** The sum of the matching series. With `isLazy`, etcd exposes the gauge only after its first use. */
   | (Selector & { readonly kind: 'gauge'; readonly isLazy?: boolean | undefined })
   /** Increase of a counter per second over the window. With `isPersistent`, the counter survives restarts. */
-  | (RangeSelector & { readonly kind: 'rate'; readonly persists?: boolean | undefined })
+  | (RangeSelector & { readonly kind: 'rate'; readonly isPersistent?: boolean | undefined })
   | (RangeSelector & { readonly kind: 'increase' })
   | (RangeSelector & { readonly kind: 'quantile'; readonly q: number })
   /** The RTT to one peer, or else the highest RTT, as the member measures it. */
@@ -17,7 +17,7 @@ export type MetricQuery =
   | { readonly kind: 'hostGauge'; readonly field: HostGauge }
   | { readonly kind: 'hostRate'; readonly field: HostCounter }
   /** Unknown if the denominator is 0. */
-  | { readonly kind: 'ratio'; readonly over: MetricQuery; readonly under: MetricQuery }
+  | { readonly kind: 'ratio'; readonly numerator: MetricQuery; readonly denominator: MetricQuery }
   /** `left` minus `right`, never below 0. */
   | { readonly kind: 'difference'; readonly left: MetricQuery; readonly right: MetricQuery }
   /** The first query that yields a value. */
@@ -58,7 +58,7 @@ export function rate(family: string, where?: LabelFilter, window?: QueryWindow):
   return { kind: 'rate', family, where, window };
 }
 export function indexRate(family: string): MetricQuery {
-  return { kind: 'rate', family, persists: true, window: shortWindow };
+  return { kind: 'rate', family, isPersistent: true, window: shortWindow };
 }
 export const increase = (family: string, window?: QueryWindow): MetricQuery => ({ kind: 'increase', family, window });
 export function quantile(q: number, family: string, window?: QueryWindow, where?: LabelFilter): MetricQuery {
@@ -68,7 +68,7 @@ export const status = (field: StatusField): MetricQuery => ({ kind: 'status', fi
 export const hostGauge = (field: HostGauge): MetricQuery => ({ kind: 'hostGauge', field });
 export const hostRate = (field: HostCounter): MetricQuery => ({ kind: 'hostRate', field });
 export function ratio(numerator: MetricQuery, denominator: MetricQuery): MetricQuery {
-  return { kind: 'ratio', over: numerator, under: denominator };
+  return { kind: 'ratio', numerator, denominator };
 }
 export const difference = (left: MetricQuery, right: MetricQuery): MetricQuery => ({ kind: 'difference', left, right });
 export const firstKnown = (...of: readonly MetricQuery[]): MetricQuery => ({ kind: 'first', of });
@@ -86,7 +86,7 @@ export const minutes = (count: number): number => count * 60;
 export function listSubqueries(query: MetricQuery): readonly MetricQuery[] {
   switch (query.kind) {
     case 'ratio':
-      return [query.over, query.under];
+      return [query.numerator, query.denominator];
     case 'difference':
       return [query.left, query.right];
     case 'first':

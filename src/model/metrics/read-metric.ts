@@ -183,7 +183,7 @@ const getLevel = (value: number, levels: Levels): Level => findBreachedLevel(val
 /** Returns the latest value within `seconds`. The metric must not need a window. */
 export function findLastReading(moment: Moment, id: string, metric: MetricId, seconds: number): number | undefined {
   const values = moment.column(getReadingColumn(metric), id);
-  const last = moment.last(({ sampleNumber }) => values.at(sampleNumber) !== undefined, seconds);
+  const last = moment.findLast(({ sampleNumber }) => values.at(sampleNumber) !== undefined, seconds);
   return last && values.at(last.sampleNumber);
 }
 

@@ -74,7 +74,7 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
 function haveAllResponded(moment: Moment, seconds: number): boolean {
   const sizes = moment.column(completeSizeColumn);
   const size = moment.sample.members.length;
-  return moment.first(({ sampleNumber }) => sizes.at(sampleNumber) !== size, seconds) === undefined;
+  return moment.findFirst(({ sampleNumber }) => sizes.at(sampleNumber) !== size, seconds) === undefined;
 }
 
 /** The number of members, if all that were ever started responded. */

@@ -12,7 +12,7 @@ export type CheckThresholds = Pick<Levels, 'warning' | 'critical'> & {
 export type Thresholds = {
   readonly metrics?: LevelOverrides | undefined;
   readonly checks?: Readonly<Partial<Record<CheckId, false | CheckThresholds>>> | undefined;
-  readonly waits?: AlertDelays | undefined;
+  readonly alertDelays?: AlertDelays | undefined;
   readonly customMetrics?: CustomMetrics | undefined;
 };
 
@@ -58,8 +58,8 @@ const isBeyond = (value: number, threshold: number | undefined, below: boolean):
 
 /** Returns the thresholds that applied to a view: those of the config, or else the registry's. */
 export function getMetricLevels(
-  view: Pick<Thresholds, 'customMetrics'> & { readonly bounds?: LevelOverrides | undefined },
+  view: Pick<Thresholds, 'customMetrics'> & { readonly levelOverrides?: LevelOverrides | undefined },
   metric: AnyMetricId,
 ): Levels | undefined {
-  return view.bounds?.[metric] ?? getMetric(view, metric).levels;
+  return view.levelOverrides?.[metric] ?? getMetric(view, metric).levels;
 }

@@ -50,7 +50,7 @@ export function createTrends(customMetrics?: CustomMetrics) {
   const caches = new Map<string, TrendCache>();
 
   function getCache({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, moment: Moment | undefined) {
-    const key = `${moment?.forwardFrom} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
+    const key = `${moment?.firstAfterClockReset} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
     const cache = caches.get(key) ?? { finalColumns: new Map<number, FinalColumn>() };
     caches.delete(key);
     caches.set(key, cache);
@@ -108,7 +108,8 @@ function listMoments(at: number, end: number, now: Moment | undefined): readonly
   const moments: Moment[] = [];
   for (let sampleNumber = end; ; sampleNumber--) {
     const moment = now?.earlier(sampleNumber);
-    if (!moment || moment.at < at || moment.forwardFrom !== now?.forwardFrom) return moments.reverse();
+    if (!moment || moment.at < at || moment.firstAfterClockReset !== now?.firstAfterClockReset)
+      return moments.reverse();
     moments.push(moment);
   }
 }
@@ -132,8 +133,8 @@ function evaluateColumn(query: MetricQuery, { memberId, moments }: ColumnSpan): 
   const last = moments.findLast(hasPage);
   const member = last?.member(memberId);
   if (!last || !member) return undefined;
-  const isUsable = (moment: Moment | undefined) => moment?.comparableFrom === last.comparableFrom && hasPage(moment);
-  const first = findOlderPage([moments[0]?.before, ...moments].find(isUsable) ?? last, last, memberId);
+  const isUsable = (moment: Moment | undefined) => moment?.firstAfterGap === last.firstAfterGap && hasPage(moment);
+  const first = findOlderPage([moments[0]?.previous, ...moments].find(isUsable) ?? last, last, memberId);
   if (first === last) return undefined;
   const span = getPageSpanBetween(first, last, memberId);
   return evaluateQuery(query, { moment: last, member, pageSpan: () => span }).value;

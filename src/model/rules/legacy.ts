@@ -44,6 +44,6 @@ export const legacyRules: readonly Rule[] = [
   rule('Cluster Size', 'too-many-members', 'warning', compare(members, '>', 7), 'members'),
 ];
 
-function rule(alert: string, check: CheckId, severity: Rule['severity'], when: Expression, valueText?: string): Rule {
-  return { alert, check, severity, forSeconds: 0, when, valueText };
+function rule(alert: string, check: CheckId, severity: Rule['severity'], expr: Expression, valueText?: string): Rule {
+  return { alert, check, severity, forSeconds: 0, expr, valueText };
 }

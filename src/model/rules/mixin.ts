@@ -59,7 +59,7 @@ const failedRequestsRule = (severity: Rule['severity'], percent: number, forSeco
   check: 'grpc-failed',
   severity,
   forSeconds,
-  when: compare(failedPercent, '>', percent),
+  expr: compare(failedPercent, '>', percent),
   valueText: 'percent of gRPC calls that failed',
 });
 
@@ -68,7 +68,7 @@ const slowFsyncRule = (severity: Rule['severity'], seconds: number): Rule => ({
   check: 'wal-fsync-p99',
   severity,
   forSeconds: 10 * minute,
-  when: compare(p99('etcd_disk_wal_fsync_duration_seconds', 5 * minute), '>', seconds),
+  expr: compare(p99('etcd_disk_wal_fsync_duration_seconds', 5 * minute), '>', seconds),
 });
 
 /** The rules of the etcd mixin, as on the main branch of etcd and in 3.6 and 3.7. */
@@ -78,7 +78,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'member-down',
     severity: 'warning',
     forSeconds: 20 * minute,
-    when: compare(maxWithout(membersDown, 'endpoint'), '>', 0),
+    expr: compare(maxWithout(membersDown, 'endpoint'), '>', 0),
     valueText: 'members down',
   },
   {
@@ -86,7 +86,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'quorum-lost',
     severity: 'critical',
     forSeconds: 3 * minute,
-    when: compare(sumWithout(compareBool(up, '==', 1), 'instance'), '<', majority),
+    expr: compare(sumWithout(compareBool(up, '==', 1), 'instance'), '<', majority),
     valueText: 'members up',
   },
   {
@@ -94,7 +94,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'no-leader',
     severity: 'critical',
     forSeconds: minute,
-    when: compare(select('etcd_server_has_leader'), '==', 0),
+    expr: compare(select('etcd_server_has_leader'), '==', 0),
     valueText: 'leader seen',
   },
   {
@@ -102,7 +102,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'leader-changes',
     severity: 'warning',
     forSeconds: 5 * minute,
-    when: compare({ kind: 'increaseOf', operand: changesSeen, seconds: 15 * minute, step: minute }, '>=', 4),
+    expr: compare({ kind: 'increaseOf', operand: changesSeen, seconds: 15 * minute, step: minute }, '>=', 4),
     valueText: 'leader changes in 15 min',
   },
   failedRequestsRule('warning', 1, 10 * minute),
@@ -112,14 +112,14 @@ export const mixinRules: readonly Rule[] = [
     check: 'grpc-slow',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(histogramQuantile(0.99, sumWithout(rateOver(unaryLatency, 5 * minute), 'grpc_type')), '>', 0.15),
+    expr: compare(histogramQuantile(0.99, sumWithout(rateOver(unaryLatency, 5 * minute), 'grpc_type')), '>', 0.15),
   },
   {
     alert: 'etcdMemberCommunicationSlow',
     check: 'peer-rtt-p99',
     severity: 'warning',
     forSeconds: 10 * minute,
-    when: compare(p99('etcd_network_peer_round_trip_time_seconds', 5 * minute), '>', 0.15),
+    expr: compare(p99('etcd_network_peer_round_trip_time_seconds', 5 * minute), '>', 0.15),
     valueText: 'peer RTT p99',
     unit: 'seconds',
   },
@@ -128,7 +128,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'proposals-failed',
     severity: 'warning',
     forSeconds: 15 * minute,
-    when: compare(rateOver(select('etcd_server_proposals_failed_total'), 15 * minute), '>', 5),
+    expr: compare(rateOver(select('etcd_server_proposals_failed_total'), 15 * minute), '>', 5),
   },
   slowFsyncRule('warning', 0.5),
   slowFsyncRule('critical', 1),
@@ -137,14 +137,14 @@ export const mixinRules: readonly Rule[] = [
     check: 'backend-commit-p99',
     severity: 'warning',
     forSeconds: 10 * minute,
-    when: compare(p99('etcd_disk_backend_commit_duration_seconds', 5 * minute), '>', 0.25),
+    expr: compare(p99('etcd_disk_backend_commit_duration_seconds', 5 * minute), '>', 0.25),
   },
   {
     alert: 'etcdDatabaseQuotaLowSpace',
     check: 'quota-used',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(calculate(quotaRatio, '*', 100), '>', 95),
+    expr: compare(calculate(quotaRatio, '*', 100), '>', 95),
     valueText: 'percent of the quota used',
   },
   {
@@ -153,7 +153,7 @@ export const mixinRules: readonly Rule[] = [
     severity: 'warning',
     forSeconds: 10 * minute,
     // A quota of -1 means no quota. The upstream rule would always fire in that case.
-    when: compare({ kind: 'predict', operand: size, seconds: 4 * hour, ahead: 4 * hour }, '>', compare(quota, '>', 0)),
+    expr: compare({ kind: 'predict', operand: size, seconds: 4 * hour, ahead: 4 * hour }, '>', compare(quota, '>', 0)),
     valueText: 'database size in four hours',
     unit: 'bytes',
   },
@@ -162,7 +162,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'fragmentation',
     severity: 'warning',
     forSeconds: 10 * minute,
-    when: {
+    expr: {
       kind: 'and',
       left: compare(calculate(lastOver(used, 5 * minute), '/', lastOver(size, 5 * minute)), '<', 0.5),
       right: compare(used, '>', 104857600),

@@ -26,7 +26,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'member-down',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(delayed('up'), '==', 0),
+    expr: compare(delayed('up'), '==', 0),
     valueText: 'member up',
   },
   {
@@ -34,7 +34,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'even-members',
     severity: 'critical',
     forSeconds: minute,
-    when: compare(calculate(countBy(delayed('etcd_server_id'), 'cluster'), '%', 2), '==', 0),
+    expr: compare(calculate(countBy(delayed('etcd_server_id'), 'cluster'), '%', 2), '==', 0),
     valueText: 'an even number of members expose metrics; members modulo 2 is',
     // The rule counts responding members, so it also fires with one of three down. Adding one then breaks quorum.
     remedy:
@@ -45,7 +45,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'no-leader',
     severity: 'critical',
     forSeconds: minute,
-    when: compare(delayed('etcd_server_has_leader'), '==', 0),
+    expr: compare(delayed('etcd_server_has_leader'), '==', 0),
     valueText: 'leader seen',
   },
   {
@@ -53,7 +53,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'leader-changes',
     severity: 'high',
     forSeconds: 0,
-    when: compare(increaseOver(delayed('etcd_server_leader_changes_seen_total'), 10 * minute), '>', 2),
+    expr: compare(increaseOver(delayed('etcd_server_leader_changes_seen_total'), 10 * minute), '>', 2),
     valueText: 'leader changes in 10 min',
   },
   {
@@ -61,7 +61,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'grpc-failed',
     severity: 'warning',
     forSeconds: 2 * minute,
-    when: compare(failedShare, '>', 0.01),
+    expr: compare(failedShare, '>', 0.01),
     valueText: 'gRPC calls that failed',
     unit: 'ratio',
   },
@@ -70,7 +70,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'proposals-failed',
     severity: 'warning',
     forSeconds: 2 * minute,
-    when: compare(increaseOver(select('etcd_server_proposals_failed_total'), 60 * minute), '>', 5),
+    expr: compare(increaseOver(select('etcd_server_proposals_failed_total'), 60 * minute), '>', 5),
     valueText: 'proposals failed in an hour',
   },
   {
@@ -78,21 +78,21 @@ export const platform9Rules: readonly Rule[] = [
     check: 'wal-fsync-p99',
     severity: 'warning',
     forSeconds: 2 * minute,
-    when: compare(p99('etcd_disk_wal_fsync_duration_seconds', minute, 5 * minute), '>', 0.5),
+    expr: compare(p99('etcd_disk_wal_fsync_duration_seconds', minute, 5 * minute), '>', 0.5),
   },
   {
     alert: 'EtcdHighCommitDurations',
     check: 'backend-commit-p99',
     severity: 'warning',
     forSeconds: 2 * minute,
-    when: compare(p99('etcd_disk_backend_commit_duration_seconds', minute, 5 * minute), '>', 0.25),
+    expr: compare(p99('etcd_disk_backend_commit_duration_seconds', minute, 5 * minute), '>', 0.25),
   },
   {
     alert: 'EtcdBackupJobFailed',
     check: 'metrics-unavailable',
     severity: 'high',
     forSeconds: 0,
-    when: compare(delayed('kube_job_status_failed'), '>', 0),
+    expr: compare(delayed('kube_job_status_failed'), '>', 0),
     valueText: 'backup jobs failed',
   },
 ];

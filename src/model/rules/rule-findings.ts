@@ -29,7 +29,7 @@ const defaultStepSeconds = 30;
 /** Returns a function that takes each sample. It evaluates the rules once per step and caches the result. */
 export function createRuleEvaluator(set: RuleSet, stepSeconds = defaultStepSeconds) {
   const lookbacks = new Map<string, number>();
-  for (const rule of set.rules) collectLookbacks(rule.when, 0, lookbacks);
+  for (const rule of set.rules) collectLookbacks(rule.expr, 0, lookbacks);
   let store = createSeriesStore(lookbacks);
   let evaluateRules = createRuleAlerts(set.rules);
   let lastAt = Number.NEGATIVE_INFINITY;
@@ -58,7 +58,7 @@ export function createRuleAlerts(rules: readonly Rule[]) {
   return (store: SeriesStore, at: number): readonly RuleAlert[] => {
     const next = new Map<string, number>();
     const alerts = rules.flatMap((rule, index) =>
-      evaluateExpression(rule.when, store, at).map(({ labels, value }): RuleAlert => {
+      evaluateExpression(rule.expr, store, at).map(({ labels, value }): RuleAlert => {
         const key = `${index} ${toLabelsKey(labels)}`;
         const activeAt = active.get(key) ?? at;
         next.set(key, activeAt);
@@ -79,7 +79,7 @@ function toFinding(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
     .filter(([label]) => label !== 'instance' && label !== 'job')
     .map(([label, text]) => `${label} ${text}`);
   const { title, unit } = describeRuleValue(rule);
-  const threshold = getThreshold(rule.when);
+  const threshold = getThreshold(rule.expr);
   return {
     check: rule.check,
     severity: state === 'pending' ? 'info' : rule.severity === 'critical' ? 'critical' : 'warning',
@@ -123,9 +123,9 @@ function keepWorst(findings: readonly Finding[]): readonly Finding[] {
 
 /** A rule that lacks series or history produces no finding, but it has not passed. */
 function findUnmeasured(rule: Rule, seconds: number, hasSeries: (name: string) => boolean): UnmeasuredCheck[] {
-  const lookbacks = collectLookbacks(rule.when);
+  const lookbacks = collectLookbacks(rule.expr);
   const base = { check: rule.check, subject: 'cluster', subjectName: 'cluster' };
-  if (!canEvaluate(rule.when, hasSeries)) {
+  if (!canEvaluate(rule.expr, hasSeries)) {
     const missing = [...lookbacks.keys()].filter((name) => !hasSeries(name));
     return [{ ...base, text: `${rule.alert}: no member exposes ${missing.join(', ')}` }];
   }

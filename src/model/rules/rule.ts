@@ -12,7 +12,7 @@ export type Rule = {
   /** The severity label in the original rule. */
   readonly severity: 'warning' | 'critical' | 'high';
   readonly forSeconds: number;
-  readonly when: Expression;
+  readonly expr: Expression;
   /** Names the expression's value if it differs from the check's metric. `unit` then defaults to a count. */
   readonly valueText?: string | undefined;
   readonly unit?: Unit | undefined;

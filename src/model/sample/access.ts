@@ -89,15 +89,15 @@ export function findLabelById(members: readonly { readonly id: string; readonly 
 
 /** The voters of one sample. Learners have no vote; members that were added but never started have one. */
 export type VoterCounts = {
-  readonly all: readonly MemberSample[];
+  readonly polled: readonly MemberSample[];
   /** Voters that returned Status or metrics. */
-  readonly answered: number;
+  readonly responded: number;
   /** Voters without data for a reason on etcdoc's side. */
-  readonly hidden: number;
+  readonly unobservable: number;
   /** Voters that respond and see a leader. */
   readonly healthy: number;
   /** Listed voters that were not polled also count toward `unobservable` and `needed`. */
-  readonly unasked: number;
+  readonly unpolled: number;
   readonly needed: number;
   /** Whether any member sees a leader, learners included. */
   readonly hasLeader: boolean;
@@ -107,10 +107,10 @@ export function countVoters(sample: ClusterSample): VoterCounts {
   const polled = sample.members.filter((member) => !isLearner(member));
   const unpolled = sample.unasked?.filter(({ learner }) => !learner).length ?? 0;
   return {
-    all: polled,
-    unasked: unpolled,
-    answered: polled.filter((member) => !hasNoData(member)).length,
-    hidden: polled.filter(isUnobservable).length + unpolled,
+    polled,
+    unpolled,
+    responded: polled.filter((member) => !hasNoData(member)).length,
+    unobservable: polled.filter(isUnobservable).length + unpolled,
     healthy: polled.filter((member) => seesLeader(member) === true).length,
     hasLeader: sample.members.some((member) => seesLeader(member) === true),
     needed: Math.floor((polled.length + unpolled) / 2) + 1,

@@ -12,7 +12,7 @@ export type RaisedAlarm = {
   readonly memberId: string;
   readonly type: KnownAlarm | 'UNKNOWN';
   /** etcd's name for a type that is UNKNOWN here. */
-  readonly calledByEtcd?: string | undefined;
+  readonly rawType?: string | undefined;
 };
 
 export const noMemberId = '0';
@@ -30,8 +30,7 @@ export const listActiveAlarms = ({ members }: WithMembers): readonly RaisedAlarm
 /** Each refresh reads the alarms of many past samples. */
 const cache = new WeakMap<WithMembers['members'], readonly RaisedAlarm[]>();
 
-export const getAlarmName = ({ type, calledByEtcd }: Pick<RaisedAlarm, 'type' | 'calledByEtcd'>): string =>
-  calledByEtcd ?? type;
+export const getAlarmName = ({ type, rawType }: Pick<RaisedAlarm, 'type' | 'rawType'>): string => rawType ?? type;
 
 /** Every known alarm makes etcd reject writes, and an unknown one might. */
 export const hasAlarm = (sample: WithMembers): boolean => listActiveAlarms(sample).length > 0;
@@ -58,5 +57,5 @@ function readMetricAlarms({ metrics }: MemberSample): readonly RaisedAlarm[] {
 function toAlarm(memberId: string, name: string | undefined): RaisedAlarm | undefined {
   if (name === 'NONE') return undefined;
   if (name === 'NOSPACE' || name === 'CORRUPT') return { memberId, type: name };
-  return { memberId, type: 'UNKNOWN', calledByEtcd: name };
+  return { memberId, type: 'UNKNOWN', rawType: name };
 }

@@ -44,7 +44,7 @@ export type RejectionKind = {
   readonly where: { readonly grpc_code: string; readonly grpc_method: readonly string[] };
   /** The most likely first. */
   readonly errors: readonly ClientErrorId[];
-  readonly seldom?: readonly ClientErrorId[];
+  readonly rareErrors?: readonly ClientErrorId[];
   /** Whether healthy clients get it too: `sometimes` (a wrong user) or `in bursts` (after a compaction or restart). */
   readonly expected: 'never' | 'sometimes' | 'in bursts';
 };
@@ -59,14 +59,14 @@ const kinds = {
     calls: 'writes',
     where: toFilter('InvalidArgument', writeMethods),
     errors: ['noUser', 'outdatedToken', 'tooLarge', 'tooManyOperations'],
-    seldom: ['duplicateKey', 'noKey', 'keyNotFound'],
+    rareErrors: ['duplicateKey', 'noKey', 'keyNotFound'],
     expected: 'never',
   },
   invalidRequests: {
     calls: 'requests',
     where: toFilter('InvalidArgument', otherMethods),
     errors: ['noUser', 'outdatedToken'],
-    seldom: ['noKey', 'invalidSort'],
+    rareErrors: ['noKey', 'invalidSort'],
     expected: 'sometimes',
   },
   logins: {
@@ -119,15 +119,15 @@ export const rejectedCallsFilter = {
 
 /** Narrows the errors to those that these methods can return. `hasAuth` is undefined if that is unknown. */
 export function listPossibleErrors(
-  kind: Pick<RejectionKind, 'errors' | 'seldom'>,
+  kind: Pick<RejectionKind, 'errors' | 'rareErrors'>,
   methods: readonly string[],
   hasAuth: boolean | undefined,
-): Required<Pick<RejectionKind, 'errors' | 'seldom'>> {
+): Required<Pick<RejectionKind, 'errors' | 'rareErrors'>> {
   const isPossible = (id: ClientErrorId) => {
     const { method, needsAuth } = clientErrors[id];
     return (method === undefined || methods.includes(method)) && !(needsAuth && hasAuth === false);
   };
-  const [likely, rare] = [kind.errors.filter(isPossible), (kind.seldom ?? []).filter(isPossible)];
-  if (likely.length > 0) return { errors: likely, seldom: rare };
-  return { errors: rare.length > 0 ? rare : kind.errors, seldom: [] };
+  const [likely, rare] = [kind.errors.filter(isPossible), (kind.rareErrors ?? []).filter(isPossible)];
+  if (likely.length > 0) return { errors: likely, rareErrors: rare };
+  return { errors: rare.length > 0 ? rare : kind.errors, rareErrors: [] };
 }

@@ -60,17 +60,17 @@ function diagnose(view: ClusterView): Diagnosis {
   }
   if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
-  const badge = { word: state.word, level: state.level };
+  const badge = { label: state.label, level: state.level };
   const headline = stage?.headline ?? state.headline(view);
   return { ...base, badge, headline, brief: stage?.brief, effect, goOn: stage?.goOn };
 }
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {
-  const badge: Badge = { word: state.word, level: state.level, why: state.why };
+  const badge: Badge = { label: state.label, level: state.level, reason: state.reason };
   const problems = rankProblems(view, state.id);
   const [first] = problems;
   // If requests fail or a voter is lost, the state describes the effect better than the problem does.
-  const effect = (state.fails || state.word === 'AT RISK' ? undefined : first?.effect) ?? describeEffect(state, view);
+  const effect = (state.outage || state.label === 'AT RISK' ? undefined : first?.effect) ?? describeEffect(state, view);
   if (first === undefined) return { ...noProblem, badge, headline: state.headline(view), effect, notes };
   // Several unreachable members share one headline.
   const isUnreachable = ({ isAbsence, subject }: Problem) =>
@@ -117,11 +117,11 @@ const formatMembers = (members: readonly MemberView[]): string =>
 
 /** "No writes since 14:01:20 (51s). Reads and deletes still work." */
 function describeEffect(state: StateDefinition, view: ClusterView): string {
-  const { fails } = state;
-  const works = typeof state.works === 'string' ? state.works : state.works(view);
-  if (fails === undefined) return works;
-  const alert = view.alerts.find(({ check, clearedAt }) => check === fails.since && clearedAt === undefined);
-  return `${fails.what}${alert === undefined ? '' : formatSince(alert, view.at)}. ${works}`.trimEnd();
+  const { outage } = state;
+  const works = typeof state.stillWorks === 'string' ? state.stillWorks : state.stillWorks(view);
+  if (outage === undefined) return works;
+  const alert = view.alerts.find(({ check, clearedAt }) => check === outage.check && clearedAt === undefined);
+  return `${outage.text}${alert === undefined ? '' : formatSince(alert, view.at)}. ${works}`.trimEnd();
 }
 
 /** A problem that predates etcdoc's start could be hours old. */

@@ -57,16 +57,20 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
 
 const pickTraits = (traits: ProblemTraits | undefined, state: ClusterStateId | undefined) => ({
   diagnostic: traits?.diagnostic,
-  isAbsence: traits?.isAbsence,
+  isAbsence: traits?.reportsDowntime,
   explainsState: traits?.states?.some((id) => id === state) ?? false,
 });
 
 /** Almost any problem makes requests slow down or fail for a while. */
 const symptoms: ReadonlySet<string> = new Set([...slowRequestChecks, 'linearizable-read', 'heartbeat-failures']);
 
-function toProblem(finding: Finding, { members, waits }: ClusterView, state: ClusterStateId | undefined): Problem {
+function toProblem(
+  finding: Finding,
+  { members, alertDelays }: ClusterView,
+  state: ClusterStateId | undefined,
+): Problem {
   const { check, severity, subject, subjectName, text, remedy, value, threshold, unit } = finding;
-  const delay = waits?.[check];
+  const delay = alertDelays?.[check];
   const traits = findCheck(check);
   const names = members.map(({ label }) => label);
   const addSubject = (message: string) =>

@@ -4,7 +4,7 @@ import type { ClusterStateId } from '../core/traits.ts';
 import type { ClusterView } from '../view/view.ts';
 
 /** The cluster states from a client's point of view, worst first. */
-export const badgeWords = [
+export const badgeLabels = [
   'NO ANSWER',
   'NO WRITES',
   'AT RISK',
@@ -17,9 +17,9 @@ export const badgeWords = [
 ] as const;
 
 export type Badge = {
-  readonly word: (typeof badgeWords)[number];
+  readonly label: (typeof badgeLabels)[number];
   readonly level: Level;
-  readonly why?: string | undefined;
+  readonly reason?: string | undefined;
 };
 
 export type StateDefinition = Badge & {
@@ -31,7 +31,7 @@ export type StateDefinition = Badge & {
   /** The headline if no problem is found. */
   readonly headline: (view: ClusterView) => string;
   /** Describes the requests that still work. */
-  readonly works: string | ((view: ClusterView) => string);
+  readonly stillWorks: string | ((view: ClusterView) => string);
   /** Describes the requests that fail. The alert of `check` gives the start time. */
-  readonly fails?: { readonly what: string; readonly since: CheckId } | undefined;
+  readonly outage?: { readonly text: string; readonly check: CheckId } | undefined;
 };

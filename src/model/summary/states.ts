@@ -11,8 +11,8 @@ import type { Badge, StateDefinition } from './state-definition.ts';
 import { assessCluster } from './verdict.ts';
 
 const withoutLeader = {
-  works: 'Only stale reads work.',
-  fails: { what: 'No writes or linearizable reads', since: 'no-leader' },
+  stillWorks: 'Only stale reads work.',
+  outage: { text: 'No writes or linearizable reads', check: 'no-leader' },
 } as const;
 
 /**
@@ -21,29 +21,29 @@ const withoutLeader = {
  */
 const clusterStates: readonly StateDefinition[] = [
   {
-    word: 'NO ANSWER',
+    label: 'NO ANSWER',
     level: 'critical',
     // A member that rejects our credentials has responded.
     applies: (view) => view.members.every(({ access }) => access === 'down') && findDenialReason(view) === undefined,
     id: 'unreachable',
     headline: () => 'All members are unreachable.',
-    works: 'The state of etcd is unknown.',
+    stillWorks: 'The state of etcd is unknown.',
   },
   {
-    word: 'NO WRITES',
+    label: 'NO WRITES',
     level: 'critical',
-    why: 'no quorum',
+    reason: 'no quorum',
     applies: ({ quorum }) => quorum.state === 'lost',
     id: 'no-quorum',
     headline: ({ quorum: { healthy, needed } }) =>
       `Quorum is lost: ${plural(healthy, '# voter is', '# voters are')} healthy, ${needed} needed.`,
     ...withoutLeader,
-    fails: { ...withoutLeader.fails, since: 'quorum-lost' },
+    outage: { ...withoutLeader.outage, check: 'quorum-lost' },
   },
   {
-    word: 'NO WRITES',
+    label: 'NO WRITES',
     level: 'critical',
-    why: 'no leader',
+    reason: 'no leader',
     // A member queried on its own can be cut off from a leader that the others still see.
     applies: (view) => view.clusterId !== undefined && hasNoLeader(view),
     id: 'no-leader',
@@ -51,46 +51,46 @@ const clusterStates: readonly StateDefinition[] = [
     ...withoutLeader,
   },
   {
-    word: 'NO WRITES',
+    label: 'NO WRITES',
     level: 'critical',
-    why: 'nothing committed',
+    reason: 'nothing committed',
     applies: ({ commitsStalledSince }) => commitsStalledSince !== undefined,
     id: 'no-commits',
     headline: () => 'The leader is not committing writes.',
-    works: 'Reads work.',
-    fails: { what: 'No writes', since: 'nothing-committed' },
+    stillWorks: 'Reads work.',
+    outage: { text: 'No writes', check: 'nothing-committed' },
   },
   {
-    word: 'NO WRITES',
+    label: 'NO WRITES',
     level: 'critical',
-    why: 'members disagree on data',
+    reason: 'members disagree on data',
     applies: hasAlarm('CORRUPT'),
     id: 'corrupt',
     headline: () => 'The members disagree on data.',
-    works: 'Reads work, but results can differ between members.',
-    fails: { what: 'Writes and deletes fail', since: 'alarm-corrupt' },
+    stillWorks: 'Reads work, but results can differ between members.',
+    outage: { text: 'Writes and deletes fail', check: 'alarm-corrupt' },
   },
   {
-    word: 'NO WRITES',
+    label: 'NO WRITES',
     level: 'critical',
-    why: 'database full',
+    reason: 'database full',
     applies: hasAlarm('NOSPACE'),
     id: 'nospace',
     headline: () => 'The database is full: etcd rejects all writes.',
-    works: (view) => `${capitalize(describeNospaceImpact(view))}.`,
-    fails: { what: 'No writes', since: 'alarm-nospace' },
+    stillWorks: (view) => `${capitalize(describeNospaceImpact(view))}.`,
+    outage: { text: 'No writes', check: 'alarm-nospace' },
   },
   {
-    word: 'AT RISK',
+    label: 'AT RISK',
     level: 'critical',
-    why: 'unknown alarm',
+    reason: 'unknown alarm',
     applies: hasAlarm('UNKNOWN'),
     id: 'unknown-alarm',
     headline: () => 'An unknown alarm is active.',
-    works: 'Whether writes work is unknown.',
+    stillWorks: 'Whether writes work is unknown.',
   },
   {
-    word: 'AT RISK',
+    label: 'AT RISK',
     level: 'critical',
     // Transient: the next samples show whether quorum is lost, or whether a leader exists that etcdoc cannot reach.
     applies: ({ clusterId, members, quorum: { healthy, unknown = 0, needed } }) =>
@@ -102,82 +102,82 @@ const clusterStates: readonly StateDefinition[] = [
     keepsHeadline: true,
     headline: ({ quorum: { healthy, voters, needed } }) =>
       `Only ${healthy} of ${voters} voters ${plural(healthy, 'is', 'are')} healthy, ${needed} needed.`,
-    works: 'Whether writes work is unknown.',
+    stillWorks: 'Whether writes work is unknown.',
   },
   {
-    word: 'MAINTENANCE',
+    label: 'MAINTENANCE',
     level: 'ok',
     // Listed before the states that a planned reboot alone would trigger.
     applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(view),
     headline: () => 'Nodes are in maintenance.',
-    works: ({ quorum: { canLose, healthy, voters } }) =>
+    stillWorks: ({ quorum: { canLose, healthy, voters } }) =>
       `Reads and writes work.${canLose === 0 && healthy < voters ? ' If one more node fails, writes stop.' : ''}`,
   },
   {
-    word: 'AT RISK',
+    label: 'AT RISK',
     level: 'warning',
     // Excludes clusters that are too small to ever tolerate a failure.
     applies: ({ quorum: { healthy, unknown = 0, voters, needed } }) => healthy + unknown === needed && needed < voters,
     id: 'no-tolerance',
     headline: ({ quorum: { healthy, voters } }) => `Only ${healthy} of ${voters} voters are healthy.`,
-    works: 'Reads and writes work. If one more voter fails, writes stop.',
+    stillWorks: 'Reads and writes work. If one more voter fails, writes stop.',
   },
   {
-    word: 'AT RISK',
+    label: 'AT RISK',
     level: 'warning',
     applies: ({ findings }) =>
       findings.some(({ check, severity }) => check === 'nodes-cordoned' && severity === 'critical'),
     id: 'cordons',
     headline: () => 'More nodes are cordoned than etcd can lose.',
-    works: 'Reads and writes work.',
+    stillWorks: 'Reads and writes work.',
   },
   {
-    word: 'UNHEALTHY',
+    label: 'UNHEALTHY',
     // Red is reserved for problems that affect clients.
     level: 'warning',
     applies: (view) => assessCluster(view).verdict === 'unhealthy',
     id: 'unhealthy',
     headline: () => 'A check has failed.',
-    works: 'Reads and writes work.',
+    stillWorks: 'Reads and writes work.',
   },
   {
-    word: 'DEGRADED',
+    label: 'DEGRADED',
     level: 'warning',
     applies: (view) => assessCluster(view).verdict === 'degraded',
     headline: () => 'A check has failed.',
-    works: 'Reads and writes work.',
+    stillWorks: 'Reads and writes work.',
   },
   {
-    word: 'UNKNOWN',
+    label: 'UNKNOWN',
     level: 'unknown',
     applies: (view) => listUnqueriedVoters(view).length > 0,
     keepsHeadline: true,
     headline: (view) => `${describeUnqueriedVoters(view)}.`,
-    works: 'Fault tolerance is unknown.',
+    stillWorks: 'Fault tolerance is unknown.',
   },
   {
-    word: 'UNKNOWN',
+    label: 'UNKNOWN',
     level: 'unknown',
     applies: (view) => assessCluster(view).verdict === 'unknown' && view.quorum.state === 'ok',
     id: 'denied',
     headline: () => 'Alarms cannot be read.',
-    works: 'The cluster has quorum. An alarm could still block writes.',
+    stillWorks: 'The cluster has quorum. An alarm could still block writes.',
   },
   {
-    word: 'UNKNOWN',
+    label: 'UNKNOWN',
     level: 'unknown',
     applies: (view) => assessCluster(view).verdict === 'unknown',
     id: 'denied',
     headline: () => 'Quorum is unknown: too few voters could be queried.',
-    works: '',
+    stillWorks: '',
   },
   {
-    word: 'NOTICE',
+    label: 'NOTICE',
     level: 'unknown',
     applies: ({ causes }) => causes.some((cause) => findCauseDefinition(cause)?.states?.includes('notice')),
     id: 'notice',
     headline: () => 'The cluster is healthy, but needs attention.',
-    works: 'The cluster itself is healthy.',
+    stillWorks: 'The cluster itself is healthy.',
   },
 ];
 
@@ -194,12 +194,12 @@ function hasAlarm(type: Alarm['type']) {
 }
 
 export function getBadge(view: ClusterView): Badge {
-  const { word, level, why } = findClusterState(view) ?? healthyBadge;
-  return { word, level, why };
+  const { label, level, reason } = findClusterState(view) ?? healthyBadge;
+  return { label, level, reason };
 }
 
 /** The worst state that applies. Returns undefined for a healthy cluster. */
 export const findClusterState = (view: ClusterView): StateDefinition | undefined =>
   clusterStates.find(({ applies }) => applies(view));
 
-export const healthyBadge: Badge = { word: 'HEALTHY', level: 'ok' };
+export const healthyBadge: Badge = { label: 'HEALTHY', level: 'ok' };

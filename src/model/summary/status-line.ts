@@ -4,7 +4,7 @@ import { findMaxReading } from '../causes/evidence.ts';
 import type { UnknownValue } from '../core/reading.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import { getAlarmName } from '../sample/alarms.ts';
-import { hasNoLeader, isQuorumHidden } from '../view/quorum.ts';
+import { hasNoLeader, isQuorumUnobservable } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { getBadge } from './states.ts';
 
@@ -18,11 +18,11 @@ export function formatStatusLine(view: ClusterView): string {
   const [critical, warnings] = [countFindings('critical'), countFindings('warning')];
   return [
     [...(view.clusterId ?? 'etcd')].slice(0, 8).join(''),
-    `${isQuorumHidden(view) ? '?' : quorum.healthy}/${hasMemberList ? quorum.voters : '?'} ${state}`,
+    `${isQuorumUnobservable(view) ? '?' : quorum.healthy}/${hasMemberList ? quorum.voters : '?'} ${state}`,
     freshness.state === 'stale' && 'STALE',
     leader.id === undefined ? formatNoLeader(view) : `L=${leader.name ?? leader.id}`,
     view.term !== undefined && `t${view.term}`,
-    getBadge(view).word === 'NO WRITES' && 'NO-WRITES',
+    getBadge(view).label === 'NO WRITES' && 'NO-WRITES',
     ...new Set(view.alarms.map((alarm) => (alarm.type === 'UNKNOWN' ? `ALARM-${getAlarmName(alarm)}` : alarm.type))),
     formatMax(view, 'walFsyncP99', 'fsync', (value) => (value * 1000).toFixed(1)),
     formatMax(view, 'quotaUsedRatio', 'quota', formatRatio),

@@ -40,8 +40,8 @@ export const needsMoreSamples = ({ members, leader }: ClusterView): boolean =>
 const wasMeasured = ({ sample }: MemberView): boolean => seesLeader(sample) !== undefined;
 
 /** Whether enough voters were queried, or the missing ones really failed rather than being hidden from etcdoc. */
-const hasEnoughVoters = ({ quorum, members, unasked }: ClusterView): boolean =>
-  listUnqueriedVoters({ unasked }).length === 0 &&
+const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>
+  listUnqueriedVoters({ unpolled }).length === 0 &&
   ((quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
     !members.some(({ sample }) => isUnobservable(sample)));
 

@@ -80,9 +80,10 @@ const isMemberDown = ({ check, subjectType }: Finding): boolean => check === 'me
 function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly string[], tick: TimelineTick): void {
   downtime.lostQuorum ||= tick.view.quorum.healthy + (tick.view.quorum.unknown ?? 0) < tick.view.quorum.needed;
   for (const name of down) downtime.names.add(name);
-  for (const { cause } of tick.view.causes) if (findCauseDefinition({ cause })?.isAbsence) downtime.causes.add(cause);
-  for (const { about, subject = '', subjectName = '' } of tick.events.filter((event) => events.includes(event))) {
-    if (about !== 'restart') continue;
+  for (const { cause } of tick.view.causes)
+    if (findCauseDefinition({ cause })?.reportsDowntime) downtime.causes.add(cause);
+  for (const { category, subject = '', subjectName = '' } of tick.events.filter((event) => events.includes(event))) {
+    if (category !== 'restart') continue;
     downtime.names.add(subjectName);
     downtime.restarts.set(subjectName, (downtime.restarts.get(subjectName) ?? 0) + 1);
     downtime.version = findLastRestart(tick.moment, subject)?.versions?.[1] ?? downtime.version;
@@ -92,7 +93,7 @@ function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly 
 /** An election between two samples pauses writes unnoticed, so a measured pause of zero then means unknown. */
 function measurePause({ at, events }: OpenEntry, { lostQuorum }: Downtime, { moment }: TimelineTick) {
   const seconds = measurePauseSince(at, moment);
-  const couldMissPause = lostQuorum || at === moment.at || events.some(({ about }) => about === 'leader');
+  const couldMissPause = lostQuorum || at === moment.at || events.some(({ category }) => category === 'leader');
   return seconds === 0 && couldMissPause ? undefined : seconds;
 }
 
@@ -118,7 +119,7 @@ function mergeDowntime(target: Downtime, source: Downtime): void {
 }
 
 function describeOngoing(down: readonly string[], findings: readonly Finding[], { view }: TimelineTick): EntryLabel {
-  const causes = view.causes.filter(({ cause }) => findCauseDefinition({ cause })?.isAbsence);
+  const causes = view.causes.filter(({ cause }) => findCauseDefinition({ cause })?.reportsDowntime);
   const hasCause = (id: CauseId) => causes.some(({ cause }) => cause === id);
   const subject = listOrCount(down, 'members');
   if (hasCause('no-answer')) return buildLabel('cluster unreachable', []);

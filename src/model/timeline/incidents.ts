@@ -8,7 +8,7 @@ import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry } from '../view/finding.ts';
 import { createDowntimeTracker, downtimeTopic } from './downtime.ts';
 import { describeIncident, type IncidentSummary, summarizeIncident } from './labels.ts';
-import type { MaintenanceEntries } from './maintenance.ts';
+import type { MaintenanceTimeline } from './maintenance.ts';
 import { addEvents, type EntryStore, type OpenEntry, raiseSeverity, type TimelineTick } from './open-entry.ts';
 
 /** Assigns each alert to the timeline entry of its maintenance, its cause, or else its check. */
@@ -29,7 +29,7 @@ const lateCauseMs = 30_000;
 const electionTopics: readonly string[] = [downtimeTopic, 'partition', 'entries-not-stored'];
 const memberDownChecks: ReadonlySet<string> = new Set(['member-down', 'planned-reboot', ...downtimeChecks]);
 
-export function createIncidentTracker(entries: EntryStore, maintenances: MaintenanceEntries): IncidentTracker {
+export function createIncidentTracker(entries: EntryStore, maintenances: MaintenanceTimeline): IncidentTracker {
   const assignments = new Map<string, Assignment>();
   /** Ongoing entries by topic. */
   const open = new Map<string, OpenEntry>();
@@ -135,7 +135,9 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
   return {
     assignAlerts(tick, burst) {
       const { view } = tick;
-      const active = view.alerts.filter(({ clearedAt, goneAt }) => clearedAt === undefined && goneAt === undefined);
+      const active = view.alerts.filter(
+        ({ clearedAt, absentSince }) => clearedAt === undefined && absentSince === undefined,
+      );
       for (const alert of active) if (hasFinding(alert, view)) assignAlert(alert, tick, burst);
       for (const cause of view.causes) {
         const hasEntry = findReboot(cause, tick) || (cause.cause === 'runaway-writer' && burst);
@@ -146,12 +148,12 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
       const problems = active.filter(({ finding }) => finding.severity !== 'info');
       activeAlerts = Map.groupBy(problems, ({ key }) => assignments.get(key)?.entry);
     },
-    findEntry({ about, alertKey, subject }, { view }) {
-      if (about === 'restart') {
+    findEntry({ category, alertKey, subject }, { view }) {
+      if (category === 'restart') {
         const down = assignments.get(`member-down ${subject}`)?.entry;
         return down && down.endedAt === undefined ? down : getOrOpen(downtimeTopic, view.at);
       }
-      if (about === 'leader')
+      if (category === 'leader')
         return [...electionTopics, 'leader-flapping'].map((topic) => open.get(topic)).find(Boolean);
       const entry = alertKey === undefined ? undefined : assignments.get(alertKey)?.entry;
       if (!entry) return alertKey?.startsWith('version-skew ') ? open.get(downtimeTopic) : undefined;
@@ -177,4 +179,5 @@ function isDelayed({ explains }: Cause, view: TimelineTick['view']): boolean {
 /** In a single-member cluster, a reboot and an outage are the same event. */
 const isSingleMember = ({ view }: TimelineTick): boolean => view.members.length === 1;
 
-const getTopic = ({ cause }: Cause): string => (findCauseDefinition({ cause })?.isAbsence ? downtimeTopic : cause);
+const getTopic = ({ cause }: Cause): string =>
+  findCauseDefinition({ cause })?.reportsDowntime ? downtimeTopic : cause;

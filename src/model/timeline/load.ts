@@ -34,7 +34,7 @@ type Load = {
   /** The main writer, or the one that started the rollout. */
   writer?: WriterView | undefined;
   /** The peak rate and its multiple of the baseline. Undefined for a cordon without a burst. */
-  peak?: { readonly rate: number; readonly times: number | undefined } | undefined;
+  peak?: { readonly rate: number; readonly factor: number | undefined } | undefined;
   /** The time of the last sample above the baseline. */
   lastAt: number;
   hadIncident: boolean;
@@ -169,8 +169,8 @@ function shouldReclassify({ kind: previous, entry }: Load, kind: Load['kind'], a
   return isUnclear && kind !== 'writes' && kind !== previous && at - entry.at <= reclassifyMs;
 }
 
-function recordBurst(load: Load, { rate, times, lastAt }: Burst): void {
-  if (rate.now > (load.peak?.rate ?? 0)) load.peak = { rate: rate.now, times };
+function recordBurst(load: Load, { rate, factor, lastAt }: Burst): void {
+  if (rate.current > (load.peak?.rate ?? 0)) load.peak = { rate: rate.current, factor };
   load.lastAt = Math.max(load.entry.at, lastAt);
   load.entry.endedAt = undefined;
 }
@@ -186,7 +186,7 @@ function describeLoadEntry(load: Load): EntryLabel {
   const [short, title = short] = titles[kind](load);
   if (peak === undefined) return { short, text: title };
   const size = kind === 'reads' ? `${formatBytes(peak.rate)}B/s` : `${formatCount(peak.rate)} writes/s`;
-  const times = peak.times === undefined ? '' : `, ${peak.times}x the usual rate`;
+  const times = peak.factor === undefined ? '' : `, ${peak.factor}x the usual rate`;
   const isHarmless = !load.hadIncident && kind !== 'runaway';
   const written = writer && (kind === 'writes' || kind === 'runaway') ? `; mostly ${describeWriteTarget(writer)}` : '';
   // The verdict comes first, so that every shorter form keeps it.

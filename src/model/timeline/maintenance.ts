@@ -13,7 +13,7 @@ import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince }
 import { type EntryLabel, type EntryStore, type OpenEntry, raiseSeverity, type TimelineTick } from './open-entry.ts';
 
 /** Keeps one timeline entry for each maintenance of a member's node. */
-export type MaintenanceEntries = {
+export type MaintenanceTimeline = {
   update(tick: TimelineTick): void;
   /** The maintenance for which this member (by default, any member) is down or has just come back. */
   findReboot(tick: TimelineTick, memberId?: string): OpenEntry | undefined;
@@ -31,15 +31,15 @@ type Maintenance = {
   leader?: string | undefined;
 };
 
-export function createMaintenanceEntries(entries: EntryStore): MaintenanceEntries {
+export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimeline {
   /** Includes maintenances that ended with the last sample. */
   const open = new Map<string, Maintenance>();
   const find = (matches: (maintenance: Maintenance) => boolean) => [...open.values()].findLast(matches)?.entry;
-  const findReboot: MaintenanceEntries['findReboot'] = ({ view }, id) =>
+  const findReboot: MaintenanceTimeline['findReboot'] = ({ view }, id) =>
     find(
       ({ steps }) =>
         (id === undefined || id === steps.memberId) &&
-        !steps.unplanned &&
+        !steps.isUnplanned &&
         (isStillDown(steps) || steps.backAt === view.at),
     );
   return {
@@ -59,14 +59,14 @@ export function createMaintenanceEntries(entries: EntryStore): MaintenanceEntrie
       }
     },
     findReboot,
-    findEntry({ step, about, subject }, tick) {
+    findEntry({ step, category, subject }, tick) {
       if (step !== undefined) return find(({ steps }) => steps.memberId === subject);
-      if (about === 'leader')
-        return find(({ name, steps }) => name === tick.view.leader.last?.from && !steps.unplanned);
-      if (about !== 'restart') return undefined;
+      if (category === 'leader')
+        return find(({ name, steps }) => name === tick.view.leader.last?.from && !steps.isUnplanned);
+      if (category !== 'restart') return undefined;
       // The metrics page that shows a restart can arrive several samples after the first response.
       const isJustBack = ({ steps }: Maintenance) =>
-        steps.memberId === subject && !steps.unplanned && tick.view.at - (steps.backAt ?? 0) < 30_000;
+        steps.memberId === subject && !steps.isUnplanned && tick.view.at - (steps.backAt ?? 0) < 30_000;
       return findReboot(tick, subject) ?? find(isJustBack);
     },
   };
@@ -86,11 +86,11 @@ function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, m
   state.steps = steps;
   state.lostQuorum ||= isStillDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;
   if (steps.backAt === view.at && steps.downAt !== undefined) {
-    state.pauseSeconds = steps.foundDown ? undefined : measurePauseSince(steps.downAt, moment);
+    state.pauseSeconds = steps.wasAlreadyDown ? undefined : measurePauseSince(steps.downAt, moment);
     state.leader = view.leader.name;
   }
   const hasAlert = view.findings.some(({ subject, severity }) => subject === steps.memberId && severity === 'critical');
-  if (hasAlert && isStillDown(steps) && !steps.unplanned) raiseSeverity(entry, 'critical');
+  if (hasAlert && isStillDown(steps) && !steps.isUnplanned) raiseSeverity(entry, 'critical');
   // Like the headline, the entry returns to info once the reboot is back on track.
   else if (
     !state.lostQuorum &&
@@ -105,7 +105,7 @@ function describeMaintenance(maintenance: Maintenance): EntryLabel {
   const { name, steps, entry } = maintenance;
   const uncordoned = steps.uncordonedAt !== undefined && 'uncordoned';
   const drained = steps.drainedAt !== undefined && 'drained';
-  if (steps.unplanned) return buildLabel(`${name} cordoned`, ['it had already failed', uncordoned]);
+  if (steps.isUnplanned) return buildLabel(`${name} cordoned`, ['it had already failed', uncordoned]);
   if (steps.backAt !== undefined) return describeReboot(maintenance);
   if (steps.isUpgrade && !isStillDown(steps))
     return buildLabel(`${name} ${uncordoned ? 'upgraded' : 'is being upgraded'}`, []);
@@ -116,18 +116,18 @@ function describeMaintenance(maintenance: Maintenance): EntryLabel {
   return buildLabel(`${name} rebooting as planned`, [
     formatStep('cordoned', steps.cordonedAt) || 'cordoned',
     formatStep('drained', steps.drainedAt),
-    steps.foundDown ? 'down before etcdoc started' : formatStep('down', steps.downAt),
+    steps.wasAlreadyDown ? 'down before etcdoc started' : formatStep('down', steps.downAt),
     uncordoned,
   ]);
 }
 
 function describeReboot({ name, steps, entry, pauseSeconds, leader, lostQuorum }: Maintenance): EntryLabel {
   const seconds = getDowntimeSeconds(steps);
-  const hasHandedOver = steps.led && leader !== undefined && leader !== name;
+  const hasHandedOver = steps.wasLeader && leader !== undefined && leader !== name;
   const label = buildLabel(`${name} rebooted${entry.severity === 'info' ? ' as planned' : ' with an alert'}`, [
     seconds !== undefined && `down ${formatWholeSeconds(seconds)}`,
     // An election between two samples pauses writes unnoticed.
-    !((steps.led || lostQuorum) && pauseSeconds === 0) && describeWritePause(pauseSeconds),
+    !((steps.wasLeader || lostQuorum) && pauseSeconds === 0) && describeWritePause(pauseSeconds),
   ]);
   const details = [hasHandedOver && `leader moved to ${leader}`, isMaintenanceOpen(steps) && 'still cordoned'];
   return { short: label.short, text: [label.text, ...details].filter(Boolean).join('; '), shorter: listForms(label) };

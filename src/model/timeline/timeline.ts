@@ -5,7 +5,7 @@ import type { TimelineEntry } from '../view/timeline-entry.ts';
 import { createIncidentTracker } from './incidents.ts';
 import { buildLabel, getCheckTitle, listOrCount } from './labels.ts';
 import { createLoadTracker } from './load.ts';
-import { createMaintenanceEntries } from './maintenance.ts';
+import { createMaintenanceTimeline } from './maintenance.ts';
 import {
   addEvents,
   createEntryStore,
@@ -18,7 +18,7 @@ import {
 /** Returns a function that takes each sample and returns the timeline, newest first. An unchanged list is reused. */
 export function createTimelineBuilder(): (tick: TimelineTick) => readonly TimelineEntry[] {
   const entries = createEntryStore();
-  const maintenances = createMaintenanceEntries(entries);
+  const maintenances = createMaintenanceTimeline(entries);
   const loads = createLoadTracker(entries);
   const incidents = createIncidentTracker(entries, maintenances);
   const snapshots = new WeakMap<OpenEntry, TimelineEntry>();
@@ -70,21 +70,21 @@ const membershipChecks: ReadonlySet<CheckId> = new Set(['learner', 'even-members
 
 /** Returns the entry for an event that belongs to no other. Similar events in quick succession share an entry. */
 function upsertNote(event: EventEntry, entries: EntryStore, { view }: TimelineTick): OpenEntry {
-  const { at, about, kind, text, shorter = [], subjectName } = event;
-  if (about === 'notice') return upsertNotice(event, entries);
+  const { at, category, kind, text, shorter = [], subjectName } = event;
+  if (category === 'notice') return upsertNotice(event, entries);
   const check = view.alerts.find(({ key }) => key === event.alertKey)?.check;
   const membership = check && membershipChecks.has(check) ? entries.findRecent('membership', at) : undefined;
   if (membership) return membership;
   // If the leader changes become an incident, it continues this entry.
-  const topic = about === 'leader' ? 'leader-flapping' : check && `note ${check}`;
+  const topic = category === 'leader' ? 'leader-flapping' : check && `note ${check}`;
   const entry =
     (topic && entries.findRecent(topic, at)) ||
-    entries.open(topic ?? about ?? 'note', kind === 'MARK' ? 'mark' : 'note', at);
+    entries.open(topic ?? category ?? 'note', kind === 'MARK' ? 'mark' : 'note', at);
   if (entry.kind === 'trouble') return entry;
   const events = [...entry.events, event];
   const names = events.flatMap((other) => other.subjectName ?? []);
   const prefix = subjectName === undefined ? '' : `${listOrCount(names, 'members')}${check ? ':' : ''} `;
-  if (about === 'leader') {
+  if (category === 'leader') {
     entry.endedAt = at;
     entry.label = describeLeaderChanges(events.length, event, view.leader.name);
   } else {

@@ -63,10 +63,10 @@ export const causeIds = [
 export type CauseId = (typeof causeIds)[number];
 
 /** Ids from earlier releases, which users' rules, dashboards and scripts can still refer to. */
-export const formerCauseNames: Readonly<Partial<Record<CauseId, string>>> = { restart: 'planned-restart' };
+export const legacyCauseIds: Readonly<Partial<Record<CauseId, string>>> = { restart: 'planned-restart' };
 
 /** Every cause id that appears in output, current or former. */
-export const causeNames: readonly string[] = [...causeIds, ...Object.values(formerCauseNames)];
+export const allCauseIds: readonly string[] = [...causeIds, ...Object.values(legacyCauseIds)];
 
 export type Confidence = 'high' | 'medium' | 'low';
 

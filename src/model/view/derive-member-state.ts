@@ -90,7 +90,7 @@ const isCatchingUp = (moment: Moment, { id, peerPort }: MemberSample): boolean =
   isPeerPortWaiting(peerPort) && findLastUpOrGone(moment, id)?.member(id)?.status === undefined;
 
 const findLastUpOrGone = (moment: Moment, id: string, seconds?: number): Moment | undefined =>
-  moment.last((past) => {
+  moment.findLast((past) => {
     const { status, statusError: error } = past.member(id) ?? {};
     return status !== undefined || ((error?.code === 'port-closed' || isHostUnreachable(error)) && !isAlive(past, id));
   }, seconds);

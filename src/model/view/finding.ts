@@ -58,12 +58,12 @@ export type Alert = {
   readonly raisedAt: number;
   /** Whether the problem could predate monitoring, in which case its duration is a lower bound. */
   readonly preexisting?: boolean | undefined;
-  readonly foundAt?: number | undefined;
+  readonly lastMeasuredAt?: number | undefined;
   /** How long its finding had to last before it became an alert. */
   readonly forSeconds?: number | undefined;
   readonly clearedAt?: number | undefined;
   /** When the finding disappeared. Set while the alert waits to clear. */
-  readonly goneAt?: number | undefined;
+  readonly absentSince?: number | undefined;
   readonly isMemberRemoved?: boolean | undefined;
   /** How often the finding returned within the merge window. */
   readonly flaps: number;
@@ -88,7 +88,7 @@ export type EventEntry = {
   /** The related alert, whose duration and values the screen shows. */
   readonly alertKey?: string | undefined;
   /** The kind of change, if the event can be part of a larger timeline entry. */
-  readonly about?: 'start' | 'membership' | 'restart' | 'leader' | 'node' | 'notice' | undefined;
+  readonly category?: 'start' | 'membership' | 'restart' | 'leader' | 'node' | 'notice' | undefined;
   /** The related step in the maintenance of the member's node. */
   readonly step?: NodeStep | undefined;
   /** A change to nodes that run no member. */

@@ -27,7 +27,7 @@ export function deriveLeadership(moment: Moment): Leadership {
     name: leader?.name,
     since: leader && (last?.to ?? listKnownLeaders(changes)[0])?.at,
     changes: elections.filter(({ to }) => to.at > now - hourMs).length,
-    changesSeconds: Math.max(0, Math.min(hourMs, now - oldest.at) / 1000),
+    coveredSeconds: Math.max(0, Math.min(hourMs, now - oldest.at) / 1000),
     last: last && { from: last.from.value.name, to: last.to.value.name },
     spans: toLeaderSpans(changes, oldest.at, now),
   };
@@ -51,7 +51,7 @@ const downtimeMarginMs = 60_000;
 function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const before = moment.earlier(to.sampleNumber - 1);
   const voters = before && countVoters(before.sample);
-  if (voters && voters.answered + voters.all.filter(lacksAddress).length < voters.needed) return true;
+  if (voters && voters.responded + voters.polled.filter(lacksAddress).length < voters.needed) return true;
   const former = moment.earlier(to.sampleNumber)?.member(from.value.id);
   if (former && lacksAddress(former)) return false;
   const changes = moment.memberChanges(from.value.id, 'access');

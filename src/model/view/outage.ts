@@ -30,7 +30,7 @@ const outages: readonly Outage[] = [
   {
     description: 'nothing was committed',
     tags: ['request'],
-    isActive: (moment) => moment.changes('commitsNothing').at(-1)?.value !== undefined,
+    isActive: (moment) => moment.changes('commitStall').at(-1)?.value !== undefined,
   },
   {
     description: 'its replication was stalled',
@@ -54,7 +54,7 @@ const outages: readonly Outage[] = [
 export function describeEndedOutage(moment: Moment, checkTags: readonly CheckTag[], id: string): string | undefined {
   for (const { description, tags, isActive } of outages) {
     const last =
-      tags.some((tag) => checkTags.includes(tag)) && moment.last((past) => isActive(past, id), windowSeconds);
+      tags.some((tag) => checkTags.includes(tag)) && moment.findLast((past) => isActive(past, id), windowSeconds);
     if (last && last !== moment) return `${description} until ${formatDuration(moment.secondsSince(last))} ago`;
   }
   return undefined;
@@ -64,6 +64,6 @@ export function describeEndedOutage(moment: Moment, checkTags: readonly CheckTag
 export function hasRecentPlannedElection(moment: Moment, checkTags: readonly CheckTag[]): boolean {
   // The requests are counted with the sample after the election.
   const maxMs = (timings.failoverSeconds + moment.sample.intervalSeconds + windowSeconds) * 1000;
-  const steps = checkTags.includes('request') ? moment.changes('nodeSteps').at(-1)?.value : undefined;
-  return steps?.some(({ led, downAt = 0 }) => led && Math.abs(moment.at - downAt) <= maxMs) ?? false;
+  const steps = checkTags.includes('request') ? moment.changes('maintenances').at(-1)?.value : undefined;
+  return steps?.some(({ wasLeader, downAt = 0 }) => wasLeader && Math.abs(moment.at - downAt) <= maxMs) ?? false;
 }

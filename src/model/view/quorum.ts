@@ -21,22 +21,38 @@ import type { ClusterView, MemberView, Quorum } from './view.ts';
  * Without the member list that is unknown, as they could be partitioned from a healthy majority.
  */
 export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Quorum {
-  const { all, unasked, answered, hidden, healthy: seeingLeader, needed, hasLeader } = countVoters(moment.sample);
+  const {
+    polled,
+    unpolled,
+    responded,
+    unobservable,
+    healthy: seeingLeader,
+    needed,
+    hasLeader,
+  } = countVoters(moment.sample);
   // If a quorum sees the leader, a voter that does not could be partitioned rather than electing.
-  const electing = hasLeader && seeingLeader < needed ? all.filter((voter) => isElecting(moment, voter)).length : 0;
+  const electing = hasLeader && seeingLeader < needed ? polled.filter((voter) => isElecting(moment, voter)).length : 0;
   const healthy = members.filter(countsTowardsQuorum).length + electing;
-  const unknown = all.filter(lacksAddress).length + unasked;
+  const unknown = polled.filter(lacksAddress).length + unpolled;
   const changes = [moment.changes('leader').at(-1), moment.changes('quorumSeesLeader').at(-1)];
   const isSettled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= timings.failoverSeconds);
   const getState = (): Quorum['state'] => {
-    if (all.length === 0 || answered === 0) return 'unknown';
+    if (polled.length === 0 || responded === 0) return 'unknown';
     if (healthy >= needed || (hasLeader && healthy + unknown >= needed)) return 'ok';
     if (hasLeader) return isSettled ? 'ok' : 'unknown';
-    if (moment.sample.clusterId === undefined || (answered < needed && answered + hidden >= needed)) return 'unknown';
-    return answered < needed || isSettled ? 'lost' : 'unknown';
+    if (moment.sample.clusterId === undefined || (responded < needed && responded + unobservable >= needed))
+      return 'unknown';
+    return responded < needed || isSettled ? 'lost' : 'unknown';
   };
   const canLose = Math.max(0, healthy - needed);
-  return { state: getState(), voters: all.length + unasked, healthy, ...(unknown > 0 && { unknown }), needed, canLose };
+  return {
+    state: getState(),
+    voters: polled.length + unpolled,
+    healthy,
+    ...(unknown > 0 && { unknown }),
+    needed,
+    canLose,
+  };
 }
 
 const countsTowardsQuorum = (member: MemberView): boolean =>
@@ -50,15 +66,15 @@ const countsTowardsQuorum = (member: MemberView): boolean =>
 export const isVoter = ({ sample }: MemberView): boolean => !isLearner(sample);
 
 /** During a leader transfer, a member can respond in the few milliseconds between the old and the new leader. */
-function isElecting({ before, sample }: Moment, member: MemberSample): boolean {
-  if (before === undefined || seesLeader(member) !== false) return false;
-  const earlier = before.member(member.id);
+function isElecting({ previous, sample }: Moment, member: MemberSample): boolean {
+  if (previous === undefined || seesLeader(member) !== false) return false;
+  const earlier = previous.member(member.id);
   if (earlier === undefined || seesLeader(earlier) !== true) return false;
-  return (getMaxTerm(sample) ?? 0n) > (getMaxTerm(before.sample) ?? 0n);
+  return (getMaxTerm(sample) ?? 0n) > (getMaxTerm(previous.sample) ?? 0n);
 }
 
 /** Whether a problem on our side hides every voter, so that none counts as healthy or lost. */
-export const isQuorumHidden = ({ members }: Pick<ClusterView, 'members'>): boolean => {
+export const isQuorumUnobservable = ({ members }: Pick<ClusterView, 'members'>): boolean => {
   const voters = members.filter(isVoter);
   return voters.length > 0 && voters.every(({ sample }) => isUnobservable(sample));
 };
@@ -74,14 +90,14 @@ export const listUnavailableVoters = ({ members }: Pick<ClusterView, 'members'>)
 export const countToleratedFailures = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): number =>
   members.filter((member) => isVoter(member) && !isUnavailable(member)).length - quorum.needed;
 
-export const listOtherVoters = (members: readonly MemberView[], member: MemberView): readonly MemberView[] =>
+export const listOtherAvailableVoters = (members: readonly MemberView[], member: MemberView): readonly MemberView[] =>
   members.filter((other) => other.id !== member.id && isVoter(other) && !isUnavailable(other));
 
-export const listUnqueriedVoters = ({ unasked = [] }: Pick<ClusterView, 'unasked'>): readonly UnpolledMember[] =>
-  unasked.filter(({ learner }) => !learner);
+export const listUnqueriedVoters = ({ unpolled = [] }: Pick<ClusterView, 'unpolled'>): readonly UnpolledMember[] =>
+  unpolled.filter(({ learner }) => !learner);
 
 /** "m4 and m5 were not queried (--no-expand)" */
-export function describeUnqueriedVoters(view: Pick<ClusterView, 'unasked'>): string {
+export function describeUnqueriedVoters(view: Pick<ClusterView, 'unpolled'>): string {
   const names = listUnqueriedVoters(view).map(getMemberLabel);
   return `${joinNames(names)} ${plural(names, 'was', 'were')} not queried (--no-expand)`;
 }

@@ -11,7 +11,7 @@ import type { ClusterView, MemberView } from './view.ts';
 
 type RebootFacts = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
 
-export const findActiveNodeSteps = ({ nodeSteps }: RebootFacts, { id }: MemberView): NodeMaintenance | undefined =>
+export const findOpenMaintenance = ({ nodeSteps }: RebootFacts, { id }: MemberView): NodeMaintenance | undefined =>
   nodeSteps?.findLast((steps) => steps.memberId === id && isMaintenanceOpen(steps));
 
 /** The voters whose nodes are cordoned for maintenance, the earliest cordon first. */
@@ -23,8 +23,8 @@ export const listCordonedVoters = ({ members, nodeSteps = [] }: RebootFacts): re
 
 /** Returns the steps of a member that went down after its node was cordoned, while it is still down and cordoned. */
 export function findPlannedReboot(view: RebootFacts, member: MemberView): NodeMaintenance | undefined {
-  const steps = findActiveNodeSteps(view, member);
-  return steps && isStillDown(steps) && !steps.unplanned && steps.uncordonedAt === undefined ? steps : undefined;
+  const steps = findOpenMaintenance(view, member);
+  return steps && isStillDown(steps) && !steps.isUnplanned && steps.uncordonedAt === undefined ? steps : undefined;
 }
 
 /** Whether the planned-reboot check considers the member's reboot on track. */
@@ -36,7 +36,7 @@ export const measureRebootSeconds = ({ at }: RebootFacts, { downAt = at }: NodeM
 
 /** "for 40s" */
 export const formatRebootDowntime = (view: RebootFacts, steps: NodeMaintenance): string =>
-  `for ${steps.foundDown ? 'at least ' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
+  `for ${steps.wasAlreadyDown ? 'at least ' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
 
 /** "for 40s; cp-3 took 50s" */
 export function formatRebootProgress(view: RebootFacts, steps: NodeMaintenance): string {
@@ -51,7 +51,7 @@ export function formatRebootProgress(view: RebootFacts, steps: NodeMaintenance):
 export const listPastReboots = ({ nodeSteps = [] }: RebootFacts): readonly { memberId: string; seconds: number }[] =>
   nodeSteps.flatMap((steps) => {
     const seconds = getDowntimeSeconds(steps);
-    return seconds === undefined || steps.unplanned ? [] : [{ memberId: steps.memberId, seconds }];
+    return seconds === undefined || steps.isUnplanned ? [] : [{ memberId: steps.memberId, seconds }];
   });
 
 type Timing = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
@@ -65,7 +65,7 @@ export function wasReadDuringElection({ intervalSeconds, nodeSteps = [] }: Timin
   if (readAt === undefined) return false;
   // The loss of a leader is noticed up to one interval late.
   return nodeSteps.some(
-    ({ led, downAt = 0 }) =>
-      led && readAt >= downAt - intervalSeconds * 1000 && readAt <= downAt + timings.failoverSeconds * 1000,
+    ({ wasLeader, downAt = 0 }) =>
+      wasLeader && readAt >= downAt - intervalSeconds * 1000 && readAt <= downAt + timings.failoverSeconds * 1000,
   );
 }

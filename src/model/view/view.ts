@@ -27,8 +27,8 @@ export type ClusterView = {
   /** The rule set that produced the findings, if one replaces the built-in checks. */
   readonly rules?: RuleSetId | undefined;
   /** Threshold overrides from the config file. */
-  readonly bounds?: LevelOverrides | undefined;
-  readonly waits?: AlertDelays | undefined;
+  readonly levelOverrides?: LevelOverrides | undefined;
+  readonly alertDelays?: AlertDelays | undefined;
   /** The metrics that the config file defines. Each member has readings for them. */
   readonly customMetrics?: CustomMetrics | undefined;
   /** How much of the window the history covers, in seconds. */
@@ -58,7 +58,7 @@ export type ClusterView = {
   readonly members: readonly MemberView[];
   readonly endpoints: readonly EndpointSample[];
   /** Members of the cluster that `--no-expand` leaves out of `members`. */
-  readonly unasked?: readonly UnpolledMember[] | undefined;
+  readonly unpolled?: readonly UnpolledMember[] | undefined;
   readonly lock?: MaintenanceLock | undefined;
   readonly lockProblem?: LockProblem | undefined;
   readonly explicitEndpoints?: readonly string[] | undefined;
@@ -69,9 +69,9 @@ export type ClusterView = {
   /** Every observed maintenance of a member's node, oldest first. */
   readonly nodeSteps?: readonly NodeMaintenance[] | undefined;
   /** The flags, if any, that another etcdoc command needs to reach this cluster. */
-  readonly flags?: string | undefined;
+  readonly connectionFlags?: string | undefined;
   /** Changes in write availability, oldest first. */
-  readonly writesStates?: readonly ValueChange<WritesState>[] | undefined;
+  readonly writeAvailability?: readonly ValueChange<WritesState>[] | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
   /** RTT in seconds, keyed by the id of the measuring member and then by the id of its peer. */
@@ -116,7 +116,7 @@ export type Leadership = {
   readonly since?: number | undefined;
   /** How often the leader changed in the last hour, and how many seconds of that hour the history covers. */
   readonly changes: number;
-  readonly changesSeconds: number;
+  readonly coveredSeconds: number;
   readonly last?: { readonly from?: string | undefined; readonly to?: string | undefined } | undefined;
   /** The leaders over the whole history, oldest first. A span without an id had no leader. */
   readonly spans: readonly LeaderSpan[];
@@ -171,13 +171,13 @@ export type MemberView = {
   /** Seconds since the member last responded. Undefined if it never has. */
   readonly ageSeconds?: number | undefined;
   /** How long the member has responded continuously on one connection. Undefined if it is not responding. */
-  readonly seenSeconds?: number | undefined;
+  readonly observedUptimeSeconds?: number | undefined;
   /** When the process started, in epoch ms on the local clock. */
   readonly startedAt?: number | undefined;
   /** When the last restart was noticed, in epoch ms. Without metrics, this includes probable restarts. */
   readonly restartedAt?: number | undefined;
   /** Whether the member has not been seen storing an entry recently. */
-  readonly untested?: boolean | undefined;
+  readonly isDiskUnverified?: boolean | undefined;
   /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */
   readonly mayHaveDiverged?: boolean | undefined;
   /** The age of metrics that a peer daemon relayed. Undefined if they were scraped directly. */
@@ -195,7 +195,7 @@ export const blankView: ClusterView = {
   historySeconds: 0,
   freshness: { state: 'stale' },
   quorum: { state: 'unknown', voters: 0, healthy: 0, needed: 0, canLose: 0 },
-  leader: { changes: 0, changesSeconds: 0, spans: [] },
+  leader: { changes: 0, coveredSeconds: 0, spans: [] },
   versions: [],
   totals: {},
   alarms: [],

@@ -80,7 +80,7 @@ type WriterRow = Totals & {
   nowPerSecond: number;
   /** The highest object count in any one sample, and the count in the sample being added. */
   objects: number;
-  objectsNow: number;
+  sampleObjects: number;
   knownKeyWrites: number;
 };
 
@@ -109,7 +109,7 @@ export function sumWrites(
       addWrites(others, rest);
       addWrites(total, rest);
     }
-    for (const row of rows.values()) row.objectsNow = 0;
+    for (const row of rows.values()) row.sampleObjects = 0;
     for (const writer of sample.writers) {
       addWrites(total, writer);
       const row = getOrAddRow(rows, writer);
@@ -137,7 +137,7 @@ function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): Writer
     keys: new Map(),
     nowPerSecond: 0,
     objects: 0,
-    objectsNow: 0,
+    sampleObjects: 0,
     knownKeyWrites: 0,
   }));
 }
@@ -146,8 +146,8 @@ function addDetails(row: WriterRow, writer: WriterSample) {
   const { namespaces, keys } = row;
   const { namespace } = writer;
   row.owner = findCommonOwner(row.owner, writer.owner);
-  row.objectsNow += writer.objects;
-  row.objects = Math.max(row.objects, row.objectsNow);
+  row.sampleObjects += writer.objects;
+  row.objects = Math.max(row.objects, row.sampleObjects);
   row.knownKeyWrites += sumBy(writer.keys, ({ writes }) => writes);
   if (namespace !== undefined) addToMap(namespaces, namespace, writer, maxTracked.namespaces);
   for (const { key, writes, bytes } of writer.keys)

@@ -40,7 +40,7 @@ function formatAssessment({ level, headline, notes, steps: first = [] }: FileAss
 }
 
 function formatUsageTables(inspection: Inspection, detail: TableDetail): string {
-  const { database, log: wal } = getReadableParts(inspection);
+  const { database, wal } = getReadableParts(inspection);
   // Shorten the tables if there are both, because the WAL already shows the most written keys.
   const options = { ...detail, brief: database !== undefined && wal !== undefined };
   return (database ? formatDatabaseUsage(database, options) : '') + (wal ? formatWalUsage(wal, options) : '');
@@ -62,7 +62,7 @@ export function formatFileComparison({ level, headline, positions }: FileCompari
   return cleanLines(`${wrapParagraph(headline, `${levelLabels[level]}  `)}\n${formatAlignedTable({ columns, rows })}`);
 }
 
-export type InspectedFile = { readonly inspected: Inspection; readonly judgement: FileAssessment };
+export type InspectedFile = { readonly inspection: Inspection; readonly assessment: FileAssessment };
 
 export function formatInspectJson(
   results: readonly InspectedFile[],
@@ -70,7 +70,7 @@ export function formatInspectJson(
   at: number,
   exitCode: ExitCode,
 ): PrintableText {
-  const files = results.map((file) => ({ ...file.inspected, judgement: file.judgement }));
+  const files = results.map((file) => ({ ...file.inspection, judgement: file.assessment }));
   return formatJson({ schema: 'etcdoc.inspect/v1', at: formatIsoTime(at), exitCode, comparison, files }, 2);
 }
 
@@ -82,7 +82,7 @@ function formatFileStats(inspection: Inspection): string {
 }
 
 function toStatRows(inspection: Inspection): readonly StatRow[] {
-  const { database, log: wal } = getReadableParts(inspection);
+  const { database, wal } = getReadableParts(inspection);
   return [
     ...(inspection.packed ? toArchiveRows(inspection.packed) : []),
     ...(inspection.kind === 'outline' ? toOutlineRows(inspection.outline) : []),

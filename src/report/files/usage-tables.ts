@@ -6,18 +6,18 @@ import { formatIsoTime } from '../../util/time.ts';
 import { formatAlignedTable } from '../text-layout.ts';
 
 /** `verbose` shows every row. `brief` shows fewer than usual, for a report with several tables. */
-export type TableDetail = { readonly all: boolean; readonly brief?: boolean | undefined };
+export type TableDetail = { readonly verbose: boolean; readonly brief?: boolean | undefined };
 
 /** Shows the space used by resource, namespace and key. */
-export function formatDatabaseUsage(database: DatabaseSummary, { all, brief = false }: TableDetail): string {
+export function formatDatabaseUsage(database: DatabaseSummary, { verbose, brief = false }: TableDetail): string {
   const { places, mostRevised, largest, faults } = database;
   if (places.length === 0) return faults.count === 0 ? '\nIt contains no keys.\n' : '\nNo keys can be read.\n';
-  const maxKeys = all ? 10 : brief ? 0 : 5;
+  const maxKeys = verbose ? 10 : brief ? 0 : 5;
   return [
-    formatUsageTable(places, byResource, all ? Number.POSITIVE_INFINITY : brief ? 6 : 10),
-    all && places.some(({ namespace }) => namespace !== undefined) ? formatUsageTable(places, byNamespace) : '',
-    formatKeyTable('REVISIONS', 'MOST OFTEN WRITTEN', mostRevised.slice(0, maxKeys), formatInteger, all),
-    formatKeyTable('SIZE', 'LARGEST', largest.slice(0, maxKeys), formatBytes, all),
+    formatUsageTable(places, byResource, verbose ? Number.POSITIVE_INFINITY : brief ? 6 : 10),
+    verbose && places.some(({ namespace }) => namespace !== undefined) ? formatUsageTable(places, byNamespace) : '',
+    formatKeyTable('REVISIONS', 'MOST OFTEN WRITTEN', mostRevised.slice(0, maxKeys), formatInteger, verbose),
+    formatKeyTable('SIZE', 'LARGEST', largest.slice(0, maxKeys), formatBytes, verbose),
   ].join('');
 }
 
@@ -61,7 +61,11 @@ function formatUsageTable(
     ];
   });
   const columns = [header, 'KEYS', 'REVISIONS', 'SIZE', 'SHARE', 'MOST OF IT IN'];
-  const table = formatAlignedTable({ columns, rows, cut: maxRows === Number.POSITIVE_INFINITY ? undefined : 0 });
+  const table = formatAlignedTable({
+    columns,
+    rows,
+    shrinkColumn: maxRows === Number.POSITIVE_INFINITY ? undefined : 0,
+  });
   return `\n${table}${formatOmitted(groups.length - rows.length)}`;
 }
 
@@ -84,13 +88,13 @@ function formatKeyTable(
 ): string {
   if (stats.length === 0) return '';
   const rows = stats.map(({ key, value }) => [format(value), key]);
-  return `\n${formatAlignedTable({ columns: [header, title], rows, cut: showFullKeys ? undefined : 1 })}`;
+  return `\n${formatAlignedTable({ columns: [header, title], rows, shrinkColumn: showFullKeys ? undefined : 1 })}`;
 }
 
 /** Shows the WAL's writes by resource and writer, by time, and by entry kind. */
-export function formatWalUsage(wal: WalSummary, { all, brief = false }: TableDetail): string {
+export function formatWalUsage(wal: WalSummary, { verbose, brief = false }: TableDetail): string {
   const { uses, kinds, spans } = wal;
-  const shown = all ? uses : uses.slice(0, brief ? 6 : 10);
+  const shown = verbose ? uses : uses.slice(0, brief ? 6 : 10);
   const rows = shown.map(({ resource, writer = '-', writes, bytes }) => [
     resource,
     writer,
@@ -99,12 +103,12 @@ export function formatWalUsage(wal: WalSummary, { all, brief = false }: TableDet
     formatRatio(bytes / wal.bytes),
   ]);
   const columns = ['WRITTEN TO', 'BY', 'WRITES', 'SIZE', 'SHARE'];
-  const table = formatAlignedTable({ columns, rows, cut: all ? undefined : 0 });
+  const table = formatAlignedTable({ columns, rows, shrinkColumn: verbose ? undefined : 0 });
   const kindRows = kinds.map(({ kind, entries, bytes }) => [kind, formatInteger(entries), formatBytes(bytes)]);
   return [
     rows.length === 0 ? '' : `\n${table}${formatOmitted(uses.length - shown.length)}`,
     brief || spans.length < 2 ? '' : `\n${formatSpanTable(spans)}`,
-    all ? `\n${formatAlignedTable({ columns: ['KIND OF ENTRY', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
+    verbose ? `\n${formatAlignedTable({ columns: ['KIND OF ENTRY', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
   ].join('');
 }
 
@@ -116,5 +120,5 @@ function formatSpanTable(spans: readonly WalSpan[]): string {
     formatBytes(bytes),
     mostly === undefined ? '-' : `${mostly.resource}${mostly.writer === undefined ? '' : ` by ${mostly.writer}`}`,
   ]);
-  return formatAlignedTable({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'MOSTLY'], rows, cut: 3 });
+  return formatAlignedTable({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'MOSTLY'], rows, shrinkColumn: 3 });
 }

@@ -127,7 +127,7 @@ export function createEntryNotes() {
       count += 1;
       for (const { appliesTo, text } of footnotes) if (!applicable.has(text) && appliesTo(entry)) applicable.add(text);
     },
-    text: (coverage: WalCoverage, range: SearchRange, withFootnotes: boolean): string => {
+    format: (coverage: WalCoverage, range: SearchRange, withFootnotes: boolean): string => {
       const found = `${count === 0 ? 'No entry' : plural(count, '# entry', '# entries')}${formatSearchRange(range)}.`;
       const shown = footnotes.map(({ text }) => text).filter((text) => withFootnotes && applicable.has(text));
       return wrapParagraphs([`${found} ${describeCoverage(coverage, range)}`, ...describeGaps(coverage), ...shown]);
@@ -146,12 +146,12 @@ function describeCoverage({ first, last, from, to }: WalCoverage, { isTruncated 
   return `${indexes}, from about ${formatEntryTime(from)} to ${formatEntryTime(to)} UTC.`;
 }
 
-function describeGaps({ missing, olderLeases, tooManyLeased }: WalCoverage): string[] {
+function describeGaps({ missing, olderLeases, hasTooManyLeasedKeys }: WalCoverage): string[] {
   return [
     missing > 0 && `Missing entries in this range: ${formatInteger(missing)}. The WAL of another member can have them.`,
     olderLeases > 0 &&
       `Revoked leases that are older than the WAL: ${formatInteger(olderLeases)}. Keys attached to them before the WAL starts are not shown. --kind lease-revoke lists the revocations.`,
-    tooManyLeased &&
+    hasTooManyLeasedKeys &&
       'Too many keys are attached to leases to track them all. Narrow the selection with --prefix or --key.',
   ].filter((text) => text !== false);
 }

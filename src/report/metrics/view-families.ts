@@ -3,7 +3,7 @@ import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/re
 import { anySeesLeader, getMemberLabel, lacksAddress, seesLeader } from '../../model/sample/access.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { Finding } from '../../model/view/finding.ts';
-import { isQuorumHidden } from '../../model/view/quorum.ts';
+import { isQuorumUnobservable } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { WriteRates, WritesView } from '../../model/view/writes-view.ts';
 import type { Unit } from '../../util/format.ts';
@@ -11,8 +11,8 @@ import { addCauseAliases } from '../cause-names.ts';
 import { type ExportedFamily, gaugeFamily, scalarGauge, timestampGauge, toStateSeries } from './metric-family.ts';
 
 /** A stale view only exports that its members are down. */
-export function buildViewFamilies(view: ClusterView, options: { silent?: boolean } = {}): readonly ExportedFamily[] {
-  if (options.silent) return [buildUpFamily(view, true)];
+export function buildViewFamilies(view: ClusterView, options: { isStale?: boolean } = {}): readonly ExportedFamily[] {
+  if (options.isStale) return [buildUpFamily(view, true)];
   return [
     buildUpFamily(view, false),
     ...buildClusterFamilies(view),
@@ -26,7 +26,8 @@ function buildClusterFamilies(view: ClusterView): readonly ExportedFamily[] {
   const { quorum, leader, freshness } = view;
   // The member list provides the number of members, but their health requires responses.
   const hasMemberList = view.clusterId !== undefined && view.members.length > 0;
-  const hasResponses = hasMemberList && view.members.some(({ access }) => access !== 'down') && !isQuorumHidden(view);
+  const hasResponses =
+    hasMemberList && view.members.some(({ access }) => access !== 'down') && !isQuorumUnobservable(view);
   return [
     gaugeFamily('etcdoc_cluster_info', 'Id and versions of the cluster; always 1.', [
       [
@@ -249,9 +250,9 @@ function buildPeerRttFamily(view: ClusterView, reachable: readonly MemberView[])
 }
 
 function formatHelp(id: MetricId): string {
-  const { title, help, needs, sinceVersion } = metricRegistry[id];
+  const { title, help, requiredOption, sinceVersion } = metricRegistry[id];
   const since = sinceVersion === undefined ? '' : ` Needs etcd ${sinceVersion} or later.`;
-  return `${title}: ${help}${needs === undefined || help.includes(needs) ? '' : ` Needs ${needs}.`}${since}`;
+  return `${title}: ${help}${requiredOption === undefined || help.includes(requiredOption) ? '' : ` Needs ${requiredOption}.`}${since}`;
 }
 
 const unitSuffixes: Readonly<Record<Unit, string>> = {

@@ -117,7 +117,8 @@ function toMemberSegments(period: Period, id: string): Segment[] {
     if (state === undefined) return undefined;
     if (state !== periodStateValues.away) return state === periodStateValues.leads ? 'leads' : 'answers';
     const isPlanned = steps.some(
-      ({ unplanned, downAt, backAt = at }) => !unplanned && downAt !== undefined && downAt <= lastAt && at <= backAt,
+      ({ isUnplanned, downAt, backAt = at }) =>
+        !isUnplanned && downAt !== undefined && downAt <= lastAt && at <= backAt,
     );
     return isPlanned ? 'planned' : 'away';
   });

@@ -88,7 +88,7 @@ export const nodeStepNames = ['cordoned', 'drained', 'down', 'back', 'uncordoned
 
 function buildMaintenanceSection(period: Period): PeriodSection {
   const rows = period.nodeSteps.map((node) => {
-    const times = nodeStepNames.map((step) => (step === 'down' && node.foundDown ? undefined : node[`${step}At`]));
+    const times = nodeStepNames.map((step) => (step === 'down' && node.wasAlreadyDown ? undefined : node[`${step}At`]));
     return { cells: [node.node, ...times.map((at) => (at === undefined ? 'not seen' : formatPeriodTime(period, at)))] };
   });
   return { title: 'Node maintenance', table: { columns: ['node', ...nodeStepNames], rows }, sentences: [] };
@@ -160,7 +160,7 @@ function buildProblemSection(period: Period): PeriodSection {
 }
 
 function buildAccuracySection(period: Period, source: string): PeriodSection {
-  const { samples, clusterId, gaps, leftOut } = period;
+  const { samples, clusterId, gaps, omittedCount } = period;
   const interval = formatDuration(period.intervalSeconds);
   return {
     title: 'Accuracy',
@@ -170,9 +170,9 @@ function buildAccuracySection(period: Period, source: string): PeriodSection {
       gaps.count === 0
         ? 'The samples have no gaps.'
         : `The samples have ${plural(gaps.count, '# gap')}: ${formatSpanList(period, gaps)}. These periods are unknown.`,
-      ...(leftOut > 0
+      ...(omittedCount > 0
         ? [
-            `Omitted: ${plural(leftOut, '# event')}, the oldest and least severe. Report on a shorter period to see them.`,
+            `Omitted: ${plural(omittedCount, '# event')}, the oldest and least severe. Report on a shorter period to see them.`,
           ]
         : []),
     ],
@@ -270,7 +270,7 @@ function classifyMember({ nodeSteps, from }: Period, member: MemberPeriod): keyo
   const times = Math.max(downtime.count, restarts);
   if (times === 0) return undefined;
   const planned = nodeSteps.filter(
-    ({ memberId, unplanned, backAt = 0 }) => memberId === id && !unplanned && backAt > from,
+    ({ memberId, isUnplanned, backAt = 0 }) => memberId === id && !isUnplanned && backAt > from,
   );
   if (planned.length >= times) return 'planned';
   return downtime.count > 0 ? 'wasDown' : 'restarted';
@@ -293,11 +293,11 @@ function describeFailedRequests({ members }: Period): string[] {
   return count === 0 ? [] : [`etcd counted ${plural(count, '# failed request')}`];
 }
 
-function describeProblems({ timeline, leftOut }: Period): string[] {
+function describeProblems({ timeline, omittedCount }: Period): string[] {
   const problems = sortBySeverity(timeline.filter(({ severity }) => severity !== 'info'));
   const [worst] = problems;
   if (worst === undefined) return [];
-  const qualifier = leftOut > 0 ? 'at least ' : '';
+  const qualifier = omittedCount > 0 ? 'at least ' : '';
   if (problems.length === 1) return [`there was ${qualifier}1 problem (${worst.short})`];
   const critical = problems.filter(({ severity }) => severity === 'critical').length;
   return [`there were ${qualifier}${plural(problems.length, '# problem')}, ${critical || 'none'} of them critical`];

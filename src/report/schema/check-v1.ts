@@ -4,8 +4,8 @@ import { rulesOptions } from '../../model/core/option-values.ts';
 import { unknownReasons } from '../../model/core/reading.ts';
 import { metricRegistry } from '../../model/metrics/registry.ts';
 import { componentKinds } from '../../model/sample/kubernetes-sample.ts';
-import { badgeWords } from '../../model/summary/state-definition.ts';
-import { causeNames, formerCauseNames } from '../../model/view/cause.ts';
+import { badgeLabels } from '../../model/summary/state-definition.ts';
+import { allCauseIds, legacyCauseIds } from '../../model/view/cause.ts';
 
 const id = z.string().regex(/^[0-9a-f]{1,16}$/);
 const count = z.int().nonnegative();
@@ -114,8 +114,8 @@ const finding = z.strictObject({
 });
 
 const cause = z.strictObject({
-  cause: openEnum(causeNames),
-  formerNameOf: openEnum(Object.keys(formerCauseNames))
+  cause: openEnum(allCauseIds),
+  formerNameOf: openEnum(Object.keys(legacyCauseIds))
     .optional()
     .describe('marks a duplicate of the named cause under its name in earlier releases'),
   subject: z.string().describe('member name, or cluster'),
@@ -133,7 +133,7 @@ const cause = z.strictObject({
 });
 
 const diagnosis = z.strictObject({
-  badge: openEnum(badgeWords).describe('state of the cluster for its clients'),
+  badge: openEnum(badgeLabels).describe('state of the cluster for its clients'),
   headline: z.string().min(1).describe('what is wrong, in one sentence'),
   effect: z.string().nullable().describe('what still works, and since when the rest has failed'),
   subject: z.string().describe('member name, or cluster'),

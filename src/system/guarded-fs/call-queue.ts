@@ -63,7 +63,7 @@ export function createCallQueue() {
     /** Makes a call whose result does not matter, as soon as the file system responds. */
     cleanUp: (path: string, call: () => Promise<void>): void =>
       void enqueue({ path, call: () => call().catch(() => {}) }),
-    hang: () => hang,
+    getHang: () => hang,
     isBusy: () => isRunning,
   };
 }

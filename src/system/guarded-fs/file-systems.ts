@@ -33,13 +33,13 @@ export function findFileSystem(path: string): FileSystem {
 export const listFileSystems = (): readonly FileSystem[] => [...fileSystems.values()];
 
 /** Splits off a leading `/proc/PID/root`, which leads into the mount namespace of that process. */
-export function splitProcessRoot(path: string): { readonly process: string | undefined; readonly inside: string } {
+export function splitProcessRoot(path: string): { readonly procDir: string | undefined; readonly innerPath: string } {
   const [, procDir, innerPath = path] = /^(.*\/proc\/\d+)\/root(\/.*)$/s.exec(path) ?? [];
-  return { process: procDir, inside: innerPath };
+  return { procDir, innerPath };
 }
 
 function resolveFileSystem(path: string, linksLeft: number): FileSystem {
-  const { process: procDir, inside: innerPath } = splitProcessRoot(path);
+  const { procDir, innerPath } = splitProcessRoot(path);
   const mounts = readMounts(procDir ?? '/proc/self');
   const hasRemote = mounts.some(isRemote);
   const parts = innerPath.split('/');
@@ -48,7 +48,7 @@ function resolveFileSystem(path: string, linksLeft: number): FileSystem {
     const current = toFileSystem(findMountForPath(mounts, prefix));
     if (current.isRemote) return current;
     // Reading a link blocks too. On a data disk that risk is taken only if the link can lead to a remote file system.
-    if (current.queue.hang() !== undefined || (current.mountPoint !== '/' && !hasRemote)) break;
+    if (current.queue.getHang() !== undefined || (current.mountPoint !== '/' && !hasRemote)) break;
     const link = procDir === undefined ? prefix : `${procDir}/root${prefix}`;
     const target = readLink(link);
     if (target !== undefined)
@@ -58,10 +58,10 @@ function resolveFileSystem(path: string, linksLeft: number): FileSystem {
 }
 
 function toFileSystem(mount: MountInfo | undefined): FileSystem {
-  const { device = '', point = '/', type = 'unknown' } = mount ?? {};
+  const { device = '', mountPoint = '/', type = 'unknown' } = mount ?? {};
   // The kernel reuses the device number of an unmounted file system.
   return getOrCreate(fileSystems, `${device} ${type}`, () => ({
-    mountPoint: point,
+    mountPoint,
     type,
     isRemote: mount !== undefined && isRemote(mount),
     queue: createCallQueue(),
@@ -71,7 +71,8 @@ function toFileSystem(mount: MountInfo | undefined): FileSystem {
 const remoteTypes = /^(fuse(blk|\..*)?|virtiofs|nfs4?|ceph|cifs|smb3|9p|afs|lustre|gpfs|beegfs|gfs2|ocfs2|autofs)$/;
 
 /** A root file system does not count, because the helper process would start from it. */
-const isRemote = ({ type, point }: MountInfo): boolean => remoteTypes.test(type) && !/^\/($|proc\/|sys\/)/.test(point);
+const isRemote = ({ type, mountPoint }: MountInfo): boolean =>
+  remoteTypes.test(type) && !/^\/($|proc\/|sys\/)/.test(mountPoint);
 
 function readMounts(procDir: string): readonly MountInfo[] {
   const read = () => parseMounts(readFileSync(`${procDir}/mountinfo`, 'utf8'));

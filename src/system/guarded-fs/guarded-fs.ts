@@ -27,11 +27,11 @@ export const guardRead = <T>(path: string, read: () => Promise<T>): Promise<T> =
 /** The file systems that are not responding now. One that has been unmounted since is left out. */
 export function listHangs() {
   return listFileSystems().flatMap((fileSystem) => {
-    const hang = fileSystem.queue.hang();
+    const hang = fileSystem.queue.getHang();
     if (hang === undefined || findFileSystem(hang.path) !== fileSystem) return [];
     const { mountPoint, type } = fileSystem;
     const seconds = Math.round((performance.now() - hang.startedMono) / 1000);
-    return { mountPoint, type, path: splitProcessRoot(hang.path).inside, seconds };
+    return { mountPoint, type, path: splitProcessRoot(hang.path).innerPath, seconds };
   });
 }
 
@@ -104,9 +104,9 @@ let attempt: Attempt | undefined;
 
 /** Whether a synchronous call can read this path. If not, the caller treats the path as unreadable. */
 export function canBlockOn(path: string): boolean {
-  if (attempt === undefined && !listFileSystems().some(({ queue }) => queue.hang())) return true;
+  if (attempt === undefined && !listFileSystems().some(({ queue }) => queue.getHang())) return true;
   const fileSystem = findFileSystem(path);
-  if (fileSystem.queue.hang() !== undefined) return false;
+  if (fileSystem.queue.getHang() !== undefined) return false;
   if (attempt === undefined || !fileSystem.isRemote || attempt.probed.has(fileSystem)) return true;
   attempt.requested.set(fileSystem, path);
   return false;

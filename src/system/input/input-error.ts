@@ -8,19 +8,19 @@ export type FileFix = { readonly where: string; readonly command: string; readon
  * intact, `cut` is a truncated file, and `broken` is a corrupt one.
  */
 export class InputError extends Error {
-  readonly fault: 'refused' | 'cut' | 'broken';
+  readonly kind: 'refused' | 'cut' | 'broken';
 
   /** The message without the fix. */
   readonly reason: string;
   readonly fix: FileFix | undefined;
 
-  constructor(kind: InputError['fault'], reason: string, fix?: FileFix) {
+  constructor(kind: InputError['kind'], reason: string, fix?: FileFix) {
     const remark = fix?.remark ? ` (${fix.remark})` : '';
     super(fix === undefined ? reason : `${reason}: ${fix.where}: ${fix.command}${remark}`);
     this.reason = reason;
     this.fix = fix;
     this.name = 'InputError';
-    this.fault = kind;
+    this.kind = kind;
   }
 }
 

@@ -12,9 +12,9 @@ export type InputFile = {
   /** The path inside the archive, if any. */
   readonly entry: string | undefined;
   /** The compression and archive formats, outermost first, such as `['gzip', 'tar']`. */
-  readonly packing: readonly string[];
+  readonly formats: readonly string[];
   /** Undefined for a pipe. */
-  readonly changedAt: number | undefined;
+  readonly mtimeMs: number | undefined;
   /** At least the first 512 bytes, unless the file is shorter or a read failed. `bytes` then throws the read error. */
   readonly head: Buffer;
   /** Set for a type that cannot be opened, such as an encrypted file. `bytes` then throws an error with the remedy. */
@@ -23,7 +23,7 @@ export type InputFile = {
   readonly bytes: AsyncIterable<Buffer>;
 };
 
-type Origin = Pick<InputFile, 'name' | 'entry' | 'packing' | 'changedAt'> & {
+type Origin = Pick<InputFile, 'name' | 'entry' | 'formats' | 'mtimeMs'> & {
   /** Set only if the stream is the raw content of a regular file. */
   readonly path: string | undefined;
 };
@@ -38,8 +38,8 @@ export function openInputFiles(path: string, options: OpenOptions = {}): AsyncGe
   const origin = {
     name,
     entry: undefined,
-    packing: [],
-    changedAt: mtimeMs,
+    formats: [],
+    mtimeMs,
     path: mtimeMs === undefined ? undefined : path,
   };
   return unpack(streamRawBytes(path, options), origin, options);
@@ -67,8 +67,8 @@ async function* unpack(
     if (kind === undefined) return yield { ...origin, head, kind, bytes };
     const { id } = kind;
     const refusal = createFileKindError(kind, path);
-    const inner = { ...origin, packing: [...origin.packing, id], path: undefined };
-    const canDescend = origin.packing.length < maxDepth;
+    const inner = { ...origin, formats: [...origin.formats, id], path: undefined };
+    const canDescend = origin.formats.length < maxDepth;
     if (canDescend && (id === 'gzip' || externalFormats.includes(id))) {
       const { decompressGzip, decompressWith } = await import('./decompress.ts');
       yield* unpack(id === 'gzip' ? decompressGzip(bytes) : decompressWith(id, bytes, refusal), inner, options);
@@ -88,10 +88,10 @@ async function* unpackEach(
   archive: Origin,
   options: OpenOptions,
 ): AsyncGenerator<InputFile, void> {
-  for await (const { name, changedAt: mtimeMs, bytes } of entries) {
+  for await (const { name, mtimeMs, bytes } of entries) {
     // Skip the metadata files that macOS adds to archives.
     if (/(?:^|\/)(?:__MACOSX\/|\._)/.test(name)) continue;
-    yield* unpack(bytes, { ...archive, name: `${name} in ${archive.name}`, entry: name, changedAt: mtimeMs }, options);
+    yield* unpack(bytes, { ...archive, name: `${name} in ${archive.name}`, entry: name, mtimeMs }, options);
   }
 }
 

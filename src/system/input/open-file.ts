@@ -18,7 +18,7 @@ export type OpenOptions = {
 /** A file in an archive. Its bytes can only be read until the next entry is requested. */
 export type ArchiveEntry = {
   readonly name: string;
-  readonly changedAt: number | undefined;
+  readonly mtimeMs: number | undefined;
   readonly bytes: AsyncIterable<Buffer>;
 };
 

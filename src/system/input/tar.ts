@@ -28,7 +28,7 @@ export async function* readTarEntries(bytes: AsyncIterable<Buffer>): AsyncGenera
       const { type, name, mtime } = entry.header;
       // The iterator has no `return`, so that a reader that stops early does not close the archive.
       if (type === 'file')
-        yield { name, changedAt: mtime?.getTime(), bytes: { [Symbol.asyncIterator]: () => ({ next }) } };
+        yield { name, mtimeMs: mtime?.getTime(), bytes: { [Symbol.asyncIterator]: () => ({ next }) } };
       while ((await chunks.next()).done !== true);
     }
   } catch (error) {

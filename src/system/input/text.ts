@@ -56,7 +56,7 @@ const normalizeText = (text: string): string => text.replace(/\r\r\n|\r\n?/g, '\
 /** The lines completed by one chunk, without line endings. */
 export type LineBatch = {
   /** An overlong line is truncated to `maxLength + 1` characters. */
-  readonly texts: readonly string[];
+  readonly lines: readonly string[];
   /** True for a final line without a newline, which may be truncated. */
   readonly isUnterminated: boolean;
 };
@@ -72,9 +72,9 @@ export async function* splitLineBatches(
     const lines = chunk.split('\n');
     lines[0] = rest.length > maxLength ? rest : rest + lines[0];
     rest = truncate(lines.pop() ?? '');
-    if (lines.length > 0) yield { texts: lines.map(truncate), isUnterminated: false };
+    if (lines.length > 0) yield { lines: lines.map(truncate), isUnterminated: false };
   }
-  if (rest !== '') yield { texts: [rest], isUnterminated: true };
+  if (rest !== '') yield { lines: [rest], isUnterminated: true };
 }
 
 /** Reads a config file in any supported encoding. Throws an error with a remedy for other file types. */

@@ -11,7 +11,7 @@ export async function* readZipEntries(path: string, options: OpenOptions): Async
       options.signal?.throwIfAborted();
       if (entry.fileName.endsWith('/')) continue;
       const mtimeMs = entry.getLastModDate().getTime();
-      yield { name: entry.fileName, changedAt: mtimeMs, bytes: streamEntry(zip, entry, options) };
+      yield { name: entry.fileName, mtimeMs, bytes: streamEntry(zip, entry, options) };
     }
   } catch (error) {
     options.signal?.throwIfAborted();

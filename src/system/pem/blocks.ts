@@ -7,7 +7,7 @@ export type PemBlock = {
   /** Whether the label or headers show that a password is needed. */
   readonly isEncrypted?: boolean;
   /** Phrased to follow `the certificate`. */
-  readonly fault?: string | undefined;
+  readonly defect?: string | undefined;
 };
 
 type Marker = {
@@ -16,7 +16,7 @@ type Marker = {
   readonly line: number;
   readonly isExact: boolean;
   /** The text up to the next marker. */
-  readonly after: string[];
+  readonly body: string[];
 };
 
 /** Also matches mangled and truncated markers, because an unrecognized block would be dropped silently. */
@@ -29,21 +29,21 @@ export function parsePemBlocks(text: string): PemBlock[] {
   return markers.flatMap((marker, index): PemBlock[] => {
     const { label, line } = marker;
     const toBadBlock = (defect: string, lastLine: number) => [
-      { label, line, lastLine, bytes: Buffer.alloc(0), fault: defect },
+      { label, line, lastLine, bytes: Buffer.alloc(0), defect },
     ];
     if (!marker.isBegin) return markers[index - 1]?.isBegin ? [] : toBadBlock('has no BEGIN line', line);
     const end = markers[index + 1];
     if (end === undefined || end.isBegin)
-      return toBadBlock('is truncated (no END line)', line + marker.after.length - 1);
+      return toBadBlock('is truncated (no END line)', line + marker.body.length - 1);
     if (!marker.isExact || !end.isExact || end.label !== label)
       return toBadBlock('has a modified BEGIN or END line', end.line);
-    const base64 = marker.after
+    const base64 = marker.body
       .filter((part) => !/^(?:Proc-Type|DEK-Info|Comment):/.test(part))
       .join('')
       .replaceAll(' ', '');
     if (!isBase64(base64)) return toBadBlock('has characters that are not base64', end.line);
     const isEncrypted =
-      label.startsWith('ENCRYPTED') || marker.after.some((part) => /^Proc-Type:.*ENCRYPTED/.test(part));
+      label.startsWith('ENCRYPTED') || marker.body.some((part) => /^Proc-Type:.*ENCRYPTED/.test(part));
     return [{ label, line, lastLine: end.line, bytes: Buffer.from(base64, 'base64'), isEncrypted }];
   });
 }
@@ -62,11 +62,11 @@ function findMarkers(text: string): Marker[] {
       // A heading such as `--- BEGIN OF THE LIST ---` is not a marker.
       const isExact = leading === '-----' && trailing === '-----';
       if (!isExact && leading !== '-----' && keyword !== undefined && !/CERTIFICATE|KEY/.test(label)) continue;
-      if (match.index > offset) markers.at(-1)?.after.push(line.slice(offset, match.index));
-      markers.push({ isBegin: keyword !== 'END', label: label.trim(), line: index + 1, isExact, after: [] });
+      if (match.index > offset) markers.at(-1)?.body.push(line.slice(offset, match.index));
+      markers.push({ isBegin: keyword !== 'END', label: label.trim(), line: index + 1, isExact, body: [] });
       offset = match.index + matched.length;
     }
-    markers.at(-1)?.after.push(line.slice(offset));
+    markers.at(-1)?.body.push(line.slice(offset));
   }
   return markers;
 }

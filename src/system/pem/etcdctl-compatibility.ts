@@ -29,7 +29,7 @@ function checkCompatibility(file: CredentialFile, role: PemRole): string | undef
   const bytes = tryOr(() => readCredentialFile(file), Buffer.alloc(0));
   const blocks = parsePemBlocks(decodeText(bytes));
   const relevant = blocks.filter(role === 'key' ? isKeyBlock : isCertificateBlock);
-  if (relevant.length === 0 || blocks.some(({ fault, isEncrypted }) => fault !== undefined || isEncrypted))
+  if (relevant.length === 0 || blocks.some(({ defect, isEncrypted }) => defect !== undefined || isEncrypted))
     return undefined;
   const goLabels = [...bytes.toString('latin1').matchAll(plainBlock)].map(([, label]) => label);
   const [path, copy] = [quotePathArgument(file.path), findUnusedPath(file, role, '.pem')];

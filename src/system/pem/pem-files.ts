@@ -45,7 +45,7 @@ export function readTrustedCas(file: CredentialFile): TrustedCas {
 }
 
 function isValidCertificate(file: CredentialFile, block: PemBlock): boolean {
-  if (!isCertificateBlock(block) || block.fault !== undefined) return false;
+  if (!isCertificateBlock(block) || block.defect !== undefined) return false;
   return tryOr(() => parseCertificate(file, block), undefined) !== undefined;
 }
 
@@ -90,8 +90,8 @@ function readBlocks(file: CredentialFile, role: PemRole): readonly [PemBlock, ..
   const bytes = readCredentialFile(file);
   const text = decodeText(bytes);
   const blocks = parsePemBlocks(text);
-  const damaged = blocks.find(({ fault: defect }) => defect !== undefined);
-  if (damaged !== undefined && !hasEscapedNewlines(text)) throw createDamageError(file, damaged, damaged.fault);
+  const damaged = blocks.find(({ defect }) => defect !== undefined);
+  if (damaged !== undefined && !hasEscapedNewlines(text)) throw createDamageError(file, damaged, damaged.defect);
   const [first, ...others] = blocks.filter(role === 'key' ? isKeyBlock : isCertificateBlock);
   if (first !== undefined && damaged === undefined && !first.isEncrypted) return [first, ...others];
   const format = detectCredentialFormat(bytes, role);

@@ -7,7 +7,7 @@ import type { Trend, TrendRequest } from '../../model/metrics/trends.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { clamp } from '../../util/math.ts';
-import type { PaneContext, Span, TerminalLook, Tone } from '../pane.ts';
+import type { Display, PaneContext, Span, Tone } from '../pane.ts';
 import { span } from '../widgets/row.ts';
 import { countBuckets, scaleValue, type TimeScale, type ValueScale } from './scales.ts';
 
@@ -40,13 +40,7 @@ export const hasNoBars = ({ trend }: Bars): boolean =>
   trend.values.findLast((value) => value !== undefined) === undefined && !trend.failed.includes(true);
 
 /** Draws bars that are `rows` high, top row first. A measured zero still gets the lowest glyph. */
-export function drawBars(
-  bars: Bars,
-  time: TimeScale,
-  scale: ValueScale,
-  rows: number,
-  { glyphs }: TerminalLook,
-): Span[][] {
+export function drawBars(bars: Bars, time: TimeScale, scale: ValueScale, rows: number, { glyphs }: Display): Span[][] {
   const { values, failed } = bars.trend;
   // A single row keeps healthy values low, so that the rows of a table do not touch.
   const thresholdHeight = rows === 1 ? 0.25 : 0.5;
@@ -80,7 +74,7 @@ function pickBucketTone({ trend, levels, breaches, downSince }: Bars, bucket: nu
   return breach === undefined ? 'spike' : breach.isCritical ? severity : 'warning';
 }
 
-const ramps: Readonly<Record<TerminalLook['glyphs'], string>> = { ascii: ' __..::##', block: ' ▁▂▃▄▅▆▇█' };
+const ramps: Readonly<Record<Display['glyphs'], string>> = { ascii: ' __..::##', block: ' ▁▂▃▄▅▆▇█' };
 
 /** The slow observations that raise an alert come shortly before it. */
 const leadSeconds = 15;
@@ -90,13 +84,13 @@ const forever = Number.POSITIVE_INFINITY;
 function listBreaches(view: ClusterView, member: MemberView, source: BarSource, time: TimeScale): Breach[] {
   const checks = listMetricChecks(source.metric);
   // An alert with a configured delay does not mark when the breach began, so every bar over the threshold counts.
-  if (checks.some((check) => view.waits?.[check])) return [{ since: 0, until: forever, isCritical: true }];
+  if (checks.some((check) => view.alertDelays?.[check])) return [{ since: 0, until: forever, isCritical: true }];
   const alerted = view.alerts
     .filter(({ subject, check }) => (subject === member.id || subject === source.memberId) && checks.includes(check))
     .filter(({ severity }) => severity !== 'info')
-    .map(({ raisedAt, forSeconds = 0, goneAt, clearedAt, severity }) => ({
+    .map(({ raisedAt, forSeconds = 0, absentSince, clearedAt, severity }) => ({
       since: raisedAt - (forSeconds + leadSeconds) * 1000,
-      until: goneAt ?? clearedAt ?? forever,
+      until: absentSince ?? clearedAt ?? forever,
       isCritical: severity === 'critical',
     }));
   const { level } = getReading(member, source.metric);

@@ -15,7 +15,7 @@ export function Chart({ context, placed }: { context: PaneContext; placed: Place
   if (metric !== undefined) {
     // A metric from the config file keeps the user's spelling.
     const chart = { pane: placed.pane, metric, title: isInRegistry(metric) ? capitalize(title) : title };
-    const member = state.zoomed ? view.members.find(({ id }) => id === state.selected) : undefined;
+    const member = state.zoomed ? view.members.find(({ id }) => id === state.selectedId) : undefined;
     if (member) return <LineChart {...selectMemberSeries(context, chart, member)} />;
     return <StripChart {...selectStrips(context, chart)} />;
   }

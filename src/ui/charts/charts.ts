@@ -67,7 +67,8 @@ export function pickNextChart(view: ClusterView, chart: AnyChart | undefined): A
 }
 
 /** All charts on a screen share this scale. The margin to its left holds member names or value labels. */
-export function selectTimeScale({ view, state, columns, look }: PaneContext): TimeScale {
-  const margin = 1 + Math.max(6, ...view.members.map(({ label }) => Math.min(15, measureWidth(sanitize(label, look)))));
+export function selectTimeScale({ view, state, columns, display }: PaneContext): TimeScale {
+  const margin =
+    1 + Math.max(6, ...view.members.map(({ label }) => Math.min(15, measureWidth(sanitize(label, display)))));
   return fitTimeScale(view, columns - margin, state.zoomed ? maxSpanSeconds.zoomed : maxSpanSeconds.chart);
 }

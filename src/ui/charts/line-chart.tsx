@@ -5,7 +5,7 @@ import { isBreached } from '../../model/core/severity.ts';
 import { type AnyMetricId, getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { formatBytes, formatPerSecond, formatRatio, type Unit } from '../../util/format.ts';
-import { type Area, type Line, type PaneContext, pickArea, type Span, type TerminalLook, type Tone } from '../pane.ts';
+import { type Area, type Display, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import type { PaneId } from '../state.ts';
 import { formatRounded, formatWithUnit, isIdle } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
@@ -56,13 +56,13 @@ export const Plot = memo(function Plot({ area, series }: Omit<LineChartProps, 'h
   return <Lines area={area} lines={drawPlot(series, area)} />;
 }, isDeepStrictEqual);
 
-export function drawPlot(series: Series, { rows, columns, look }: Area): Line[] {
+export function drawPlot(series: Series, { rows, columns, display }: Area): Line[] {
   const { time, unit, tone } = series;
   const values = combineParts(series);
   const max = series.max ?? fitLinearScale(values, unit === 'perSecond' ? minRateScale : 0).max;
   const maxLabel = formatRounded(max, unit === 'perSecond' ? 'count' : unit);
   const levels = spreadBuckets(roundToRows(values, max, rows, unit === 'perSecond'), time);
-  const getRowText = plotLevels(levels, look);
+  const getRowText = plotLevels(levels, display);
   return Array.from({ length: rows }, (_, index) => {
     const level = rows - 1 - index;
     const label = level === 0 ? '0' : index === 0 ? maxLabel : '';
@@ -99,13 +99,13 @@ function combineParts({ parts, combine }: Series): BucketValues {
 const offset = 2;
 
 /** Four unused axis symbols, then a horizontal line, four corners and a vertical line. */
-const symbols: Readonly<Record<TerminalLook['glyphs'], readonly string[]>> = {
+const symbols: Readonly<Record<Display['glyphs'], readonly string[]>> = {
   ascii: [..."    -`..'|"],
   block: [...'    ─╰╭╮╯│'],
 };
 
 /** asciichart has no gaps, so each gap is filled with the value after it and blanked afterwards. */
-function plotLevels(levels: BucketValues, { glyphs }: TerminalLook): (level: number) => string {
+function plotLevels(levels: BucketValues, { glyphs }: Display): (level: number) => string {
   let next = levels.findLast((level) => level !== undefined);
   if (next === undefined) return () => '';
   const points = new Array<number>(levels.length + 1);
@@ -128,8 +128,8 @@ export function selectWrites(context: PaneContext, pane: PaneId, showsReads: boo
   const { view, columns } = context;
   const baseline = isIdle(context) ? undefined : view.baselineWritesPerSecond;
   const details: TitleDetail[] = [
-    { forms: baseline === undefined ? [] : [`usually ${formatPerSecond(baseline)}`], tone: 'dim' },
-    { forms: showsReads ? [`Reads ${formatRate(view.totals.rangesPerSecond)}`] : [], tone: 'plain' },
+    { variants: baseline === undefined ? [] : [`usually ${formatPerSecond(baseline)}`], tone: 'dim' },
+    { variants: showsReads ? [`Reads ${formatRate(view.totals.rangesPerSecond)}`] : [], tone: 'plain' },
   ];
   const title = [...drawTitle(context, pane, 'Writes'), span(' '), drawWriteRate(context)];
   // Every member applies all writes.
@@ -146,7 +146,7 @@ export function selectReads(context: PaneContext): LineChartProps {
 
 /** The rate covers ten seconds, so it would still show writes for a while after they have stopped. */
 export function drawWriteRate(context: PaneContext): Span {
-  if (context.diagnosis.badge.word === 'NO WRITES') return span('failing', 'critical');
+  if (context.diagnosis.badge.label === 'NO WRITES') return span('failing', 'critical');
   return span(isIdle(context) ? 'idle' : formatRate(context.view.totals.writesPerSecond));
 }
 
@@ -166,7 +166,9 @@ export function selectDatabase(context: PaneContext, pane: PaneId): LineChartPro
     span(size === undefined ? ' unknown' : ` ${formatBytes(size)}${share}`, level ?? 'plain'),
   ];
   const growth = (dbGrowthBytesPerSecond?.value ?? 0) * 3600;
-  const details: TitleDetail[] = [{ forms: growth >= 1024 ? [`growing ${formatBytes(growth)}/h`] : [], tone: 'dim' }];
+  const details: TitleDetail[] = [
+    { variants: growth >= 1024 ? [`growing ${formatBytes(growth)}/h`] : [], tone: 'dim' },
+  ];
   const series = selectSeries(context, 'dbSizeBytes', largest ? [largest] : []);
   return {
     area: pickArea(context),
@@ -177,11 +179,11 @@ export function selectDatabase(context: PaneContext, pane: PaneId): LineChartPro
 
 /** Shows one member's metric on a linear scale. */
 export function selectMemberSeries(context: PaneContext, chart: MetricChart, member: MemberView): LineChartProps {
-  const { view, look } = context;
+  const { view, display } = context;
   const { unit } = getMetric(view, chart.metric);
   const { value, level } = getReading(member, chart.metric);
   const tone: Tone | undefined = isBreached(level) ? level : undefined;
-  const title = sanitize(`${chart.title} of ${member.label}`, look);
+  const title = sanitize(`${chart.title} of ${member.label}`, display);
   return {
     area: pickArea(context),
     heading: [[...drawTitle(context, chart.pane, title), span(` ${formatWithUnit(value, unit)}`, tone)]],

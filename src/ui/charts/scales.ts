@@ -21,7 +21,7 @@ export function fitTimeScale(
   columns: number,
   maxSeconds: number,
 ): TimeScale {
-  const span = Math.min(maxSeconds, Math.max(minSpanSeconds, leader.changesSeconds));
+  const span = Math.min(maxSeconds, Math.max(minSpanSeconds, leader.coveredSeconds));
   const minSeconds = Math.max(span / Math.max(1, columns), minPollsPerBucket * intervalSeconds);
   const bucketSeconds = bucketSizes.find((size) => size >= minSeconds) ?? Math.ceil(minSeconds / 3600) * 3600;
   const buckets = Math.max(minBuckets, span / bucketSeconds);

@@ -39,21 +39,21 @@ export const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps,
   return <Lines area={area} lines={drawStrips(plot, area)} />;
 }, isDeepStrictEqual);
 
-function drawStrips({ strips, time, scale }: StripPlot, { columns, rows, look }: Area): Line[] {
+function drawStrips({ strips, time, scale }: StripPlot, { columns, rows, display }: Area): Line[] {
   const maxHeight = Math.floor(rows / Math.max(1, strips.length));
   // With an even height, the threshold lies between two rows.
   const height = maxHeight < 2 ? 1 : maxHeight - (maxHeight % 2);
   return strips.flatMap(({ label, bars, note }) =>
-    drawBars(bars, time, scale, height, look).map((spans, index) => {
+    drawBars(bars, time, scale, height, display).map((spans, index) => {
       const isBase = index === height - 1;
-      const margin = cell(isBase ? sanitize(label, look) : '', columns - time.columns - 1);
+      const margin = cell(isBase ? sanitize(label, display) : '', columns - time.columns - 1);
       return row(columns, [margin, span(' '), ...(isBase && note ? [span(note, 'dim')] : spans)]);
     }),
   );
 }
 
 export function selectStrips(context: PaneContext, chart: MetricChart): StripChartProps {
-  const { view, state, rows, columns, look } = context;
+  const { view, state, rows, columns, display } = context;
   const { metric } = chart;
   const { title, sources } = selectLeaderLinks(view, chart) ?? {
     title: chart.title,
@@ -77,8 +77,8 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
       : peak > Math.max(scale.threshold, ...sources.map(({ reading }) => 1.1 * (reading.value ?? 0)))
         ? [`worst ${time.bucketSeconds}s: ${formatRounded(peak, unit)}`]
         : [];
-  const details = [describeReadings(context, metric, sources), { forms: range, tone: 'dim' as const }];
-  const spans = drawTitle(context, chart.pane, sanitize(title, look));
+  const details = [describeReadings(context, metric, sources), { variants: range, tone: 'dim' as const }];
+  const spans = drawTitle(context, chart.pane, sanitize(title, display));
   return { area: pickArea(context), title: appendDetails(spans, details, columns), plot: { strips, time, scale } };
 }
 
@@ -105,7 +105,7 @@ function selectLeaderLinks(view: ClusterView, { metric }: MetricChart) {
 
 /** Compares the members' readings with the threshold, and explains a value that exceeds it without an alert. */
 function describeReadings(context: PaneContext, metric: AnyMetricId, sources: readonly StripSource[]): TitleDetail {
-  const { view, look } = context;
+  const { view, display } = context;
   const levels = getMetricLevels(view, metric) ?? {};
   const format = (value: number) => formatRounded(value, getMetric(view, metric).unit);
   const measured = sources
@@ -114,22 +114,22 @@ function describeReadings(context: PaneContext, metric: AnyMetricId, sources: re
   const worst = measured.find(({ reading }) => isBreached(reading.level)) ?? measured[0];
   if (worst === undefined) {
     const reasons = new Set(sources.map(({ reading }) => describeGap(context, reading)));
-    return { forms: [reasons.size === 1 ? ([...reasons][0] ?? '') : 'no data'], tone: 'dim' };
+    return { variants: [reasons.size === 1 ? ([...reasons][0] ?? '') : 'no data'], tone: 'dim' };
   }
   const { member, reading, value } = worst;
-  const name = sanitize(member.label, look);
+  const name = sanitize(member.label, display);
   const threshold = levels.warning ?? levels.critical;
-  if (threshold === undefined) return { forms: [`highest ${format(value)} (${name})`], tone: 'dim' };
+  if (threshold === undefined) return { variants: [`highest ${format(value)} (${name})`], tone: 'dim' };
   const breachText = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
   if (isBreached(reading.level)) {
     const breach = `${name}: ${format(value)} ${levels.below ? '<' : '>'} ${format(threshold)}`;
-    return { forms: [breach, `${name}: ${format(value)}`], tone: reading.level };
+    return { variants: [breach, `${name}: ${format(value)}`], tone: reading.level };
   }
-  if (findBreachedLevel(value, levels)) return { forms: explainExcess(reading, name, breachText), tone: 'dim' };
+  if (findBreachedLevel(value, levels)) return { variants: explainExcess(reading, name, breachText), tone: 'dim' };
   const unknown = sources.length - measured.length;
   const withinText = `now ${levels.below ? 'over' : 'under'} ${format(threshold)}`;
   const summary = unknown === 0 ? `OK: ${withinText}` : `${withinText}, ${unknown} not measured`;
-  return { forms: [summary], tone: 'dim' };
+  return { variants: [summary], tone: 'dim' };
 }
 
 function explainExcess({ slow, observations }: Reading, name: string, breachText: string): string[] {

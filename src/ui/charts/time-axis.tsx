@@ -34,7 +34,7 @@ const tickSeconds = [15, 30, 60, 120, 180, 300, 600, 900, 1800, 3600];
 const minTickColumns = 20;
 
 /** Labels that would overlap an earlier one are left out. */
-export function drawAxis({ area: { columns, look }, time, marks }: TimeAxisProps): Line {
+export function drawAxis({ area: { columns, display }, time, marks }: TimeAxisProps): Line {
   const placed: Label[] = [];
   const tryPlace = (label: Label, gap: number) => {
     const end = label.column + measureWidth(label.text);
@@ -43,11 +43,11 @@ export function drawAxis({ area: { columns, look }, time, marks }: TimeAxisProps
     );
     if (isFree && label.column >= 0) placed.push(label);
   };
-  const tick = look.glyphs === 'ascii' ? '^' : '▴';
+  const tick = display.glyphs === 'ascii' ? '^' : '▴';
   const times = listTimes(time);
   for (const label of times.slice(0, 1)) tryPlace(label, 1);
   for (const mark of marks) {
-    const text = `${sanitize(mark.text, look)} ${tick}`;
+    const text = `${sanitize(mark.text, display)} ${tick}`;
     tryPlace({ ...mark, text, column: mark.column + 1 - measureWidth(text) }, 1);
   }
   for (const mark of marks) tryPlace({ ...mark, text: tick }, 0);

@@ -26,7 +26,7 @@ function formatPauseLabel(view: ClusterView, { paused, newestAt }: FrameFacts): 
 
 /** Whether the screen shows the present, and the time of its sample. */
 export type FreshnessProps = {
-  readonly past: string | undefined;
+  readonly pauseLabel: string | undefined;
   readonly isLive: boolean;
   /** `live`, `replay` or `no response for 14s`, after the size of a recording in progress. */
   readonly state: readonly Span[];
@@ -37,7 +37,7 @@ export function selectFreshness(view: ClusterView, facts: FrameFacts): Freshness
   const recording =
     facts.recordingBytes === undefined ? [] : [span(`recording ${formatBytes(facts.recordingBytes)}  `, 'accent')];
   return {
-    past: formatPauseLabel(view, facts),
+    pauseLabel: formatPauseLabel(view, facts),
     isLive: facts.mode === 'live' && !isStale(view, facts),
     state: [...recording, drawLiveState(view, facts)],
     at: view.at,
@@ -55,7 +55,7 @@ function drawLiveState(view: ClusterView, facts: FrameFacts): Span {
 
 function formatReplayState(replay: FrameFacts['replay']): string {
   if (replay?.ended) return 'replay ended';
-  if (replay?.seek) return `loading history ${Math.floor(100 * replay.seek.share)}%`;
+  if (replay?.seek) return `loading history ${Math.floor(100 * replay.seek.fraction)}%`;
   if (replay?.speed === 0) return 'replay paused';
   return replay === undefined || replay.speed === 1 ? 'replay' : `replay x${formatSpeed(replay.speed)}`;
 }

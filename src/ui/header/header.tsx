@@ -16,7 +16,7 @@ import { type FrameFacts, type FreshnessProps, selectFreshness } from './freshne
 type HeaderProps = {
   readonly area: Area;
   readonly verdict: VerdictProps;
-  readonly goOn: (MaintenanceSignal & { readonly isPast: boolean }) | undefined;
+  readonly signal: (MaintenanceSignal & { readonly isPast: boolean }) | undefined;
   /** The second line. It is undefined if the user asked for a one-line header. */
   readonly summary: Summary | undefined;
 };
@@ -49,7 +49,7 @@ const proceedTones: Readonly<Record<MaintenanceSignal['word'], Tone>> = {
 };
 
 /** These states override the color of their level. */
-const stateTones: Readonly<Partial<Record<Diagnosis['badge']['word'], Tone>>> = {
+const stateTones: Readonly<Partial<Record<Diagnosis['badge']['label'], Tone>>> = {
   MAINTENANCE: 'badge-planned',
   NOTICE: 'badge-planned',
   DEGRADED: 'badge-caution',
@@ -69,8 +69,8 @@ export function selectHeader(context: PaneContext, facts: FrameFacts): HeaderPro
   return {
     area: pickArea(context),
     verdict: selectVerdict(context, facts),
-    goOn: goOn && { ...goOn, isPast: facts.paused && facts.mode === 'live' },
-    summary: state.header ? { ...selectMessage(context), counter: formatCounter(view), counterTone } : undefined,
+    signal: goOn && { ...goOn, isPast: facts.paused && facts.mode === 'live' },
+    summary: state.hasFullHeader ? { ...selectMessage(context), counter: formatCounter(view), counterTone } : undefined,
   };
 }
 
@@ -89,26 +89,26 @@ function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message
 const joinSentences = (sentences: readonly string[], end: number): string => sentences.slice(0, end).join('').trimEnd();
 
 /** The label shows the window that is actually covered, which is at most an hour. */
-function formatCounter({ leader: { changes, changesSeconds, spans } }: ClusterView): string {
-  const minutes = Math.floor(changesSeconds / 60);
+function formatCounter({ leader: { changes, coveredSeconds, spans } }: ClusterView): string {
+  const minutes = Math.floor(coveredSeconds / 60);
   const window = minutes >= 59 ? '1h' : minutes > 0 ? `${minutes}m` : '<1m';
   const isKnown = changes > 0 || spans.some(({ id }) => id !== undefined);
   return `leader changes (${window}): ${isKnown ? changes : '-'}`;
 }
 
-export function drawHeader({ area, verdict, goOn, summary }: HeaderProps): Line[] {
-  const { columns, look } = area;
+export function drawHeader({ area, verdict, signal, summary }: HeaderProps): Line[] {
+  const { columns, display } = area;
   const lines = [drawVerdict(verdict, area)];
-  if (goOn) {
-    const badge = drawProceedBadge(goOn, columns, goOn.isPast);
-    const variants = listForms(goOn).map((text) => ` ${sanitize(text, look)}`);
+  if (signal) {
+    const badge = drawProceedBadge(signal, columns, signal.isPast);
+    const variants = listForms(signal).map((text) => ` ${sanitize(text, display)}`);
     const text = variants.find((variant) => measureWidth(badge.text + variant) <= columns) ?? variants.at(-1) ?? '';
     lines.push(row(columns, [badge, span(text, 'bold')]));
   }
   if (summary === undefined) return lines;
   const { tone, counter, counterTone } = summary;
   const available = columns - measureWidth(counter);
-  const variants = listForms(summary.message).map((text) => sanitize(text, look));
+  const variants = listForms(summary.message).map((text) => sanitize(text, display));
   const [first = '', second = ''] = splitMessage(variants, available - 2, area.rows > lines.length + 1 ? columns : 0);
   return [
     ...lines,
@@ -152,12 +152,12 @@ export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: 
 }
 
 /** Draws line 1: the badge, one sentence, the cluster and the time. A past moment is drawn in inverse video. */
-export function drawVerdict(verdict: VerdictProps, { columns, look }: Area): Line {
+export function drawVerdict(verdict: VerdictProps, { columns, display }: Area): Line {
   const { badge, freshness } = verdict;
-  const { past } = freshness;
-  const prefix = past === undefined ? [badge, span(' ')] : [span(` ${past}  ${badge.text.trim()}  `)];
-  const headlines = verdict.headlines.map((text) => sanitize(text, look));
-  const [long, ...corners] = listCorners(verdict, look, columns);
+  const { pauseLabel } = freshness;
+  const prefix = pauseLabel === undefined ? [badge, span(' ')] : [span(` ${pauseLabel}  ${badge.text.trim()}  `)];
+  const headlines = verdict.headlines.map((text) => sanitize(text, display));
+  const [long, ...corners] = listCorners(verdict, display, columns);
   const [withId, withoutId] = [corners.slice(0, 2), corners.slice(2)];
   // The cluster and the clock outrank the details of the headline, but not the headline itself.
   const layouts = [
@@ -165,7 +165,7 @@ export function drawVerdict(verdict: VerdictProps, { columns, look }: Area): Lin
     ...combineVariants(headlines.slice(0, 2), withId),
     ...combineVariants(headlines, [...withId, ...withoutId]),
     ...[verdict.short, verdict.fallback, ''].flatMap((text) =>
-      text === undefined ? [] : combineVariants([sanitize(text, look)], corners),
+      text === undefined ? [] : combineVariants([sanitize(text, display)], corners),
     ),
   ];
   const available = columns - measureSpans(prefix);
@@ -173,16 +173,20 @@ export function drawVerdict(verdict: VerdictProps, { columns, look }: Area): Lin
     measureWidth(text) + measureSpans(corner) + (text && corner.length > 0 ? 2 : 0) <= available;
   const { text, corner } = layouts.find(fits) ?? { text: '', corner: [] };
   const spans = [...prefix, span(fitText(text, available - measureSpans(corner)), 'bold'), ...corner];
-  return row(columns, past === undefined ? spans : [span(fitText(joinSpans(spans), columns), 'past')]);
+  return row(columns, pauseLabel === undefined ? spans : [span(fitText(joinSpans(spans), columns), 'past')]);
 }
 
 const combineVariants = (texts: readonly string[], corners: readonly (Line | undefined)[]): VerdictLayout[] =>
   corners.flatMap((corner) => (corner ? texts.map((text) => ({ text, corner })) : []));
 
 /** Returns variants of the top right corner, longest first. All of them show if the screen is not live. */
-function listCorners({ clusterId, versions, freshness }: VerdictProps, display: Area['look'], columns: number): Line[] {
-  const { past, isLive, at } = freshness;
-  const state = past === undefined ? freshness.state : [];
+function listCorners(
+  { clusterId, versions, freshness }: VerdictProps,
+  display: Area['display'],
+  columns: number,
+): Line[] {
+  const { pauseLabel, isLive, at } = freshness;
+  const state = pauseLabel === undefined ? freshness.state : [];
   const id = clusterId === undefined ? [] : [span(sanitize(clusterId, display), 'dim')];
   const time = [span(formatClock(at))];
   const date = columns >= 160 ? [span(`${formatIsoTime(at).slice(0, 10)} `, 'dim')] : [];
@@ -192,7 +196,7 @@ function listCorners({ clusterId, versions, freshness }: VerdictProps, display: 
   const labeledId = id.length === 0 ? [] : [span('cluster ', 'dim'), ...id];
   const normal = join(id, state, time);
   // A running clock already shows that the screen is live.
-  const essential = isLive || past !== undefined ? time : state;
+  const essential = isLive || pauseLabel !== undefined ? time : state;
   const long = columns >= 110 ? join(labeledId, version, state, [...date, ...time]) : normal;
   return [long, normal, join(id, essential), essential, ...(essential === time ? [[]] : [])];
 }
@@ -205,8 +209,8 @@ const drawProceedBadge = ({ word }: MaintenanceSignal, columns: number, isPast: 
   span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
 
 export function drawStateBadge(
-  { badge: { word, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>,
+  { badge: { label, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>,
   columns: number,
 ): Span {
-  return span(padBadge(word, goOn ? columns : 0), stateTones[word] ?? `badge-${level}`);
+  return span(padBadge(label, goOn ? columns : 0), stateTones[label] ?? `badge-${level}`);
 }

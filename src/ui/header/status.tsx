@@ -14,7 +14,7 @@ export function Status({ frame, rows }: { readonly frame: Frame; readonly rows: 
 }
 
 function drawStatus(frame: Frame, rows: number): Line[] {
-  const { view, diagnosis, look, columns } = frame;
+  const { view, diagnosis, display, columns } = frame;
   if (!view) return [row(columns, [span(describeWait(frame))])];
   const { goOn, headline, effect, others } = diagnosis;
   const verdict = { ...selectVerdict(frame.context, frame.facts), badge: drawStateBadge(diagnosis, 0) };
@@ -26,10 +26,10 @@ function drawStatus(frame: Frame, rows: number): Line[] {
     drawVerdict(isPlanned ? { ...verdict, headlines: instructions, short: undefined, fallback } : verdict, frame),
   ];
   const first = joinSpans(lines.flat());
-  const isShown = (text: string) => first.includes(sanitize(text, look).slice(0, -1));
+  const isShown = (text: string) => first.includes(sanitize(text, display).slice(0, -1));
   const texts = [headline, ...instructions.slice(0, 1)].filter((text) => !isShown(text));
   for (const text of [...texts, effect, ...others.map((other) => other.headline)])
-    for (const line of wrapSentences(sanitize(text, look), columns, rows - lines.length))
+    for (const line of wrapSentences(sanitize(text, display), columns, rows - lines.length))
       lines.push(row(columns, [span(line)]));
   return lines;
 }
@@ -47,19 +47,19 @@ type ConnectingProps = { readonly frame: Frame; readonly maxRows: number };
 
 /** The screen before the first sample, and while a replay seeks to `--at`. */
 export function Connecting({ frame, maxRows }: ConnectingProps): ReactElement {
-  const { host, look, columns } = frame;
+  const { host, display, columns } = frame;
   const lines = [
     row(columns, [span('etcdoc top', 'bold'), span(`  ${describeWait(frame)}`)]),
     row(columns, []),
-    ...host.endpoints.map((endpoint) => row(columns, [span(`  ${sanitize(endpoint, look)}`)])),
-    ...drawText(sanitize(host.problem, look), columns, 'critical'),
+    ...host.endpoints.map((endpoint) => row(columns, [span(`  ${sanitize(endpoint, display)}`)])),
+    ...drawText(sanitize(host.problem, display), columns, 'critical'),
   ];
-  return <Lines area={{ columns, rows: Math.min(maxRows, lines.length), look }} lines={lines} />;
+  return <Lines area={{ columns, rows: Math.min(maxRows, lines.length), display }} lines={lines} />;
 }
 
 function describeWait({ host: { mode, replay, monitor } }: Frame): string {
   if (mode === 'live') return 'connecting...';
-  const [at, target] = [monitor.latest?.at, replay?.seek?.target];
+  const [at, target] = [monitor.latest?.at, replay?.seek?.targetAt];
   if (at === undefined || target === undefined) return 'reading the recording...';
   return `seeking to ${formatClock(target)}, now at ${formatClock(at)}`;
 }

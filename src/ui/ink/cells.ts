@@ -45,11 +45,11 @@ export type CellStyle = string;
 
 /** The SGR codes that set and reset bold, dim, inverse, foreground and background. */
 const attributes = [
-  { set: /^1$/, end: '22' },
-  { set: /^2$/, end: '22' },
-  { set: /^7$/, end: '27' },
-  { set: /^(3[0-7]|9[0-7]|38;5;\d+)$/, end: '39' },
-  { set: /^(4[0-7]|10[0-7]|48;5;\d+)$/, end: '49' },
+  { set: /^1$/, reset: '22' },
+  { set: /^2$/, reset: '22' },
+  { set: /^7$/, reset: '27' },
+  { set: /^(3[0-7]|9[0-7]|38;5;\d+)$/, reset: '39' },
+  { set: /^(4[0-7]|10[0-7]|48;5;\d+)$/, reset: '49' },
 ];
 const codes = /[34]8;5;\d+|\d+/g;
 
@@ -68,7 +68,7 @@ function applySgr(style: CellStyle, parameters: string): CellStyle | undefined {
   for (const code of parameters.match(codes) ?? ['0']) {
     const setBy = attributes.find((attribute) => attribute.set.test(code));
     const ended =
-      code === '0' ? attributes : attributes.filter((attribute) => attribute === setBy || attribute.end === code);
+      code === '0' ? attributes : attributes.filter((attribute) => attribute === setBy || attribute.reset === code);
     if (ended.length === 0) return undefined;
     active = active.filter((activeCode) => !ended.some((attribute) => attribute.set.test(activeCode)));
     if (setBy) active = [...active, code];

@@ -30,18 +30,18 @@ function updateRow(writer: TerminalWriter, row: number, previous: string, line: 
     if (isSameCell(shown, column, next, column)) continue;
     if (column >= next.text.length) {
       writer.moveTo(row, column);
-      writer.control(eraseRow);
+      writer.writeControl(eraseRow);
       return;
     }
     const shift = findShift(shown, next, column);
     if (shift === undefined) writer.writeCell(row, column, next);
     else {
       writer.moveTo(row, column);
-      writer.control(deleteCells(shift.by));
+      writer.writeControl(deleteCells(shift.by));
       // Text to the right of the chart has moved too, and is pushed back.
       if (column + shift.by + shift.length < shown.text.length) {
         writer.moveTo(row, column + shift.length);
-        writer.control(insertCells(shift.by));
+        writer.writeControl(insertCells(shift.by));
       }
       shown = applyShift(shown, column, shift);
     }
@@ -130,7 +130,7 @@ function createTerminalWriter() {
       output += `${eraseRow}${line}\u001b[m\r`;
     },
     /** Writes a sequence that does not move the cursor. The cells that it clears get no background. */
-    control(sequence: string) {
+    writeControl(sequence: string) {
       if (getBlankStyle(style) !== '') setStyle('');
       output += sequence;
     },

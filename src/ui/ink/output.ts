@@ -71,8 +71,8 @@ export default class Output {
 
 /** Returns false if the text needs the fallback. */
 function placeText(rows: Piece[][], { x, y: top, text, transformers }: Write, clips: readonly Clip[]): boolean {
-  const { lines, simple } = measureCached(text);
-  if (!simple) return false;
+  const { lines, isSimple } = measureCached(text);
+  if (!isSimple) return false;
   for (const [index, line] of lines.entries()) {
     const y = top + index;
     const end = x + line.width;
@@ -107,7 +107,7 @@ function joinPieces(row: readonly Piece[]): string {
 export type TextBlock = {
   readonly lines: readonly { readonly text: string; readonly width: number }[];
   /** True if every character has a width and no style spans lines. */
-  readonly simple: boolean;
+  readonly isSimple: boolean;
 };
 
 /** Somewhat more than the number of texts on a large screen. */
@@ -139,8 +139,8 @@ function measure(text: string): TextBlock {
   const isNarrow = rows.every(isSingleWidth);
   const widths = rows.map(isNarrow ? (line) => line.length : stringWidth);
   const lines = text.split('\n').map((line, index) => ({ text: line, width: widths[index] ?? 0 }));
-  const simple = (isNarrow || !notSimple.test(visible)) && (lines.length === 1 || lines.every(hasBalancedStyles));
-  return { lines, simple };
+  const isSimple = (isNarrow || !notSimple.test(visible)) && (lines.length === 1 || lines.every(hasBalancedStyles));
+  return { lines, isSimple };
 }
 
 function hasBalancedStyles({ text }: { readonly text: string }): boolean {

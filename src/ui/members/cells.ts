@@ -13,9 +13,9 @@ import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';
 import { drawBars, hasNoBars, selectBars } from '../charts/bars.ts';
 import { fitLinearScale, fitTimeScale, getColumnSeconds, getThresholdScale, maxSpanSeconds } from '../charts/scales.ts';
-import type { PaneContext, Span, TerminalLook, Tone } from '../pane.ts';
+import type { Display, PaneContext, Span, Tone } from '../pane.ts';
 import { describeGap, formatBareReading, formatElapsed, formatWithUnit, isIdle } from '../widgets/format.ts';
-import { cell, cutSpan, sanitize, span } from '../widgets/row.ts';
+import { cell, clippedSpan, sanitize, span } from '../widgets/row.ts';
 import { hasSparkline, type MemberColumn, optionalColumns, quotaColumns, stepColumns } from './columns.ts';
 
 /** Units such as `/s` stay lowercase, and a metric from the config file keeps the user's spelling. */
@@ -38,7 +38,7 @@ export function formatSparkHead({ view }: PaneContext, column: MemberColumn, col
 
 /** Unlike the charts, a sparkline includes the open bucket, because its buckets are long. */
 export function drawSparkline(context: PaneContext, member: MemberView, metric: MetricId, columns: number): Span[] {
-  const { view, look } = context;
+  const { view, display } = context;
   const time = fitTimeScale(view, columns, maxSpanSeconds.sparkline);
   const bars = selectBars(context, member, { metric, memberId: member.id }, time);
   const { unknown } = member.readings[metric];
@@ -47,18 +47,18 @@ export function drawSparkline(context: PaneContext, member: MemberView, metric: 
     return [cell(measureWidth(reason) <= columns ? reason : '', columns, 'dim')];
   }
   const scale = getThresholdScale(getMetricLevels(view, metric)) ?? fitLinearScale(bars.trend.values);
-  return drawBars(bars, time, scale, 1, look).flat();
+  return drawBars(bars, time, scale, 1, display).flat();
 }
 
 /** Returns a member's value in a column. A value beyond a threshold ends in `!` or `!!`. */
 export function drawValue(context: PaneContext, member: MemberView, column: MemberColumn): Span {
   if (hasSparkline(column) && getReading(member, column.key).unknown?.reason === 'no-observations' && isIdle(context))
     return span('idle', 'dim');
-  const { text, tone } = selectContent(member, column, context.look);
-  return cutSpan(text, column.width, tone);
+  const { text, tone } = selectContent(member, column, context.display);
+  return clippedSpan(text, column.width, tone);
 }
 
-function selectContent(member: MemberView, column: MemberColumn, display: TerminalLook): Span {
+function selectContent(member: MemberView, column: MemberColumn, display: Display): Span {
   if (column.key === 'id') return span(fitText(sanitize(member.id, display), column.width, 'left', ''), 'dim');
   if (column.key === 'version') return span(sanitize(member.version ?? '-', display));
   if (column.key === 'age')
@@ -77,12 +77,12 @@ function selectContent(member: MemberView, column: MemberColumn, display: Termin
 
 function formatReading(reading: Reading, { unit, column }: MetricEntry, hasUnit: boolean): string {
   if (reading.value === undefined) return formatBareReading(reading, unit);
-  if (column?.show === 'perHour') return formatBareReading({ ...reading, value: reading.value * 3600 }, unit);
-  if (column?.show === 'duration') return formatDuration(Math.round(reading.value));
+  if (column?.format === 'perHour') return formatBareReading({ ...reading, value: reading.value * 3600 }, unit);
+  if (column?.format === 'duration') return formatDuration(Math.round(reading.value));
   // Finer digits would change with every sample, and etcd's histograms are not that exact.
   if (hasUnit) return formatSeconds(Math.max(1, Math.round(reading.value * 1000)) / 1000);
   if (unit === 'ratio' || unit === 'cores') return formatRatio(reading.value);
-  if (column?.show === 'withUnit') return formatWithUnit(reading.value, unit);
+  if (column?.format === 'withUnit') return formatWithUnit(reading.value, unit);
   return formatBareReading(reading, unit);
 }
 
@@ -99,10 +99,10 @@ const pickTone = ({ level, value }: Reading): Tone =>
   isBreached(level) ? level : value === undefined ? 'dim' : 'plain';
 
 export function drawRole({ role, health }: MemberView, columns: number): Span {
-  if (health === 'NOLEADER') return cutSpan('no leader', columns, 'critical');
-  if (health === 'DIVERGED') return cutSpan('diverged', columns, 'critical');
-  if (health === 'STALLED') return cutSpan('stalled', columns, 'critical');
-  return cutSpan(roleLabels[role], columns, role === 'leader' ? 'accent' : role === 'unknown' ? 'dim' : 'plain');
+  if (health === 'NOLEADER') return clippedSpan('no leader', columns, 'critical');
+  if (health === 'DIVERGED') return clippedSpan('diverged', columns, 'critical');
+  if (health === 'STALLED') return clippedSpan('stalled', columns, 'critical');
+  return clippedSpan(roleLabels[role], columns, role === 'leader' ? 'accent' : role === 'unknown' ? 'dim' : 'plain');
 }
 
 const roleLabels: Readonly<Record<MemberRole, string>> = {
@@ -117,7 +117,7 @@ const roleLabels: Readonly<Record<MemberRole, string>> = {
 export function drawNodeStep(view: ClusterView, member: MemberView, maintenance: RollingMaintenance): Span {
   const steps = maintenance.steps.get(member.id);
   const [text, tone] = steps ? describeSteps(view, member, steps) : describeWaiting(member, maintenance);
-  return cutSpan(text, stepColumns, tone);
+  return clippedSpan(text, stepColumns, tone);
 }
 
 /** Returns the answer of `check --can-drain` in a word or two. */
@@ -138,7 +138,7 @@ function describeWaiting(member: MemberView, { next }: RollingMaintenance): [str
 function describeSteps(view: ClusterView, member: MemberView, steps: NodeMaintenance): [string, Tone] {
   if (!isMaintenanceOpen(steps)) return ['done', 'dim'];
   if (isStillDown(steps)) {
-    const time = `${steps.foundDown ? '>' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
+    const time = `${steps.wasAlreadyDown ? '>' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
     return isRebooting(view, member) ? [`rebooting ${time}`, 'accent'] : [`down ${time}`, 'critical'];
   }
   if (steps.backAt !== undefined) return ['back, cordoned', 'accent'];

@@ -3,7 +3,7 @@ import { type AnyMetricId, getMetric, listCustomMetricIds } from '../../model/me
 import { type MetricEntry, type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
-import type { TerminalLook } from '../pane.ts';
+import type { Display } from '../pane.ts';
 import type { SortColumn } from '../state.ts';
 import { sanitize } from '../widgets/row.ts';
 
@@ -28,7 +28,7 @@ export type TableShape = {
   /** The width of each sparkline. */
   readonly spark: number;
   readonly hasStep: boolean;
-  readonly hasSafe: boolean;
+  readonly hasDrain: boolean;
   readonly columns: readonly MemberColumn[];
 };
 
@@ -56,7 +56,7 @@ export const listAllColumns = (view: ClusterView | undefined): readonly MemberCo
 ];
 
 export const stepColumns = 'rebooting >1m38s'.length;
-export const safeColumns = 'SAFE TO DRAIN'.length;
+export const drainColumns = 'SAFE TO DRAIN'.length;
 /** The width of the quota column when it also shows both sizes. */
 export const quotaColumns = '999M / 8.0G 100%!!'.length;
 const sparkValueColumns = ' 127 ms!'.length;
@@ -72,7 +72,7 @@ export function fitTableShape(
   view: ClusterView,
   columns: number,
   toggles: Readonly<Record<string, boolean>>,
-  display: TerminalLook,
+  display: Display,
 ): TableShape {
   const maxLabelWidth = Math.max(6, ...view.members.map(({ label }) => measureWidth(sanitize(label, display))));
   const name = Math.min(maxLabelWidth, Math.max(10, columns >> 3));
@@ -85,7 +85,7 @@ export function fitTableShape(
   let remaining = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkValueColumns);
   const role = remaining - 10 >= sparks * 4 ? 9 : 0;
   if (role > 0) remaining -= role + 1;
-  const drain = { key: 'safe', width: safeColumns, weight: drainWeight };
+  const drain = { key: 'safe', width: drainColumns, weight: drainWeight };
   const weigh = ({ key, weight }: typeof drain) =>
     weight + (toggles[key] ? pinnedWeight : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
   const optional = [...sized.filter((column) => !visible.has(column)), ...(hasStep ? [drain] : [])];
@@ -101,7 +101,7 @@ export function fitTableShape(
     role,
     spark,
     hasStep,
-    hasSafe: visible.has(drain),
+    hasDrain: visible.has(drain),
     columns: sized.filter((column) => visible.has(column)),
   };
 }

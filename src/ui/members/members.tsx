@@ -15,7 +15,7 @@ import { sumBy } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { paintLine } from '../theme.ts';
 import { drawMarker, drawMemberMarker } from '../widgets/markers.ts';
-import { cell, cutSpan, joinSpans, measureSpans, sanitize, span } from '../widgets/row.ts';
+import { cell, clippedSpan, joinSpans, measureSpans, sanitize, span } from '../widgets/row.ts';
 import {
   drawNodeStep,
   drawRole,
@@ -25,7 +25,7 @@ import {
   formatSparkHead,
   formatValueHead,
 } from './cells.ts';
-import { fitTableShape, hasSparkline, safeColumns, stepColumns, type TableShape } from './columns.ts';
+import { drainColumns, fitTableShape, hasSparkline, stepColumns, type TableShape } from './columns.ts';
 import { orderMembers, pickVisibleMembers } from './order.ts';
 
 export type MembersProps = {
@@ -88,20 +88,20 @@ function Cell({ row, column, children }: CellProps): string {
   const text = joinSpans(spans);
   const start = padded.indexOf(text);
   const before = [span(padded.slice(0, start)), ...spans];
-  if (note?.after === definition.key) return paintLine([...before, ...note.line], table.area.look);
+  if (note?.after === definition.key) return paintLine([...before, ...note.line], table.area.display);
   if (note && table.columns.findIndex(({ key }) => key === note.after) < column) return '';
-  return paintLine([...before, span(padded.slice(start + text.length))], table.area.look);
+  return paintLine([...before, span(padded.slice(start + text.length))], table.area.display);
 }
 
 /** A maintenance adds columns to the table, but never displaces a sparkline. */
 export function selectMembers(context: PaneContext): MembersProps {
-  const { view, state, look, rows } = context;
+  const { view, state, display, rows } = context;
   const area = pickArea(context);
   if (state.hidden.includes('members') && rows === 1) {
     const head = [span('members hidden: 2 shows them', 'dim')];
     return { area, columns: [{ key: 'name', head, align: 'left', gap: 0 }], rows: [] };
   }
-  const shape = fitTableShape(view, context.columns, state.columns, look);
+  const shape = fitTableShape(view, context.columns, state.columns, display);
   const members = pickVisibleMembers(view, state, rows - 1);
   const columns = buildTableColumns(context, shape, orderMembers(view, state).length - members.length);
   const maintenance = findActiveMaintenance(view);
@@ -124,7 +124,7 @@ export function buildTableColumns(context: PaneContext, shape: TableShape, hidde
       const spans = [span(order + head, order ? 'accent' : 'dim')];
       return { key: column.key, head: spans, align: isSpark ? 'left' : 'right', gap: 2 - order.length };
     }),
-    ...leftAligned('safe', 'SAFE TO DRAIN', shape.hasSafe ? safeColumns : 0, 2),
+    ...leftAligned('safe', 'SAFE TO DRAIN', shape.hasDrain ? drainColumns : 0, 2),
   ];
 }
 
@@ -157,7 +157,7 @@ function buildMemberRow(
         ]
       : [value];
   }
-  if (shape.hasSafe) cells.safe = [drawSafeToDrain(view, member)];
+  if (shape.hasDrain) cells.safe = [drawSafeToDrain(view, member)];
   return { cells };
 }
 
@@ -169,23 +169,27 @@ function shortenLabel(label: string, columns: number): string {
     : fitText(name, columns - digits.length) + digits;
 }
 
-function drawName({ view, look, state }: PaneContext, member: MemberView, { name: columns, role }: TableShape): Span[] {
+function drawName(
+  { view, display, state }: PaneContext,
+  member: MemberView,
+  { name: columns, role }: TableShape,
+): Span[] {
   const isPlanned = isRebooting(view, member);
   // Without a role column, the name's color marks the leader.
   const defaultTone = role === 0 && member.role === 'leader' ? 'accent' : 'plain';
   const tone = isPlanned ? 'bold' : isBreached(member.level) ? member.level : defaultTone;
-  const label = shortenLabel(sanitize(member.label, look), columns);
+  const label = shortenLabel(sanitize(member.label, display), columns);
   return [
-    isPlanned ? drawMarker('planned', 'accent', look) : drawMemberMarker(member, look),
-    cell(label, columns, state.selected === member.id ? 'selected' : tone),
+    isPlanned ? drawMarker('planned', 'accent', display) : drawMemberMarker(member, display),
+    cell(label, columns, state.selectedId === member.id ? 'selected' : tone),
   ];
 }
 
-function drawNote({ look }: PaneContext, { ageSeconds, level }: MemberView, problem: string, columns: number): Line {
-  const text = `  ${sanitize(problem, look)}`;
+function drawNote({ display }: PaneContext, { ageSeconds, level }: MemberView, problem: string, columns: number): Line {
+  const text = `  ${sanitize(problem, display)}`;
   const timed = ageSeconds ? `${text} for ${formatDuration(Math.round(ageSeconds))}` : text;
   const tone = level === 'unknown' ? 'dim' : level === 'ok' ? 'plain' : level;
-  return [cutSpan(measureWidth(timed) <= columns ? timed : text, columns, tone)];
+  return [clippedSpan(measureWidth(timed) <= columns ? timed : text, columns, tone)];
 }
 
 const errorLabels: Readonly<Partial<Record<ErrorKind, string>>> = {

@@ -20,8 +20,8 @@ export function orderMembers(view: ClusterView, { sort, filter }: UiState): read
 export function pickVisibleMembers(view: ClusterView, state: UiState, rows: number): readonly MemberView[] {
   const members = orderMembers(view, state);
   if (members.length <= rows) return members;
-  if (members.some(({ id }) => id === state.selected)) {
-    const middle = findSelectedIndex(members, state.selected) - Math.floor(rows / 2);
+  if (members.some(({ id }) => id === state.selectedId)) {
+    const middle = findSelectedIndex(members, state.selectedId) - Math.floor(rows / 2);
     const first = clamp(middle, 0, members.length - rows);
     return members.slice(first, first + rows);
   }

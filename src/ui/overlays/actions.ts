@@ -17,7 +17,7 @@ export function drawActionMenu(props: OverlayProps): Line[] {
   );
   const last = state.actionRun?.result;
   if (last !== undefined)
-    lines.push(row(columns, []), ...drawText(sanitize(`last: ${last.summary}`, props.look), columns, 'dim'));
+    lines.push(row(columns, []), ...drawText(sanitize(`last: ${last.summary}`, props.display), columns, 'dim'));
   return drawPage('Actions (each shows its plan and asks before it changes anything)', lines, 0, props);
 }
 
@@ -41,7 +41,7 @@ export function drawActionRun(props: OverlayProps): Line[] {
       ...drawItem('', formatActionSummary(result), props, result.status === 'done' ? 'ok' : 'critical'),
     );
   const title = planned !== undefined && isPlan(planned) ? planned.title : id;
-  return drawPage(`Action: ${sanitize(title, props.look)}`, lines, state.overlayScroll ?? 0, props);
+  return drawPage(`Action: ${sanitize(title, props.display)}`, lines, state.overlayScroll ?? 0, props);
 }
 
 function drawPlan({ steps, skipped = [], cautions }: ActionPlan, props: OverlayProps): Line[] {
@@ -60,11 +60,11 @@ const drawNoPlan = ({ kind, reason, advice }: NoPlan, props: OverlayProps): Line
   ...(advice === undefined ? [] : drawItem('', `First: ${formatStep(advice)}.`, props)),
 ];
 
-function drawConfirmation({ text, confirm }: ConsentPrompt, typed: string, { columns, look }: OverlayProps): Line[] {
-  if (confirm === undefined) return [row(columns, [span(sanitize(text, look))])];
+function drawConfirmation({ text, confirm }: ConsentPrompt, typed: string, { columns, display }: OverlayProps): Line[] {
+  if (confirm === undefined) return [row(columns, [span(sanitize(text, display))])];
   return [
-    ...drawText(sanitize(`To confirm, type ${confirm.word} (${confirm.description}).`, look), columns, 'bold'),
-    row(columns, [span('> ', 'key'), span(sanitize(typed, look)), span('_', 'accent')]),
+    ...drawText(sanitize(`To confirm, type ${confirm.word} (${confirm.description}).`, display), columns, 'bold'),
+    row(columns, [span('> ', 'key'), span(sanitize(typed, display)), span('_', 'accent')]),
   ];
 }
 
@@ -83,10 +83,10 @@ const indent = 9;
 function drawItem(
   label: string,
   text: string,
-  { columns, look }: OverlayProps,
+  { columns, display }: OverlayProps,
   tone: Tone = 'plain',
   labelTone: Tone = 'dim',
 ): Line[] {
   const labelWidth = label === '' ? 0 : label.length <= 2 ? 3 : indent;
-  return drawText(sanitize(text, look), columns, tone, [span(label.padEnd(labelWidth), labelTone)]);
+  return drawText(sanitize(text, display), columns, tone, [span(label.padEnd(labelWidth), labelTone)]);
 }

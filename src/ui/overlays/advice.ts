@@ -1,4 +1,4 @@
-import { tokenizeStep } from '../../model/commands/command-line.ts';
+import { tokenizeStep } from '../../model/commands/tokenize-step.ts';
 import type { UnknownValue } from '../../model/core/reading.ts';
 import { mapStep, type Step } from '../../model/core/step.ts';
 import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
@@ -6,7 +6,7 @@ import { type Cause, isExplained } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { fillLines, fitText, measureWidth } from '../../text/width.ts';
-import type { Line, PaneContext, TerminalLook, Tone } from '../pane.ts';
+import type { Display, Line, PaneContext, Tone } from '../pane.ts';
 import { formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMarker, severityToMarker } from '../widgets/markers.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
@@ -14,7 +14,7 @@ import { drawPage, type OverlayProps } from './page.ts';
 
 /** Draws every problem, worst first, with all evidence and steps. The commands here need no exported variables. */
 export function drawFullAdvice(props: OverlayProps): Line[] {
-  const { view, columns, state, look } = props;
+  const { view, columns, state, display } = props;
   const unexplained = view.findings.filter((finding) => !isExplained(finding, view.causes));
   const lines = [
     ...view.causes.flatMap((cause) => drawCause(cause, props)),
@@ -23,27 +23,27 @@ export function drawFullAdvice(props: OverlayProps): Line[] {
     ...describeUnmeasured(view).flatMap((text) => drawItem('', text, props, 'dim')),
   ];
   const placeholder = [row(columns, [span('no problem was found in what could be measured')])];
-  const title = sanitize('Problems, evidence and steps', look);
+  const title = sanitize('Problems, evidence and steps', display);
   return drawPage(title, lines.length > 0 ? lines : placeholder, state.overlayScroll ?? 0, props);
 }
 
 /** Draws the command that exports the variables for the main screen's short commands. */
-function drawExports({ view, columns, look }: PaneContext): Line[] {
+function drawExports({ view, columns, display }: PaneContext): Line[] {
   const exports = view.causes.find((cause) => cause.exports !== undefined)?.exports;
   if (exports === undefined) return [];
   const where = 'run once per shell, before the short commands on the main screen';
-  return [...drawStep('', { where, command: exports }, look, columns), row(columns, [])];
+  return [...drawStep('', { where, command: exports }, display, columns), row(columns, [])];
 }
 
 function drawCause(cause: Cause, props: PaneContext): Line[] {
-  const { columns, look } = props;
+  const { columns, display } = props;
   const confidenceNote = cause.confidence === 'high' ? '' : ` (${cause.confidence} confidence)`;
   return [
     drawHeadline(cause, `${cause.headline}${confidenceNote}`, props),
     ...drawItem('', cause.effect ?? '', props),
     ...cause.evidence.flatMap((text, index) => drawItem(index === 0 ? 'why' : '', text, props, 'dim')),
     ...drawItem('', cause.against ?? '', props, 'dim'),
-    ...cause.next.flatMap((step, index) => drawStep(index === 0 ? 'do' : '', step, look, columns)),
+    ...cause.next.flatMap((step, index) => drawStep(index === 0 ? 'do' : '', step, display, columns)),
     ...drawItem("don't", cause.dont ?? '', props),
     row(columns, []),
   ];
@@ -53,22 +53,22 @@ function drawFinding(finding: Finding, props: PaneContext): Line[] {
   const name = finding.subject === 'cluster' ? '' : `${finding.subjectName}: `;
   return [
     drawHeadline(finding, `${name}${finding.text}`, props),
-    ...(finding.remedy === '' ? [] : drawStep('do', finding.remedy, props.look, props.columns)),
+    ...(finding.remedy === '' ? [] : drawStep('do', finding.remedy, props.display, props.columns)),
     ...drawItem('by', finding.source, props, 'dim'),
     row(props.columns, []),
   ];
 }
 
-function drawHeadline({ severity }: Pick<Finding, 'severity'>, text: string, { columns, look }: PaneContext): Line {
+function drawHeadline({ severity }: Pick<Finding, 'severity'>, text: string, { columns, display }: PaneContext): Line {
   const tone = severity === 'info' ? 'plain' : severity;
-  return row(columns, [drawMarker(severityToMarker(severity), tone, look), span(sanitize(text, look), 'bold')]);
+  return row(columns, [drawMarker(severityToMarker(severity), tone, display), span(sanitize(text, display), 'bold')]);
 }
 
-const drawItem = (label: string, text: string, { columns, look }: PaneContext, tone: Tone = 'plain'): Line[] =>
-  drawText(sanitize(text, look), columns, tone, [span(`  ${label}`.padEnd(8), 'dim')]);
+const drawItem = (label: string, text: string, { columns, display }: PaneContext, tone: Tone = 'plain'): Line[] =>
+  drawText(sanitize(text, display), columns, tone, [span(`  ${label}`.padEnd(8), 'dim')]);
 
 /** Wraps a step so that its command can still be pasted: a continued line ends in `\`. */
-function drawStep(label: string, step: Step, display: TerminalLook, columns: number): Line[] {
+function drawStep(label: string, step: Step, display: Display, columns: number): Line[] {
   const indent = 8;
   const continuation = typeof step === 'string' ? '' : '\\';
   const clean = (text: string) => sanitize(text, display);
@@ -103,13 +103,13 @@ function describeUnmeasured(view: ClusterView): string[] {
   const waitText = formatLongestWait(view);
   const missing = view.members.flatMap(({ label, readings }) => {
     const reasons = metricIds.flatMap((id) => {
-      const { check, needs, title } = metricRegistry[id];
+      const { check, requiredOption, title } = metricRegistry[id];
       const { value, unknown } = readings[id];
       if (check === undefined || value !== undefined || unknown === undefined) return [];
       // Some values are absent by nature: an idle disk has no latency, and a single member has no peers.
       if (expectedReasons.has(unknown.reason)) return [];
       // Metrics that etcd exposes only when configured to are left to the report.
-      if (unknown.reason === 'not-exposed' && needs !== undefined) return [];
+      if (unknown.reason === 'not-exposed' && requiredOption !== undefined) return [];
       return [{ title, reason: unknown.reason === 'collecting' ? waitText : (formatMissing(unknown) ?? 'unknown') }];
     });
     return [...Map.groupBy(reasons, ({ reason }) => reason)].map(([reason, group]) => ({

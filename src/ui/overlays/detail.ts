@@ -13,7 +13,7 @@ import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
 import { sum } from '../../util/math.ts';
 import { formatDayTime } from '../../util/time.ts';
-import type { Line, PaneContext, TerminalLook, Tone } from '../pane.ts';
+import type { Display, Line, PaneContext, Tone } from '../pane.ts';
 import { formatBare, formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMemberEvent, listMemberEvents } from '../widgets/member-events.ts';
 import { cell, drawTwoBlocks, row, sanitize, span } from '../widgets/row.ts';
@@ -24,8 +24,8 @@ const maxEvents = 20;
 
 /** Shows everything about the selected member, starting with its state and recent events. */
 export function drawMemberDetail(props: OverlayProps): Line[] {
-  const { view, state, columns, look } = props;
-  const member = view.members.find(({ id }) => id === state.selected) ?? view.members[0];
+  const { view, state, columns, display } = props;
+  const member = view.members.find(({ id }) => id === state.selectedId) ?? view.members[0];
   if (member === undefined)
     return drawPage('Member', [row(columns, [span('no member is known yet', 'dim')])], 0, props);
   const drawSections = (fields: Readonly<Record<string, readonly PageField[]>>, width: number) =>
@@ -33,22 +33,22 @@ export function drawMemberDetail(props: OverlayProps): Line[] {
       section.length === 0 ? [] : [row(width, [span(heading, 'bold')]), ...drawFields(section, width)],
     );
   const left = {
-    Identity: listIdentityFields(member, view, look),
-    'Raft and database': listRaftFields(member, look),
-    'Kubernetes control plane': listControlPlaneFields(view, look),
+    Identity: listIdentityFields(member, view, display),
+    'Raft and database': listRaftFields(member, display),
+    'Kubernetes control plane': listControlPlaneFields(view, display),
   };
   const right = {
     Connection: listAccessFields(member, props),
     Process: listProcessFields(member, props),
     'Mean peer RTT': listPeerFields(member, props),
-    Host: listHostFields(member, look),
+    Host: listHostFields(member, display),
   };
   const entries = listMemberEvents(props, member.id);
   const drawEventRange = (from: number, to: number) =>
-    entries.slice(from, to).flatMap((entry) => drawMemberEvent(entry(), columns, look));
+    entries.slice(from, to).flatMap((entry) => drawMemberEvent(entry(), columns, display));
   const [recent, earlier] = [drawEventRange(0, maxRecentEvents), drawEventRange(maxRecentEvents, maxEvents)];
   const lines: Line[] = [
-    ...drawFields(listStateFields(member, view, look), columns),
+    ...drawFields(listStateFields(member, view, display), columns),
     row(columns, [span('Recent events', 'bold')]),
     ...(recent.length > 0 ? recent : [row(columns, [span('  none', 'dim')])]),
     ...drawTwoBlocks(columns, 110, (width) => [drawSections(left, width), drawSections(right, width)]),
@@ -56,11 +56,11 @@ export function drawMemberDetail(props: OverlayProps): Line[] {
     ...(earlier.length > 0 ? [row(columns, [span('Earlier events', 'bold')]), ...earlier] : []),
   ];
   const samples = view.members.map(({ sample }) => sample);
-  const title = `Member ${sanitize(getUniqueLabel(samples, member.sample), look)}`;
+  const title = `Member ${sanitize(getUniqueLabel(samples, member.sample), display)}`;
   return drawPage(title, lines, state.overlayScroll ?? 0, props);
 }
 
-function listPeerFields(member: MemberView, { view, look, host: { monitor }, state }: OverlayProps): PageField[] {
+function listPeerFields(member: MemberView, { view, display, host: { monitor }, state }: OverlayProps): PageField[] {
   return view.members
     .filter(({ id }) => id !== member.id)
     .map((peer) => {
@@ -71,7 +71,7 @@ function listPeerFields(member: MemberView, { view, look, host: { monitor }, sta
         ? `; recently ${formatSeconds(spread.min)} to ${formatSeconds(spread.max)}, standard deviation ${formatSeconds(spread.deviation)}`
         : '';
       return [
-        sanitize(peer.label, look),
+        sanitize(peer.label, display),
         value === undefined ? '-' : withSeverityMarker(`${(value * 1000).toFixed(1)} ms`, level) + count + range,
       ];
     });
@@ -140,7 +140,7 @@ function formatBoundMs(seconds: number): string {
   return Number.isFinite(seconds) ? formatBare(seconds, 'seconds').replace(/\.0$/, '') : 'inf';
 }
 
-function listStateFields(member: MemberView, view: ClusterView, display: TerminalLook): PageField[] {
+function listStateFields(member: MemberView, view: ClusterView, display: Display): PageField[] {
   const alarms = view.alarms.filter(({ memberId }) => [member.id, noMemberId].includes(memberId)).map(getAlarmName);
   return [
     ['state', `${member.health}${member.problem ? `: ${sanitize(member.problem, display)}` : ''}`],
@@ -150,7 +150,7 @@ function listStateFields(member: MemberView, view: ClusterView, display: Termina
   ];
 }
 
-function listIdentityFields(member: MemberView, view: ClusterView, display: TerminalLook): PageField[] {
+function listIdentityFields(member: MemberView, view: ClusterView, display: Display): PageField[] {
   const { sample } = member;
   const storage = sample.status?.storageVersion;
   return [
@@ -165,7 +165,7 @@ function listIdentityFields(member: MemberView, view: ClusterView, display: Term
   ];
 }
 
-function listNodeFields({ sample }: MemberView, { at }: ClusterView, display: TerminalLook): PageField[] {
+function listNodeFields({ sample }: MemberView, { at }: ClusterView, display: Display): PageField[] {
   const { node, nodeProblem } = sample;
   if (node === undefined) return nodeProblem === undefined ? [] : [['node', sanitize(nodeProblem, display)]];
   const { name, cordoned, ready, kubeletAt } = node;
@@ -178,36 +178,36 @@ function listNodeFields({ sample }: MemberView, { at }: ClusterView, display: Te
   return [['node', parts.filter(Boolean).join(', ')]];
 }
 
-function listAccessFields(member: MemberView, { look, now }: PaneContext): PageField[] {
+function listAccessFields(member: MemberView, { display, now }: PaneContext): PageField[] {
   const { sample } = member;
   const { metrics, statusError, metricsError, linearizable, servingCertNotAfter } = sample;
   const status = sample.status
     ? `responded in ${formatValue(sample.status.rttSeconds, 'seconds')}`
-    : formatError(statusError, look);
+    : formatError(statusError, display);
   const read =
     linearizable === undefined
       ? 'not queried'
       : linearizable.seconds === undefined
-        ? formatError(linearizable.error, look)
+        ? formatError(linearizable.error, display)
         : formatValue(linearizable.seconds, 'seconds');
   const age = linearizable === undefined ? '' : `, ${formatElapsed((now - linearizable.at) / 1000)} ago`;
   return [
     ['access', formatAccess(member)],
-    ['endpoint', sanitize(sample.endpoint, look)],
+    ['endpoint', sanitize(sample.endpoint, display)],
     ['Status', status],
     ['linearizable read', `${read}${age}`],
     [
       'metrics from',
       metrics
-        ? `${formatMetricsSource(metrics, member.relayAgeSeconds, look)}  ${formatValue(metrics.bytes, 'bytes')} in ${formatValue(metrics.seconds, 'seconds')}`
-        : ['nowhere', formatError(metricsError, look)].filter(Boolean).join(': '),
+        ? `${formatMetricsSource(metrics, member.relayAgeSeconds, display)}  ${formatValue(metrics.bytes, 'bytes')} in ${formatValue(metrics.seconds, 'seconds')}`
+        : ['nowhere', formatError(metricsError, display)].filter(Boolean).join(': '),
     ],
     ['last response', member.ageSeconds === undefined ? 'never' : `${formatElapsed(member.ageSeconds)} ago`],
     ['serving certificate', formatCertExpiry(servingCertNotAfter, now)],
   ];
 }
 
-function listRaftFields(member: MemberView, display: TerminalLook): PageField[] {
+function listRaftFields(member: MemberView, display: Display): PageField[] {
   const status = member.sample.status;
   const index = status
     ? `${formatInteger(status.raftIndex)}  applied ${formatInteger(status.appliedIndex)}  term ${status.term}`
@@ -233,7 +233,7 @@ function listProcessFields(member: MemberView, { now }: PaneContext): PageField[
 
 const hostMetricIds = Object.keys(hostMetrics) as readonly MetricId[];
 
-function listHostFields(member: MemberView, display: TerminalLook): PageField[] {
+function listHostFields(member: MemberView, display: Display): PageField[] {
   const { host } = member.sample;
   if (host === undefined) return [['not read', 'needs etcdoc on that host']];
   const daemon = host.from && formatDaemon(host.from, display);
@@ -242,7 +242,7 @@ function listHostFields(member: MemberView, display: TerminalLook): PageField[] 
 }
 
 /** The API servers, scheduler and controller manager. Empty if etcd holds no leases for them. */
-const listControlPlaneFields = ({ controlPlane, at }: ClusterView, display: TerminalLook): PageField[] =>
+const listControlPlaneFields = ({ controlPlane, at }: ClusterView, display: Display): PageField[] =>
   describeControlPlane(controlPlane, at).map(([title, text]) => [title, sanitize(text, display)]);
 
 function listMetricFields(member: MemberView, metrics: readonly MetricId[]): PageField[] {
@@ -274,17 +274,13 @@ function formatAccess({ access, sample }: MemberView): string {
 const relayedLabel = 'full: gRPC, and metrics from the etcdoc daemon on its host';
 
 /** Relayed metrics also name the daemon, their age and the URL that the daemon scrapes. */
-function formatMetricsSource(
-  { from, relay }: MetricsSample,
-  ageSeconds: number | undefined,
-  display: TerminalLook,
-): string {
+function formatMetricsSource({ from, relay }: MetricsSample, ageSeconds: number | undefined, display: Display): string {
   if (relay === undefined) return sanitize(from, display);
   const daemon = `${formatDaemon(from, display)}, ${formatElapsed(ageSeconds)} old`;
   return `${daemon}; it scrapes ${sanitize(relay.from, display)} every ${formatElapsed(relay.everySeconds)}`;
 }
 
-const formatDaemon = (url: string, display: TerminalLook): string =>
+const formatDaemon = (url: string, display: Display): string =>
   `the etcdoc daemon at ${sanitize(URL.parse(url)?.host ?? url, display)}`;
 
 function formatCertExpiry(notAfter: number | undefined, now: number): string {
@@ -293,13 +289,10 @@ function formatCertExpiry(notAfter: number | undefined, now: number): string {
   return `${seconds > 0 ? `expires in ${formatElapsed(seconds)}` : `EXPIRED ${formatElapsed(-seconds)} ago`}, ${formatDayTime(notAfter)}`;
 }
 
-function formatError(
-  error: { readonly kind: string; readonly text: string } | undefined,
-  display: TerminalLook,
-): string {
+function formatError(error: { readonly kind: string; readonly text: string } | undefined, display: Display): string {
   return error ? `${error.kind}: ${sanitize(error.text, display)}` : '';
 }
 
-function joinValues(texts: readonly string[], display: TerminalLook): string {
+function joinValues(texts: readonly string[], display: Display): string {
   return texts.map((text) => sanitize(text, display)).join('  ');
 }

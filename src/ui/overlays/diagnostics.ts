@@ -9,16 +9,16 @@ import { drawMenuItem, drawPage, type OverlayProps } from './page.ts';
 
 /** Lists each diagnostic with its effect on etcd. The selected row also shows the help, which states the cost. */
 export function drawDiagnosticMenu(props: OverlayProps): Line[] {
-  const { state, columns, host, look } = props;
+  const { state, columns, host, display } = props;
   const cursor = state.overlay.kind === 'diagnostics' ? state.overlay.cursor : 0;
   const lines: Line[] = [];
   let selectedLine = 0;
   host.diagnostics.forEach((entry, index) => {
     const selected = index === cursor;
     if (selected) selectedLine = lines.length;
-    const text = `${diagnosticLetters.get(entry.id) ?? ' '}  ${fitText(sanitize(entry.id, look), 14)} ${entry.effect.padEnd(5)}  ${sanitize(entry.title, look)}`;
+    const text = `${diagnosticLetters.get(entry.id) ?? ' '}  ${fitText(sanitize(entry.id, display), 14)} ${entry.effect.padEnd(5)}  ${sanitize(entry.title, display)}`;
     lines.push(drawMenuItem(text, selected, columns));
-    if (selected) lines.push(...drawText(sanitize(entry.help, look), columns, 'dim', [span('     ')]));
+    if (selected) lines.push(...drawText(sanitize(entry.help, display), columns, 'dim', [span('     ')]));
   });
   if (lines.length === 0) lines.push(row(columns, [span('no diagnostic is available here', 'dim')]));
   const first = Math.max(0, selectedLine + 4 - (props.rows - 1));
@@ -34,30 +34,44 @@ export function drawDiagnosticRun(props: OverlayProps): Line[] {
   const title = props.host.diagnostics.find(({ id }) => id === overlay.id)?.title ?? overlay.id;
   const result = overlay.events.find((event) => event.kind === 'result')?.result;
   if (overlay.question !== undefined)
-    return drawPage(`Diagnostic: ${sanitize(title, props.look)}`, drawConfirmation(overlay.question, props), 0, props);
+    return drawPage(
+      `Diagnostic: ${sanitize(title, props.display)}`,
+      drawConfirmation(overlay.question, props),
+      0,
+      props,
+    );
   const lines = [
     ...drawHostNote(overlay.id, overlay.subject, props),
     ...(result ? drawResult(result, props) : drawProgress(overlay.events, overlay.running, props)),
   ];
   const state = overlay.running ? '   running, Esc cancels' : '';
-  return drawPage(`Diagnostic: ${sanitize(title, props.look)}${state}`, lines, props.state.overlayScroll ?? 0, props);
+  return drawPage(
+    `Diagnostic: ${sanitize(title, props.display)}${state}`,
+    lines,
+    props.state.overlayScroll ?? 0,
+    props,
+  );
 }
 
 /** Warns that a host diagnostic says nothing about a member on another host. */
-function drawHostNote(id: string, subject: string | undefined, { host, view, columns, look }: OverlayProps): Line[] {
+function drawHostNote(id: string, subject: string | undefined, { host, view, columns, display }: OverlayProps): Line[] {
   const member = view.members.find((entry) => entry.id === subject);
   if (member === undefined || host.diagnostics.find((entry) => entry.id === id)?.needs !== 'host') return [];
   const text = `This inspects the local host. If ${member.label} runs elsewhere, run it there: etcdoc diagnose ${id}`;
-  return [...drawText(sanitize(text, look), columns, 'dim'), row(columns, [])];
+  return [...drawText(sanitize(text, display), columns, 'dim'), row(columns, [])];
 }
 
-const drawConfirmation = (question: string, { columns, look }: OverlayProps): Line[] => [
-  ...drawText(sanitize(question, look), columns),
+const drawConfirmation = (question: string, { columns, display }: OverlayProps): Line[] => [
+  ...drawText(sanitize(question, display), columns),
   row(columns, []),
   row(columns, [span('Enter', 'key'), span(' runs it   '), span('Esc', 'key'), span(' cancels')]),
 ];
 
-function drawProgress(events: readonly DiagnosticEvent[], running: boolean, { columns, look }: OverlayProps): Line[] {
+function drawProgress(
+  events: readonly DiagnosticEvent[],
+  running: boolean,
+  { columns, display }: OverlayProps,
+): Line[] {
   const steps = events.filter((event) => event.kind === 'progress');
   const last = steps.at(-1);
   const progress = last ? `${formatBar(last.done, last.total)} ${last.done}/${last.total}` : 'starting';
@@ -66,7 +80,7 @@ function drawProgress(events: readonly DiagnosticEvent[], running: boolean, { co
   const changes = steps.filter(({ text }, index) => text !== steps[index - 1]?.text);
   return [
     row(columns, [span(head, running ? 'accent' : 'warning')]),
-    ...changes.map(({ text }) => row(columns, [span(`  ${sanitize(text, look)}`, 'dim')])),
+    ...changes.map(({ text }) => row(columns, [span(`  ${sanitize(text, display)}`, 'dim')])),
   ];
 }
 
@@ -76,15 +90,15 @@ function formatBar(done: number, total: number): string {
   return `[${'#'.repeat(full)}${'.'.repeat(barColumns - full)}]`;
 }
 
-function drawResult(result: DiagnosticResult, { columns, look, view }: OverlayProps): Line[] {
+function drawResult(result: DiagnosticResult, { columns, display, view }: OverlayProps): Line[] {
   const label = result.verdict.toUpperCase();
   const tone = result.verdict === 'unknown' ? 'warning' : result.verdict;
-  const format = (text: string) => sanitize(shortenNamesInText(text, view), look);
+  const format = (text: string) => sanitize(shortenNamesInText(text, view), display);
   return [
     ...drawText(format(result.summary), columns, 'plain', [span(label, tone), span('  ')]),
     row(columns, []),
     ...(result.table ? drawTable(result.table, columns, format) : []),
-    ...result.notes.flatMap((note) => drawText(sanitize(note, look), columns, 'plain', [span('- ')])),
+    ...result.notes.flatMap((note) => drawText(sanitize(note, display), columns, 'plain', [span('- ')])),
   ];
 }
 

@@ -27,10 +27,10 @@ const minWideColumns = 60;
 
 const highlight = (line: Line): Line => [span(joinSpans(line), 'selected')];
 
-function drawHeading(rows: readonly LogRow[], { view, state, look, columns }: OverlayProps): Line {
+function drawHeading(rows: readonly LogRow[], { view, state, display, columns }: OverlayProps): Line {
   const total = view.timeline?.length ?? 0;
   const found = rows.filter(({ event }) => event === undefined).length;
-  const filtered = state.filter === '' ? '' : `   ${found} with ${sanitize(state.filter, look)}`;
+  const filtered = state.filter === '' ? '' : `   ${found} with ${sanitize(state.filter, display)}`;
   const title = `Event log   ${plural(total, '# event')}${filtered}`;
   const right = columns < minWideColumns ? '' : 'duration';
   return row(columns, [cell(title, columns - right.length, 'bold'), span(right, 'dim')]);
@@ -38,15 +38,15 @@ function drawHeading(rows: readonly LogRow[], { view, state, look, columns }: Ov
 
 /** An expanded entry is shown in full, wrapped if necessary. */
 function drawRow({ entry, event }: LogRow, props: OverlayProps): Line[] {
-  const { columns, look, state } = props;
+  const { columns, display, state } = props;
   const indent = ' '.repeat(columns < minWideColumns ? 2 : 13);
   if (event) {
     const text = [event.subjectName, event.text].filter(Boolean).join(' ');
-    return drawText(sanitize(text, look), columns, 'plain', [span(`${indent}${formatClock(event.at)}  `, 'dim')]);
+    return drawText(sanitize(text, display), columns, 'plain', [span(`${indent}${formatClock(event.at)}  `, 'dim')]);
   }
   const line = drawTimelineItem(toTimelineItem(entry, props), props, columns >= minWideColumns);
   if (state.overlay.kind !== 'log' || !state.overlay.expanded?.includes(entry.id)) return [line];
-  const fullText = sanitize(entry.text, look);
+  const fullText = sanitize(entry.text, display);
   const isComplete = line.some(({ text }) => text.includes(fullText));
   if (isComplete && entry.events.length > 0) return [line];
   return [line, ...drawText(isComplete ? 'no details' : fullText, columns, 'dim', [span(indent)])];

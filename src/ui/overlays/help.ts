@@ -54,10 +54,10 @@ function drawItem({ name, help }: HelpItem, columns: number): Line[] {
 }
 
 /** Covers only the columns that are currently visible. */
-function listColumnHelp({ view, columns, state, look }: PaneContext): HelpItem[] {
-  return fitTableShape(view, columns, state.columns, look).columns.map((column) => ({
+function listColumnHelp({ view, columns, state, display }: PaneContext): HelpItem[] {
+  return fitTableShape(view, columns, state.columns, display).columns.map((column) => ({
     name: formatColumnHeader(column),
-    help: sanitize(column.entry?.help ?? column.title, look),
+    help: sanitize(column.entry?.help ?? column.title, display),
   }));
 }
 
@@ -67,7 +67,7 @@ const symbols: readonly HelpItem[] = [
   { name: '-  ...', help: 'unknown; needs more history' },
 ];
 
-function drawLegend({ look }: PaneContext, columns: number): Line[] {
+function drawLegend({ display }: PaneContext, columns: number): Line[] {
   const markers: readonly (readonly [Marker, string])[] = [
     ['healthy', 'healthy'],
     ['attention', 'needs attention; ! and !! follow a value beyond its warning or critical threshold'],
@@ -76,7 +76,7 @@ function drawLegend({ look }: PaneContext, columns: number): Line[] {
     ['unknown', 'reachable, but its health is unknown'],
   ];
   const padding = span(' '.repeat(nameColumns - 2));
-  const drawPrefix = (marker: Marker) => [span('  '), drawMarker(marker, 'plain', look), padding];
+  const drawPrefix = (marker: Marker) => [span('  '), drawMarker(marker, 'plain', display), padding];
   return [
     ...markers.flatMap(([marker, help]) => drawText(help, columns, 'plain', drawPrefix(marker))),
     ...symbols.flatMap((item) => drawItem(item, columns)),

@@ -16,14 +16,14 @@ import type { OverlayProps } from './page.ts';
 
 /** Lists every metric family with its value per member, above the selected family's help and config snippet. */
 export function drawMetricsBrowser(props: OverlayProps): Line[] {
-  const { host, state, view, columns, look } = props;
+  const { host, state, view, columns, display } = props;
   const pages = host.metricPages(state.paused);
   const { rows, cursor } = listFamilyRows(pages, state);
   const members = view.members.filter(({ sample }) => sample.metrics !== undefined);
   const shown = members.slice(0, Math.max(1, Math.floor((columns - minNameWidth - kindWidth) / valueWidth)));
   const maxNameWidth = Math.max(minNameWidth, ...rows.map((item) => measureWidth(formatName(item)) + 1));
   const nameWidth = Math.min(maxNameWidth, columns - kindWidth - shown.length * valueWidth);
-  const names = shown.map(({ label }) => cell(` ${sanitize(label, look)}`, valueWidth, 'dim', 'right'));
+  const names = shown.map(({ label }) => cell(` ${sanitize(label, display)}`, valueWidth, 'dim', 'right'));
   const head = [
     drawHeading(pages, rows, props),
     ...listNotes(pages, members.slice(shown.length), props).flatMap((note) => drawText(note, columns, 'dim')),
@@ -47,33 +47,33 @@ const valueWidth = 10;
 const helpRows = 6;
 const minRowsForHelp = 16;
 
-function drawHeading(pages: MetricPages, rows: readonly FamilyRow[], { state, look, columns }: OverlayProps): Line {
+function drawHeading(pages: MetricPages, rows: readonly FamilyRow[], { state, display, columns }: OverlayProps): Line {
   const filter = state.overlay.kind === 'metrics' ? getFamilyFilter(state.overlay) : '';
   const found = rows.filter(({ labels }) => labels === undefined).length;
   const total = pages.families.length;
-  const count = filter === '' ? `${found} families` : `${found} of ${total} with ${sanitize(filter, look)}`;
+  const count = filter === '' ? `${found} families` : `${found} of ${total} with ${sanitize(filter, display)}`;
   return row(columns, [
     span(`etcd metrics   ${count}`, 'bold'),
     span(`   rate and p99 over ${familyWindowSeconds} s`, 'dim'),
   ]);
 }
 
-function listNotes(pages: MetricPages, hidden: readonly MemberView[], { view, look }: OverlayProps): string[] {
+function listNotes(pages: MetricPages, hidden: readonly MemberView[], { view, display }: OverlayProps): string[] {
   const partial = view.members.filter(({ id }) => pages.partialMemberIds.includes(id));
   const scraped = view.members.filter(({ sample }) => sample.metrics !== undefined);
   const prefix = partial.length === scraped.length ? 'Only' : `For ${joinLabels(partial)}, only`;
   return [
     ...(partial.length === 0 ? [] : [`${prefix} the families in the samples are shown.`]),
     ...(hidden.length === 0 ? [] : [`No room for ${joinLabels(hidden)}.`]),
-  ].map((note) => sanitize(note, look));
+  ].map((note) => sanitize(note, display));
 }
 
 const formatName = ({ family, labels }: FamilyRow): string =>
   labels ? `    ${formatSeriesLabels(labels)}` : `${family.series.length > 0 ? '+' : ' '} ${family.name}`;
 
 /** Many names share a prefix, so a long name is truncated at the start. */
-function drawName(item: FamilyRow, cells: number, { look }: OverlayProps): Span {
-  const name = sanitize(formatName(item), look);
+function drawName(item: FamilyRow, cells: number, { display }: OverlayProps): Span {
+  const name = sanitize(formatName(item), display);
   if (item.labels) return span(`${fitText(name, cells - 1)} `, 'dim');
   return cell(name.length < cells ? name : `${name.slice(0, 2)}~${name.slice(4 - cells)}`, cells);
 }
@@ -88,11 +88,11 @@ function drawValues({ family, labels }: FamilyRow, pages: MetricPages, members: 
   return [cell(label, kindWidth, 'dim'), ...values];
 }
 
-function drawFamilyHelp(selected: FamilyRow | undefined, { columns, look }: OverlayProps): Line[] {
+function drawFamilyHelp(selected: FamilyRow | undefined, { columns, display }: OverlayProps): Line[] {
   if (selected === undefined) return [];
   const { name, help } = selected.family;
-  const about = drawText(sanitize(`${name}${help ? `: ${help}` : ''}`, look), columns).slice(0, 2);
-  const lines = formatFamilyConfig(selected).map((line) => sanitize(line, look));
+  const about = drawText(sanitize(`${name}${help ? `: ${help}` : ''}`, display), columns).slice(0, 2);
+  const lines = formatFamilyConfig(selected).map((line) => sanitize(line, display));
   return [
     row(columns, []),
     ...block(about, 2, columns),

@@ -9,9 +9,9 @@ import { drawMenuItem, drawPage, drawPageAtCursor, type OverlayProps } from './p
 
 /** Draws the current view as config lines. They are not indented, so that they can be copied with the mouse. */
 export function drawViewSettings(props: OverlayProps): Line[] {
-  const { host, state, columns, look } = props;
+  const { host, state, columns, display } = props;
   const lines = [
-    ...drawText(sanitize(explainHowToSave(state, host), look), columns, 'dim'),
+    ...drawText(sanitize(explainHowToSave(state, host), display), columns, 'dim'),
     row(columns, []),
     ...getViewSnippet(state, host).map((text) => row(columns, [span(text)])),
   ];
@@ -38,7 +38,7 @@ export function drawColumnMenu(props: PaneContext): Line[] {
   const lines = listAllColumns(props.view).map(({ key, header, title, entry }, index) => {
     const isOn = state.columns[key];
     const box = isOn === undefined ? '[~]' : isOn ? '[x]' : '[ ]';
-    const text = `${box} ${fitText(header, 12)} ${fitText(title, 24)} ${sanitize(entry?.help, props.look)}`;
+    const text = `${box} ${fitText(header, 12)} ${fitText(title, 24)} ${sanitize(entry?.help, props.display)}`;
     return drawMenuItem(text, index === cursor, columns);
   });
   return drawPageAtCursor('Columns   [x] on   [ ] off   [~] if there is room', lines, cursor, props);

@@ -7,10 +7,10 @@ import { drawFields, drawPage, type OverlayProps, type PageField } from './page.
 
 /** Draws one writer's statistics and its most written keys. */
 export function drawWriterDetail(props: OverlayProps): Line[] {
-  const { view, state, columns, look } = props;
+  const { view, state, columns, display } = props;
   const { overlay } = state;
   if (overlay.kind !== 'writer') return drawPage('Writer', [], 0, props);
-  const title = `${sanitize(overlay.writer ?? 'Unknown writer', look)}, ${sanitize(overlay.resource, look)}`;
+  const title = `${sanitize(overlay.writer ?? 'Unknown writer', display)}, ${sanitize(overlay.resource, display)}`;
   const found = view.writes?.writers.find(
     ({ resource, writer }) => resource === overlay.resource && writer === overlay.writer,
   );
@@ -20,15 +20,15 @@ export function drawWriterDetail(props: OverlayProps): Line[] {
   return drawPage(title, lines, state.overlayScroll ?? 0, props);
 }
 
-function listFields(writer: WriterView, { look, view }: OverlayProps): PageField[] {
+function listFields(writer: WriterView, { display, view }: OverlayProps): PageField[] {
   const { writesPerSecond, deletesPerSecond, bytesPerSecond, nowPerSecond, share, owner, namespaces, objects } = writer;
   const rates = `${formatPerSecond(writesPerSecond)}, now ${formatPerSecond(nowPerSecond)}`;
   return [
     ['writes', `${rates}; ${formatRatio(share)} of all writes`],
     ...(deletesPerSecond > 0 ? [['deletes', formatPerSecond(deletesPerSecond)] as PageField] : []),
     ['bytes', `${formatBytes(bytesPerSecond * 60)}/min`],
-    ...(namespaces.length > 0 ? [['namespaces', sanitize(namespaces.join(', '), look)] as PageField] : []),
-    ...(owner === undefined ? [] : [['controlled by', sanitize(owner, look)] as PageField]),
+    ...(namespaces.length > 0 ? [['namespaces', sanitize(namespaces.join(', '), display)] as PageField] : []),
+    ...(owner === undefined ? [] : [['controlled by', sanitize(owner, display)] as PageField]),
     ['objects', objects >= maxKeysPerWriter ? `${maxKeysPerWriter} or more` : `${objects}`],
     ['over', `${Math.round(view.writes?.seconds ?? 0)} s`],
   ];
@@ -36,7 +36,7 @@ function listFields(writer: WriterView, { look, view }: OverlayProps): PageField
 
 const valueWidth = 9;
 
-function drawKeys({ keys, exact }: WriterView, { columns, look }: OverlayProps): Line[] {
+function drawKeys({ keys, exact }: WriterView, { columns, display }: OverlayProps): Line[] {
   if (keys.length === 0) return [row(columns, [span('Keys are only tracked for the busiest writers.', 'dim')])];
   const keyWidth = columns - 2 * valueWidth;
   const prefix = exact ? '' : '>';
@@ -48,7 +48,7 @@ function drawKeys({ keys, exact }: WriterView, { columns, look }: OverlayProps):
     ]),
     ...keys.map(({ key, writesPerSecond, bytesPerSecond }) =>
       row(columns, [
-        cell(sanitize(key, look), keyWidth),
+        cell(sanitize(key, display), keyWidth),
         cell(`${prefix}${formatPerSecond(writesPerSecond)}`, valueWidth, 'plain', 'right'),
         cell(`${prefix}${formatBytes(bytesPerSecond * 60)}`, valueWidth, 'plain', 'right'),
       ]),

@@ -10,7 +10,7 @@ import { fitText, measureWidth, wrapText } from '../../text/width.ts';
 import { clamp, sumBy } from '../../util/math.ts';
 import { formatClock } from '../../util/time.ts';
 import { drawWriteRate, formatRate } from '../charts/line-chart.tsx';
-import { type Area, type Line, type PaneContext, pickArea, type Span, type TerminalLook, type Tone } from '../pane.ts';
+import { type Area, type Display, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { drawMarker, type Marker, severityToMarker } from '../widgets/markers.ts';
 import { drawTitle, measureSpans, row, sanitize, span } from '../widgets/row.ts';
@@ -26,7 +26,7 @@ type Breach = {
   readonly marker: Marker;
   readonly tone: Tone;
   /** Longest first. */
-  readonly forms: readonly string[];
+  readonly variants: readonly string[];
   readonly since: string;
 };
 
@@ -66,8 +66,8 @@ export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsP
   const title = [...drawTitle(context, 'advice', 'Alerts'), span(': ')];
   if (breaches.length > 0) title.push(span(`${breaches.length} active`, 'bold'));
   else if (badge.level === 'ok') title.push(span('none active', 'ok'));
-  else if (badge.word === 'NOTICE') title.push(span('none active', 'dim'));
-  else title.push(span(badge.word === 'UNKNOWN' ? 'unknown' : 'no threshold breached', 'dim'));
+  else if (badge.label === 'NOTICE') title.push(span('none active', 'dim'));
+  else title.push(span(badge.label === 'UNKNOWN' ? 'unknown' : 'no threshold breached', 'dim'));
   if (showsRates && badge.level === 'ok') {
     const reads = span(formatRate(view.totals.rangesPerSecond));
     title.push(span('   Writes ', 'bold'), drawWriteRate(context), span('   Reads ', 'bold'), reads);
@@ -106,7 +106,7 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
   return {
     marker: severityToMarker(severity),
     tone: isAcknowledged || severity === 'info' ? 'dim' : severity,
-    forms: forms.map((text) => name + text),
+    variants: forms.map((text) => name + text),
     since: alert === undefined ? 'pending' : alert.preexisting ? '' : `since ${formatClock(alert.raisedAt)}`,
   };
 }
@@ -126,26 +126,30 @@ export function drawAlerts({ area, title, breaches, advice }: AlertsProps): Line
   ];
 }
 
-function drawBreach({ marker, tone, forms, since }: Breach, { columns, look }: Area): Line {
-  const texts = forms.map((variant) => sanitize(variant, look));
+function drawBreach({ marker, tone, variants, since }: Breach, { columns, display }: Area): Line {
+  const texts = variants.map((variant) => sanitize(variant, display));
   const text = texts.find((variant) => 2 + measureWidth(variant) <= columns) ?? texts.at(-1) ?? '';
   const tail = 2 + measureWidth(text) + 3 + since.length <= columns ? `   ${since}` : '';
-  return row(columns, [drawMarker(marker, tone, look), span(text, tone === 'dim' ? tone : 'plain'), span(tail, 'dim')]);
+  return row(columns, [
+    drawMarker(marker, tone, display),
+    span(text, tone === 'dim' ? tone : 'plain'),
+    span(tail, 'dim'),
+  ]);
 }
 
 /** Lists as many breaches as fit, worst first. The title has their count. */
-function drawInline(title: readonly Span[], breaches: readonly Breach[], { columns, look }: Area): Line {
+function drawInline(title: readonly Span[], breaches: readonly Breach[], { columns, display }: Area): Line {
   const spans = [...title];
-  for (const { marker, tone, forms } of breaches) {
+  for (const { marker, tone, variants } of breaches) {
     const available = columns - measureSpans(spans) - 4;
-    const texts = forms.map((variant) => sanitize(variant, look));
+    const texts = variants.map((variant) => sanitize(variant, display));
     // One long text must not crowd out the others.
     const share = Math.max(36, (columns - measureSpans(title)) / breaches.length - 4);
     const text =
       texts.find((variant) => measureWidth(variant) <= Math.min(available, share)) ??
       texts.findLast((variant) => measureWidth(variant) <= available);
     if (text === undefined) break;
-    spans.push(span('  '), drawMarker(marker, tone, look), span(text, tone === 'dim' ? tone : 'plain'));
+    spans.push(span('  '), drawMarker(marker, tone, display), span(text, tone === 'dim' ? tone : 'plain'));
   }
   return row(columns, spans);
 }
@@ -190,9 +194,9 @@ export function drawAdvice(advice: Advice, area: Area): Line[] {
     );
 }
 
-function listEntries(advice: Advice, { columns, look }: Area): readonly AdviceEntry[] {
+function listEntries(advice: Advice, { columns, display }: Area): readonly AdviceEntry[] {
   const wrap = (group: AdviceGroup, rank: number, text: string | undefined, tone?: Tone): AdviceEntry[] => {
-    const lines = wrapText(sanitize(text, look), columns - labelColumns).map((line) => [span(line, tone)]);
+    const lines = wrapText(sanitize(text, display), columns - labelColumns).map((line) => [span(line, tone)]);
     return lines.length === 0 ? [] : [{ rank, group, lines }];
   };
   // A single extra step is shown, because the "more steps" line would take its row anyway.
@@ -202,7 +206,7 @@ function listEntries(advice: Advice, { columns, look }: Area): readonly AdviceEn
   return [
     ...wrap('why', ranks.firstReason, first),
     ...later.flatMap((reason) => wrap('why', ranks.laterReason, reason, 'dim')),
-    ...listSteps({ ...advice, do: advice.do.slice(0, shown) }, look, columns),
+    ...listSteps({ ...advice, do: advice.do.slice(0, shown) }, display, columns),
     ...wrap('do', ranks.laterStep + shown + 1, more > 0 ? `Enter shows ${more} more steps` : undefined, 'dim'),
     ...wrap("don't", ranks.dont, advice.dont),
     ...wrap('also', ranks.others, advice.others.slice(0, 3).map(trimPeriod).join('; ')),
@@ -210,7 +214,7 @@ function listEntries(advice: Advice, { columns, look }: Area): readonly AdviceEn
 }
 
 /** Aligns the steps in three columns: location, command and purpose. A location also applies to the steps below it. */
-function listSteps(advice: Advice, display: TerminalLook, columns: number): AdviceEntry[] {
+function listSteps(advice: Advice, display: Display, columns: number): AdviceEntry[] {
   const steps = rankSteps(advice, display, columns);
   const hasKey = advice.canAct && steps.some(({ hasAction }) => hasAction);
   const drawActionKey = (hasAction: boolean): Span[] => (hasKey ? [span(hasAction ? 'X ' : '  ', 'key')] : []);
@@ -244,7 +248,7 @@ function listSteps(advice: Advice, display: TerminalLook, columns: number): Advi
 }
 
 /** A step without a command has all its text in `where`. */
-function splitStep(step: Step, display: TerminalLook) {
+function splitStep(step: Step, display: Display) {
   const clean = (text: string) => sanitize(text, display);
   const shown = mapStep(toShortStep(step), clean, clean);
   if (typeof shown === 'string') return { where: shown, command: '', remark: '', hasAction: false };
@@ -253,9 +257,9 @@ function splitStep(step: Step, display: TerminalLook) {
 }
 
 /** The step that exports variables ranks just behind the first command that needs them. */
-function rankSteps(advice: Advice, display: TerminalLook, columns: number) {
+function rankSteps(advice: Advice, display: Display, columns: number) {
   const fits = (command: string) => labelColumns + measureWidth(command) <= columns;
-  const { steps, at } = insertExportsStep(advice.do, advice.exports, fits);
+  const { steps, index: at } = insertExportsStep(advice.do, advice.exports, fits);
   const getRank = (index: number) => (index === 0 ? ranks.firstStep : ranks.laterStep + index);
   return steps.map((step, index) => ({
     ...splitStep(step, display),

@@ -31,7 +31,7 @@ export const Endpoints = memo(function Endpoints(props: EndpointsProps): ReactEl
 }, isDeepStrictEqual);
 
 export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoints' | 'mode'>): EndpointsProps {
-  const { view, state, columns, look } = context;
+  const { view, state, columns, display } = context;
   const errors = new Map(view.endpoints.map(({ endpoint, error }) => [endpoint, error.text]));
   for (const [first, ...others] of groupTlsErrors(view.endpoints))
     for (const { endpoint } of others) errors.set(endpoint, `same error as ${first.endpoint}`);
@@ -43,7 +43,7 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
     view.causes.every(({ cause, confidence }) => cause !== 'no-answer' || confidence === 'high');
   return {
     area: pickArea(context),
-    tableColumns: buildTableColumns(context, fitTableShape(view, columns, state.columns, look)),
+    tableColumns: buildTableColumns(context, fitTableShape(view, columns, state.columns, display)),
     endpoints: [...urls].map((url) => ({ url, error: errors.get(url) })),
     hint: isExplained
       ? undefined
@@ -66,17 +66,21 @@ function drawEndpoints({ area, endpoints, hint }: EndpointsProps): Line[] {
     spare -= full.length - 1;
     return full;
   });
-  const hints = drawText(sanitize(hint, area.look), area.columns, 'dim', [span('  ')]);
+  const hints = drawText(sanitize(hint, area.display), area.columns, 'dim', [span('  ')]);
   return hints.length <= spare ? [...lines, ...hints] : lines;
 }
 
 function wrapEndpoint(endpoint: Endpoint, area: Area): Line[] {
-  const [url, error] = [sanitize(endpoint.url, area.look), sanitize(endpoint.error, area.look)];
+  const [url, error] = [sanitize(endpoint.url, area.display), sanitize(endpoint.error, area.display)];
   if (measureWidth(`  ${url}  ${error}`) <= area.columns) return [drawEndpoint(endpoint, area)];
   return [drawEndpoint({ url, error: '' }, area), ...drawText(error, area.columns, 'warning', [span('    ')])];
 }
 
-function drawEndpoint({ url, error }: Endpoint, { columns, look }: Area): Line {
-  const marker = error === undefined ? drawMarker('unknown', 'dim', look) : drawMarker('down', 'critical', look);
-  return row(columns, [marker, span(sanitize(url, look)), span(error ? `  ${sanitize(error, look)}` : '', 'warning')]);
+function drawEndpoint({ url, error }: Endpoint, { columns, display }: Area): Line {
+  const marker = error === undefined ? drawMarker('unknown', 'dim', display) : drawMarker('down', 'critical', display);
+  return row(columns, [
+    marker,
+    span(sanitize(url, display)),
+    span(error ? `  ${sanitize(error, display)}` : '', 'warning'),
+  ]);
 }

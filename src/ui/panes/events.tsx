@@ -21,18 +21,18 @@ export const Events = memo(function Events(props: EventsProps): ReactElement {
 }, isDeepStrictEqual);
 
 export function selectEvents(context: PaneContext): EventsProps {
-  const { columns, rows, state, view, look } = context;
+  const { columns, rows, state, view, display } = context;
   const { filter, ongoingOnly } = state;
   const listed = filterTimeline(view, filter, ongoingOnly);
   const first = clamp(state.scroll.events ?? 0, 0, listed.length - 1);
   context.onScrolled?.('events', first);
-  const filtered = filter === '' ? undefined : `${listed.length} with ${sanitize(filter, look)}`;
-  const forms = filtered ? [filtered] : ongoingOnly ? ['ongoing only; x shows all', 'ongoing only'] : [];
+  const filtered = filter === '' ? undefined : `${listed.length} with ${sanitize(filter, display)}`;
+  const variants = filtered ? [filtered] : ongoingOnly ? ['ongoing only; x shows all', 'ongoing only'] : [];
   const hasTitle = rows > 2;
   return {
     area: pickArea(context),
     title: hasTitle
-      ? appendDetails(drawTitle(context, 'events', 'Events'), [{ forms, tone: 'dim' }], columns)
+      ? appendDetails(drawTitle(context, 'events', 'Events'), [{ variants, tone: 'dim' }], columns)
       : undefined,
     events: listed.slice(first, first + rows - Number(hasTitle)).map((entry) => toTimelineItem(entry, context)),
     emptyText: filtered ? 'nothing matches the filter' : ongoingOnly ? 'no ongoing events' : 'no events yet',

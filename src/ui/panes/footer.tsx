@@ -24,8 +24,8 @@ export const Footer = memo(function Footer(props: FooterProps): ReactElement {
 }, isDeepStrictEqual);
 
 export function selectFooter(frame: Frame): FooterProps {
-  const { state, look, columns, host } = frame;
-  const area = { columns, rows: 1, look };
+  const { state, display, columns, host } = frame;
+  const area = { columns, rows: 1, display };
   const { actionRun, message } = state;
   const prompt = getOpenPrompt(state);
   if (prompt) return { area, prompt, keys: [] };
@@ -40,22 +40,22 @@ export function selectFooter(frame: Frame): FooterProps {
 }
 
 export function drawFooter({ area, prompt, message, keys }: FooterProps): Line {
-  const { columns, look } = area;
+  const { columns, display } = area;
   if (prompt) return drawPrompt(prompt, area);
   const spans = drawHints(keys, columns);
   if (message === undefined) return row(columns, spans);
   const tail = spans.length > 0 ? [span('  '), ...spans] : [];
-  return row(columns, [cell(sanitize(message.text, look), columns - measureSpans(tail), message.tone), ...tail]);
+  return row(columns, [cell(sanitize(message.text, display), columns - measureSpans(tail), message.tone), ...tail]);
 }
 
 /** Returns the keys that are useful now, most important first. */
 function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
-  const { overlay, paused, selected, focus, filter } = state;
+  const { overlay, paused, selectedId, focus, filter } = state;
   if (overlay.kind !== 'none') return listOverlayKeys(overlay, state.actionRun?.question !== undefined);
   if (view === undefined) return [['?', 'help'], quit];
   const available = host.diagnostics.map(({ id }) => id);
   const diagnostic = findBreachDiagnostic(state, view, available)?.id;
-  const showsSteps = focus === 'advice' || (focus === 'members' && diagnosis.badge.level !== 'ok' && !selected);
+  const showsSteps = focus === 'advice' || (focus === 'members' && diagnosis.badge.level !== 'ok' && !selectedId);
   const enterLabel = showsSteps ? 'all steps' : diagnostic ? `diagnose ${diagnostic}` : 'details';
   const resume = host.mode === 'replay' ? 'resume' : 'back to live';
   const escLabel = state.zoomed ? 'back' : filter !== '' ? 'clear filter' : paused === undefined ? undefined : resume;
@@ -134,11 +134,11 @@ const promptLabels: Readonly<Record<PromptState['purpose'], string>> = {
 };
 
 /** Keeps the end of the input visible. `_` is the cursor. */
-function drawPrompt({ purpose, text }: PromptState, { look, columns }: Area): Line {
+function drawPrompt({ purpose, text }: PromptState, { display, columns }: Area): Line {
   const label = promptLabels[purpose];
   const keys = '  Enter ok  Esc cancel';
   const hint = columns >= label.length + keys.length + 20 ? keys : '';
-  const typed = [...sanitize(text, look)];
+  const typed = [...sanitize(text, display)];
   const inputWidth = columns - label.length - 1 - hint.length;
   while (typed.length > 0 && measureWidth(typed.join('')) > inputWidth) typed.shift();
   const shown = typed.join('');

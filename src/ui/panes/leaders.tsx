@@ -12,7 +12,7 @@ type LeadersProps = {
   readonly title: readonly Span[];
   readonly time: TimeScale;
   /** For each member, whether it was the leader at some time in each bucket. */
-  readonly members: readonly { readonly label: string; readonly leads: readonly boolean[] }[];
+  readonly members: readonly { readonly label: string; readonly wasLeader: readonly boolean[] }[];
 };
 
 /** Shows which member was the leader when. */
@@ -27,20 +27,20 @@ export function selectLeaders(context: PaneContext): LeadersProps {
   const startAt = (Math.floor(view.at / step) - count + 1) * step;
   const members = view.members.map(({ id, label }) => {
     const terms = view.leader.spans.filter((term) => term.id === id);
-    const leads = Array.from({ length: count }, (_, bucket) =>
+    const wasLeader = Array.from({ length: count }, (_, bucket) =>
       terms.some(({ fromAt, toAt }) => fromAt < startAt + (bucket + 1) * step && toAt >= startAt + bucket * step),
     );
-    return { label, leads };
+    return { label, wasLeader };
   });
   return { area: pickArea(context), title: drawTitle(context, 'leaders', 'Leaders'), time, members };
 }
 
 export function drawLeaders({ area, title, time, members }: LeadersProps): Line[] {
-  const { columns, look } = area;
-  const glyph = look.glyphs === 'ascii' ? '#' : '▇';
-  const lines = members.map(({ label, leads }) => {
-    const bar = spreadBuckets(leads, time).map((isLeader) => (isLeader ? glyph : ' '));
-    return row(columns, [cell(sanitize(label, look), columns - time.columns), span(bar.join(''), 'series')]);
+  const { columns, display } = area;
+  const glyph = display.glyphs === 'ascii' ? '#' : '▇';
+  const lines = members.map(({ label, wasLeader }) => {
+    const bar = spreadBuckets(wasLeader, time).map((isLeader) => (isLeader ? glyph : ' '));
+    return row(columns, [cell(sanitize(label, display), columns - time.columns), span(bar.join(''), 'series')]);
   });
   return [row(columns, title), ...lines, drawAxis({ area, time, marks: [] })];
 }

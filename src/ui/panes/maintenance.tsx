@@ -39,9 +39,9 @@ export function countMaintenanceRows(context: PaneContext): number {
   return props.items.length === 0 ? 0 : drawMaintenance(props).length;
 }
 
-export function drawMaintenance({ area: { columns, look }, title, items }: MaintenanceProps): Line[] {
+export function drawMaintenance({ area: { columns, display }, title, items }: MaintenanceProps): Line[] {
   const lines = items.flatMap(({ label, text }) =>
-    drawText(sanitize(text, look), columns, 'plain', [cell(label, labelColumns, 'dim')]),
+    drawText(sanitize(text, display), columns, 'plain', [cell(label, labelColumns, 'dim')]),
   );
   return [row(columns, title), ...lines];
 }

@@ -42,7 +42,7 @@ export const Writers = memo(function Writers(props: WritersProps): ReactElement 
 /** The charts of problems that writes can cause. */
 const writeCharts: ReadonlySet<AnyChart> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
 
-export function rankWriters({ view, diagnosis: { badge, chart } }: PaneContext): LayoutNeeds['writers'] {
+export function getWritersPriority({ view, diagnosis: { badge, chart } }: PaneContext): LayoutNeeds['writers'] {
   const { writes, members } = view;
   if (!writes?.writers.length) return 'none';
   const isAllUp = members.every(({ access }) => access !== 'down');
@@ -50,10 +50,10 @@ export function rankWriters({ view, diagnosis: { badge, chart } }: PaneContext):
 }
 
 export function selectWriters(context: PaneContext): WritersProps {
-  const { view, state, columns, rows, look } = context;
+  const { view, state, columns, rows, display } = context;
   const ordered = orderWriters(view, state);
   const note = selectNote(context, ordered.length);
-  const noteRows = note?.tone === 'warning' ? drawText(sanitize(note.text, look), columns).length : 0;
+  const noteRows = note?.tone === 'warning' ? drawText(sanitize(note.text, display), columns).length : 0;
   const listRows = Math.max(0, rows - 1 - Number(state.zoomed) - noteRows);
   const cursor = getWriterCursor(ordered, state);
   context.onScrolled?.('writers', cursor);
@@ -80,12 +80,12 @@ function listResources(writer: ListedWriter, isZoomed: boolean): readonly string
 }
 
 function selectTitle(context: PaneContext, count: number): Span[] {
-  const { view, state, columns, look } = context;
+  const { view, state, columns, display } = context;
   const { writes } = view;
   const label = writes && haveAllStopped(writes.writers) ? 'Recent writers' : 'Top writers';
   const title = drawTitle(context, 'writers', label);
-  const withDetail = (...forms: readonly string[]) => appendDetails(title, [{ forms, tone: 'dim' }], columns);
-  if (state.filter !== '') return withDetail(`${count} with ${sanitize(state.filter, look)}`);
+  const withDetail = (...variants: readonly string[]) => appendDetails(title, [{ variants, tone: 'dim' }], columns);
+  if (state.filter !== '') return withDetail(`${count} with ${sanitize(state.filter, display)}`);
   if (writes === undefined || writes.seconds === 0) return title;
   const window = state.windowSeconds > defaultWindowSeconds ? ` over ${formatElapsed(state.windowSeconds)}` : '';
   const total = `${formatPerSecond(writes.total.writesPerSecond)} total`;
@@ -115,10 +115,10 @@ const haveAllStopped = (writers: readonly WriterView[]): boolean =>
   writers.some(hasStopped) && writers.every((writer) => hasStopped(writer) || writer.writesPerSecond < 1);
 
 /** Names get space first. A resource is omitted rather than truncated. */
-function drawWriters({ area: { columns, look }, title, sort, writers, note }: WritersProps): Line[] {
+function drawWriters({ area: { columns, display }, title, sort, writers, note }: WritersProps): Line[] {
   const isWide = columns >= 76;
   const textColumns = columns - (isWide ? 24 : sort ? 9 : 7);
-  const maxNameWidth = Math.max(6, ...writers.map(({ name }) => measureWidth(sanitize(name, look))));
+  const maxNameWidth = Math.max(6, ...writers.map(({ name }) => measureWidth(sanitize(name, display))));
   const nameColumns = Math.min(maxNameWidth + 2, textColumns);
   const drawValues = (share: Span, rate: Span, bytes: Span): Span[] => [
     ...(isWide ? [cell(share.text, 7, share.tone, 'right')] : []),
@@ -133,10 +133,10 @@ function drawWriters({ area: { columns, look }, title, sort, writers, note }: Wr
     ...drawValues(head('SHARE'), head('WRITES/s', 'writes', 'weight', 'deletes'), head('B/min', 'bytes')),
   ];
   const lines = writers.map(({ name, resources, share, rate, bytes, tone }) => {
-    const cleaned = sanitize(name, look);
+    const cleaned = sanitize(name, display);
     // Without column headers, a short name leaves more room for its resource.
     const used = sort ? nameColumns : Math.min(measureWidth(cleaned) + 2, textColumns);
-    const texts = resources.map((text) => sanitize(text, look));
+    const texts = resources.map((text) => sanitize(text, display));
     const resource =
       texts.find((text) => used + measureWidth(text) <= textColumns) ?? (sort ? (texts.at(-1) ?? '') : '');
     return row(columns, [
@@ -145,6 +145,6 @@ function drawWriters({ area: { columns, look }, title, sort, writers, note }: Wr
       ...drawValues(span(share), span(rate), span(bytes)),
     ]);
   });
-  const notes = note ? drawText(sanitize(note.text, look), columns, note.tone) : [];
+  const notes = note ? drawText(sanitize(note.text, display), columns, note.tone) : [];
   return [row(columns, title), ...(sort ? [row(columns, heads)] : []), ...lines, ...notes];
 }

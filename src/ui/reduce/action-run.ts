@@ -40,19 +40,19 @@ function updateRun(state: UiState, change: (run: ActionRunState) => Partial<Acti
 export function openAction(
   state: UiState,
   { requested }: Pick<Extract<UiAction, { kind: 'act' }>, 'requested'>,
-  { advised, actions }: ReducerContext,
+  { advisedAction, actions }: ReducerContext,
 ): UiState {
   if (state.actionRun?.running) return withOverlay(state, { kind: 'actionRun' });
-  const chosen = requested ?? (state.overlay.kind === 'actions' ? undefined : advised);
+  const chosen = requested ?? (state.overlay.kind === 'actions' ? undefined : advisedAction);
   if (chosen === undefined) {
     const last = state.actionRun;
     const cursor = last === undefined ? 0 : Math.max(0, actions.indexOf(last.id));
     return { ...state, overlay: state.overlay.kind === 'actions' ? noOverlay : { kind: 'actions', cursor } };
   }
   const actionRun = {
-    number: (state.actionRun?.number ?? 0) + 1,
+    sequence: (state.actionRun?.sequence ?? 0) + 1,
     id: chosen.id,
-    member: chosen.member ?? state.selected,
+    memberId: chosen.member ?? state.selectedId,
     typed: '',
     outcomes: [],
     running: true,

@@ -58,10 +58,10 @@ export type ReducerContext = {
   /** Returns the number of the last sample at or before a time. */
   readonly numberAt: (at: number) => number;
   /** In Tab order. */
-  readonly visible: readonly PaneId[];
+  readonly visiblePanes: readonly PaneId[];
   /** The visible columns from left to right, which `s` cycles through. */
-  readonly sortable: readonly SortColumn[];
-  readonly page: number;
+  readonly sortColumns: readonly SortColumn[];
+  readonly pageRows: number;
   /** Set while the metrics browser is open. */
   readonly metricPages?: MetricPages | undefined;
   /** Diagnostic ids in menu order. */
@@ -69,7 +69,7 @@ export type ReducerContext = {
   /** Cluster action ids in menu order. */
   readonly actions: readonly ActionId[];
   /** The action that carries out the current advice, if there is one. */
-  readonly advised: SuggestedAction | undefined;
+  readonly advisedAction: SuggestedAction | undefined;
 };
 
 /** Reducers are pure. Side effects belong in effects.ts. */

@@ -29,13 +29,13 @@ export const logReducers: Reducers = {
 /** Opens the event log at the entry that is selected in the events pane. */
 export const openEventLog = (state: UiState, view: ReducerContext['view']): UiState => ({
   ...state,
-  overlay: { kind: 'log', chosen: view && findSelectedEntry(view, state)?.id },
+  overlay: { kind: 'log', selectedKey: view && findSelectedEntry(view, state)?.id },
 });
 
 /** The selection is stored by key, so that new entries do not move it. */
 export function moveLogCursor(state: UiState, { view }: ReducerContext, step: CursorStep): UiState {
   const { rows, cursor } = listLogRows(view ?? blankView, state);
-  return updateLog(state, { chosen: rows[step(cursor, rows.length)]?.key });
+  return updateLog(state, { selectedKey: rows[step(cursor, rows.length)]?.key });
 }
 
 function getSelectedRow(state: UiState, { view }: ReducerContext): LogRow | undefined {
@@ -44,7 +44,7 @@ function getSelectedRow(state: UiState, { view }: ReducerContext): LogRow | unde
 }
 
 const toggleRow = ({ expanded = [] }: LogOverlay | MetricsOverlay, key: string): Omit<LogOverlay, 'kind'> => ({
-  chosen: key,
+  selectedKey: key,
   expanded: expanded.includes(key) ? expanded.filter((other) => other !== key) : [...expanded, key],
 });
 
@@ -66,7 +66,7 @@ export const familyReducers: Reducers = {
 /** The selection is stored by key, so that new families do not move it. */
 export function moveFamilyCursor(state: UiState, context: ReducerContext, step: CursorStep): UiState {
   const { rows, cursor } = listFamilyRows(context.metricPages, state);
-  return updateBrowser(state, { chosen: rows[step(cursor, rows.length)]?.key });
+  return updateBrowser(state, { selectedKey: rows[step(cursor, rows.length)]?.key });
 }
 
 export const updateBrowser = (state: UiState, change: Partial<MetricsOverlay>): UiState =>

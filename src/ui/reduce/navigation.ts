@@ -36,7 +36,7 @@ export const timeReducers: Reducers = {
 
 function move(state: UiState, by: Motion, context: ReducerContext): UiState {
   const { overlay } = state;
-  const step = (index: number, count: number) => applyMotion(index, by, count, context.page);
+  const step = (index: number, count: number) => applyMotion(index, by, count, context.pageRows);
   if (overlay.kind === 'log') return moveLogCursor(state, context, step);
   if (overlay.kind === 'metrics') return moveFamilyCursor(state, context, step);
   if ('cursor' in overlay) {
@@ -56,13 +56,18 @@ function move(state: UiState, by: Motion, context: ReducerContext): UiState {
 /** Longer than any scrollable content. The renderer clamps the position to the real length. */
 const maxScrollLines = 5000;
 
-function selectMember(state: UiState, by: Motion, { view, page }: ReducerContext): UiState {
+function selectMember(state: UiState, by: Motion, { view, pageRows }: ReducerContext): UiState {
   if (!view) return state;
   const members = orderMembers(view, state);
   // Nothing is selected initially, so the first step down selects the first member.
-  const hasSelection = members.some(({ id }) => id === state.selected);
-  const index = applyMotion(hasSelection ? findSelectedIndex(members, state.selected) : -1, by, members.length, page);
-  return { ...state, selected: members[index]?.id };
+  const hasSelection = members.some(({ id }) => id === state.selectedId);
+  const index = applyMotion(
+    hasSelection ? findSelectedIndex(members, state.selectedId) : -1,
+    by,
+    members.length,
+    pageRows,
+  );
+  return { ...state, selectedId: members[index]?.id };
 }
 
 function applyMotion(index: number, by: Motion, count: number, page: number): number {
@@ -74,13 +79,13 @@ function scrollPane(state: UiState, pane: PaneId, to: number): UiState {
   return { ...state, scroll: { ...state.scroll, [pane]: Math.max(0, to) } };
 }
 
-function focusBy(state: UiState, by: 1 | -1, { visible }: ReducerContext): UiState {
-  const index = visible.indexOf(state.focus);
-  const next = visible[(index + by + visible.length) % visible.length];
+function focusBy(state: UiState, by: 1 | -1, { visiblePanes }: ReducerContext): UiState {
+  const index = visiblePanes.indexOf(state.focus);
+  const next = visiblePanes[(index + by + visiblePanes.length) % visiblePanes.length];
   return next === undefined ? state : { ...state, focus: next };
 }
 
-function focusDigit(state: UiState, digit: string, { visible }: ReducerContext): UiState {
+function focusDigit(state: UiState, digit: string, { visiblePanes }: ReducerContext): UiState {
   const pane = panes.find((other) => other.digit === digit);
   if (!pane) return state;
   const { id, title } = pane;
@@ -89,7 +94,7 @@ function focusDigit(state: UiState, digit: string, { visible }: ReducerContext):
     const message = { text: `${title} hidden; ${digit} undoes this`, tone: 'ok' } as const;
     return { ...state, hidden: [...state.hidden, id], focus: id === 'members' ? 'events' : 'members', message };
   }
-  if (state.zoomed || visible.includes(id)) return { ...state, focus: id };
+  if (state.zoomed || visiblePanes.includes(id)) return { ...state, focus: id };
   return withMessage({ ...state, focus: id, zoomed: true }, `${title} zoomed; Esc goes back`);
 }
 

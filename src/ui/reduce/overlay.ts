@@ -85,12 +85,12 @@ function openFromPane(state: UiState, context: ReducerContext): UiState {
     const suggested = findBreachDiagnostic(state, view, diagnostics);
     return suggested ? runSuggested(state, suggested, context) : openEventLog(state, view);
   }
-  if (state.focus === 'advice' || (state.focus === 'members' && hasProblem && state.selected === undefined))
+  if (state.focus === 'advice' || (state.focus === 'members' && hasProblem && state.selectedId === undefined))
     return withOverlay(state, { kind: 'advice' });
   if (state.focus !== 'members') return { ...state, zoomed: !state.zoomed };
   const members = view ? orderMembers(view, state) : [];
-  const selected = members[findSelectedIndex(members, state.selected)]?.id;
-  return withOverlay({ ...state, selected }, { kind: 'detail' });
+  const selectedId = members[findSelectedIndex(members, state.selectedId)]?.id;
+  return withOverlay({ ...state, selectedId }, { kind: 'detail' });
 }
 
 function goBack(state: UiState, context: ReducerContext): UiState {
@@ -109,7 +109,7 @@ function goBack(state: UiState, context: ReducerContext): UiState {
   if (state.zoomed) return { ...state, zoomed: false };
   if (state.filter !== '') return { ...state, filter: '' };
   if (state.paused !== undefined) return resumeLive(state);
-  const { selected: _, ...others } = state;
+  const { selectedId: _, ...others } = state;
   return { ...others, focus: 'members' };
 }
 

@@ -5,12 +5,12 @@ import { familyReducers, logReducers } from './expandable-lists.ts';
 import { navigationReducers, timeReducers } from './navigation.ts';
 import { diagnosticsReducers, overlayReducers } from './overlay.ts';
 import { promptReducers } from './prompt.ts';
-import { tableReducers } from './table.ts';
+import { viewReducers } from './view-settings.ts';
 
 const reducers: Reducers = {
   ...navigationReducers,
   ...timeReducers,
-  ...tableReducers,
+  ...viewReducers,
   ...overlayReducers,
   ...diagnosticsReducers,
   ...actionRunReducers,

@@ -26,7 +26,7 @@ export function listFamilyRows(
         labels,
       })),
     ]);
-  const cursor = rows.findIndex(({ key }) => key === overlay.chosen);
+  const cursor = rows.findIndex(({ key }) => key === overlay.selectedKey);
   return { rows, cursor: Math.max(0, cursor) };
 }
 
@@ -43,7 +43,7 @@ export function formatFamilyConfig({ family, labels }: FamilyRow): readonly stri
 }
 
 function formatQuery(query: MetricQuery): string {
-  if (query.kind === 'ratio') return `{ ratio: [${formatQuery(query.over)}, ${formatQuery(query.under)}] }`;
+  if (query.kind === 'ratio') return `{ ratio: [${formatQuery(query.numerator)}, ${formatQuery(query.denominator)}] }`;
   if (!('where' in query)) return '{}';
   const key = query.kind === 'quantile' ? `percentile: ${query.q * 100}, of` : query.kind;
   const labels = Object.entries(query.where ?? {}).map(([label, value]) => `${label}: ${JSON.stringify(value)}`);

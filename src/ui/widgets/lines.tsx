@@ -10,9 +10,9 @@ type LinesProps = { readonly area: Area; readonly lines: readonly Line[] };
  * Fills an area with lines. Ink lays out a blank block of that size, and the lines replace it on output. This spares
  * Ink from parsing and measuring text that is already sized and sanitized.
  */
-export function Lines({ area: { rows, columns, look }, lines }: LinesProps): ReactElement | undefined {
+export function Lines({ area: { rows, columns, display }, lines }: LinesProps): ReactElement | undefined {
   if (rows <= 0) return undefined;
-  const painted = block(lines, rows, columns).map((line) => paintLine(line, look));
+  const painted = block(lines, rows, columns).map((line) => paintLine(line, display));
   const blank = `\n${' '.repeat(columns)}`.repeat(rows).slice(1);
   return (
     <Transform transform={(_, row) => painted[row] ?? ''} accessibilityLabel={painted.join('\n')}>

@@ -1,6 +1,6 @@
 import type { Severity } from '../../model/core/severity.ts';
 import type { MemberView } from '../../model/view/view.ts';
-import type { Span, TerminalLook, Tone } from '../pane.ts';
+import type { Display, Span, Tone } from '../pane.ts';
 import { span } from './row.ts';
 
 /** A status symbol that is recognizable without color. */
@@ -25,12 +25,12 @@ const notServing: ReadonlySet<MemberView['health']> = new Set([
 ] as const);
 
 /** Includes a trailing blank. */
-export function drawMarker(marker: Marker, tone: Tone, display: TerminalLook): Span {
+export function drawMarker(marker: Marker, tone: Tone, display: Display): Span {
   return span(`${markerGlyphs[marker][display.glyphs === 'ascii' ? 1 : 0]} `, tone);
 }
 
 /** Distinguishes a member that is not serving at all from one that needs attention. */
-export function drawMemberMarker({ access, health, level }: MemberView, display: TerminalLook): Span {
+export function drawMemberMarker({ access, health, level }: MemberView, display: Display): Span {
   const tone = level === 'unknown' ? 'dim' : level;
   if (health === 'UNKNOWN' || (level === 'unknown' && access !== 'down')) return drawMarker('unknown', 'dim', display);
   if (access === 'down' || notServing.has(health)) return drawMarker('down', tone, display);

@@ -7,7 +7,7 @@ import { shortenNamesInText } from '../../model/view/short-names.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth, wrapText } from '../../text/width.ts';
 import { formatClock } from '../../util/time.ts';
-import type { Line, PaneContext, Span, TerminalLook, Tone } from '../pane.ts';
+import type { Display, Line, PaneContext, Span, Tone } from '../pane.ts';
 import { formatElapsed, formatWithUnit } from './format.ts';
 import { drawMarker, type Marker, severityToMarker } from './markers.ts';
 import { cell, row, sanitize, span } from './row.ts';
@@ -29,7 +29,7 @@ export type MemberEvent = {
 
 /** Lists a member's active alerts, worst first, and then its past events, newest first. Each is built lazily. */
 export function listMemberEvents(props: PaneContext, subject: string): readonly (() => MemberEvent)[] {
-  const { view, state, look } = props;
+  const { view, state, display } = props;
   const matches = createEventFilter(state.filter, view);
   // Info alerts appear only as past events.
   const active = new Map(
@@ -48,10 +48,10 @@ export function listMemberEvents(props: PaneContext, subject: string): readonly 
     .map((event) => () => ({
       at: event.at,
       ...eventStyles[event.kind],
-      name: sanitize(event.subjectName, look),
-      text: sanitize(event.text, look),
-      shorter: (event.shorter ?? []).map((variant) => sanitize(variant, look)),
-      cause: sanitize(event.cause, look),
+      name: sanitize(event.subjectName, display),
+      text: sanitize(event.text, display),
+      shorter: (event.shorter ?? []).map((variant) => sanitize(variant, display)),
+      cause: sanitize(event.cause, display),
       durationText: '',
       worst: '',
     }));
@@ -97,7 +97,7 @@ function isCoveredByAlert(event: EventEntry, active: ReadonlyMap<string, Alert>)
   return alert !== undefined && event.kind !== 'OK' && event.at >= alert.raisedAt;
 }
 
-function describeAlert(alert: Alert, { view, state, look, now }: PaneContext): MemberEvent {
+function describeAlert(alert: Alert, { view, state, display, now }: PaneContext): MemberEvent {
   const { severity, text, shorter = [] } = alert.finding;
   const isOngoing = hasFinding(alert, view);
   const elapsed = qualifyDuration(formatElapsed(Math.round((now - alert.raisedAt) / 1000)), alert.preexisting);
@@ -106,10 +106,10 @@ function describeAlert(alert: Alert, { view, state, look, now }: PaneContext): M
     at: alert.raisedAt,
     marker: severityToMarker(severity),
     tone: isDimmed || severity === 'info' ? 'dim' : severity,
-    name: alert.subject === 'cluster' ? '' : sanitize(alert.subjectName, look),
-    text: sanitize(text, look),
-    shorter: shorter.map((variant) => sanitize(variant, look)),
-    cause: isOngoing ? sanitize(formatCauseNote(alert.finding, view.causes), look) : '',
+    name: alert.subject === 'cluster' ? '' : sanitize(alert.subjectName, display),
+    text: sanitize(text, display),
+    shorter: shorter.map((variant) => sanitize(variant, display)),
+    cause: isOngoing ? sanitize(formatCauseNote(alert.finding, view.causes), display) : '',
     durationText: isOngoing ? `${elapsed}, ongoing` : 'just resolved',
     worst: formatWorst(alert),
   };
@@ -138,7 +138,7 @@ const prefixWidth = 11;
 const minWideColumns = 60;
 
 /** Draws the event's text, then its duration and worst value. A narrow list can use two lines. */
-export function drawMemberEvent(entry: MemberEvent, columns: number, display: TerminalLook): Line[] {
+export function drawMemberEvent(entry: MemberEvent, columns: number, display: Display): Line[] {
   const { at, marker, tone, durationText, worst } = entry;
   const prefix: Span[] = [span(`${formatClock(at)} `, 'dim'), drawMarker(marker, tone, display)];
   const maxWidth = columns - prefixWidth;

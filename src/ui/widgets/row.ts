@@ -1,11 +1,11 @@
 import { clean, cleanAscii, joinPrintable, type PrintableText } from '../../text/clean.ts';
 import { fitText, measureWidth, wrapText } from '../../text/width.ts';
 import { sumBy } from '../../util/math.ts';
-import { getPaneDigit, type Line, type PaneContext, type Span, type TerminalLook, type Tone } from '../pane.ts';
+import { type Display, getPaneDigit, type Line, type PaneContext, type Span, type Tone } from '../pane.ts';
 import type { PaneId } from '../state.ts';
 
 /** Makes external text printable on this terminal. Call it before measuring, truncating or wrapping the text. */
-export function sanitize(text = '', display: TerminalLook): PrintableText {
+export function sanitize(text = '', display: Display): PrintableText {
   return display.glyphs === 'ascii' ? cleanAscii(text) : clean(text);
 }
 
@@ -20,7 +20,7 @@ export function cell(text: string, columns: number, tone: Tone = 'plain', align:
 }
 
 /** A span of at most `columns` cells. */
-export function cutSpan(text: string, columns: number, tone: Tone = 'plain'): Span {
+export function clippedSpan(text: string, columns: number, tone: Tone = 'plain'): Span {
   return span(measureWidth(text) > columns ? fitText(text, columns) : text, tone);
 }
 
@@ -88,13 +88,13 @@ export function drawTitle({ state }: Pick<PaneContext, 'state'>, pane: PaneId, t
 }
 
 /** A part of a title line. Its variants are ordered longest first. */
-export type TitleDetail = { readonly forms: readonly string[]; readonly tone: Span['tone'] };
+export type TitleDetail = { readonly variants: readonly string[]; readonly tone: Span['tone'] };
 
 /** Appends the longest variant of each detail that fits. A detail is omitted rather than truncated. */
 export function appendDetails(title: readonly Span[], details: readonly TitleDetail[], columns: number): Span[] {
   const spans = [...title];
-  for (const { forms, tone } of details) {
-    const text = forms.find((variant) => measureSpans(spans) + separator.length + measureWidth(variant) <= columns);
+  for (const { variants, tone } of details) {
+    const text = variants.find((variant) => measureSpans(spans) + separator.length + measureWidth(variant) <= columns);
     if (text) spans.push(span(separator), span(text, tone));
   }
   return spans;

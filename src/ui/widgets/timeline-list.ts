@@ -33,12 +33,12 @@ export function listLogRows(
   view: ClusterView,
   { filter, overlay }: UiState,
 ): { rows: readonly LogRow[]; cursor: number } {
-  const { chosen, expanded = [] } = overlay.kind === 'log' ? overlay : {};
+  const { selectedKey, expanded = [] } = overlay.kind === 'log' ? overlay : {};
   const rows = filterTimeline(view, filter).flatMap((entry): LogRow[] => {
     const events = expanded.includes(entry.id) ? entry.events : [];
     return [{ key: entry.id, entry }, ...events.map((event, index) => ({ key: `${entry.id} ${index}`, entry, event }))];
   });
-  const cursor = rows.findIndex(({ key }) => key === chosen);
+  const cursor = rows.findIndex(({ key }) => key === selectedKey);
   return { rows, cursor: Math.max(0, cursor) };
 }
 
@@ -58,7 +58,7 @@ export type TimelineItem = {
   readonly marker: Span;
   readonly tone: Tone;
   /** Longest first. */
-  readonly forms: readonly string[];
+  readonly variants: readonly string[];
   /** Empty for an instantaneous event. */
   readonly duration: string;
   readonly isOngoing: boolean;
@@ -72,7 +72,7 @@ export function toTimelineItem(entry: TimelineEntry, context: PaneContext): Time
     at,
     marker: pickMarker(entry, tone, context),
     tone,
-    forms: listTexts(entry),
+    variants: listTexts(entry),
     duration:
       endedAt === at || (preexisting && seconds === 0) ? '' : qualifyDuration(formatElapsed(seconds), preexisting),
     isOngoing: endedAt === undefined,
@@ -80,12 +80,12 @@ export function toTimelineItem(entry: TimelineEntry, context: PaneContext): Time
 }
 
 /** Draws the time, the marker, the longest text that fits and the duration. `isWide` adds seconds and "ongoing". */
-export function drawTimelineItem(item: TimelineItem, { columns, look }: Area, isWide: boolean): Line {
+export function drawTimelineItem(item: TimelineItem, { columns, display }: Area, isWide: boolean): Line {
   const { tone } = item;
   const prefix = drawPrefix(item, isWide);
   const suffix = item.duration && ` ${item.duration}${isWide && item.isOngoing ? ', ongoing' : ''}`;
   const maxWidth = Math.max(0, columns - measureSpans(prefix));
-  const texts = item.forms.map((text) => sanitize(text, look));
+  const texts = item.variants.map((text) => sanitize(text, display));
   // After a single blank, the duration would read as part of the last clause.
   const fitting = texts.find(
     (text) => measureWidth(text) + measureWidth(suffix) + Number(suffix !== '' && text !== texts.at(-1)) <= maxWidth,
@@ -100,7 +100,7 @@ export function drawTimelineItem(item: TimelineItem, { columns, look }: Area, is
 /** Like `drawTimelineItem`, but wraps onto up to `spare` more lines if even the shortest text does not fit. */
 export function wrapTimelineItem(item: TimelineItem, area: Area, isWide: boolean, spare: number): Line[] {
   const prefix = drawPrefix(item, isWide);
-  const shortest = sanitize(item.forms.at(-1), area.look);
+  const shortest = sanitize(item.variants.at(-1), area.display);
   const lines = drawText(shortest, area.columns, 'plain', prefix);
   return lines.length > 1 && lines.length <= 1 + spare ? lines : [drawTimelineItem(item, area, isWide)];
 }
@@ -117,13 +117,13 @@ function pickTone({ kind, endedAt, severity, alertKeys = [] }: TimelineEntry, { 
   return alertKeys.length > 0 && alertKeys.every((key) => state.acknowledged.includes(key)) ? 'dim' : severity;
 }
 
-function pickMarker({ kind, endedAt, severity }: TimelineEntry, tone: Tone, { look }: PaneContext): Span {
+function pickMarker({ kind, endedAt, severity }: TimelineEntry, tone: Tone, { display }: PaneContext): Span {
   if (kind === 'mark') return span('m ', tone);
   const isInfo = severity === 'info';
-  if (isInfo && (kind === 'load' || kind === 'note')) return drawMarker('none', tone, look);
+  if (isInfo && (kind === 'load' || kind === 'note')) return drawMarker('none', tone, display);
   // A maintenance that raised an alert must not look like a successful one.
-  if (endedAt !== undefined && (isInfo || kind !== 'maintenance')) return drawMarker('healthy', 'ok', look);
-  return isInfo ? drawMarker('planned', 'accent', look) : drawMarker(severityToMarker(severity), tone, look);
+  if (endedAt !== undefined && (isInfo || kind !== 'maintenance')) return drawMarker('healthy', 'ok', display);
+  return isInfo ? drawMarker('planned', 'accent', display) : drawMarker(severityToMarker(severity), tone, display);
 }
 
 function listTexts({ kind, text, shorter = [], short }: TimelineEntry): readonly string[] {

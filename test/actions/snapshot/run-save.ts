@@ -9,8 +9,8 @@ import { clientTo } from './client-to.ts';
 const [endpoint = '', path = '', options = '{}'] = process.argv.slice(2);
 const client = clientTo(endpoint);
 const notices: string[] = [];
-const onNote = (text: string) => notices.push(text);
-const ended = await saveSnapshot(client, path, { ...(JSON.parse(options) as SaveOptions), onNote }).then(
+const onWarning = (text: string) => notices.push(text);
+const ended = await saveSnapshot(client, path, { ...(JSON.parse(options) as SaveOptions), onWarning }).then(
   (saved) => ({ saved }),
   (error) => ({ error: errorMessage(error) }),
 );

@@ -165,7 +165,7 @@ describe('in a separate process', () => {
 
   test('aborts when disk writes stall', async () => {
     const slowly = ['-f', '-qq', '-o', '/dev/null', '-e', 'trace=fsync', '-e', 'inject=fsync:delay_enter=2000000'];
-    const { error, left } = await run(['strace', ...slowly], { writeMs: 400 });
+    const { error, left } = await run(['strace', ...slowly], { writeTimeoutMs: 400 });
     expect({ error, left }).toEqual({
       error: `cannot write ${path}: the disk has accepted no data for 0.4s`,
       left: [],
@@ -181,7 +181,7 @@ describe('in a separate process', () => {
     const foreign = join(directory, '.backup.db.etcdoc-0123456789ab-1-1-0a1b2c');
     writeFileSync(foreign, '');
     const notices: string[] = [];
-    await save({}, { onNote: (text) => notices.push(text) });
+    await save({}, { onWarning: (text) => notices.push(text) });
     expect(notices).toEqual([expect.stringContaining(`${foreign} was possibly left by a killed`)]);
     expect(files().sort()).toEqual(['.backup.db.etcdoc-0123456789ab-1-1-0a1b2c', 'backup.db']);
   });

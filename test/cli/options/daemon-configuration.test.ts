@@ -2,12 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { readServeSettings } from '../../../src/cli/options/daemon-configuration.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { type FlagValues, listVariableNames } from '../../../src/cli/options/read-settings.ts';
-import {
-  type DaemonKey,
-  daemonKeys,
-  type SettingDefinition,
-  settings as table,
-} from '../../../src/cli/options/settings.ts';
+import { allSettings, type DaemonKey, daemonKeys, type SettingDefinition } from '../../../src/cli/options/settings.ts';
 import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const settings = (flags: FlagValues<DaemonKey> = {}, env: Record<string, string> = {}, yaml = '') =>
@@ -56,13 +51,13 @@ describe('the daemon', () => {
   test('has a variable and a key for each flag', () => {
     for (const key of daemonKeys.filter((one) => one !== 'logLevel')) {
       expect(listVariableNames(key)).toEqual([expect.stringMatching(/^ETCDOC_[A-Z_]+$/)]);
-      expect(table[key].config).toMatch(/^serve\.[a-z_]+$/);
+      expect(allSettings[key].config).toMatch(/^serve\.[a-z_]+$/);
     }
     expect(listVariableNames('metrics')).toEqual(['ETCDOC_METRICS']);
   });
 
   const withDefault = daemonKeys.flatMap((key) => {
-    const { flag, default: value, help }: SettingDefinition = table[key];
+    const { flag, default: value, help }: SettingDefinition = allSettings[key];
     return flag?.includes(' ') && value !== undefined ? [{ key, value, help }] : [];
   });
   test.each(withDefault)('defaults $key to the value in the help: $value', ({ key, value, help }) => {

@@ -124,25 +124,25 @@ describe('discovery has lower precedence than explicit settings', () => {
 
   test('printed commands use absolute paths, host paths for discovered files, and no password', async () => {
     const found = '/etc/kubernetes/pki/etcd';
-    expect((await plan({})).reach).toMatchObject({
+    expect((await plan({})).connection).toMatchObject({
       ca: `${found}/ca.crt`,
       cert: `${found}/healthcheck-client.crt`,
       key: `${found}/healthcheck-client.key`,
     });
     const here = relative(process.cwd(), given('ca.crt'));
-    const { reach } = await plan({ cacert: here, user: 'root:secret' });
-    expect(reach).toMatchObject({ ca: given('ca.crt'), user: 'root' });
-    expect(JSON.stringify(reach)).not.toContain('secret');
+    const { connection } = await plan({ cacert: here, user: 'root:secret' });
+    expect(connection).toMatchObject({ ca: given('ca.crt'), user: 'root' });
+    expect(JSON.stringify(connection)).not.toContain('secret');
   });
 
   test('passes flags on to `etcdoc env`, except the password', async () => {
     const file = relative(process.cwd(), given('ca.crt'));
     const flags = { endpoints: 'a:1/?secret,b:2', cacert: file, user: 'root:secret', password: 'secret' };
-    const { reach } = await plan({ ...flags, insecureSkipTlsVerify: true, hostRoot: undefined });
-    expect(reach.envFlags).toBe(
+    const { connection } = await plan({ ...flags, insecureSkipTlsVerify: true, hostRoot: undefined });
+    expect(connection.envFlags).toBe(
       `--endpoints https://a:1,https://b:2 --cacert ${given('ca.crt')} --insecure-skip-tls-verify --user root`,
     );
-    expect((await plan({ hostRoot: undefined }, { ETCDOC_ENDPOINTS: 'a:1' })).reach.envFlags).toBe('');
+    expect((await plan({ hostRoot: undefined }, { ETCDOC_ENDPOINTS: 'a:1' })).connection.envFlags).toBe('');
   });
 
   test.each<[Record<string, string>, FlagValues<ConnectionKey>, number]>([
@@ -153,7 +153,7 @@ describe('discovery has lower precedence than explicit settings', () => {
     [{ ETCDCTL_ENDPOINTS: 'a:1,b:1' }, { endpoints: 'a:1' }, 0],
     [{}, {}, 0],
   ])('with %j and the flags %j etcdctl finds as many endpoints in the shell: %i', async (env, flags, endpoints) => {
-    expect((await plan(flags, env)).reach.exportedEndpoints).toBe(endpoints);
+    expect((await plan(flags, env)).connection.exportedEndpoints).toBe(endpoints);
   });
 
   test.each([
@@ -162,7 +162,7 @@ describe('discovery has lower precedence than explicit settings', () => {
     [{ ETCDCTL_USER: 'root' }, 'root'],
     [{ ETCDOC_USER: 'root:secret' }, 'root'],
   ])('printed commands omit what etcdctl reads from the environment: with %j the user is %s', async (env, user) => {
-    expect((await plan({}, env)).reach.user).toBe(user);
+    expect((await plan({}, env)).connection.user).toBe(user);
   });
 
   test('falls back to the default endpoint and the metrics page that needs no certificate', async () => {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { readConfiguration, type ServeFlags } from '../../../src/cli/options/daemon-configuration.ts';
+import { readDaemonConfig, type ServeFlags } from '../../../src/cli/options/daemon-configuration.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-serve-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -10,7 +10,7 @@ const [token, other] = ['token', 'other'].map((name) => join(directory, name)) a
 for (const path of [token, other]) writeFileSync(path, 'secret');
 
 const daemons = async (flags: Partial<ServeFlags>) => {
-  const { plan } = await readConfiguration({ endpoints: '127.0.0.1:1', ...flags } as ServeFlags);
+  const { plan } = await readDaemonConfig({ endpoints: '127.0.0.1:1', ...flags } as ServeFlags);
   return plan.daemons;
 };
 
@@ -36,8 +36,6 @@ test("queries peer daemons with the local daemon's settings unless flags overrid
 
 test('commands in alerts name the user, because their reader does not have the environment of the daemon', async () => {
   vi.stubEnv('ETCDCTL_USER', 'root:secret');
-  const { plan } = await readConfiguration({ endpoints: '127.0.0.1:1' } as ServeFlags).finally(() =>
-    vi.unstubAllEnvs(),
-  );
-  expect(plan.reach.user).toBe('root');
+  const { plan } = await readDaemonConfig({ endpoints: '127.0.0.1:1' } as ServeFlags).finally(() => vi.unstubAllEnvs());
+  expect(plan.connection.user).toBe('root');
 });

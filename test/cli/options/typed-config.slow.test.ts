@@ -9,7 +9,7 @@ import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { readServeSettings } from '../../../src/cli/options/daemon-configuration.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readSettings } from '../../../src/cli/options/read-settings.ts';
-import { connectionKeys, type SettingDefinition, settings } from '../../../src/cli/options/settings.ts';
+import { allSettings, connectionKeys, type SettingDefinition } from '../../../src/cli/options/settings.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import { errorMessage, UsageError } from '../../../src/text/errors.ts';
 import { compressWith, textEncoders } from '../../lab/file-formats.ts';
@@ -104,9 +104,9 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
   test('a comment after a password is stripped, and remembered in case authentication fails', () => {
     expect(planOf('etcd:\n  user: pin\n  password: abc #def\n').user).toMatchObject({
       password: 'abc',
-      doubt: expect.stringMatching(/line 3 \(etcd.password\) was possibly truncated by/),
+      pitfall: expect.stringMatching(/line 3 \(etcd.password\) was possibly truncated by/),
     });
-    expect(planOf('etcd:\n  user: pin\n  password: "abc" # def\n').user?.doubt).toBeUndefined();
+    expect(planOf('etcd:\n  user: pin\n  password: "abc" # def\n').user?.pitfall).toBeUndefined();
   });
 });
 
@@ -173,7 +173,7 @@ test.each<[string, string, unknown]>([
 ])('a config file may have %s', (_, text, content) => expect(contentOf(text)).toEqual(content));
 
 test('the name of every flag is a key of its group', () => {
-  for (const { flag, config } of Object.values<SettingDefinition>(settings)) {
+  for (const { flag, config } of Object.values<SettingDefinition>(allSettings)) {
     if (flag === undefined) continue;
     const text = `${config.split('.')[0]}:\n  ${flag.split(' ')[0]?.slice(2)}: /x`;
     expect(parse(text).getValue(config), text).toBe('/x');

@@ -84,5 +84,5 @@ test.each([
   [{ ETCDCTL_USER: 'ann', ETCDCTL_PASSWORD: "'pw'" }, "'pw'", /^ETCDCTL_PASSWORD contains quotes/],
   [{ ETCDCTL_USER: 'ann:pw\r' }, 'pw\r', /^ETCDCTL_USER has leading or trailing whitespace/],
 ])('%j is accepted but marked as suspect', (env, password, doubt) =>
-  expect(planOf([], env).user).toMatchObject({ password, doubt: expect.stringMatching(doubt) }),
+  expect(planOf([], env).user).toMatchObject({ password, pitfall: expect.stringMatching(doubt) }),
 );

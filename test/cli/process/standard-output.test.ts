@@ -111,7 +111,7 @@ describe('exit', () => {
   });
 
   test('is immediate when the reader has closed', async () => {
-    const refusal: WriteFailure = { closed: true, why: 'EPIPE' };
+    const refusal: WriteFailure = { closed: true, reason: 'EPIPE' };
     const output = createPrinter(async () => refusal);
     expect(await output.print('a')).toBe(false);
     expect(await output.print('b')).toBe(false);

@@ -7,16 +7,16 @@ const recording = 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz';
 const newMonitor = () => createMonitor({ windowSeconds: 60 });
 
 test('the preview shows the target, with the sample numbers of the full replay', async () => {
-  const target = Date.parse('2026-12-17T07:00:00Z');
+  const targetAt = Date.parse('2026-12-17T07:00:00Z');
   const times = [];
   for await (const { at } of readSamples(recording)) {
-    if (at >= target) break;
+    if (at >= targetAt) break;
     times.push(at);
   }
-  const seek = createSeek(newMonitor(), target);
+  const seek = createSeek(newMonitor(), targetAt);
   await seek.loadPreview(recording, newMonitor());
   const { monitor } = seek;
-  expect(seek.progress()).toEqual({ target, share: 0, hasPreview: true });
+  expect(seek.progress()).toEqual({ targetAt, fraction: 0, hasPreview: true });
   expect([monitor.newest, monitor.latest?.at]).toEqual([times.length - 1, times.at(-1)]);
   expect(monitor.oldest).toBeGreaterThan(0);
   expect(monitor.viewAt(monitor.oldest + 5)?.at).toBe(times[monitor.oldest + 5]);

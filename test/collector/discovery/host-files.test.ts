@@ -119,7 +119,7 @@ test('a pod maps its paths to those of the host, the innermost mount first', () 
     },
   });
   expect(container).toMatchObject({ args: ['etcd', '1'], environment: { A: 'b' } });
-  const paths = ['/pki/a', '/pki/etcd/a', '/pki', '/pkix', '/secret/a'].map((path) => container?.hostPath(path));
+  const paths = ['/pki/a', '/pki/etcd/a', '/pki', '/pkix', '/secret/a'].map((path) => container?.toHostPath(path));
   expect(paths).toEqual(['/srv/all/a', '/srv/some/a', '/srv/all', '/pkix', '/secret/a']);
   for (const odd of [null, 'text', [], { spec: { containers: 'x' } }]) expect(parsePodContainers(odd)).toEqual([]);
 });

@@ -24,7 +24,7 @@ function hostWith({ uid, program }: { readonly uid: number; readonly program?: s
     ...openHost('/nonexistent'),
     text: (path) => (path.endsWith('/status') ? `Uid:\t${uid}\t0\t0\t0\n` : undefined),
     stat: (path) => directories[path],
-    link: (path) => (path.endsWith('/exe') ? program : undefined),
+    readLink: (path) => (path.endsWith('/exe') ? program : undefined),
   };
 }
 

@@ -42,7 +42,7 @@ async function lastKey(bytes: Buffer, bucket: string): Promise<string | undefine
   writeFileSync(path, bytes);
   const handle = openSync(path, 'r');
   try {
-    const steps = readBoltFile(handle, bytes.length)?.lastKey(bucket);
+    const steps = readBoltFile(handle, bytes.length)?.readLastKey(bucket);
     return steps && (await runInSlices(steps))?.toString();
   } finally {
     closeSync(handle);

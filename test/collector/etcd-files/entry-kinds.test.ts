@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { classifyEntry } from '../../../src/collector/etcd-files/raft-requests.ts';
 import { field, numberField } from './protobuf-fields.ts';
-import { putRequest } from './write-log.ts';
+import { putRequest } from './write-wal.ts';
 
 /** A request of the second API, with all the fields that etcd writes also when they are empty. */
 const older = (path: string) =>

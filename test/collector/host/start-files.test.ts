@@ -24,7 +24,7 @@ test.each([
   const host = {
     ...openHost(directory),
     list: () => ['3'],
-    link: () => `/data/member/wal/${'0'.repeat(16)}-${'0'.repeat(16)}.wal${suffix}`,
+    readLink: () => `/data/member/wal/${'0'.repeat(16)}-${'0'.repeat(16)}.wal${suffix}`,
     text: (path: string) => ({ '/proc/7/mountinfo': etcdMounts, '/proc/self/mountinfo': ownMounts })[path],
   };
   const files = await watchStartFiles(host, { pid: 7, name: 'etcd', startTicks: 0, majorFaults: 0 })();

@@ -32,7 +32,7 @@ function setUp() {
     remove: (name: string) => store.delete(`/registry/pods/shop/${name}`),
     async sample(at: number, cordoned = true) {
       await pods.update(new Map(cordoned ? [['cp-1', { cordoned, cordonedAt }]] : []), read, at);
-      return pods.describe('cp-1');
+      return pods.getProgress('cp-1');
     },
   };
 }

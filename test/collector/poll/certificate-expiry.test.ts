@@ -43,19 +43,19 @@ test('files without a certificate, missing files and directories are left out', 
 test('the files are read again after an hour, and after a change', async () => {
   const authority = await createAuthority();
   const { cert: path } = writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 10 }));
-  const { ends, invalidate: lookAgain } = watchCertificates([{ what: 'client certificate', path }]);
-  expect(ends()?.map(daysFromNow)).toEqual([10]);
+  const { getExpiries, invalidate: lookAgain } = watchCertificates([{ what: 'client certificate', path }]);
+  expect(getExpiries()?.map(daysFromNow)).toEqual([10]);
   writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 20 }));
-  expect(ends()?.map(daysFromNow)).toEqual([10]);
+  expect(getExpiries()?.map(daysFromNow)).toEqual([10]);
   const now = performance.now();
   const clock = vi.spyOn(performance, 'now').mockReturnValue(now + 3_600_001);
-  expect(ends()?.map(daysFromNow)).toEqual([20]);
+  expect(getExpiries()?.map(daysFromNow)).toEqual([20]);
   clock.mockRestore();
   writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 30 }));
-  expect(ends()?.map(daysFromNow)).toEqual([20]);
+  expect(getExpiries()?.map(daysFromNow)).toEqual([20]);
   lookAgain();
-  expect(ends()?.map(daysFromNow)).toEqual([30]);
-  expect(watchCertificates([]).ends()).toBeUndefined();
+  expect(getExpiries()?.map(daysFromNow)).toEqual([30]);
+  expect(watchCertificates([]).getExpiries()).toBeUndefined();
 });
 
 test('there is one sentence for each file that could not be read the last time', () => {
@@ -65,14 +65,14 @@ test('there is one sentence for each file that could not be read the last time',
     { what: 'x', path: directory },
   ]);
   expect(watch.problems()).toEqual([]);
-  watch.ends();
+  watch.getExpiries();
   expect(watch.problems()).toEqual([
     `peer certificate ${path} is configured but does not exist; its expiry is not monitored`,
     `x ${directory} is not a regular file; its expiry is not monitored`,
   ]);
   writeFileSync(path, '');
   watch.invalidate();
-  watch.ends();
+  watch.getExpiries();
   expect(watch.problems()).toEqual([
     expect.stringContaining(`${path} contains no PEM certificate: it is empty`),
     `x ${directory} is not a regular file; its expiry is not monitored`,

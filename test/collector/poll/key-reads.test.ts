@@ -12,13 +12,13 @@ function over(reads: Record<string, number | Error>) {
   const asked: string[] = [];
   const clock = createLinearizableReads(30, 5_000, new AbortController().signal);
   const reader = (id: string) => {
-    const getLatest = async () => {
+    const getLinearizable = async () => {
       asked.push(id);
       const seconds = reads[id] ?? 0;
       if (seconds instanceof Error) throw seconds;
       return { seconds, revision: 1n };
     };
-    return { id, client: { getLatest } as unknown as EtcdClient };
+    return { id, client: { getLinearizable } as unknown as EtcdClient };
   };
   /** Calls `readIfDue` each second for so long, with these members up. */
   const run = async (seconds: number, up = Object.keys(reads)) => {

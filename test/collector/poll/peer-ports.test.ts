@@ -80,7 +80,7 @@ test.each([
   [ofEtcd, `[${'0,'.repeat(100_000)}0]`],
 ])('ignores a response that is not an etcd member list (%#)', async (headers, body) => {
   const { url } = await serve(headers, body);
-  const options = { timeoutMs: 10_000, silenceMs: 0, caFile: undefined, signal: new AbortController().signal };
+  const options = { timeoutMs: 10_000, clientWaitMs: 0, caFile: undefined, signal: new AbortController().signal };
   const port = await probePeerPort(new URL(url), options);
   expect([port.state, isEtcdPeerPort(port)]).toEqual(['answers', false]);
 });

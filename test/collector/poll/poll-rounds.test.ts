@@ -32,14 +32,14 @@ function rounds() {
 const kinds = (samples: readonly MemberSample[]) => samples.map(({ statusError }) => statusError?.kind);
 
 test('a round waits for a member until the member times out; later rounds do not wait, and its poll goes on', async () => {
-  const { take, answer, asked, takeCarryOver } = rounds();
+  const { take, answer, asked, takeReusedFlag } = rounds();
   const first = take();
   answer('timeout');
   expect(kinds(await first)).toEqual([undefined, 'timeout']);
   expect(kinds(await take())).toEqual([undefined, 'timeout']);
-  expect(takeCarryOver()).toBe(false);
+  expect(takeReusedFlag()).toBe(false);
   expect(kinds(await take([member('a'), { ...member('b'), name: 'renamed' }]))).toEqual([undefined, 'timeout']);
-  expect(takeCarryOver()).toBe(true);
+  expect(takeReusedFlag()).toBe(true);
   expect(asked).toEqual(['a', 'b', 'a', 'b', 'a']);
   const fourth = take();
   answer();

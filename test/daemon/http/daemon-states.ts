@@ -30,7 +30,7 @@ export function daemonStateOf(view?: ClusterView, daemonState: Partial<DaemonSta
     },
     view,
     localId: view?.members[0]?.id,
-    silentSeconds: () => 0.5,
+    secondsSinceSample: () => 0.5,
     firing: view ? noticesOf(view) : [],
     totals: noTotals,
     ...daemonState,

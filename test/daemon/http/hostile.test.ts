@@ -52,7 +52,7 @@ describe('a request that is not allowed', () => {
     expect(statusOf(answer)).toBe(status);
     expect(answer).not.toContain(marker);
     expect(await alive(port)).toBe(200);
-    const refused = [...traffic.refused.values()].reduce((sum, count) => sum + count, 0);
+    const refused = [...traffic.rejections.values()].reduce((sum, count) => sum + count, 0);
     expect(refused).toBe(status === 200 ? 0 : 1);
   });
 
@@ -105,7 +105,7 @@ describe('clients that are slow', () => {
     // What they sent meanwhile may reset a connection before its answer is read.
     const answers = dripping.map((socket) => socket.received()).filter((received) => received !== '');
     expect(new Set(answers.map(statusOf))).toEqual(new Set([408]));
-    expect(traffic.refused.get('slow')).toBeGreaterThanOrEqual(20);
+    expect(traffic.rejections.get('slow')).toBeGreaterThanOrEqual(20);
     expect(await alive(port)).toBe(200);
   });
 
@@ -117,7 +117,7 @@ describe('clients that are slow', () => {
     socket.write('GET /readyz');
     await until(() => socket.received().includes('HTTP/1.1 408 '), 'it is refused');
     await until(() => traffic.openConnections === 0, 'the connection ends');
-    expect(traffic.refused.get('slow')).toBe(1);
+    expect(traffic.rejections.get('slow')).toBe(1);
   });
 
   const member = `GET /member HTTP/1.1\r\n${host}\r\n`;
@@ -130,19 +130,19 @@ describe('clients that are slow', () => {
   }
 
   test('to read an answer lose their connection', async () => {
-    const limits = { answerMs: 300 };
+    const limits = { responseMs: 300 };
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { ...longPage, limits });
     await slowReaders(port, 3);
-    await until(() => traffic.refused.get('slow') === 3, 'slow readers are refused');
+    await until(() => traffic.rejections.get('slow') === 3, 'slow readers are refused');
     await until(() => traffic.openConnections === 0, 'their connections end');
     expect(statusOf(await exchange(port, `HEAD /member HTTP/1.1\r\n${host}\r\n`))).toBe(200);
   });
 
   test('to read large responses block only other large responses', async () => {
-    const limits = { answerMs: 120_000, inFlight: 3 };
+    const limits = { responseMs: 120_000, inFlight: 3 };
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { ...longPage, limits });
     await slowReaders(port, 3);
-    await until(() => traffic.answered.get('/member 200') === 3, 'three long answers are under way');
+    await until(() => traffic.responses.get('/member 200') === 3, 'three long answers are under way');
     const busy = await exchange(port, member);
     expect(statusOf(busy)).toBe(503);
     expect(busy).toContain('\r\nRetry-After: 1\r\n');
@@ -155,7 +155,7 @@ describe('clients that are slow', () => {
     ended.push(idle);
     await until(() => idle.received().endsWith('ok\n'), 'a response');
     await until(() => traffic.openConnections === 0, 'idle connections end');
-    expect(traffic.refused.get('slow')).toBe(0);
+    expect(traffic.rejections.get('slow')).toBe(0);
   });
 });
 
@@ -168,7 +168,7 @@ describe('clients that send too many requests', () => {
       await until(() => socket.destroyed || socket.closed, 'the connection ends');
     }
     await until(() => traffic.openConnections === 0, 'nothing is open');
-    expect(traffic.refused.get('in-flight')).toBeGreaterThan(0);
+    expect(traffic.rejections.get('in-flight')).toBeGreaterThan(0);
     // As many at once as are allowed: one that was held by the connections that are gone would be refused.
     const answers = await exchange(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(8), 500);
     expect(answers.match(/^HTTP\/1\.1 \d+/gm)).toEqual(Array(8).fill('HTTP/1.1 200'));
@@ -189,7 +189,7 @@ describe('clients that send too many requests', () => {
     ended.push(...greedy);
     await until(() => greedy.filter((socket) => socket.closed).length === 6, 'all beyond the bound are closed');
     expect(traffic.openConnections).toBe(6);
-    expect(traffic.refused.get('connections')).toBe(6);
+    expect(traffic.rejections.get('connections')).toBe(6);
     for (const socket of greedy) socket.destroy();
     await until(() => traffic.openConnections === 0, 'all are gone');
     expect(await alive(port)).toBe(200);
@@ -218,7 +218,7 @@ describe('clients that send too many requests', () => {
     const readers = await Promise.all([1, 2].map(() => hold(port, `GET /member HTTP/1.1\r\n${host}\r\n`)));
     ended.push(...readers);
     for (const reader of readers) reader.pause();
-    await until(() => traffic.answered.get('/member 200') === 2, 'both are answered');
+    await until(() => traffic.responses.get('/member 200') === 2, 'both are answered');
     const third = await hold(port);
     await until(() => third.closed, 'the third is turned away');
     expect(traffic.openConnections).toBe(2);
@@ -231,6 +231,6 @@ describe('clients that send too many requests', () => {
     const greedy = await Promise.all(Array.from({ length: 10 }, () => hold(port)));
     ended.push(...greedy);
     await until(() => greedy.filter((socket) => socket.closed).length === 6, 'all beyond the bound are closed');
-    expect(traffic.refused.get('connections')).toBe(6);
+    expect(traffic.rejections.get('connections')).toBe(6);
   });
 });

@@ -74,7 +74,7 @@ test('closing waits for in-flight responses, then closes their connections', asy
   });
   const reader = await hold(port, 'GET /member HTTP/1.1\r\nHost: x\r\n\r\n');
   reader.pause();
-  await eventually(() => traffic.answered.get('/member 200') === 1, { label: 'a response is under way' });
+  await eventually(() => traffic.responses.get('/member 200') === 1, { label: 'a response is under way' });
   const closed = close(60_000);
   reader.resume();
   await closed;
@@ -100,7 +100,7 @@ describe('a token', () => {
       expect(await status(url, path, 'bearer right')).toBe(200);
     }
     for (const path of ['/livez', '/readyz']) expect(await status(url, path)).toBe(200);
-    expect(traffic.refused.get('unauthorized')).toBe(32);
+    expect(traffic.rejections.get('unauthorized')).toBe(32);
     expect((await fetch(`${url}/metrics`)).headers.get('www-authenticate')).toBe('Bearer');
   });
 
@@ -166,7 +166,7 @@ describe('TLS', () => {
     const { url, port, traffic, refresh, problems } = await listenerFor(daemonStateOf(healthyView()), { tls });
     expect(await ask(`${url}/health`, one)).toBe(200);
     expect(await exchange(port, 'GET /health HTTP/1.1\r\nHost: x\r\n\r\n')).not.toContain('200');
-    expect(traffic.refused.get('tls')).toBe(1);
+    expect(traffic.rejections.get('tls')).toBe(1);
 
     const next = await issueServerCert(other);
     writeFileSync(tls.cert, next.cert);
@@ -217,7 +217,7 @@ describe('TLS', () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { tls, limits: { headersMs: 200 } });
     await Promise.all(Array.from({ length: 5 }, () => hold(port, '\x16\x03\x01')));
     await eventually(() => traffic.openConnections === 0, { label: 'stalled handshakes end' });
-    expect(traffic.refused.get('tls')).toBe(5);
+    expect(traffic.rejections.get('tls')).toBe(5);
   });
 
   test('with a certificate and key that do not belong together is an error that names them', async () => {

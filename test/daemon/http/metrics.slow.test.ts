@@ -65,7 +65,7 @@ describe('promtool finds no error', () => {
   });
 
   test('before the first sample and when the loop hangs', async () => {
-    for (const { text } of [await scrape(undefined), await scrape(healthyView(), { silentSeconds: () => 99 })])
+    for (const { text } of [await scrape(undefined), await scrape(healthyView(), { secondsSinceSample: () => 99 })])
       expect(await promtoolComplaints(text)).toBe('');
   });
 
@@ -135,7 +135,7 @@ describe('the metrics of the daemon itself', () => {
 
 describe('old values', () => {
   test('are not shown while the loop hangs', async () => {
-    const names = [...seriesOf((await scrape(healthyView(), { silentSeconds: () => 99 })).text).keys()];
+    const names = [...seriesOf((await scrape(healthyView(), { secondsSinceSample: () => 99 })).text).keys()];
     expect(names.filter((key) => key.includes('member='))).toEqual(
       expect.arrayContaining([expect.stringMatching(/^etcdoc_up\{/)]),
     );
@@ -149,7 +149,7 @@ describe('old values', () => {
     const silentSeconds = async () => seriesOf(String(await page.text('text'))).get('etcdoc_silent_seconds');
     try {
       expect(await silentSeconds()).toBe(0.5);
-      daemonState.silentSeconds = () => 99;
+      daemonState.secondsSinceSample = () => 99;
       expect(await silentSeconds()).toBe(0.5);
       vi.advanceTimersByTime(1000);
       expect(await silentSeconds()).toBe(99);

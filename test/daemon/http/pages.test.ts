@@ -64,8 +64,8 @@ describe('/health', () => {
   });
 
   test.each([
-    ['no sample came for more than three intervals', daemonStateOf(healthyView(), { silentSeconds: () => 6.1 })],
-    ['none came since the start', daemonStateOf(undefined, { silentSeconds: () => 6.1 })],
+    ['no sample came for more than three intervals', daemonStateOf(healthyView(), { secondsSinceSample: () => 6.1 })],
+    ['none came since the start', daemonStateOf(undefined, { secondsSinceSample: () => 6.1 })],
     ['the cluster is unreachable for a long time', daemonStateOf({ ...healthyView(), freshness: { state: 'stale' } })],
   ])('is stale with 503 when %s', async (_, daemonState) => {
     expect(await health(daemonState)).toMatchObject({ code: 503, status: 'stale' });
@@ -77,9 +77,9 @@ describe('the probes', () => {
     const daemonState = daemonStateOf({ ...troubledView(), freshness: { state: 'stale' } }, { intervalSeconds: 15 });
     const { url } = await listenerFor(daemonState);
     expect(await get(`${url}/livez`)).toMatchObject({ status: 200, text: 'ok\n' });
-    daemonState.silentSeconds = () => 74;
+    daemonState.secondsSinceSample = () => 74;
     expect((await get(`${url}/livez`)).status).toBe(200);
-    daemonState.silentSeconds = () => 76;
+    daemonState.secondsSinceSample = () => 76;
     expect((await get(`${url}/livez`)).status).toBe(503);
   });
 
@@ -130,7 +130,7 @@ describe('/member', () => {
       },
     });
     expect(await get(`${url}/member`)).toMatchObject({ status: 500, text: 'internal error\n' });
-    expect(traffic.refused.get('failed')).toBe(1);
+    expect(traffic.rejections.get('failed')).toBe(1);
   });
 });
 

@@ -49,7 +49,7 @@ test('many scrapes and slow clients at once do not delay the loop, and share one
       return 2;
     },
   });
-  const { port, traffic } = await listenerFor(daemonState, { limits: { headersMs: 5000, answerMs: 5000 } });
+  const { port, traffic } = await listenerFor(daemonState, { limits: { headersMs: 5000, responseMs: 5000 } });
   // How often the board is asked for one page.
   await exchange(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
   const perPage = made;

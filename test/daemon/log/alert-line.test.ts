@@ -3,7 +3,7 @@ import { formatLogLine, toDaemonLogEntry } from '../../../src/daemon/log/daemon-
 import type { LogFormat } from '../../../src/daemon/state/settings.ts';
 import { createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { noticeOf, slowDisk } from '../outputs/notice-of.ts';
+import { noticeOf, slowDisk } from '../outputs/notifications.ts';
 
 const at = Date.UTC(2026, 10, 21, 14, 2, 11);
 const line = (said: Parameters<typeof noticeOf>[0], format: LogFormat = 'json') =>

@@ -10,7 +10,7 @@ import { createAuthority, issueServerCert, writeAuthority, writePem } from '../.
 import { removeAtExit, removeDirectory } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type AlertmanagerServer, startAlertmanager } from './alertmanager-server.ts';
-import { contextOf, noticeOf, slowDisk } from './notice-of.ts';
+import { contextOf, noticeOf, slowDisk } from './notifications.ts';
 
 let server: AlertmanagerServer;
 const opened: AlertOutput[] = [];
@@ -63,19 +63,19 @@ describe('a real Alertmanager', () => {
     });
     expect(Date.parse(shown.startsAt)).toBe(firing[0]?.alert.raisedAt);
     firing.length = 0;
-    output.take([noticeOf({ occasion: 'cleared' })]);
+    output.enqueue([noticeOf({ occasion: 'cleared' })]);
     await gone('EtcdWalFsyncP99');
     await eventually(() => server.passed('EtcdWalFsyncP99').at(-1)?.status === 'resolved', longWait);
     expect(server.passed('EtcdWalFsyncP99').map(({ status }) => status)).toEqual(['firing', 'resolved']);
     expect(output.problem()).toBeUndefined();
-    expect(output.delivered()).toMatchObject({ failed: 0, dropped: 0 });
+    expect(output.getCounts()).toMatchObject({ failed: 0, dropped: 0 });
   });
 
   test('has one alert when two daemons report the same about the cluster', async () => {
     const lost = noticeOf({ check: 'quorum-lost', subject: 'cluster', severity: 'critical' });
     const daemonState = () => [lost];
     const [one, two] = ['node-a', 'node-b'].map((node) => open({}, contextOf({ node }, daemonState)));
-    await eventually(() => (one?.delivered().sent ?? 0) > 1 && (two?.delivered().sent ?? 0) > 1, longWait);
+    await eventually(() => (one?.getCounts().sent ?? 0) > 1 && (two?.getCounts().sent ?? 0) > 1, longWait);
     const shown = await theOne('EtcdQuorumLost');
     expect(Object.keys(shown.labels).sort()).toEqual(['alertname', 'check', 'cluster', 'severity']);
   });
@@ -85,7 +85,7 @@ describe('a real Alertmanager', () => {
     open(
       {},
       contextOf({}, () => firing),
-    ).take(firing);
+    ).enqueue(firing);
     await theOne('EtcdNoLeader');
     await server.kill();
     await server.start();
@@ -100,7 +100,7 @@ describe('a real Alertmanager', () => {
     );
     await theOne('EtcdQuotaUsed');
     firing[0] = noticeOf({ check: 'quota-used', severity: 'critical', occasion: 'worse' });
-    output.take(firing);
+    output.enqueue(firing);
     const worse = await eventually(async () => {
       const [only, other] = await server.active('EtcdQuotaUsed');
       return only?.labels.severity === 'critical' && other === undefined && only;
@@ -118,7 +118,7 @@ describe('a real Alertmanager', () => {
     })();
     const after = open({}, context);
     // Longer than what the first one sent would have lasted.
-    await eventually(() => after.delivered().sent > 5, longWait);
+    await eventually(() => after.getCounts().sent > 5, longWait);
     await theOne('EtcdFollowerLag');
     expect(server.passed('EtcdFollowerLag').map(({ status }) => status)).toEqual(['firing']);
   });
@@ -159,14 +159,14 @@ test('a real Alertmanager behind TLS and a password, beside one that is down, ha
     const down = 'http://127.0.0.1:1';
     const urls = [down, guarded.url];
     const output = open({ urls, ca_file, username: 'etcdoc', password_file });
-    output.take([noticeOf({ check: 'clock-skew' })]);
+    output.enqueue([noticeOf({ check: 'clock-skew' })]);
     await eventually(async () => (await guarded.active('EtcdClockSkew')).length === 1, longWait);
     expect(output.problem()).toContain('127.0.0.1:1: ');
     const stranger = open({ urls: [guarded.url], ca_file });
-    stranger.take([noticeOf({ check: 'clock-skew' })]);
+    stranger.enqueue([noticeOf({ check: 'clock-skew' })]);
     await eventually(() => stranger.problem()?.includes('returned 401'), longWait);
     const distrustful = open({ urls: [guarded.url] });
-    distrustful.take([noticeOf({ check: 'clock-skew' })]);
+    distrustful.enqueue([noticeOf({ check: 'clock-skew' })]);
     await eventually(() => /certificate/.test(distrustful.problem() ?? ''), longWait);
   } finally {
     await guarded.remove();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { computeBackoffMs, parseRetryAfter } from '../../../src/daemon/outputs/delivery.ts';
 
-const bounds = { firstMs: 1_000, maxMs: 60_000 };
+const bounds = { minBackoffMs: 1_000, maxBackoffMs: 60_000 };
 
 test('delays double up to the maximum', () => {
   expect([1, 2, 3, 6, 7, 500].map((failures) => computeBackoffMs(failures, bounds, 1))).toEqual([

@@ -8,8 +8,14 @@ import {
 import type { AlertMessage } from '../../../src/daemon/outputs/queue.ts';
 import { eventually, sleep } from '../../lab/wait.ts';
 
-const quickLimits: DeliveryLimits = { ...deliveryLimits, timeoutMs: 30_000, firstMs: 5, maxMs: 20, tries: 3 };
-const later: AttemptResult = { kind: 'later', why: 'broken' };
+const quickLimits: DeliveryLimits = {
+  ...deliveryLimits,
+  timeoutMs: 30_000,
+  minBackoffMs: 5,
+  maxBackoffMs: 20,
+  maxAttempts: 3,
+};
+const later: AttemptResult = { kind: 'later', reason: 'broken' };
 const sent: AttemptResult = { kind: 'sent' };
 
 const message = (key: string, occasion: AlertMessage<string>['occasion'] = 'raised'): AlertMessage<string> => ({
@@ -26,7 +32,7 @@ function deliveryTo(
   let atOnce = 0;
   let most = 0;
   const delivery = createDelivery<string>({
-    batch: 2,
+    batchSize: 2,
     limits: { ...quickLimits, ...changes },
     async send(contents, signal) {
       attempts.push([...contents]);
@@ -47,9 +53,9 @@ describe('a delivery', () => {
       await sleep(5);
       return sent;
     });
-    delivery.take([message('a'), message('b'), message('c')]);
-    delivery.take([message('a', 'cleared')]);
-    await eventually(() => delivery.delivered().sent === 4);
+    delivery.enqueue([message('a'), message('b'), message('c')]);
+    delivery.enqueue([message('a', 'cleared')]);
+    await eventually(() => delivery.getCounts().sent === 4);
     expect(attempts.flat()).toEqual(['a raised', 'b raised', 'c raised', 'a cleared']);
     expect(attempts.every((batch) => batch.length <= 2)).toBe(true);
     expect(most()).toBe(1);
@@ -62,8 +68,8 @@ describe('a delivery', () => {
       problems.push(delivery.problem());
       return attempt < 3 ? later : sent;
     });
-    delivery.take([message('a')]);
-    await eventually(() => delivery.delivered().sent === 1);
+    delivery.enqueue([message('a')]);
+    await eventually(() => delivery.getCounts().sent === 1);
     expect(problems).toEqual([undefined, 'broken', 'broken']);
     expect(delivery.problem()).toBeUndefined();
     await delivery.close(0);
@@ -71,55 +77,55 @@ describe('a delivery', () => {
 
   test('gives up after the maximum attempts', async () => {
     const { delivery, attempts } = deliveryTo(() => later);
-    delivery.take([message('a')]);
-    await eventually(() => delivery.delivered().failed === 1);
+    delivery.enqueue([message('a')]);
+    await eventually(() => delivery.getCounts().failed === 1);
     expect(attempts).toHaveLength(3);
     await delivery.close(0);
   });
 
   test('drops expired messages', async () => {
-    const { delivery } = deliveryTo(() => later, { tries: 1_000_000, ageMs: 50 });
-    delivery.take([message('a')]);
-    await eventually(() => delivery.delivered().failed === 1);
+    const { delivery } = deliveryTo(() => later, { maxAttempts: 1_000_000, maxAgeMs: 50 });
+    delivery.enqueue([message('a')]);
+    await eventually(() => delivery.getCounts().failed === 1);
     await delivery.close(0);
   });
 
   test('does not retry rejected messages', async () => {
-    const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? { kind: 'refused', why: 'bad' } : sent));
-    delivery.take([message('a')]);
-    await eventually(() => delivery.delivered().failed === 1);
+    const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? { kind: 'refused', reason: 'bad' } : sent));
+    delivery.enqueue([message('a')]);
+    await eventually(() => delivery.getCounts().failed === 1);
     expect(delivery.problem()).toBe('bad');
-    delivery.take([message('b')]);
-    await eventually(() => delivery.delivered().sent === 1);
+    delivery.enqueue([message('b')]);
+    await eventually(() => delivery.getCounts().sent === 1);
     expect(attempts).toEqual([['a raised'], ['b raised']]);
     await delivery.close(0);
   });
 
   test('waits as long as it is asked to, within bounds', async () => {
-    const asks: AttemptResult = { ...later, afterMs: 3_600_000 };
+    const asks: AttemptResult = { ...later, retryAfterMs: 3_600_000 };
     const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? asks : sent), { maxRetryAfterMs: 300 });
     const begun = performance.now();
-    delivery.take([message('a')]);
+    delivery.enqueue([message('a')]);
     await eventually(() => attempts.length === 2);
     expect(performance.now() - begun).toBeGreaterThan(290);
     await delivery.close(0);
   });
 
   test('is bounded and never waits while the receiver hangs', async () => {
-    const { delivery, attempts } = deliveryTo(() => new Promise(() => undefined), { timeoutMs: 60_000, queue: 16 });
-    for (let n = 0; n < 1_000; n += 1) delivery.take([message(`alert ${n}`)]);
-    expect(delivery.delivered()).toEqual({ sent: 0, failed: 0, dropped: 1_000 - 16 });
+    const { delivery, attempts } = deliveryTo(() => new Promise(() => undefined), { timeoutMs: 60_000, maxQueued: 16 });
+    for (let n = 0; n < 1_000; n += 1) delivery.enqueue([message(`alert ${n}`)]);
+    expect(delivery.getCounts()).toEqual({ sent: 0, failed: 0, dropped: 1_000 - 16 });
     expect(attempts).toHaveLength(1);
     await delivery.close(10);
-    expect(delivery.delivered().failed).toBe(16);
+    expect(delivery.getCounts().failed).toBe(16);
   });
 
   test('goes on when a sender ignores its signal', async () => {
     const { delivery } = deliveryTo((attempt) => (attempt === 1 ? new Promise(() => undefined) : sent), {
       timeoutMs: 20,
     });
-    delivery.take([message('a')]);
-    await eventually(() => delivery.delivered().sent === 1);
+    delivery.enqueue([message('a')]);
+    await eventually(() => delivery.getCounts().sent === 1);
     await delivery.close(0);
   });
 
@@ -128,8 +134,8 @@ describe('a delivery', () => {
       if (attempt === 1) throw new Error('thrown');
       return sent;
     });
-    delivery.take([message('a')]);
-    await eventually(() => delivery.delivered().sent === 1);
+    delivery.enqueue([message('a')]);
+    await eventually(() => delivery.getCounts().sent === 1);
     await delivery.close(0);
   });
 });
@@ -137,19 +143,19 @@ describe('a delivery', () => {
 describe('closing', () => {
   test('sends what is queued', async () => {
     const { delivery, attempts } = deliveryTo(() => sent);
-    delivery.take([message('a'), message('b'), message('c')]);
+    delivery.enqueue([message('a'), message('b'), message('c')]);
     await delivery.close(5_000);
     expect(attempts.flat()).toHaveLength(3);
-    expect(delivery.delivered()).toEqual({ sent: 3, failed: 0, dropped: 0 });
+    expect(delivery.getCounts()).toEqual({ sent: 3, failed: 0, dropped: 0 });
   });
 
   test('ends a pause, tries once more and counts what is left as failed', async () => {
-    const { delivery, attempts } = deliveryTo(() => later, { firstMs: 60_000, maxMs: 60_000 });
-    delivery.take([message('a')]);
+    const { delivery, attempts } = deliveryTo(() => later, { minBackoffMs: 60_000, maxBackoffMs: 60_000 });
+    delivery.enqueue([message('a')]);
     await eventually(() => delivery.problem() !== undefined);
     await delivery.close(60_000);
     expect(attempts).toHaveLength(2);
-    expect(delivery.delivered().failed).toBe(1);
+    expect(delivery.getCounts().failed).toBe(1);
   });
 
   test('ends the attempt that is under way at its deadline', async () => {
@@ -164,11 +170,11 @@ describe('closing', () => {
         ),
       { timeoutMs: 60_000 },
     );
-    delivery.take([message('a')]);
+    delivery.enqueue([message('a')]);
     await delivery.close(20);
     expect(aborted).toBe(true);
-    expect(delivery.delivered()).toEqual({ sent: 0, failed: 1, dropped: 0 });
-    delivery.take([message('b')]);
-    expect(delivery.delivered()).toEqual({ sent: 0, failed: 1, dropped: 0 });
+    expect(delivery.getCounts()).toEqual({ sent: 0, failed: 1, dropped: 0 });
+    delivery.enqueue([message('b')]);
+    expect(delivery.getCounts()).toEqual({ sent: 0, failed: 1, dropped: 0 });
   });
 });

@@ -10,7 +10,7 @@ import {
 } from '../../../src/daemon/outputs/kubernetes-events.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type KubernetesServer, startKubernetes } from './kubernetes-server.ts';
-import { contextOf, noticeOf, slowDisk } from './notice-of.ts';
+import { contextOf, noticeOf, slowDisk } from './notifications.ts';
 
 let server: KubernetesServer;
 const opened: AlertOutput[] = [];
@@ -27,7 +27,7 @@ function open(config: KubernetesEventsConfig = {}, environment: Readonly<Record<
   const { serviceAccount } = server;
   const output = openKubernetesEvents(
     config,
-    contextOf({ serviceAccount, environment: { ...server.environment, ...environment } }),
+    contextOf({ serviceAccountDir: serviceAccount, environment: { ...server.environment, ...environment } }),
   );
   opened.push(output);
   return output;
@@ -39,9 +39,9 @@ describe('events', () => {
   test('on the node report an alert and its end', async () => {
     const output = open({}, { NODE_NAME: 'cp-1.example', ...pod });
     const at = Date.parse('2026-11-21T10:00:00.123Z');
-    output.take([noticeOf({ at, cause: slowDisk })]);
-    output.take([noticeOf({ at: at + 1_000, occasion: 'cleared' })]);
-    await eventually(() => output.delivered().sent === 2);
+    output.enqueue([noticeOf({ at, cause: slowDisk })]);
+    output.enqueue([noticeOf({ at: at + 1_000, occasion: 'cleared' })]);
+    await eventually(() => output.getCounts().sent === 2);
     const [warning, over] = server.events();
     expect(warning).toEqual({
       ...{ apiVersion: 'events.k8s.io/v1', kind: 'Event', type: 'Warning', reason: 'EtcdAlert', action: 'Alert' },
@@ -59,8 +59,8 @@ describe('events', () => {
 
   test('can be on the pod, in its namespace', async () => {
     const output = open({ object: 'pod' }, pod);
-    output.take([noticeOf()]);
-    await eventually(() => output.delivered().sent === 1);
+    output.enqueue([noticeOf()]);
+    await eventually(() => output.getCounts().sent === 1);
     expect(server.events()[0]).toMatchObject({
       metadata: { namespace: 'monitoring' },
       regarding: { kind: 'Pod', apiVersion: 'v1', name: pod.POD_NAME, namespace: 'monitoring', uid: pod.POD_UID },
@@ -72,10 +72,12 @@ describe('events', () => {
     const at = Date.now();
     const sentAfter = { 0: 1, 5: 1, 29: 1, 31: 2, 60: 2, 62: 3 };
     for (const [minute, sent] of Object.entries(sentAfter)) {
-      output.take([noticeOf({ at: at + Number(minute) * 60_000, occasion: minute === '0' ? 'raised' : 'repeated' })]);
-      await eventually(() => output.delivered().sent === sent);
+      output.enqueue([
+        noticeOf({ at: at + Number(minute) * 60_000, occasion: minute === '0' ? 'raised' : 'repeated' }),
+      ]);
+      await eventually(() => output.getCounts().sent === sent);
     }
-    output.take([noticeOf({ at: at + 70 * 60_000, occasion: 'cleared' })]);
+    output.enqueue([noticeOf({ at: at + 70 * 60_000, occasion: 'cleared' })]);
     await eventually(() => server.events().some(({ type }) => type === 'Normal'));
     const said = server.events().map(({ eventTime }) => Math.round((Date.parse(eventTime) - at) / 60_000));
     expect(said).toEqual([0, 31, 62, 70]);
@@ -84,27 +86,27 @@ describe('events', () => {
   test('are made once, even when the answer was lost', async () => {
     server.failAfterwards(1);
     const output = open();
-    output.take([noticeOf()]);
-    await eventually(() => output.delivered().sent === 1);
+    output.enqueue([noticeOf()]);
+    await eventually(() => output.getCounts().sent === 1);
     expect(server.refusals.map((text) => text.slice(0, 3))).toEqual(['500', '409']);
     expect(server.events()).toHaveLength(1);
   });
 
   test('are made with the newest token', async () => {
     const output = open();
-    output.take([noticeOf()]);
-    await eventually(() => output.delivered().sent === 1);
+    output.enqueue([noticeOf()]);
+    await eventually(() => output.getCounts().sent === 1);
     server.renewToken('second-token');
-    output.take([noticeOf({ occasion: 'cleared' })]);
-    await eventually(() => output.delivered().sent === 2);
+    output.enqueue([noticeOf({ occasion: 'cleared' })]);
+    await eventually(() => output.getCounts().sent === 2);
     expect(server.refusals).toEqual([]);
   });
 
   test('with hostile names and very long texts are accepted by the API', async () => {
     const output = open({}, { POD_NAME: 'p'.repeat(300) });
     const text = `\u001b[2J\u202e${'ü'.repeat(4_000)} https://user:secret@host/`;
-    output.take([noticeOf({ name: '\n\u0007', text })]);
-    await eventually(() => output.delivered().sent + output.delivered().failed === 1);
+    output.enqueue([noticeOf({ name: '\n\u0007', text })]);
+    await eventually(() => output.getCounts().sent + output.getCounts().failed === 1);
     expect(server.refusals).toEqual([]);
     const note = server.events()[0]?.note ?? '';
     expect(Buffer.byteLength(note)).toBeLessThanOrEqual(1024);
@@ -116,8 +118,8 @@ describe('events', () => {
     // Another account's token: as it is after the account was deleted.
     server.renewToken('second-token');
     writeFileSync(join(server.serviceAccount, 'token'), 'first-token');
-    output.take([noticeOf()]);
-    await eventually(() => output.delivered().failed === 1);
+    output.enqueue([noticeOf()]);
+    await eventually(() => output.getCounts().failed === 1);
     expect(server.refusals).toEqual(['401 Unauthorized']);
     expect(output.problem()).toMatch(/returned 401: .*Unauthorized/);
   });
@@ -125,9 +127,12 @@ describe('events', () => {
   test('are not sent to a server whose certificate the CA of the cluster has not signed', async () => {
     const other = await startKubernetes();
     const { serviceAccount } = other;
-    const output = openKubernetesEvents({}, contextOf({ serviceAccount, environment: server.environment }));
+    const output = openKubernetesEvents(
+      {},
+      contextOf({ serviceAccountDir: serviceAccount, environment: server.environment }),
+    );
     opened.push(output);
-    output.take([noticeOf()]);
+    output.enqueue([noticeOf()]);
     await eventually(() => /certificate/.test(output.problem() ?? ''));
     expect(server.events()).toEqual([]);
     await other.close();
@@ -155,7 +160,7 @@ describe('outside a cluster, or without what is needed, the configuration is ref
   });
 
   test('no account', () => {
-    const context = contextOf({ serviceAccount: '/nonexistent', environment: server.environment });
+    const context = contextOf({ serviceAccountDir: '/nonexistent', environment: server.environment });
     expect(() => openKubernetesEvents({}, context)).toThrow(
       'serve.kubernetes_events.bearer_token_file: cannot read /nonexistent/token: no such file',
     );

@@ -10,7 +10,7 @@ import { type HostileKind, startHostileHttp } from '../../lab/hostile-http.ts';
 import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
 import type { ListeningServer } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
-import { contextOf, noticeOf } from './notice-of.ts';
+import { contextOf, noticeOf } from './notifications.ts';
 
 const servers: ListeningServer[] = [];
 let outputs: readonly AlertOutput[] = [];
@@ -119,19 +119,19 @@ describe('receivers that misbehave', () => {
       webhook: { url: good.url },
     });
     const seconds = measureCpuSeconds(() => {
-      for (let n = 0; n < 2_000; n += 1) bad?.take([noticeOf({ subject: `${n}`, name: `member ${n}` })]);
+      for (let n = 0; n < 2_000; n += 1) bad?.enqueue([noticeOf({ subject: `${n}`, name: `member ${n}` })]);
     });
     expect(seconds).toBeLessThan(5);
-    const { dropped = 0, sent = 0, failed = 0 } = bad?.delivered() ?? {};
+    const { dropped = 0, sent = 0, failed = 0 } = bad?.getCounts() ?? {};
     expect(2_000 - dropped - sent - failed).toBeLessThanOrEqual(256);
-    fine?.take([noticeOf(), noticeOf({ occasion: 'cleared' })]);
-    await eventually(() => fine?.delivered().sent === 2);
+    fine?.enqueue([noticeOf(), noticeOf({ occasion: 'cleared' })]);
+    await eventually(() => fine?.getCounts().sent === 2);
     // A giant answer that begins with 200 is an answer.
-    if (kind === 'huge') await eventually(() => (bad?.delivered().sent ?? 0) > 0);
+    if (kind === 'huge') await eventually(() => (bad?.getCounts().sent ?? 0) > 0);
     else await eventually(() => bad?.problem() !== undefined);
     expect(fine?.problem()).toBeUndefined();
     await bad?.close(200);
-    const after = bad?.delivered() ?? { sent: 0, failed: 0, dropped: 0 };
+    const after = bad?.getCounts() ?? { sent: 0, failed: 0, dropped: 0 };
     expect(after.sent + after.failed + after.dropped).toBe(2_000);
   });
 
@@ -142,13 +142,13 @@ describe('receivers that misbehave', () => {
     const root = new URL('../../../', import.meta.url);
     const program = `
       import { openOutputs } from '${new URL('src/daemon/outputs/outputs.ts', root)}';
-      import { contextOf, noticeOf } from '${new URL('test/daemon/outputs/notice-of.ts', root)}';
+      import { contextOf, noticeOf } from '${new URL('test/daemon/outputs/notifications.ts', root)}';
       const url = '${silent.url}';
       const outputs = openOutputs({ alertmanager: { urls: [url, url], timeout_seconds: 60 }, webhook: { url, timeout_seconds: 60 } }, contextOf());
-      for (const output of outputs) output.take([noticeOf()]);
+      for (const output of outputs) output.enqueue([noticeOf()]);
       process.stdin.resume().on('end', async () => {
         await Promise.all(outputs.map((output) => output.close(50)));
-        console.log(JSON.stringify(outputs.map((output) => output.delivered())));
+        console.log(JSON.stringify(outputs.map((output) => output.getCounts())));
       });`;
     const environment = {
       ...process.env,

@@ -19,7 +19,7 @@ async function hostile(kind: HostileKind) {
 }
 
 const within = (ms: number) => AbortSignal.timeout(ms);
-const why = (outcome: AttemptResult) => (outcome.kind === 'sent' ? '' : outcome.why);
+const why = (outcome: AttemptResult) => (outcome.kind === 'sent' ? '' : outcome.reason);
 
 describe('one post', () => {
   test('is JSON with its length', async () => {
@@ -93,7 +93,7 @@ describe('one post', () => {
     open.push(silent);
     expect(await postJsonOnce({ url: new URL(silent.url), body: '{}' }, within(100))).toEqual({
       kind: 'later',
-      why: `${new URL(silent.url).host}: timed out`,
+      reason: `${new URL(silent.url).host}: timed out`,
     });
     const refused = await postJsonOnce({ url: new URL(await pickRefusedUrl()), body: '{}' }, within(5_000));
     expect(why(refused)).toContain('ECONNREFUSED');
@@ -104,7 +104,7 @@ describe('one post', () => {
     const listening = await listen(server);
     open.push(listening);
     const outcome = await postJsonOnce({ url: new URL(listening.url), body: '{}' }, within(5_000));
-    expect(outcome).toMatchObject({ kind: 'later', afterMs: 7_000 });
+    expect(outcome).toMatchObject({ kind: 'later', retryAfterMs: 7_000 });
     expect(why(outcome)).toMatch(/returned 429: slowly$/);
   });
 

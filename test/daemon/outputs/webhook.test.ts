@@ -9,7 +9,7 @@ import { openWebhook, type WebhookConfig } from '../../../src/daemon/outputs/web
 import { removeAtExit } from '../../lab/children.ts';
 import { type ListeningServer, listen } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
-import { contextOf, noticeOf, slowDisk } from './notice-of.ts';
+import { contextOf, noticeOf, slowDisk } from './notifications.ts';
 
 let directory: string;
 let listening: ListeningServer;
@@ -51,8 +51,8 @@ describe('a webhook', () => {
       noticeOf({ occasion: 'cleared' }),
     ];
     const output = open();
-    output.take(notices);
-    await eventually(() => output.delivered().sent === 3);
+    output.enqueue(notices);
+    await eventually(() => output.getCounts().sent === 3);
     expect(bodies.map((body) => `${body}\n`)).toEqual(
       notices.map((notice) => formatLogLine(toDaemonLogEntry(notice, 'node-a'), 'json')),
     );
@@ -72,19 +72,19 @@ describe('a webhook', () => {
     const bearer_token_file = join(directory, 'token');
     writeFileSync(bearer_token_file, 'first\n');
     const output = open({ bearer_token_file });
-    output.take([noticeOf()]);
-    await eventually(() => output.delivered().sent === 1);
+    output.enqueue([noticeOf()]);
+    await eventually(() => output.getCounts().sent === 1);
     writeFileSync(bearer_token_file, 'second\n');
-    output.take([noticeOf({ occasion: 'cleared' })]);
-    await eventually(() => output.delivered().sent === 2);
+    output.enqueue([noticeOf({ occasion: 'cleared' })]);
+    await eventually(() => output.getCounts().sent === 2);
     expect(headers.map(({ authorization }) => authorization)).toEqual(['Bearer first', 'Bearer second']);
   });
 
   test('gets every notification in order after a brief failure', async () => {
     statuses.push(503, 429);
     const output = open();
-    output.take([noticeOf(), noticeOf({ occasion: 'cleared' })]);
-    await eventually(() => output.delivered().sent === 2);
+    output.enqueue([noticeOf(), noticeOf({ occasion: 'cleared' })]);
+    await eventually(() => output.getCounts().sent === 2);
     expect(bodies.map((body) => JSON.parse(body).state)).toEqual(['firing', 'firing', 'firing', 'resolved']);
   });
 
@@ -93,13 +93,13 @@ describe('a webhook', () => {
     writeFileSync(bearer_token_file, 'good');
     const output = open({ bearer_token_file });
     writeFileSync(bearer_token_file, 'line one\nsecret two');
-    output.take([noticeOf()]);
+    output.enqueue([noticeOf()]);
     await eventually(() => output.problem() !== undefined);
     expect(output.problem()).not.toMatch(/secret|line one/);
     rmSync(bearer_token_file);
     await eventually(() => output.problem()?.includes('no such file'));
     writeFileSync(bearer_token_file, 'better');
-    await eventually(() => output.delivered().sent === 1);
+    await eventually(() => output.getCounts().sent === 1);
     expect(headers.map(({ authorization }) => authorization)).toEqual(['Bearer better']);
   });
 });

@@ -20,19 +20,19 @@ async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) 
       secure: false,
       localNames: none,
       timeoutMs: 500,
-      everyMs: 10,
+      intervalMs: 10,
     },
-    name: () => undefined,
+    getDnsName: () => undefined,
   });
   try {
-    expect(peers.answers(idOf('b'))).toBeUndefined();
+    expect(peers.isAlive(idOf('b'))).toBeUndefined();
     await work(async (wanted) => {
       const known = () => {
         peers.probe(view, idOf('c'));
-        return peers.answers(idOf('b')) === wanted;
+        return peers.isAlive(idOf('b')) === wanted;
       };
       await eventually(known, { label: `a response of ${wanted}` });
-      expect(peers.answers(idOf('c'))).toBeUndefined();
+      expect(peers.isAlive(idOf('c'))).toBeUndefined();
     });
   } finally {
     await server.close();
@@ -92,10 +92,10 @@ describe('the daemon on the host of another member', () => {
       listen: { host: '0.0.0.0', port: 1 },
       secure: true,
       localNames,
-      name: () => undefined,
+      getDnsName: () => undefined,
     });
     peers.probe(view, idOf('c'));
-    expect(peers.answers(idOf('a'))).toBe(false);
+    expect(peers.isAlive(idOf('a'))).toBe(false);
   });
 });
 
@@ -114,11 +114,17 @@ describe('without a member list the daemons are found by their DNS name', () => 
   ) => {
     const server = await listen(createServer(answer));
     const at = { listen: { host: '192.0.2.1', port: server.port }, secure: false, localNames: none };
-    const peers = watchPeerLiveness({ ...at, timeoutMs: 500, everyMs: 10, name: () => 'etcdoc', resolveHosts });
+    const peers = watchPeerLiveness({
+      ...at,
+      timeoutMs: 500,
+      intervalMs: 10,
+      getDnsName: () => 'etcdoc',
+      resolveHosts,
+    });
     const until = async (wanted: boolean | undefined, label: string) => {
       const known = () => {
         peers.probe(alone, idOf('c'));
-        return peers.answers(idOf('a')) === wanted;
+        return peers.isAlive(idOf('a')) === wanted;
       };
       await eventually(known, { label });
     };
@@ -139,9 +145,9 @@ describe('without a member list the daemons are found by their DNS name', () => 
       return ['127.0.0.1'];
     };
     await watching(answer, addressesOf, async (peers, until) => {
-      expect(peers.answers(idOf('a'))).toBeUndefined();
+      expect(peers.isAlive(idOf('a'))).toBeUndefined();
       await until(true, 'that it responds to etcdoc');
-      expect(peers.answers(idOf('b'))).toBe(false);
+      expect(peers.isAlive(idOf('b'))).toBe(false);
       expect(new Set(names)).toEqual(new Set(['etcdoc']));
       down = true;
       await until(false, 'that it is silent');
@@ -182,7 +188,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
         peers.probe(alone, idOf('c'));
         return lookups >= wanted;
       });
-      expect(peers.answers(idOf('a'))).toBe(true);
+      expect(peers.isAlive(idOf('a'))).toBe(true);
       expect(peers.problem()).toBeUndefined();
     });
   });

@@ -5,24 +5,24 @@ const large = { isLarge: true };
 const other = { isLarge: false };
 
 test('a complete read is exact', () => {
-  expect(estimateGroupSize([{ ...large, count: 3, parts: [[10], [20], [60]] }], 3)).toEqual({ bytes: 90, error: 0 });
+  expect(estimateGroupSize([{ ...large, count: 3, batches: [[10], [20], [60]] }], 3)).toEqual({ bytes: 90, error: 0 });
   expect(estimateGroupSize([], 0)).toEqual({ bytes: 0, error: 0 });
 });
 
 test('only objects of varying size have a margin of error', () => {
-  expect(estimateGroupSize([{ ...large, count: 100, parts: [[50], [50], [50]] }], 100)).toEqual({
+  expect(estimateGroupSize([{ ...large, count: 100, batches: [[50], [50], [50]] }], 100)).toEqual({
     bytes: 5000,
     error: 0,
   });
-  const { bytes, error } = estimateGroupSize([{ ...large, count: 100, parts: [[40], [50], [60]] }], 100);
+  const { bytes, error } = estimateGroupSize([{ ...large, count: 100, batches: [[40], [50], [60]] }], 100);
   expect(bytes).toBe(5000);
   // The standard deviation is 10, and 3 of 100 were read; Student's factor for that is 4.30.
   expect(error / (100 * Math.sqrt((100 * 0.97) / 3))).toBeCloseTo(4.3, 0);
 });
 
 test('objects read together count as one observation', () => {
-  const errorOf = (parts: readonly (readonly number[])[]) =>
-    estimateGroupSize([{ ...large, count: 1000, parts }], 1000).error;
+  const errorOf = (batches: readonly (readonly number[])[]) =>
+    estimateGroupSize([{ ...large, count: 1000, batches }], 1000).error;
   const apart = errorOf([[40], [40], [40], [60], [60], [60]]);
   const together = errorOf([
     [40, 40, 40],
@@ -33,9 +33,9 @@ test('objects read together count as one observation', () => {
 
 test('does not extrapolate from locations selected for their size', () => {
   const places = [
-    { ...large, count: 1000, parts: [[900], [900]] },
-    { ...other, count: 10, parts: [[100], [100]] },
-    { ...other, count: 10, parts: [[120], [120]] },
+    { ...large, count: 1000, batches: [[900], [900]] },
+    { ...other, count: 10, batches: [[100], [100]] },
+    { ...other, count: 10, batches: [[120], [120]] },
   ];
   const { bytes, error } = estimateGroupSize(places, 1120);
   expect(bytes).toBe(900_000 + 1000 + 1200 + 100 * 110);

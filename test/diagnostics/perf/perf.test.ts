@@ -69,8 +69,8 @@ describe('the verdict is that of etcdctl check perf', () => {
       before: threeWith(),
       during: threeWith(readings({ walFsyncP99: 0.05 })),
       clientCores: 0.1,
-      stopped: undefined,
-      left: undefined,
+      stopReason: undefined,
+      cleanupError: undefined,
       ...given,
     });
 
@@ -79,7 +79,7 @@ describe('the verdict is that of etcdctl check perf', () => {
     ['a tenth less', { outcome: outcomeOf(1350, 0.002) }, 'throughput is too low'],
     ['one of 600 ms', { outcome: outcomeOf(1500, 0.002, 0.6) }, 'the slowest took 600 ms'],
     ['an error', { outcome: { ...outcomeOf(1500, 0.002), errors: new Map([['refused', 1]]) } }, '1 put failed'],
-    ['an early end', { stopped: 'c is unreachable' }, 'stopped early, c is unreachable'],
+    ['an early end', { stopReason: 'c is unreachable' }, 'stopped early, c is unreachable'],
   ])('%s', (what, given, says) => {
     const { summary, verdict, notes } = conclude(given);
     expect(summary).toContain(says);
@@ -88,7 +88,7 @@ describe('the verdict is that of etcdctl check perf', () => {
   });
 
   test('keys that are left are a warning', () => {
-    expect(conclude({ left: '3 keys are left' })).toMatchObject({
+    expect(conclude({ cleanupError: '3 keys are left' })).toMatchObject({
       verdict: 'warning',
       notes: expect.arrayContaining(['3 keys are left']),
     });

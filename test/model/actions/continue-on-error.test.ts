@@ -5,7 +5,7 @@ import { isPlan } from '../../../src/model/actions/plan.ts';
 import { healthyView } from '../views.ts';
 
 function said(end: Pick<StepOutcome, 'status' | 'isFatal'>, flag: boolean, { cancelled = false, isLast = false } = {}) {
-  const plan = planDefragmentation(healthyView(), { compaction: false, moveLeader: false, wholeCluster: true });
+  const plan = planDefragmentation(healthyView(), { compaction: false, moveLeader: false, isWholeCluster: true });
   if (!isPlan(plan)) throw new Error(plan.reason);
   const outcomes = plan.steps.slice(0, 1).map((step) => ({ step, text: 'why', ...end }));
   return explainEarlyStop(

@@ -27,10 +27,10 @@ test('a signal after completion has no effect, but one that interrupts a wait in
   });
 });
 
-const disarm: PlanStep = { kind: 'disarm', alarms: ['NOSPACE'], below: 0.98 };
+const disarm: PlanStep = { kind: 'disarm', alarms: ['NOSPACE'], maxUsedRatio: 0.98 };
 const over: StepOutcome = { step: disarm, status: 'done', text: 'the alarm NOSPACE is disarmed' };
-const concluded = (outcomes: readonly StepOutcome[], now: ClusterView) =>
-  concludeAction(plan, { outcomes, remaining: [], cancelled: false, now });
+const concluded = (outcomes: readonly StepOutcome[], view: ClusterView) =>
+  concludeAction(plan, { outcomes, remaining: [], cancelled: false, view });
 const [leader, follower, other] = [memberView('m1', { role: 'leader' }), memberView('m2'), memberView('m3')];
 const healthy = clusterView([leader, follower, other]);
 

@@ -24,7 +24,7 @@ const healthy = clusterView([leader, follower, other]);
 const noWrites = { writesPerSecond: 0, deletesPerSecond: 0, bytesPerSecond: 0 };
 const rule = (text: string) => parseDefragRule(text) as DefragRule;
 
-const usual: DefragRequest = { compaction: true, moveLeader: true, wholeCluster: true };
+const usual: DefragRequest = { compaction: true, moveLeader: true, isWholeCluster: true };
 const defrag = (view: ClusterView, request: Partial<DefragRequest> = {}) => {
   const plan = planDefragmentation(view, { ...usual, ...request });
   if (!isPlan(plan)) throw new Error(`no plan: ${plan.reason}`);
@@ -39,7 +39,7 @@ const alarm = (member: MemberView, type: 'NOSPACE' | 'CORRUPT') => ({
 
 describe('a defragmentation', () => {
   test('compacts, does followers first and the leader last, and disarms the alarm', () => {
-    expect(order(defrag(healthy, { disarm: { below: 0.9 } }).steps)).toEqual([
+    expect(order(defrag(healthy, { disarm: { maxUsedRatio: 0.9 } }).steps)).toEqual([
       'compact',
       'm2',
       'm3',
@@ -57,7 +57,7 @@ describe('a defragmentation', () => {
       const step = defrag(view, { condition: rules }).steps.find(
         (one) => 'member' in one && one.member?.id === member.id,
       );
-      return step && checkStep(step, view).go;
+      return step && checkStep(step, view).kind;
     };
     expect(verdictOf(full)).toBe('skip');
     expect(verdictOf(alarm(full, 'NOSPACE'))).toBe('on');
@@ -65,20 +65,20 @@ describe('a defragmentation', () => {
   });
 
   test('keeps the current leader last when leadership changes', () => {
-    const { steps, adapt } = defrag(healthy, { disarm: { below: 0.9 } });
+    const { steps, reorder } = defrag(healthy, { disarm: { maxUsedRatio: 0.9 } });
     const now = clusterView([{ ...leader, role: 'follower' }, { ...follower, role: 'leader' }, other]);
-    expect(order(adapt?.(steps.slice(1), now) ?? [])).toEqual(['m3', 'm1', 'm2', 'disarm', 'try-write']);
-    expect(order(adapt?.(steps.slice(-2), now) ?? [])).toEqual(['disarm', 'try-write']);
+    expect(order(reorder?.(steps.slice(1), now) ?? [])).toEqual(['m3', 'm1', 'm2', 'disarm', 'try-write']);
+    expect(order(reorder?.(steps.slice(-2), now) ?? [])).toEqual(['disarm', 'try-write']);
   });
 
   test("transfers leadership once, just before the leader's turn, and only if needed", () => {
-    const { steps, adapt } = defrag(healthy, { compaction: false });
+    const { steps, reorder } = defrag(healthy, { compaction: false });
     const last = steps.slice(-1);
-    const turn = adapt?.(last, healthy) ?? [];
+    const turn = reorder?.(last, healthy) ?? [];
     expect(order(turn)).toEqual(['move-leader', 'm1']);
-    expect(order(adapt?.(turn.slice(1), healthy) ?? [])).toEqual(['m1']);
+    expect(order(reorder?.(turn.slice(1), healthy) ?? [])).toEqual(['m1']);
     const never = defrag(healthy, { compaction: false, condition: { rule: rule('dbSize > 999*1024*1024') } });
-    expect(order(never.adapt?.(never.steps.slice(-1), healthy) ?? [])).toEqual(['m1']);
+    expect(order(never.reorder?.(never.steps.slice(-1), healthy) ?? [])).toEqual(['m1']);
   });
 
   test('estimates downtime from the size in use, and says whether writes block', () => {
@@ -166,16 +166,16 @@ describe('a defragmentation', () => {
     }).steps;
     if (step?.kind !== 'defragment') throw new Error('the first step is defragmentation');
     expect(describePlanStep(step)).toContain('m2 if the rule is true at that point (now true)');
-    expect(checkStep(step, healthy)).toEqual({ go: 'on' });
+    expect(checkStep(step, healthy)).toEqual({ kind: 'on' });
     const smaller = clusterView([leader, { ...follower, readings: sized(400, 300) }, other]);
-    expect(checkStep(step, smaller)).toEqual({ go: 'skip', reason: 'the rule is false for m2 (400M, 300M in use)' });
+    expect(checkStep(step, smaller)).toEqual({ kind: 'skip', reason: 'the rule is false for m2 (400M, 300M in use)' });
   });
 
   test("evaluates its rule with the member's quota or an explicit one", () => {
     const condition = { rule: rule('dbQuotaUsage > 0.8') };
     const dueOf = (request: Partial<DefragRequest>) =>
       defrag(healthy, { compaction: false, ...request }).steps.map(
-        (step) => step.kind === 'defragment' && step.condition?.now,
+        (step) => step.kind === 'defragment' && step.condition?.isMet,
       );
     expect(dueOf({ condition })).toEqual([false, false, false]);
     expect(dueOf({ condition: { ...condition, quotaBytes: 900 * mebi } })).toEqual([true, false, true]);
@@ -223,8 +223,8 @@ describe('nothing is changed', () => {
 
   test('and a step that was planned before is stopped', () => {
     const view = clusterView([leader, follower, downMember('m3')]);
-    for (const step of defrag(healthy, { disarm: { below: 0.9 } }).steps)
-      expect(checkStep(step, view)).toEqual({ go: 'stop', reason: 'm3 is unreachable' });
+    for (const step of defrag(healthy, { disarm: { maxUsedRatio: 0.9 } }).steps)
+      expect(checkStep(step, view)).toEqual({ kind: 'stop', reason: 'm3 is unreachable' });
   });
 
   test('but a full database does not block the action', () => {
@@ -302,7 +302,7 @@ describe('while another alarm is active', () => {
   test.each(['CORRUPT', 'UNKNOWN'] as const)('%s of no member: nothing is changed', (type) => {
     for (const plan of everyPlan(raised(type)))
       expect(plan).toMatchObject({ kind: 'refused', reason: expect.stringMatching(/alarm.* is active/) });
-    for (const step of defrag(healthy).steps) expect(checkStep(step, raised(type))).toMatchObject({ go: 'stop' });
+    for (const step of defrag(healthy).steps) expect(checkStep(step, raised(type))).toMatchObject({ kind: 'stop' });
   });
 
   const bothOn = (...versions: readonly (string | undefined)[]): ClusterView => {
@@ -317,7 +317,7 @@ describe('while another alarm is active', () => {
         kind: 'refused',
         advice: { command: 'etcdoc disarm corrupt nospace' },
       });
-      expect(checkStep({ kind: 'disarm', alarms: [type], below: 0.9 }, both)).toMatchObject({ go: 'stop' });
+      expect(checkStep({ kind: 'disarm', alarms: [type], maxUsedRatio: 0.9 }, both)).toMatchObject({ kind: 'stop' });
     }
     expect(planDisarm(both, ['NOSPACE', 'CORRUPT'])).toMatchObject({
       steps: [{ kind: 'compare' }, { kind: 'disarm', alarms: ['CORRUPT', 'NOSPACE'] }, { kind: 'try-write' }],
@@ -331,7 +331,7 @@ describe('while another alarm is active', () => {
       kind: 'refused',
       advice: { command: 'etcdoc rescue nospace' },
     });
-    expect(checkStep({ kind: 'move-leader', from: leader }, full)).toEqual({ go: 'on' });
+    expect(checkStep({ kind: 'move-leader', from: leader }, full)).toEqual({ kind: 'on' });
   });
 
   test('naming an inactive alarm does not succeed', () => {
@@ -345,7 +345,7 @@ describe('while another alarm is active', () => {
       steps: [{ kind: 'disarm' }],
       cautions: ['Alarm CORRUPT stays active, so etcd keeps rejecting writes.'],
     });
-    expect(isPlan(plan) && plan.steps.map((step) => checkStep(step, both))).toEqual([{ go: 'on' }]);
+    expect(isPlan(plan) && plan.steps.map((step) => checkStep(step, both))).toEqual([{ kind: 'on' }]);
     expect(planRescue(both)).toMatchObject({ kind: 'refused' });
   });
 
@@ -367,7 +367,7 @@ test('without a quota no member is full, and any alarm can be disarmed', () => {
   expect(isPlan(planRescue(view))).toBe(true);
   const condition = { rule: rule('dbQuotaUsage > 0.1') };
   expect(defrag(view, { condition }).steps).toContainEqual(
-    expect.objectContaining({ condition: { ...condition, now: false } }),
+    expect.objectContaining({ condition: { ...condition, isMet: false } }),
   );
 });
 

@@ -39,7 +39,7 @@ describe('a full database with a member down', () => {
       'All remaining members are needed. If one more fails, quorum is lost and reads and writes stop.',
       'When m3 is back, the next write can raise the alarm again; if so, run etcdoc rescue nospace again.',
     ]);
-    expect(plan.next?.(full([leader, m2]), true)).toMatch(/^when m3 is back, /);
+    expect(plan.suggestNext?.(full([leader, m2]), true)).toMatch(/^when m3 is back, /);
   });
 
   test('tolerates one more failure with five members', () => {
@@ -49,12 +49,12 @@ describe('a full database with a member down', () => {
 
   test('prints the command to run if the member dies midway', () => {
     const plan = planRescue(full([leader, m2, m3, m4, m5]), undefined, {}) as ActionPlan;
-    expect(plan.next?.(full([leader, m2, away, m4, m5]), false)).toMatchObject({
+    expect(plan.suggestNext?.(full([leader, m2, away, m4, m5]), false)).toMatchObject({
       command: 'etcdoc rescue nospace --without m3',
     });
     const second = planRescue(full([leader, m2, away, m4, m5]), undefined, { without: [away] }) as ActionPlan;
     const seen = { ...full([leader, m2, m4, downMember('m5')]), quorum: { ...view.quorum, voters: 5, needed: 3 } };
-    expect(second.next?.(seen, false)).toMatchObject({ command: 'etcdoc rescue nospace --without m3,m5' });
+    expect(second.suggestNext?.(seen, false)).toMatchObject({ command: 'etcdoc rescue nospace --without m3,m5' });
   });
 
   test('is not rescued without a quorum, or by excluding a member that is up', () => {

@@ -21,9 +21,9 @@ describe('an alert', () => {
     expect(during).toMatchObject([
       { check: 'apply-backlog', subjectName: 'c', raisedAt: at(2), min: 600, max: 1000, flaps: 0 },
     ]);
-    expect(during?.[0]?.clearedAt ?? during?.[0]?.goneAt).toBeUndefined();
+    expect(during?.[0]?.clearedAt ?? during?.[0]?.absentSince).toBeUndefined();
     const [ending] = monitor.viewAt(5)?.alerts ?? [];
-    expect([ending?.clearedAt, ending?.goneAt]).toEqual([undefined, at(8)]);
+    expect([ending?.clearedAt, ending?.absentSince]).toEqual([undefined, at(8)]);
     expect(monitor.viewAt(0)?.alerts).toEqual([]);
     expect(monitor.latest?.alerts).toMatchObject([{ clearedAt: at(8), min: 600, max: 1000 }]);
     expect(monitor.latest?.events.map(({ kind, text }) => `${kind} ${text}`)).toEqual([

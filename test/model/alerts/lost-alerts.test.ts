@@ -79,7 +79,7 @@ describe('an alert is raised', () => {
   });
 
   test('after its hold time when a recording continues with a new monotonic clock', () => {
-    const monitor = createMonitor({ windowSeconds: 60, thresholds: { waits: { 'alarm-nospace': 30 } } });
+    const monitor = createMonitor({ windowSeconds: 60, thresholds: { alertDelays: { 'alarm-nospace': 30 } } });
     const isRaised = (seconds: number, wallOff: number) =>
       monitor.push(threeAt(seconds, full, { wallOff })).alerts.some(({ check }) => check === 'alarm-nospace');
     expect([isRaised(500, -500), isRaised(0, 20), isRaised(10, 20)]).toEqual([false, false, true]);
@@ -106,8 +106,8 @@ describe('an alert is raised', () => {
 
 describe('a configured hold time', () => {
   /** The first of the polls, ten seconds apart, at which each alert is active while c has a slow disk and a backlog. */
-  function findRaiseTimes(waits: Readonly<Record<string, number>>, backlog: number) {
-    const poll = startDaemon({ thresholds: { waits } });
+  function findRaiseTimes(alertDelays: Readonly<Record<string, number>>, backlog: number) {
+    const poll = startDaemon({ thresholds: { alertDelays } });
     const times: Record<string, number> = {};
     for (let seconds = 0; seconds <= 50; seconds += 10) {
       const c = { page: slowPage(seconds, 0.064, 0.128), ...(seconds > 0 && withBacklog(seconds, backlog)) };

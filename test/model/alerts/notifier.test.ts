@@ -100,11 +100,11 @@ describe('alert notifications', () => {
     step();
     step({ c: 'down' });
     step({ c: 'down' });
-    expect(margin()).toMatchObject({ findingGone: false });
+    expect(margin()).toMatchObject({ isFindingGone: false });
     step({ a: 'down', b: 'down', c: 'down' });
-    expect(margin()).toMatchObject({ findingGone: true });
+    expect(margin()).toMatchObject({ isFindingGone: true });
     step({ c: 'down' });
-    expect(margin()).toMatchObject({ findingGone: false });
+    expect(margin()).toMatchObject({ isFindingGone: false });
   });
 
   test('do not depend on a wall clock that jumps', () => {

@@ -505,6 +505,6 @@ describe('causes', () => {
 
 test('every cause has a definition that lists its inputs', () => {
   expect(causeDefinitions.map(({ id }) => id).sort()).toEqual([...causeIds].sort());
-  for (const { title, reads } of causeDefinitions) expect(title.length * reads.length).toBeGreaterThan(0);
+  for (const { title, inputs } of causeDefinitions) expect(title.length * inputs.length).toBeGreaterThan(0);
   expect(checkIds.length).toBeGreaterThan(0);
 });

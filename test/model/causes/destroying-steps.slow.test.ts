@@ -14,7 +14,7 @@ const destroying =
   /\b(remove|rm|mv|restore|empty|delete|wipe|reset|replace|erase|overwrite|purge|drop|kill|force-new-cluster|cluster-reset)\b/i;
 
 /** Where the texts stand that tell people what to do. */
-const rooms = [
+const modules = [
   'model/causes',
   'model/checks',
   'model/files',
@@ -27,7 +27,7 @@ const warns = 'it says what to avoid';
 const noStep = 'it tells what is, and is no step';
 
 /**
- * ★ Every text with such a word, by the part that keeps it from doing harm, and why that is enough. A new text needs a row: ask first when it
+ * Every text with such a word, by the part that keeps it from doing harm, and why that is enough. A new text needs a row: ask first when it
  * would be wrong, and let the text itself say so.
  */
 const reviewed: readonly (readonly [part: string, why: string])[] = [
@@ -125,7 +125,6 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['its data directory is empty or outdated', noStep],
   ['a partial restore can cause this', noStep],
   ['so you need no restore', noStep],
-  ['restore a snapshot or delete data before you have started the others', warns],
   ['an OOM kill', noStep],
   ['The alarm list is empty', noStep],
   ['started with --force-new-cluster', noStep],
@@ -150,14 +149,14 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
 ];
 
 const root = new URL('../../../src/', import.meta.url);
-const texts = rooms.flatMap((room) =>
-  readdirSync(new URL(room, root), { recursive: true, encoding: 'utf8' })
+const texts = modules.flatMap((module) =>
+  readdirSync(new URL(module, root), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) => {
-      const source = readFileSync(new URL(`${room}/${file}`, root), 'utf8');
+      const source = readFileSync(new URL(`${module}/${file}`, root), 'utf8');
       // A `dont` field is a warning, not advice. The formatter can wrap its conditional.
       const { strings, templates } = lex(source.replaceAll(/^ *dont: .*(?:\n *[?:] .*)*,$/gm, ''));
-      return [...strings, ...templates].map((text) => ({ file: `${room}/${file}`, text }));
+      return [...strings, ...templates].map((text) => ({ file: `${module}/${file}`, text }));
     }),
 );
 /** Names of commands and errors; the second test looks at what is printed with them. */

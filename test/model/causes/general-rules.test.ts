@@ -59,7 +59,7 @@ describe('growth', () => {
 
   test('a steady rise is a notice at first and a warning after ten minutes', () => {
     expect(getDiagnosis(watchers(40, (at) => 30 * at))).toMatchObject({
-      badge: { word: 'NOTICE' },
+      badge: { label: 'NOTICE' },
       brief: 'Steady growth of watchers on b',
     });
     expect(assessCluster(watchers(610, (at) => 2 * at)).verdict).toBe('degraded');
@@ -137,7 +137,7 @@ describe('CPU use', () => {
     ['Range', 900],
     ['Authenticate', 1],
   ])('%s at %d/s is not blamed', (method, perSecond) => {
-    expect(busyWith(method, perSecond).badge.word).toBe('HEALTHY');
+    expect(busyWith(method, perSecond).badge.label).toBe('HEALTHY');
   });
 
   test.each([
@@ -164,7 +164,7 @@ describe('history', () => {
     expect(assessCluster(view, 'warning').exitCode).toBe(0);
     expect(find(view, 'past-trouble')?.text).toMatch(/^in the past.*2 stalled fsyncs.*70 failed proposals/);
     expect(getDiagnosis(view)).toMatchObject({
-      badge: { word: 'HEALTHY' },
+      badge: { label: 'HEALTHY' },
       notes: ['The disk of b stalled 2 times since its start 1h00m ago.'],
     });
   });

@@ -11,7 +11,7 @@ import { loud, type MemberPlans, viewAfter } from './views.ts';
 /** Line 1 of the screen. */
 function lineOf(view: ClusterView): string {
   const { badge, headline } = getDiagnosis(view);
-  return `${badge.word} ${headline}`;
+  return `${badge.label} ${headline}`;
 }
 const healthy = /^HEALTHY /;
 const stepsOf = (view: ClusterView) => textsOf(getDiagnosis(view).do).join('\n');

@@ -19,7 +19,7 @@ test.each([
 ])('%s: the cause is the headline, and wrong advice never appears', async (name, headline, firstStep, wrong) => {
   const diagnoses = (await replay(name)).map(getDiagnosis);
   expect(formatStep(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);
-  const texts = new Set(diagnoses.flatMap((one) => [one.badge.word, one.headline, ...one.do.map(formatStep)]));
+  const texts = new Set(diagnoses.flatMap((one) => [one.badge.label, one.headline, ...one.do.map(formatStep)]));
   expect([...texts].filter((text) => wrong.test(text))).toEqual([]);
 });
 

@@ -14,7 +14,7 @@ const plans = (course: Course) => (at: number) => ({ b: { page: pageAfter(at, co
 function noticed(course: Course): number[] {
   const monitor = createMonitor({ windowSeconds: 60 });
   return samplesUntil(120, plans(course)).flatMap((sample, at) =>
-    getBadge(monitor.push(sample)).word === 'NOTICE' ? [2 * at] : [],
+    getBadge(monitor.push(sample)).label === 'NOTICE' ? [2 * at] : [],
   );
 }
 

@@ -7,7 +7,7 @@ import { all, samplesUntil, viewOf } from './views.ts';
 
 function lineOne(samples: readonly ClusterSample[]): string {
   const { badge, headline } = getDiagnosis(viewOf(samples));
-  return `${badge.word} ${headline}`;
+  return `${badge.label} ${headline}`;
 }
 
 const isTold = (samples: readonly ClusterSample[]) =>

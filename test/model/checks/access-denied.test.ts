@@ -26,7 +26,7 @@ describe('when etcd restricts Status to the root role', () => {
     const view = viewAfter(30, () => ({ a: denied, b: denied, c: denied }));
     expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, do: steps } = getDiagnosis(view);
-    expect(badge.word).toBe('UNKNOWN');
+    expect(badge.label).toBe('UNKNOWN');
     expect(headline).toBe('Status requires the root role (--user): not measured.');
     expect(steps.join()).toContain('--user');
     expect(severeOf(view)).toEqual(['access-denied cluster']);
@@ -49,7 +49,7 @@ describe('when etcd restricts Status to the root role', () => {
     expect(view.members[0]?.readings.walFsyncP99.value).toBeGreaterThan(0);
     expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, effect } = getDiagnosis(view);
-    expect(badge.word).toBe('UNKNOWN');
+    expect(badge.label).toBe('UNKNOWN');
     expect(headline).toBe('Status requires the root role (--user): alarms, term and revision not measured.');
     expect(effect).toBe('The cluster has quorum. An alarm could still block writes.');
     expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
@@ -58,7 +58,7 @@ describe('when etcd restricts Status to the root role', () => {
   test('a member that is down is still called down', () => {
     const view = viewAfter(30, () => ({ a: denied, b: denied, c: 'down' }));
     expect(severeOf(view)).toEqual(['member-down c', 'access-denied cluster']);
-    expect(getDiagnosis(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, others: [{ headline: 'c is down.' }] });
+    expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'UNKNOWN' }, others: [{ headline: 'c is down.' }] });
     expect(view.quorum.state).toBe('unknown');
   });
 
@@ -93,7 +93,7 @@ describe('when etcd requires a user even for the member list', () => {
     ['wrong-password', 'The user or password is wrong (--user): not measured.'],
   ])('%s', (code, headline) => {
     const view = viewOf(code);
-    expect(getDiagnosis(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, headline });
+    expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'UNKNOWN' }, headline });
     expect(getDiagnosis(view).do.join()).toContain('--user');
     expect(severeOf(view)).toEqual(['access-denied cluster']);
     expect(assessCluster(view).exitCode).toBe(3);

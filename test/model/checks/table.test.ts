@@ -56,9 +56,9 @@ describe('the table of checks', () => {
     expect(checks.map(({ id }) => id).sort()).toEqual([...checkIds].sort());
   });
   test('describes each check and its inputs', () => {
-    for (const { title, reads } of checks) {
+    for (const { title, inputs } of checks) {
       expect(title).not.toBe('');
-      expect(reads).not.toBe('');
+      expect(inputs).not.toBe('');
     }
   });
   test('reports a check as unmeasured if required metrics are missing', () => {

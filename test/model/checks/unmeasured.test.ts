@@ -32,7 +32,7 @@ test('API-only checks do not pass when only metrics are available', () => {
 });
 
 test('a check whose manual names one metric alone shows its values', () => {
-  const alone = checks.filter(({ reads }) => Object.hasOwn(metricRegistry, reads));
+  const alone = checks.filter(({ inputs }) => Object.hasOwn(metricRegistry, inputs));
   expect(alone.length).toBeGreaterThan(10);
-  for (const { metric, reads } of alone) expect(metric).toBe(reads);
+  for (const { metric, inputs } of alone) expect(metric).toBe(inputs);
 });

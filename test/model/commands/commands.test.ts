@@ -25,7 +25,7 @@ describe('a command', () => {
   const { etcdctl, etcdoc } = createCommands(undefined, { ...pki, user: 'root' }, { members: [one] });
 
   test('for etcdctl notes when etcdctl cannot read the TLS files as they are', () => {
-    const step = createCommands(undefined, { ...pki, isNotForEtcdctl: true }, { members: [one] }).etcdctl(
+    const step = createCommands(undefined, { ...pki, needsTlsConversion: true }, { members: [one] }).etcdctl(
       one,
       'member list',
     );
@@ -100,9 +100,11 @@ describe('manual steps', () => {
 
   test('a loopback address does not choose a node for talosctl', () => {
     const local = member('cp-1', 'https://127.0.0.1:2379');
-    expect(createCommands('talos').state(local).command).toBe('talosctl -n NODE service etcd');
+    expect(createCommands('talos').processStatus(local).command).toBe('talosctl -n NODE service etcd');
     const sample = { endpoint: 'https://127.0.0.1:2379', peerUrls: ['https://10.0.0.11:2380'] };
-    expect(createCommands('talos').state({ label: 'cp-1', sample }).command).toBe('talosctl -n 10.0.0.11 service etcd');
+    expect(createCommands('talos').processStatus({ label: 'cp-1', sample }).command).toBe(
+      'talosctl -n 10.0.0.11 service etcd',
+    );
   });
 
   test('the directories are those that discovery has read', () => {
@@ -147,7 +149,7 @@ describe('the exports for short commands', () => {
   test('precede the first command that needs them', () => {
     const envFlags = '--cacert /pki/ca.crt --cert /pki/client.crt --key /pki/client.key';
     const { rescue, logs, exports } = createCommands(undefined, { ...pki, envFlags }, ofVoters);
-    const { steps, at: place } = insertExportsStep([logs(one), rescue('why')], exports);
+    const { steps, index: place } = insertExportsStep([logs(one), rescue('why')], exports);
     expect(place).toBe(1);
     expect(textsOf(steps.map(toShortStep)).slice(1)).toEqual([
       `eval "$(etcdoc env ${envFlags})" (once per shell)`,
@@ -155,10 +157,10 @@ describe('the exports for short commands', () => {
     ]);
     // A few flags fit behind the command, and what etcdoc finds by itself it finds again.
     const few = createCommands(undefined, { ...pki, envFlags: '--cacert /pki/ca.crt' }, ofVoters).rescue('why');
-    expect(insertExportsStep([few], exports).at).toBe(-1);
+    expect(insertExportsStep([few], exports).index).toBe(-1);
     expect(few.short).toBe('etcdoc rescue nospace --cacert /pki/ca.crt');
     for (const id of ['k3s', undefined] as const)
-      expect(insertExportsStep([createCommands(id, pki, ofVoters).rescue('why')], exports).at).toBe(-1);
+      expect(insertExportsStep([createCommands(id, pki, ofVoters).rescue('why')], exports).index).toBe(-1);
   });
 });
 

@@ -74,7 +74,7 @@ for (const id of causeIds) {
     const monitor = createMonitor(options);
     for (const sample of samples) monitor.push(sample);
     for (const [distribution, causes] of printed) {
-      Object.assign(options, { distribution, reach: distribution === undefined ? reach : {} });
+      Object.assign(options, { distribution, connection: distribution === undefined ? reach : {} });
       // The view is derived anew, from the same samples.
       monitor.setWindow(60);
       for (const { cause, next } of monitor.latest?.causes ?? []) if (cause === id) causes.push({ id, steps: next });

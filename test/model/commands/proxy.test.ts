@@ -39,30 +39,30 @@ test('gRPC reads only the HTTPS proxy variable, and prefers the uppercase exclus
   expect(readShellProxy({ HTTP_PROXY: url, ALL_PROXY: url, HTTPS_PROXY: '' })).toBeUndefined();
   expect(readShellProxy({ https_proxy: url, NO_PROXY: 'a', no_proxy: 'b' })).toEqual({
     variable: 'https_proxy',
-    exceptions: 'a',
+    noProxy: 'a',
   });
 });
 
 describe('in a shell with a proxy', () => {
-  const reach = { proxy: readShellProxy({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
+  const connection = { proxy: readShellProxy({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
   const viewWith = (options: Partial<MonitorOptions>) => viewAfter(4, () => ({}), undefined, options);
 
   test('a notice gives the workaround even if the shell has the other exports', () => {
-    const view = viewWith({ reach });
+    const view = viewWith({ connection });
     const { badge, why, do: steps } = getDiagnosis(view);
-    expect([badge.word, assessCluster(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
+    expect([badge.label, assessCluster(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
     expect(why.join()).toMatch(/context deadline exceeded.*does not cover b and c/);
     expect(steps.map(formatStep)).toEqual(['eval "$(etcdoc env)" (adds the members to NO_PROXY)']);
     expect(JSON.stringify(view.causes)).not.toContain('secret');
   });
 
   test('there is no notice if etcdctl runs in a pod', () => {
-    expect(viewWith({ reach, distribution: 'kubeadm' }).causes).toEqual([]);
+    expect(viewWith({ connection, distribution: 'kubeadm' }).causes).toEqual([]);
   });
 
   test('a long command bypasses the proxy for its target member', () => {
     const view = viewWith({});
-    const commands = createCommands(undefined, reach, view);
+    const commands = createCommands(undefined, connection, view);
     const [a, b] = view.members.map((member) => commands.etcdctl(member, 'member list').command);
     expect([a, b]).toEqual([
       'ETCDCTL_ENDPOINTS=https://a:2379 etcdctl member list',

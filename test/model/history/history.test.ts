@@ -8,7 +8,7 @@ describe('history', () => {
     const history = createHistory();
     expect([history.oldest, history.newest]).toEqual([-1, -1]);
     expect(history.at(0)).toBeUndefined();
-    expect(history.numberAt(beginning)).toBe(-1);
+    expect(history.sampleNumberAt(beginning)).toBe(-1);
   });
 
   test('numbers samples as they come and keeps numbers when the oldest go', () => {
@@ -18,7 +18,7 @@ describe('history', () => {
     expect(history.at(1990)?.at).toBe(beginning + 1990 * 2000);
     expect(history.at(1989)).toBeUndefined();
     expect(history.at(2000)).toBeUndefined();
-    expect(history.numberAt(beginning)).toBe(1990);
+    expect(history.sampleNumberAt(beginning)).toBe(1990);
   });
 
   test('holds an hour of seven members at two seconds, and no more', () => {
@@ -65,19 +65,19 @@ describe('history', () => {
   test('finds the last sample at or before a wall time', () => {
     const history = createHistory();
     for (let i = 0; i < 10; i++) history.push(threeAt(i * 2));
-    expect(history.numberAt(beginning + 6000)).toBe(3);
-    expect(history.numberAt(beginning + 7999)).toBe(3);
-    expect(history.numberAt(beginning - 1)).toBe(0);
-    expect(history.numberAt(beginning + 1e9)).toBe(9);
+    expect(history.sampleNumberAt(beginning + 6000)).toBe(3);
+    expect(history.sampleNumberAt(beginning + 7999)).toBe(3);
+    expect(history.sampleNumberAt(beginning - 1)).toBe(0);
+    expect(history.sampleNumberAt(beginning + 1e9)).toBe(9);
   });
 
   test('finds times on both sides of a clock set back', () => {
     const history = createHistory();
     for (let i = 0; i < 5; i++) history.push(threeAt(i * 2));
     for (let i = 5; i < 10; i++) history.push(threeAt(i * 2, {}, { wallOff: -3600 }));
-    expect(history.numberAt(beginning + 4000)).toBe(9);
-    expect(history.numberAt(beginning + 14_000 - 3_600_000)).toBe(7);
-    expect([history.at(9)?.forwardFrom, history.at(4)?.forwardFrom]).toEqual([5, 0]);
+    expect(history.sampleNumberAt(beginning + 4000)).toBe(9);
+    expect(history.sampleNumberAt(beginning + 14_000 - 3_600_000)).toBe(7);
+    expect([history.at(9)?.firstAfterClockReset, history.at(4)?.firstAfterClockReset]).toEqual([5, 0]);
   });
 
   test('shares identical lists', () => {

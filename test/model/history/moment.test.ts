@@ -18,7 +18,7 @@ test('a moment gives no access to later samples', () => {
   const then = at(2);
   expect([then.earlier(2)?.sampleNumber, then.earlier(3)]).toEqual([2, undefined]);
   expect(numbersOf(then.past(60))).toEqual([0, 1, 2]);
-  expect(then.changes('allAnswered').map(({ value }) => value)).toEqual([true]);
+  expect(then.changes('allResponded').map(({ value }) => value)).toEqual([true]);
   expect(then.memberChanges(idOf('c'), 'access').map(({ value }) => value)).toEqual(['full']);
   expect(
     at(4)
@@ -30,24 +30,24 @@ test('a moment gives no access to later samples', () => {
 describe('earlier history', () => {
   test('ends at a gap, but stays reachable by sample number', () => {
     const { at, last } = momentsAt([0, 2, 4, 604, 606]);
-    expect([last.before?.sampleNumber, at(3).before]).toEqual([3, undefined]);
+    expect([last.previous?.sampleNumber, at(3).previous]).toEqual([3, undefined]);
     expect([last.since(3600).sampleNumber, last.historySeconds()]).toEqual([3, 2]);
     expect([at(3).earlier(2)?.sampleNumber, last.oldest.sampleNumber]).toEqual([2, 0]);
   });
 
   test('ends where the oldest were dropped', () => {
     const { at, last } = momentsAt([0, 2, 4, 6, 8], 3);
-    expect([last.oldest.sampleNumber, last.earlier(1), at(2).before]).toEqual([2, undefined, undefined]);
+    expect([last.oldest.sampleNumber, last.earlier(1), at(2).previous]).toEqual([2, undefined, undefined]);
     expect(numbersOf(last.past(60))).toEqual([2, 3, 4]);
   });
 
   test('is found by seconds, both ends included', () => {
     const { last } = momentsAt([0, 2, 4, 6, 8]);
     expect([0, 1.9, 2, 5, 8, 60].map((seconds) => last.since(seconds).sampleNumber)).toEqual([4, 4, 3, 2, 0, 0]);
-    expect(last.last(({ sampleNumber }) => sampleNumber < 3)?.sampleNumber).toBe(2);
+    expect(last.findLast(({ sampleNumber }) => sampleNumber < 3)?.sampleNumber).toBe(2);
     expect([
-      last.last(({ sampleNumber }) => sampleNumber < 3, 3),
-      last.last(({ sampleNumber }) => sampleNumber === 4),
+      last.findLast(({ sampleNumber }) => sampleNumber < 3, 3),
+      last.findLast(({ sampleNumber }) => sampleNumber === 4),
     ]).toEqual([undefined, last]);
   });
 });

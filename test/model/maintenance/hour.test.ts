@@ -17,7 +17,7 @@ import { type Course, type Hour, hourUntil, wallAt, wholeHour } from './hour.ts'
 function said(view: ClusterView): string {
   const { badge, headline, goOn } = getDiagnosis(view);
   const codes = `${assessCluster(view).exitCode}${assessCluster(view, 'warning').exitCode}`;
-  return [`${badge.word} ${headline}`, goOn && `${goOn.word} ${goOn.text}`, codes].filter(Boolean).join(' | ');
+  return [`${badge.label} ${headline}`, goOn && `${goOn.word} ${goOn.text}`, codes].filter(Boolean).join(' | ');
 }
 const saidAt = (...given: Parameters<typeof hourUntil>): string => said(viewOf(hourUntil(...given)));
 const calm = 'HEALTHY 3/3 members up. Tolerates 1 failure. | 00';

@@ -76,7 +76,7 @@ describe('a lock is spent', () => {
   test('when its member was removed, but not when it was only left out by --no-expand', () => {
     const lock = { ...legacy, memberId: idOf('d') };
     expect(isLockObsolete(lock, view)).toBe(true);
-    expect(isLockObsolete(lock, { ...view, unasked: [{ id: idOf('d'), name: 'd', learner: false }] })).toBe(false);
+    expect(isLockObsolete(lock, { ...view, unpolled: [{ id: idOf('d'), name: 'd', learner: false }] })).toBe(false);
   });
 });
 

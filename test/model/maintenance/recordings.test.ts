@@ -23,7 +23,7 @@ describe('the drain gate', () => {
 
   test('says yes once leadership has been stable after a series of elections', async () => {
     const view = await replayToEnd('elections-then-calm');
-    expect(getDiagnosis(view).badge.word).toBe('HEALTHY');
+    expect(getDiagnosis(view).badge.label).toBe('HEALTHY');
     expect(listDrainable(view)).toHaveLength(3);
   });
 
@@ -55,7 +55,7 @@ describe('maintenance on Kubernetes', () => {
 
   test('a reboot of more than two minutes is not a crash loop', async () => {
     const views = await replay('kubernetes/long-reboot');
-    const badges = views.filter(({ at }) => clock(at) >= '14:22:44').map((view) => getDiagnosis(view).badge.word);
+    const badges = views.filter(({ at }) => clock(at) >= '14:22:44').map((view) => getDiagnosis(view).badge.label);
     expect(new Set(badges)).toEqual(new Set(['MAINTENANCE']));
     expect(getDiagnosis(findViewAt(views, '14:25:30')).headline).toContain('cp-1 is back after 2m32s');
   });

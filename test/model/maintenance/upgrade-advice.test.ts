@@ -116,8 +116,8 @@ test.each(everyRelease)('%s: lists each undeterminable condition once and omits 
 });
 
 test.each(everyRelease)('%s: the target release has none of the bugs that prompt the upgrade', (version) => {
-  const { fixed, isPatch } = summarizeKnownBugs(version, {}) ?? {};
-  if (fixed === undefined) return;
-  expect(compareVersions(fixed, version)).toBeGreaterThan(0);
-  if (isPatch) expect(summarizeKnownBugs(fixed, {})?.isPatch ?? false).toBe(false);
+  const { fixVersion, isPatch } = summarizeKnownBugs(version, {}) ?? {};
+  if (fixVersion === undefined) return;
+  expect(compareVersions(fixVersion, version)).toBeGreaterThan(0);
+  if (isPatch) expect(summarizeKnownBugs(fixVersion, {})?.isPatch ?? false).toBe(false);
 });

@@ -3,10 +3,10 @@ import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { getLevelOverrides, getMetricLevels } from '../../../src/model/metrics/thresholds.ts';
 
 test('a view carries overridden thresholds in full, and the registry has the rest', () => {
-  const bounds = getLevelOverrides({ metrics: { walFsyncP99: { warning: 0.06 } } });
-  expect(bounds).toEqual({ walFsyncP99: { ...metricRegistry.walFsyncP99.levels, warning: 0.06 } });
-  expect(getMetricLevels({ bounds }, 'walFsyncP99')?.warning).toBe(0.06);
-  expect(getMetricLevels({ bounds }, 'backendCommitP99')).toEqual(metricRegistry.backendCommitP99.levels);
+  const levelOverrides = getLevelOverrides({ metrics: { walFsyncP99: { warning: 0.06 } } });
+  expect(levelOverrides).toEqual({ walFsyncP99: { ...metricRegistry.walFsyncP99.levels, warning: 0.06 } });
+  expect(getMetricLevels({ levelOverrides }, 'walFsyncP99')?.warning).toBe(0.06);
+  expect(getMetricLevels({ levelOverrides }, 'backendCommitP99')).toEqual(metricRegistry.backendCommitP99.levels);
   expect(getLevelOverrides({ checks: { learner: false } })).toBeUndefined();
 });
 

@@ -24,7 +24,7 @@ export const steps = (count: number, of: (step: number) => number | undefined): 
 /** Which alerts each step has, the first at time 0. */
 export function play(rules: readonly Rule[], { series, stepSeconds }: Scene): readonly (readonly PlayedAlert[])[] {
   const reach = new Map<string, number>();
-  for (const { when } of rules) collectLookbacks(when, 0, reach);
+  for (const { expr } of rules) collectLookbacks(expr, 0, reach);
   const store = createSeriesStore(reach);
   const alertsAt = createRuleAlerts(rules);
   const count = Math.max(...series.map(({ values }) => values.length));

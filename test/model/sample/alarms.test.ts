@@ -15,7 +15,7 @@ describe('alarms parsed from text', () => {
     ['3.4 to 3.6', 'memberID:5 alarm:NOSPACE ', [{ memberId: '5', type: 'NOSPACE' }]],
     ['3.7', 'memberID:5  alarm:NOSPACE', [{ memberId: '5', type: 'NOSPACE' }]],
     ['damaged data since 3.4.23 and 3.5.7', 'alarm:CORRUPT ', [{ memberId: '0', type: 'CORRUPT' }]],
-    ['a type that has a number only', 'alarm:3 ', [{ memberId: '0', type: 'UNKNOWN', calledByEtcd: '3' }]],
+    ['a type that has a number only', 'alarm:3 ', [{ memberId: '0', type: 'UNKNOWN', rawType: '3' }]],
     ['a form that nobody knows yet', 'alarm raised: full', [{ memberId: '0', type: 'UNKNOWN' }]],
     ['another error', 'etcdserver: no leader', []],
   ])('%s', (_, text, alarms) => expect(parseAlarms(text)).toEqual(alarms));
@@ -54,7 +54,7 @@ describe('while an alarm is on', () => {
     const told = withAlarms(error);
     const view = viewOf([threeAt(0, { a: told, b: told, c: told })]);
     expect(getDiagnosis(view)).toMatchObject({
-      badge: { word: badge, level: 'critical' },
+      badge: { label: badge, level: 'critical' },
       effect: expect.stringMatching(effect),
     });
     expect(assessCluster(view)).toEqual({ verdict: 'unhealthy', exitCode: 1 });

@@ -1,15 +1,15 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
-  type ClusterWeight,
+  type ClusterCandidate,
   isClearlyIntended,
   isLikelier,
   shouldSwitchCluster,
 } from '../../../src/model/sample/intended-cluster.ts';
 
-const real: ClusterWeight = { endpoints: 3, voters: 3, revision: 31n };
+const real: ClusterCandidate = { endpoints: 3, voters: 3, revision: 31n };
 
-test.each<[string, ClusterWeight, ClusterWeight]>([
+test.each<[string, ClusterCandidate, ClusterCandidate]>([
   ['an empty one beside it', real, { endpoints: 1, voters: 1, revision: 1n }],
   [
     'one endpoint each, and one cluster has keys',
@@ -24,7 +24,7 @@ test.each<[string, ClusterWeight, ClusterWeight]>([
   expect(isClearlyIntended(other, meant)).toBe(false);
 });
 
-test.each<[string, ClusterWeight, ClusterWeight]>([
+test.each<[string, ClusterCandidate, ClusterCandidate]>([
   ['alike', { endpoints: 1, voters: 3, revision: 5_000n }, { endpoints: 1, voters: 3, revision: 5_200n }],
   [
     'a new one is larger than the one with the data',

@@ -10,8 +10,8 @@ import { clusterView } from '../views.ts';
 
 const scenario = (name: string): ClusterView => scenarios[name] ?? clusterView([]);
 const told = (view: ClusterView) => {
-  const { word, level, why } = getBadge(view);
-  return [word, level, ...(why === undefined ? [] : [why])].join(', ');
+  const { label, level, reason } = getBadge(view);
+  return [label, level, ...(reason === undefined ? [] : [reason])].join(', ');
 };
 
 describe('real clusters', () => {
@@ -53,7 +53,7 @@ describe('shows the worst state', () => {
     const view = createMonitor({ windowSeconds: 60 }).push(sampleOf({ seconds: 0, members }));
     expect(view.quorum.state).toBe('unknown');
     expect(told(view)).toBe('NO WRITES, critical, no leader');
-    expect(getBadge({ ...view, clusterId: undefined }).word).not.toBe('NO WRITES');
+    expect(getBadge({ ...view, clusterId: undefined }).label).not.toBe('NO WRITES');
   });
 });
 
@@ -63,14 +63,14 @@ test('reports a member that just went down, even if two of five may fail', () =>
   for (let at = 0; at <= 60; at += 2)
     monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name === 'e' && at > 50 ? 'down' : {}]))));
   const { badge, headline, others, dont } = getDiagnosis(monitor.latest ?? clusterView([]));
-  expect([badge.word, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable: restarting or failed.', []]);
+  expect([badge.label, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable: restarting or failed.', []]);
   expect(dont).toContain('take another voter down');
 });
 
 test('never claims that writes work while less than a quorum responds', async () => {
   const { latest } = await playTo('quorum-lost-and-regained', 10);
   const { badge, headline, effect } = getDiagnosis(latest ?? clusterView([]));
-  expect([latest?.quorum.state, badge.word]).toEqual(['unknown', 'AT RISK']);
+  expect([latest?.quorum.state, badge.label]).toEqual(['unknown', 'AT RISK']);
   expect([headline, effect]).toEqual(['Only 1 of 3 voters is healthy, 2 needed.', 'Whether writes work is unknown.']);
 });
 
@@ -80,7 +80,7 @@ test('several members that do not answer are named in one sentence, and not once
   for (let at = 0; at <= 60; at += 2)
     monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name > 'c' && at > 40 ? 'down' : {}]))));
   const { badge, headline, others } = getDiagnosis(monitor.latest ?? clusterView([]));
-  expect([badge.word, headline, others]).toEqual(['AT RISK', 'd and e are unreachable.', []]);
+  expect([badge.label, headline, others]).toEqual(['AT RISK', 'd and e are unreachable.', []]);
 });
 
 test.each([

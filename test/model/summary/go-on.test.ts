@@ -24,7 +24,7 @@ function diagnoseLastStep(changes: Readonly<Record<string, MemberPlan>>) {
     }),
   }));
   const { badge, goOn } = getDiagnosis(viewOf([...samples.slice(0, -1), ...changed]));
-  return [badge.word, goOn?.word];
+  return [badge.label, goOn?.word];
 }
 
 const leaderless = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };

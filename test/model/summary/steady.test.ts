@@ -14,7 +14,7 @@ import { idOf, pageAfter } from '../samples.ts';
 /** The words of line 1, each once for as long as it stood. */
 function wordsOf(samples: readonly ClusterSample[]): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const words = samples.map((sample) => getDiagnosis(monitor.push(sample)).badge.word);
+  const words = samples.map((sample) => getDiagnosis(monitor.push(sample)).badge.label);
   return words.filter((word, at) => word !== words[at - 1]);
 }
 
@@ -82,9 +82,9 @@ test('hides minor findings while a member is down', () => {
 test('check starts a line with the same label as top for every cause', () => {
   for (const samples of Object.values(incidents).flat()) {
     const view = viewOf(samples);
-    const { word } = getDiagnosis(view).badge;
+    const { label } = getDiagnosis(view).badge;
     expect(formatCheckReport(view, { failOn: 'critical' }).split('\n').slice(0, 3).join('\n')).toMatch(
-      new RegExp(`^${word}[:,]`, 'm'),
+      new RegExp(`^${label}[:,]`, 'm'),
     );
   }
 });

@@ -152,7 +152,7 @@ describe('the leader', () => {
     expect(view.leader).toMatchObject({
       name: 'b',
       changes: 1,
-      changesSeconds: 8,
+      coveredSeconds: 8,
       last: { from: 'a', to: 'b' },
     });
     expect(view.leader.spans.map(({ name, fromAt, toAt }) => [name, (toAt - fromAt) / 1000])).toEqual([

@@ -33,7 +33,7 @@ describe.each(
     });
     const led = await untilLeaderShown(watched, cluster);
     expect(led.leader.changes).toBeGreaterThan(0);
-    expect(led.events).toContainEqual(expect.objectContaining({ about: 'leader' }));
+    expect(led.events).toContainEqual(expect.objectContaining({ category: 'leader' }));
 
     await restart(cluster, leader);
     const well = await watched.untilView('all well', (view) => isWell(view, options.members));

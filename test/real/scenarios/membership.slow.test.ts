@@ -61,4 +61,4 @@ describe.each(
 });
 
 const countMembershipEvents = ({ events }: ClusterView, { id }: LabMember): number =>
-  events.filter(({ about, subject }) => about === 'membership' && subject === id).length;
+  events.filter(({ category, subject }) => category === 'membership' && subject === id).length;

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { badgeWords } from '../../../src/model/summary/state-definition.ts';
+import type { badgeLabels } from '../../../src/model/summary/state-definition.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
@@ -86,7 +86,7 @@ export function row(label: string, sign: keyof typeof signs, more = ''): RegExp 
 }
 
 /** The verdict in line 1. */
-export const verdict = (word: (typeof badgeWords)[number]): RegExp => new RegExp(`^ ${word} `);
+export const verdict = (word: (typeof badgeLabels)[number]): RegExp => new RegExp(`^ ${word} `);
 
 /** The verdict HEALTHY, with a healthy row for each member. */
 export const healthy = ({ members }: LabCluster): RegExp[] => [

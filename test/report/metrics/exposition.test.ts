@@ -101,7 +101,7 @@ describe('a view as metrics', () => {
   });
 
   test('that is stale reports only that no member responds', async () => {
-    expect([...(await exposed(healthyView(), { silent: true }))]).toEqual(
+    expect([...(await exposed(healthyView(), { isStale: true }))]).toEqual(
       ['a', 'b', 'c'].map((name) => [`etcdoc_up${of(name)}`, 0]),
     );
   });

@@ -19,7 +19,7 @@ const text = Array.from({ length: 100_000 }, (_, at) => `line ${at}\n`).join('')
 type Read = { name: string; packing: string; text: string; fault?: string | undefined; why?: string };
 
 const faultOf = (error: unknown) => ({
-  fault: error instanceof InputError ? error.fault : undefined,
+  fault: error instanceof InputError ? error.kind : undefined,
   why: describeFileError(error),
 });
 
@@ -29,7 +29,7 @@ async function read(bytes: Buffer | string): Promise<Read[]> {
   const all: Read[] = [];
   try {
     for await (const content of openInputFiles(path)) {
-      const one: Read = { name: content.name.replace(path, 'FILE'), packing: content.packing.join(), text: '' };
+      const one: Read = { name: content.name.replace(path, 'FILE'), packing: content.formats.join(), text: '' };
       all.push(one);
       try {
         for await (const piece of content.bytes) one.text += piece.toString('latin1');
@@ -74,7 +74,7 @@ test('without the program the error says what to do', async () => {
   const none = (async function* () {})();
   const refusal = new InputError('refused', 'it is an xz file', { where: 'unpack it first', command: 'xz -dc FILE' });
   await expect(decompressWith('no-such-xz', none, refusal).next()).rejects.toMatchObject({
-    fault: 'refused',
+    kind: 'refused',
     message:
       'it is an xz file: unpack it first: xz -dc FILE (etcdoc does that automatically if no-such-xz is installed)',
   });

@@ -39,7 +39,7 @@ test('reassembles lines from any chunks and truncates long ones', () =>
       const last = expected.pop() ?? '';
       const lines = await Array.fromAsync(splitLineBatches(stream(pieces), 4));
       const of = (wanted: boolean) =>
-        lines.filter(({ isUnterminated }) => isUnterminated === wanted).flatMap((one) => one.texts);
+        lines.filter(({ isUnterminated }) => isUnterminated === wanted).flatMap((one) => one.lines);
       expect(of(false)).toEqual(expected.map((line) => line.slice(0, 5)));
       expect(of(true)).toEqual(last === '' ? [] : [last.slice(0, 5)]);
     }),

@@ -54,7 +54,7 @@ describe('the color', () => {
     ['is gray again after the alert', [since(45, { clearedAt: at - 25_000 })], ['spike 2', 'warning 4', 'spike 2']],
     [
       'is gray while the alert waits to clear',
-      [since(45, { goneAt: at - 25_000 })],
+      [since(45, { absentSince: at - 25_000 })],
       ['spike 2', 'warning 4', 'spike 2'],
     ],
     ['is not red below the critical threshold', [since(10, { severity: 'critical' })], ['spike 5', 'warning 3']],
@@ -71,7 +71,7 @@ describe('the color', () => {
   });
 
   test('follows the threshold alone while the config delays the alert', () => {
-    expect(runs(calm({ waits: { 'wal-fsync-p99': 600 } }), [0.001, 0.02])).toEqual(['calm 1', 'warning 1']);
+    expect(runs(calm({ alertDelays: { 'wal-fsync-p99': 600 } }), [0.001, 0.02])).toEqual(['calm 1', 'warning 1']);
   });
 
   test('of a failed poll is red only during the current outage', () => {

@@ -5,7 +5,7 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { AnyChart } from '../../../src/model/view/cause.ts';
 import { blankView, type ClusterView } from '../../../src/model/view/view.ts';
 import { pickNextChart, placeCharts } from '../../../src/ui/charts/charts.ts';
-import type { TerminalLook } from '../../../src/ui/pane.ts';
+import type { Display } from '../../../src/ui/pane.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { calmState, member, slowDisk, trendOf, view } from '../panes/stage.ts';
 import { drawChart } from './drawn-chart.ts';
@@ -54,12 +54,19 @@ describe.each(chartIds)('the chart %s', (id) => {
         fc.integer({ min: 20, max: 200 }),
         fc.integer({ min: 1, max: 40 }),
         fc.array(number, { maxLength: 80 }),
-        fc.constantFrom<TerminalLook['glyphs']>('ascii', 'block'),
+        fc.constantFrom<Display['glyphs']>('ascii', 'block'),
         fc.boolean(),
         (columns, rows, values, glyphs, autoScale) => {
-          const look = { glyphs, colors: 'none' } as const;
+          const display = { glyphs, colors: 'none' } as const;
           const state = { ...calmState, autoScale };
-          const lines = drawChart(id, { view: slowDisk(), trend: trendOf(values, [-2]), columns, rows, look, state });
+          const lines = drawChart(id, {
+            view: slowDisk(),
+            trend: trendOf(values, [-2]),
+            columns,
+            rows,
+            display,
+            state,
+          });
           expect(lines).toHaveLength(rows);
           expect(lines.filter((line) => line.length > columns)).toEqual([]);
           if (glyphs === 'ascii') expect(lines.join('')).toMatch(/^[\x20-\x7e]*$/);

@@ -6,6 +6,6 @@ import { stage } from '../panes/stage.ts';
 
 /** Returns the lines of a chart in the main chart pane. */
 export function drawChart(chart: AnyChart, given: Parameters<typeof stage>[0]): string[] {
-  const context = stage({ rows: 7, look: colorLook, ...given });
+  const context = stage({ rows: 7, display: colorLook, ...given });
   return linesOfPane(createElement(Chart, { context, placed: { pane: 'chart', chart } }), context.columns);
 }

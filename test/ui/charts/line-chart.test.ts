@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import { drawPlot } from '../../../src/ui/charts/line-chart.tsx';
-import type { PaneContext, TerminalLook } from '../../../src/ui/pane.ts';
+import type { Display, PaneContext } from '../../../src/ui/pane.ts';
 import { clusterView, memberView } from '../../model/views.ts';
 import { calmState, member, reading, slowDisk, textOf, trendOf, view } from '../panes/stage.ts';
 import { drawChart } from './drawn-chart.ts';
@@ -15,10 +15,10 @@ const trendsOf =
   (request) =>
     trendOf(values[request.metric as MetricId] ?? [])(request);
 
-function plot(values: Values, glyphs: TerminalLook['glyphs'] = 'block') {
+function plot(values: Values, glyphs: Display['glyphs'] = 'block') {
   const time = { columns: values.length, bucketSeconds: 4, stretch: 1 };
   const series = { parts: [values], combine: 'max', time, unit: 'count', tone: 'series' } as const;
-  const lines = drawPlot(series, { columns: values.length + 2, rows: 4, look: { glyphs, colors: 'none' } });
+  const lines = drawPlot(series, { columns: values.length + 2, rows: 4, display: { glyphs, colors: 'none' } });
   return textOf(lines).map((line) => line.trimEnd());
 }
 
@@ -101,7 +101,7 @@ describe('the database', () => {
 });
 
 test('a zoomed chart shows the selected member as a line', () => {
-  const state = { ...calmState, zoomed: true, selected: 'd2034aa1' };
+  const state = { ...calmState, zoomed: true, selectedId: 'd2034aa1' };
   const [title, top] = drawChart('fsync', { view: slowDisk(), state, trend: trendOf([0.05]) });
   expect(title).toBe('[3] WAL fsync p99 of cp-3 38.2 ms');
   expect(top).toMatch(/^ 50 ms +─$/);

@@ -13,7 +13,7 @@ import { plainLook } from '../drawn.ts';
 import { textOf } from '../panes/stage.ts';
 
 const scaleFor = (history: number, intervalSeconds = 2, max: number = maxSpanSeconds.chart) =>
-  fitTimeScale({ intervalSeconds, leader: { changes: 0, changesSeconds: history, spans: [] } }, 70, max);
+  fitTimeScale({ intervalSeconds, leader: { changes: 0, coveredSeconds: history, spans: [] } }, 70, max);
 
 test.each([
   [0, 105],
@@ -39,7 +39,7 @@ test('the axis has round times at their true columns, and marks where there is r
   const time = { columns: 60, bucketSeconds: 6, stretch: 1 };
   const axis = (...columns: number[]) => {
     const marks = columns.map((column) => ({ column, text: 'cp-2 down', tone: 'dim' as const }));
-    return textOf([drawAxis({ area: { columns: 62, rows: 1, look: plainLook }, time, marks })])[0];
+    return textOf([drawAxis({ area: { columns: 62, rows: 1, display: plainLook }, time, marks })])[0];
   };
   expect(axis()).toBe(`  ${'-6m'.padEnd(20)}${'-4m'.padEnd(20)}${'-2m'.padEnd(17)}now`);
   expect(axis(35, 30)).toMatch(/^ {2}-6m +-4m +cp-2 down \^ +-2m +now$/);

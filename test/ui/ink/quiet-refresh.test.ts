@@ -25,10 +25,10 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
   ) as unknown as NodeJS.WriteStream;
   const monitor = createMonitor({ windowSeconds: 60, memberSamples: 360 });
   const { host, tick } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
-  const look = { glyphs: 'block', colors: '256' } as const;
-  const tools = { quit: nothing, repaint: nothing, suspend: nothing, text: () => '' };
-  const screen = createScreen(host, { look, state: initialState, columns, rows, tools });
-  const app = render(createElement(App, { screen, keys: false, onStart: nothing, onResize: nothing }), {
+  const display = { glyphs: 'block', colors: '256' } as const;
+  const tools = { quit: nothing, repaint: nothing, suspend: nothing, renderText: () => '' };
+  const screen = createScreen(host, { display, state: initialState, columns, rows, tools });
+  const app = render(createElement(App, { screen, readsKeys: false, onStart: nothing, onResize: nothing }), {
     stdout,
     interactive: true,
     incrementalRendering: true,

@@ -15,7 +15,7 @@ const detailOf = (changes: Partial<MemberView>, sample: Partial<MemberView['samp
 };
 
 test('the member that is selected is shown, else the first', () => {
-  expect(detail({ state: { ...calmState, selected: 'd2034aa1' } })).toMatch(/^Member cp-3$[^~]*^ {2}state +SLOW$/m);
+  expect(detail({ state: { ...calmState, selectedId: 'd2034aa1' } })).toMatch(/^Member cp-3$[^~]*^ {2}state +SLOW$/m);
   expect(detail({})).toMatch(/^Member cp-1$/m);
 });
 

@@ -7,7 +7,7 @@ import { calmState, event, member, slowDisk, stage, textOf, tonesOf, view } from
 
 function linesOf(given: Partial<PaneContext> = {}) {
   const props = stage({ view: slowDisk(), rows: 8, columns: 100, ...given });
-  return listMemberEvents(props, 'd2034aa1').flatMap((entry) => drawMemberEvent(entry(), props.columns, props.look));
+  return listMemberEvents(props, 'd2034aa1').flatMap((entry) => drawMemberEvent(entry(), props.columns, props.display));
 }
 const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
 

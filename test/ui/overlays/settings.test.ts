@@ -18,11 +18,11 @@ function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
   };
   const { host } = hostOf(monitorOf([clusterView([memberView('cp-1')])]), { config, copy, ...given });
   const screen = createScreen(host, {
-    look: { glyphs: 'ascii', colors: 'none' },
+    display: { glyphs: 'ascii', colors: 'none' },
     state: initialState,
     columns: 100,
     rows: 30,
-    tools: { quit() {}, repaint() {}, suspend() {}, text: () => 'the screen' },
+    tools: { quit() {}, repaint() {}, suspend() {}, renderText: () => 'the screen' },
   });
   const press = (...more: readonly string[]) => {
     for (const key of more) screen.press(key);

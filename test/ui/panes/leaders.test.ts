@@ -10,7 +10,7 @@ test('each member has a bar for the time in which it led, and no bar means no le
     { fromAt: at - 200_000, toAt: at - 100_000 },
     { id: 'b', fromAt: at - 100_000, toAt: at },
   ];
-  const shown = view(members, { leader: { changes: 1, changesSeconds: 400, spans } });
+  const shown = view(members, { leader: { changes: 1, coveredSeconds: 400, spans } });
   expect(screen(drawLeaders(selectLeaders(stage({ view: shown, columns: 43 })))).split('\n')).toEqual([
     '[9] Leaders',
     `cp-1   ${'#'.repeat(16)}`,

@@ -58,7 +58,7 @@ export function view(members: readonly MemberView[], changes: Partial<ClusterVie
     freshness: { state: 'complete', completeAt: at },
     quorum: { state: 'ok', voters: members.length, healthy: members.length, needed: 2, canLose: 1 },
     leader: {
-      ...{ id, name, since, changes: 0, changesSeconds: 240 },
+      ...{ id, name, since, changes: 0, coveredSeconds: 240 },
       spans: [{ fromAt: since, toAt: at, id, name, term: 42n }],
     },
     ...{ revisionPerSecond: undefined, compactRevision: undefined, clusterVersion: undefined },
@@ -90,7 +90,7 @@ export function stage(changes: Partial<PaneContext> & { readonly view: ClusterVi
     state,
     columns: 80,
     rows: 4,
-    look: { glyphs: 'ascii', colors: 'none' },
+    display: { glyphs: 'ascii', colors: 'none' },
     now: at,
     ...changes,
   };

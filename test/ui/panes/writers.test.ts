@@ -106,7 +106,14 @@ test('Enter opens the selected writer even when light writers are hidden', () =>
   const state: UiState = { ...initialState, focus: 'writers', writers: { sort: 'writes', inverted: true } };
   const context: ReducerContext = {
     ...{ view, hasProblem: false, oldest: 0, newest: 30, newestAt: view.at, oldestAt: 0, numberAt: () => 30 },
-    ...{ visible: ['members', 'writers'], sortable: [], page: 5, diagnostics: [], actions: [], advised: undefined },
+    ...{
+      visiblePanes: ['members', 'writers'],
+      sortColumns: [],
+      pageRows: 5,
+      diagnostics: [],
+      actions: [],
+      advisedAction: undefined,
+    },
   };
   const opened = reduce(state, { kind: 'open' }, context);
   expect(opened.overlay).toEqual({ kind: 'writer', resource: 'pods', writer: 'often' });

@@ -15,10 +15,10 @@ export async function playTo(
   seconds: number,
   windowSeconds = 30,
   names: Readonly<Record<string, string>> = {},
-  reach?: ConnectionSettings,
+  connection?: ConnectionSettings,
 ): Promise<Monitor> {
   const replay = createReplay(join(recordings, `${recording}.ndjson.gz`), { speed: Number.POSITIVE_INFINITY });
-  const monitor = createMonitor({ windowSeconds, reach });
+  const monitor = createMonitor({ windowSeconds, connection });
   let first: number | undefined;
   for await (const sample of replay) {
     first ??= sample.mono;

@@ -115,13 +115,13 @@ export const systemd: DistributionProbe = {
 
 function evaluateUnit(host: HostFiles, unit: SystemdUnit, container: ContainerRun | undefined): DiscoveryOutcome {
   const containerFiles = container?.environmentFiles ?? [];
-  const denied = unit.denied ?? containerFiles.find((file) => host.check(file) === 'denied');
+  const denied = unit.deniedFile ?? containerFiles.find((file) => host.checkAccess(file) === 'denied');
   if (denied !== undefined) return toFailedOutcome(denied, { state: 'denied' });
-  const toAbsolute = (path: string) => (isAbsolute(path) ? path : join(unit.directory, path));
+  const toAbsolute = (path: string) => (isAbsolute(path) ? path : join(unit.workingDir, path));
   const { args, environment } = container ?? unit;
-  const read = resolveEtcdSettings(host, readFlags(args), environment, container?.hostPath ?? toAbsolute);
+  const read = resolveEtcdSettings(host, readFlags(args), environment, container?.toHostPath ?? toAbsolute);
   if (read.state === 'none') return read.outcome;
-  const missing = unit.missing ?? containerFiles.find((file) => !existsOnHost(host, file));
+  const missing = unit.missingFile ?? containerFiles.find((file) => !existsOnHost(host, file));
   // The file with the real address is missing, so the default address would be a guess.
   if (missing !== undefined && !read.settings['listen-client-urls'])
     return toMissingOutcome(`the environment file ${missing}`);
@@ -140,37 +140,37 @@ export const configFile: DistributionProbe = {
 /** Canonical Kubernetes: a file with the arguments of etcd, one per line. */
 export const canonicalK8s = createSnapProbe({
   id: 'k8s-snap',
-  args: '/var/snap/k8s/common/args',
+  argsDir: '/var/snap/k8s/common/args',
   data: '/var/snap/k8s/current',
   common: '/var/snap/k8s/common',
-  dqlite: '/var/snap/k8s/common/args/k8s-dqlite',
+  dqliteMarker: '/var/snap/k8s/common/args/k8s-dqlite',
   pairs: [toClientPair('/etc/kubernetes/pki/apiserver-etcd-client')],
 });
 
 /** MicroK8s uses dqlite, unless it is old or configured for etcd. */
 export const microk8s = createSnapProbe({
   id: 'microk8s',
-  args: '/var/snap/microk8s/current/args',
+  argsDir: '/var/snap/microk8s/current/args',
   data: '/var/snap/microk8s/current',
   common: '/var/snap/microk8s/common',
-  dqlite: '/var/snap/microk8s/current/var/kubernetes/backend',
+  dqliteMarker: '/var/snap/microk8s/current/var/kubernetes/backend',
   pairs: [],
 });
 
 type SnapDefinition = {
   readonly id: DistributionId;
-  readonly args: string;
+  readonly argsDir: string;
   /** The values of SNAP_DATA and SNAP_COMMON. */
   readonly data: string;
   readonly common: string;
   /** A path that exists when dqlite is used. */
-  readonly dqlite: string;
+  readonly dqliteMarker: string;
   readonly pairs: readonly ClientPair[];
 };
 
 function createSnapProbe(snap: SnapDefinition): DistributionProbe {
   const { id, pairs } = snap;
-  const path = `${snap.args}/etcd`;
+  const path = `${snap.argsDir}/etcd`;
   const probe = (host: HostFiles) => {
     if (usesDqlite(host, snap))
       return [{ path, outcome: notEtcd(`${distributionProfiles[id].name} uses dqlite instead of etcd`) }];
@@ -182,9 +182,9 @@ function createSnapProbe(snap: SnapDefinition): DistributionProbe {
 
 /** The API server's arguments decide, because etcd's arguments file remains after a switch to dqlite. */
 function usesDqlite(host: HostFiles, snap: SnapDefinition): boolean {
-  const servers = parseArgsFile(host.text(`${snap.args}/kube-apiserver`) ?? '', snap)['etcd-servers'];
+  const servers = parseArgsFile(host.text(`${snap.argsDir}/kube-apiserver`) ?? '', snap)['etcd-servers'];
   if (servers !== undefined) return servers.startsWith('unix:');
-  return existsOnHost(host, snap.dqlite) && !existsOnHost(host, `${snap.args}/etcd`);
+  return existsOnHost(host, snap.dqliteMarker) && !existsOnHost(host, `${snap.argsDir}/etcd`);
 }
 
 function parseArgsFile(text: string, { data, common }: SnapDefinition): Record<string, string> {

@@ -29,7 +29,7 @@ function evaluateProcess(host: HostFiles, process: Process): DiscoveryOutcome {
   if (environment === undefined && !hasConnectionFlags(flags))
     return { state: 'denied', reason: `permission denied: /proc/${process.pid}/environ` };
   const files = openProcessRoot(host, process);
-  const directory = host.link(`/proc/${process.pid}/cwd`);
+  const directory = host.readLink(`/proc/${process.pid}/cwd`);
   const toAbsolute = (path: string) => (directory === undefined || isAbsolute(path) ? path : join(directory, path));
   const effective = resolveEtcdSettings(files, flags, environment, toAbsolute);
   if (effective.state === 'none') return effective.outcome;

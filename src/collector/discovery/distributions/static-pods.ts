@@ -45,11 +45,11 @@ function createMarkerProbe(id: DistributionId, marker: string, path = etcdManife
   return { id, probe };
 }
 
-const etcdContainer = { pattern: /(^|\/)etcd$/, otherwise: 'has no container that starts etcd' };
+const etcdContainer = { pattern: /(^|\/)etcd$/, noMatchReason: 'has no container that starts etcd' };
 
 const evaluateManifest = (host: HostFiles, path: string): DiscoveryOutcome =>
-  evaluatePod(host, path, etcdContainer, ({ args, environment, hostPath }) =>
-    evaluateRead(host, resolveEtcdSettings(host, readFlags(args), environment, hostPath)),
+  evaluatePod(host, path, etcdContainer, ({ args, environment, toHostPath }) =>
+    evaluateRead(host, resolveEtcdSettings(host, readFlags(args), environment, toHostPath)),
   );
 
 /** kOps: etcd-manager runs several clusters, each with its own ports. The main one comes first. */
@@ -77,7 +77,7 @@ function probeKops(host: HostFiles): ProbedLocation[] {
   return found.length > 0 ? found : [{ path: `${manifestDir}/etcd-manager-main*`, outcome: absentOutcome }];
 }
 
-const managerContainer = { pattern: /etcd-manager/, otherwise: 'has no container that starts etcd-manager' };
+const managerContainer = { pattern: /etcd-manager/, noMatchReason: 'has no container that starts etcd-manager' };
 
 const evaluateManager = (host: HostFiles, path: string, port: number): DiscoveryOutcome =>
   evaluatePod(host, path, managerContainer, ({ args, environment }) => {
@@ -112,11 +112,11 @@ export const apiserver: DistributionProbe = {
   },
 };
 
-const apiserverContainer = { pattern: /--etcd-servers/, otherwise: 'has no --etcd-servers' };
+const apiserverContainer = { pattern: /--etcd-servers/, noMatchReason: 'has no --etcd-servers' };
 
 const evaluateApiserver = (host: HostFiles, path: string): DiscoveryOutcome =>
-  evaluatePod(host, path, apiserverContainer, ({ args, hostPath }) =>
-    evaluateFlags(host, splitShellArgs(args), hostPath),
+  evaluatePod(host, path, apiserverContainer, ({ args, toHostPath }) =>
+    evaluateFlags(host, splitShellArgs(args), toHostPath),
   );
 
 /** A container's whole command can be a single shell argument. */

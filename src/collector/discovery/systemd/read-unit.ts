@@ -7,13 +7,13 @@ export type SystemdUnit = {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  readonly directory: string;
+  readonly workingDir: string;
   /** The environment files that were read. */
   readonly environmentFiles: readonly string[];
   /** The first required environment file that does not exist, as written in the unit. */
-  readonly missing?: string | undefined;
+  readonly missingFile?: string | undefined;
   /** The first file that we lack permission to read. */
-  readonly denied?: string | undefined;
+  readonly deniedFile?: string | undefined;
 };
 
 /** Reads a service and its drop-ins. Returns undefined if the service is absent or masked. */
@@ -48,12 +48,12 @@ export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | 
     path,
     args: parseExecStart(getValues('ExecStart').at(-1) ?? '', { expand, environment }),
     environment,
-    directory: directory?.startsWith('/') ? directory : '/',
+    workingDir: directory?.startsWith('/') ? directory : '/',
     environmentFiles: read.map(({ file }) => file),
-    missing: getValues('EnvironmentFile').find(
+    missingFile: getValues('EnvironmentFile').find(
       (value) => !value.startsWith('-') && !expandFiles(value).some((file) => existsOnHost(host, file)),
     ),
-    denied: denied[0],
+    deniedFile: denied[0],
   };
 }
 
@@ -116,17 +116,18 @@ function findUnitFiles(host: HostFiles, requestedName: string): UnitFiles | unde
 }
 
 const findUnitPath = (host: HostFiles, name: string | undefined): string | undefined =>
-  unitDirs.map((directory) => `${directory}/${name}`).find((file) => host.link(file) ?? host.stat(file));
+  unitDirs.map((directory) => `${directory}/${name}`).find((file) => host.readLink(file) ?? host.stat(file));
 
 /** Maps `etcd@a.service` to `etcd@.service`. */
 const toTemplateName = (name: string): string | undefined =>
   /@./.test(name) ? name.replace(/@.*\./, '@.') : undefined;
 
-const isMasked = (host: HostFiles, path: string): boolean => host.link(path) === '/dev/null' || host.text(path) === '';
+const isMasked = (host: HostFiles, path: string): boolean =>
+  host.readLink(path) === '/dev/null' || host.text(path) === '';
 
 /** Returns the unit that this file links to, or undefined if it is not a symlink into the search path. */
 function resolveAlias(host: HostFiles, path: string): string | undefined {
-  const [, directory, name] = /^(.*)\/([^/]+)$/.exec(host.link(path) ?? '') ?? [];
+  const [, directory, name] = /^(.*)\/([^/]+)$/.exec(host.readLink(path) ?? '') ?? [];
   const isUnit =
     directory !== undefined && (directory === '' || unitDirs.some((unitDir) => directory.endsWith(unitDir)));
   return isUnit && !name?.includes('@.') ? name : undefined;

@@ -20,14 +20,14 @@ export function readBoltFile(source: BoltSource, bytes: number) {
     /** Visits every bucket in key order, and yields after each page. Call it only once. */
     read: (visit: VisitBucket) => readAll(pages, meta, visit),
     /** Reads only a few pages. Returns undefined if the bucket is empty or unreadable. */
-    lastKey: (bucket: string) => readLastKey(openPages(source, meta, bytes), meta.root, bucket),
+    readLastKey: (bucket: string) => readLastKey(openPages(source, meta, bytes), meta.rootPage, bucket),
     /** Reads only a few pages. Returns undefined if they are corrupt. */
-    bucketNames: () => readNames(openPages(source, meta, bytes), meta.root),
+    readBucketNames: () => readNames(openPages(source, meta, bytes), meta.rootPage),
     /** `usedBytes` and `faults` are only complete after `read` has finished. */
-    usedBytes: () => (pages.used() + 2) * meta.pageBytes,
+    usedBytes: () => (pages.countRead() + 2) * meta.pageBytes,
     faults: pages.faults,
     /** Whether a transaction has committed since the file was opened, which makes the data read inconsistent. */
-    hasChanged: () => readMetas(readMetaRegion(source))[0]?.transaction !== meta.transaction,
+    hasChanged: () => readMetas(readMetaRegion(source))[0]?.txId !== meta.txId,
   };
 }
 
@@ -38,21 +38,21 @@ function readMetaRegion(source: BoltSource): Buffer {
 
 type Bucket = { readonly name: string; readonly root: number; readonly inline: Buffer };
 
-function* readAll(pages: BoltPages, { root, freelist }: BoltMeta, visit: VisitBucket): Generator<void> {
-  const buckets = yield* readBuckets(pages, root);
+function* readAll(pages: BoltPages, { rootPage, freelistPage }: BoltMeta, visit: VisitBucket): Generator<void> {
+  const buckets = yield* readBuckets(pages, rootPage);
   for (const { name, root: bucketRoot, inline } of buckets) {
     const visitEntry = visit(name);
-    if (bucketRoot === 0) walkInline(pages, inline, root, visitEntry);
+    if (bucketRoot === 0) walkInline(pages, inline, rootPage, visitEntry);
     else yield* walk(pages, bucketRoot, visitEntry);
   }
-  if (freelist !== undefined) checkFreelist(pages, freelist);
+  if (freelistPage !== undefined) checkFreelist(pages, freelistPage);
 }
 
 /** Each bucket value has a root page u64 and a sequence u64. If the root is 0, an inline page follows. */
 function* readBuckets(pages: BoltPages, root: number): Generator<void, readonly Bucket[]> {
   const buckets: Bucket[] = [];
   yield* walk(pages, root, (key, value, isBucket) => {
-    if (!isBucket || value.length < 16) pages.report(root, 'it contains an entry that is not a bucket');
+    if (!isBucket || value.length < 16) pages.reportFault(root, 'it contains an entry that is not a bucket');
     else {
       const inline = Buffer.from(value.subarray(16));
       buckets.push({ name: key.toString('latin1'), root: readUint64(value, 0), inline });
@@ -85,7 +85,7 @@ function checkFreelist(pages: BoltPages, id: number): void {
   const count = isLong ? readUint64(page.bytes, pageHeaderBytes) : page.count;
   const idsOffset = pageHeaderBytes + (isLong ? 8 : 0);
   if (page.kind !== 'freelist' || idsOffset + count * 8 > page.bytes.length)
-    pages.report(id, 'it is not a freelist page');
+    pages.reportFault(id, 'it is not a freelist page');
   else for (let i = 0; i < count; i += 1) pages.claim(readUint64(page.bytes, idsOffset + i * 8));
 }
 
@@ -102,7 +102,7 @@ function* walk(pages: BoltPages, root: number, visit: VisitElement, leaves: 'all
       const children = claimChildren(page, id, pages);
       stack.push(...(leaves === 'last' ? children.slice(-1) : children.reverse()));
     } else if (page?.kind === 'leaf') visitLeaf(page, id);
-    else if (page) pages.report(id, 'it has the wrong page type');
+    else if (page) pages.reportFault(id, 'it has the wrong page type');
     yield;
   }
 }
@@ -110,14 +110,14 @@ function* walk(pages: BoltPages, root: number, visit: VisitElement, leaves: 'all
 /** Visits a small bucket that is stored inline in its parent's value. */
 function walkInline(pages: BoltPages, bytes: Buffer, parentPage: number, visit: VisitElement): void {
   const count = bytes.length < pageHeaderBytes ? 0 : bytes.readUInt16LE(10);
-  if (bytes.length < pageHeaderBytes + count * 16) pages.report(parentPage, 'a bucket in it is corrupt');
+  if (bytes.length < pageHeaderBytes + count * 16) pages.reportFault(parentPage, 'a bucket in it is corrupt');
   else createLeafVisitor(pages, visit)({ kind: 'leaf', count, bytes }, parentPage);
 }
 
 /** A branch element is pos u32, ksize u32, page u64. Skips pages that are already referenced. */
 function claimChildren({ count, bytes }: BoltPage, id: number, pages: BoltPages): number[] {
   const children: number[] = [];
-  if (count === 0) pages.report(id, 'it is an empty branch page');
+  if (count === 0) pages.reportFault(id, 'it is an empty branch page');
   for (let i = 0; i < count; i += 1) {
     const child = readUint64(bytes, pageHeaderBytes + i * 16 + 8);
     if (pages.claim(child)) children.push(child);
@@ -136,11 +136,11 @@ function createLeafVisitor(pages: BoltPages, visit: VisitElement): (page: BoltPa
       const keyEnd = start + bytes.readUInt32LE(element + 8);
       const end = keyEnd + bytes.readUInt32LE(element + 12);
       if (end > bytes.length) {
-        pages.report(id, 'an entry extends beyond the page');
+        pages.reportFault(id, 'an entry extends beyond the page');
         continue;
       }
       const key = bytes.subarray(start, keyEnd);
-      if (previous.length > 0 && previous.compare(key) >= 0) pages.report(id, 'its keys are out of order');
+      if (previous.length > 0 && previous.compare(key) >= 0) pages.reportFault(id, 'its keys are out of order');
       previous = key;
       visit(key, bytes.subarray(keyEnd, end), (bytes.readUInt32LE(element) & 1) === 1);
     }

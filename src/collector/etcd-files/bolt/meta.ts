@@ -1,12 +1,12 @@
 export type BoltMeta = {
   readonly pageBytes: number;
-  readonly root: number;
+  readonly rootPage: number;
   /** Undefined if the freelist is not persisted, which is how etcd configures bbolt. */
-  readonly freelist: number | undefined;
+  readonly freelistPage: number | undefined;
   /** The high-water mark. Pages from this ID on have never been written. */
-  readonly pages: number;
+  readonly pageCount: number;
   /** Identifies the last write transaction. */
-  readonly transaction: number;
+  readonly txId: number;
 };
 
 /** A page header is id u64, flags u16, count u16, overflow u32. */
@@ -34,7 +34,7 @@ export function readMetas(head: Buffer): BoltMeta[] {
   const second = sizes
     .map((size) => readMeta(head, size))
     .find((meta, i) => meta !== undefined && meta.pageBytes === sizes[i]);
-  return [first, second].filter((meta) => meta !== undefined).toSorted((a, b) => b.transaction - a.transaction);
+  return [first, second].filter((meta) => meta !== undefined).toSorted((a, b) => b.txId - a.txId);
 }
 
 /** Recognizes a bbolt file by its page headers, even if its meta pages are corrupt. */
@@ -63,10 +63,10 @@ function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
   const freelist = meta.readBigUInt64LE(32);
   return {
     pageBytes,
-    root: readUint64(meta, 16),
-    freelist: freelist === noFreelist ? undefined : Number(freelist),
-    pages: readUint64(meta, 40),
-    transaction: readUint64(meta, 48),
+    rootPage: readUint64(meta, 16),
+    freelistPage: freelist === noFreelist ? undefined : Number(freelist),
+    pageCount: readUint64(meta, 40),
+    txId: readUint64(meta, 48),
   };
 }
 

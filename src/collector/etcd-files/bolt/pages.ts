@@ -2,7 +2,7 @@ import { readSync } from 'node:fs';
 import { type BoltMeta, pageHeaderBytes, readUint64 } from './meta.ts';
 
 /** An in-memory part of a database. */
-type BufferedPart = { readonly at: number; readonly bytes: Buffer };
+type BufferedPart = { readonly offset: number; readonly bytes: Buffer };
 
 /** A file descriptor, or the parts of a database that are in memory. */
 export type BoltSource = number | readonly BufferedPart[];
@@ -26,8 +26,8 @@ const maxOverflowBytes = 64 * 1024 * 1024;
 
 const maxReadAheadBytes = 256 * 1024;
 
-export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fileBytes: number) {
-  const pagesInFile = Math.min(pages, Math.ceil(fileBytes / pageBytes));
+export function openPages(source: BoltSource, { pageBytes, pageCount }: BoltMeta, fileBytes: number) {
+  const pagesInFile = Math.min(pageCount, Math.ceil(fileBytes / pageBytes));
   /** One bit per referenced page. */
   const claimed = new Uint8Array(Math.ceil(pagesInFile / 8));
   const firstFaults: PageFault[] = [];
@@ -44,7 +44,7 @@ export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fi
   const claim = (page: number): boolean => {
     const [offset, bit] = [Math.floor(page / 8), 1 << (page % 8)];
     const bits = claimed[offset] ?? 0;
-    if (page < 2 || page >= pages) reportFault(page, 'the page number is out of range');
+    if (page < 2 || page >= pageCount) reportFault(page, 'the page number is out of range');
     else if (page >= pagesInFile) reportFault(page, 'it is beyond the end of the file');
     else if (bits & bit) reportFault(page, 'it is referenced twice');
     else {
@@ -72,7 +72,7 @@ export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fi
   return {
     /** Marks a page as referenced. Returns false if it is out of range or already referenced. */
     claim,
-    report: reportFault,
+    reportFault,
     /** Reports a fault and returns undefined if the page is corrupt. */
     read: (page: number) => {
       const start = readBytes(page, pageBytes);
@@ -95,13 +95,13 @@ export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fi
     /** Counts every fault, but retains only the first few. */
     faults: () => ({ count: faultCount, first: firstFaults }),
     /** The number of pages read, including overflow pages. */
-    used: () => pagesRead,
+    countRead: () => pagesRead,
   };
 }
 
 /** Returns the number of bytes read. */
 export function readBoltSource(source: BoltSource, into: Buffer, length: number, offset: number): number {
   if (typeof source === 'number') return readSync(source, into, 0, length, offset);
-  const part = source.findLast((candidate) => candidate.at <= offset);
-  return part === undefined ? 0 : part.bytes.subarray(offset - part.at, offset - part.at + length).copy(into);
+  const part = source.findLast((candidate) => candidate.offset <= offset);
+  return part === undefined ? 0 : part.bytes.subarray(offset - part.offset, offset - part.offset + length).copy(into);
 }

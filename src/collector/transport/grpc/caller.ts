@@ -17,7 +17,7 @@ export type ClientContext = {
   readonly tokens: TokenCache;
   /** Aborts every call that has no signal of its own. */
   readonly signal?: AbortSignal | undefined;
-  readonly onLost?: (() => void) | undefined;
+  readonly onDisconnect?: (() => void) | undefined;
 };
 
 /** `seconds` excludes the time to connect. */

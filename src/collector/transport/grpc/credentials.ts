@@ -36,7 +36,7 @@ export function createTokenCache(
         rejection = undefined;
         return lastToken;
       } catch (caught) {
-        const error = addHint(caught, user.doubt);
+        const error = addHint(caught, user.pitfall);
         if (tokenRequest === pending) tokenRequest = undefined;
         if (error instanceof EtcdError && error.kind === 'auth') rejection = { error, at: now() };
         throw error;

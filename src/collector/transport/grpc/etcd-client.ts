@@ -94,7 +94,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       return { from: toResponder(header), revision: header?.revision ?? 0n, count: Number(count), kvs, more };
     },
     /** A timed linearizable read of one key, which also shows whether consistent reads work. */
-    getLatest: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
+    getLinearizable: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
       const request = { key, limit: 1n, serializable: false, want: 'sizes' } as const;
       const { message, seconds } = await sendToMember(rpcs.get(request), deadlineMs, signal);
       const found: KeyWithValue | undefined = message.kvs[0];
@@ -104,10 +104,10 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     watch: async (
       range: KeyRange,
       onWrites: (writes: readonly KeyWrite[]) => void,
-      { forMs, deadlineMs, signal }: WatchOptions,
+      { durationMs, deadlineMs, signal }: WatchOptions,
     ) => {
-      const watch = rpcs.watch(range, forMs, (response) => onWrites(toWrites(response)));
-      await send(watch, forMs + deadlineMs, signal);
+      const watch = rpcs.watch(range, durationMs, (response) => onWrites(toWrites(response)));
+      await send(watch, durationMs + deadlineMs, signal);
     },
     /**
      * Streams the member's database, followed by its 32-byte SHA-256. While `onPart` is pending, the member waits and
@@ -116,14 +116,14 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
      */
     snapshot: async (
       onPart: (part: SnapshotPart) => Promise<void>,
-      { silenceMs, signal }: { silenceMs: number; signal?: AbortSignal | undefined },
+      { idleTimeoutMs, signal }: { idleTimeoutMs: number; signal?: AbortSignal | undefined },
     ) => {
       const snapshot = rpcs.snapshot(async ({ blob: bytes, remainingBytes }, { suspend }) => {
         // A member that cannot read its database sends empty parts forever. They must not reset the timeout.
         if (bytes.length === 0) return;
         await suspend(() => onPart({ bytes, remainingBytes: Number(remainingBytes) }));
       });
-      await sendToMember(snapshot, silenceMs, signal);
+      await sendToMember(snapshot, idleTimeoutMs, signal);
     },
     hashKv: async (revision: bigint, deadlineMs: number, signal?: AbortSignal) => {
       const { message } = await sendToMember(rpcs.hashKV({ revision }), deadlineMs, signal);
@@ -146,7 +146,7 @@ export type ValuesRequest = Pick<RangeRequest, 'key' | 'end' | 'revision' | 'min
   readonly want?: RangeRequest['want'];
 };
 
-type WatchOptions = { forMs: number; deadlineMs: number; signal?: AbortSignal | undefined };
+type WatchOptions = { durationMs: number; deadlineMs: number; signal?: AbortSignal | undefined };
 type KeysRequest = KeyRange & { readonly limit: number; readonly want: RangeRequest['want'] };
 
 function toWrites({ events, canceled, cancelReason }: WatchResponse): readonly KeyWrite[] {

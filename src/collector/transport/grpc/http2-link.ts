@@ -27,13 +27,13 @@ type OpenSession = { readonly http2: ClientHttp2Session; readonly connection: Ht
 type LinkOptions = {
   readonly dialTimeoutMs: number;
   /** Called when the server or the network closes the connection. */
-  readonly onLost?: (() => void) | undefined;
+  readonly onDisconnect?: (() => void) | undefined;
   readonly certRefreshMs?: number | undefined;
 };
 
 /** Each new connection uses the current TLS files. */
 export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
-  const { dialTimeoutMs, onLost, certRefreshMs = 60_000 } = options;
+  const { dialTimeoutMs, onDisconnect, certRefreshMs = 60_000 } = options;
   let session: Promise<OpenSession> | undefined;
   let connecting = new AbortController();
   let hasReceivedData = false;
@@ -90,7 +90,7 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
       hasReceivedData = true;
     });
     http2.once('close', () => {
-      if (!dropped.aborted) onLost?.();
+      if (!dropped.aborted) onDisconnect?.();
     });
     http2.unref();
     const request: Http2Connection['request'] = (method, path, headers) => {

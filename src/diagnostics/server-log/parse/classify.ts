@@ -39,13 +39,13 @@ export function createLineClassifier(
   const etcdWriters = new Set<string>();
   const crashes = new Map<string, Crash>();
 
-  function isFromEtcd({ program, writer }: PendingLine, { author, crash }: ParsedLogLine): boolean {
+  function isFromEtcd({ program, writer }: PendingLine, { author, crashRank }: ParsedLogLine): boolean {
     if (program === undefined) return author !== 'other';
     if (program.kind !== 'unknown')
       return program.kind === 'etcd' || (program.kind === 'embedding' && author !== 'other');
     return (
       author === 'etcd' ||
-      (etcdWriters.has(writer) && (!isSharedLogger(program.name) || (crash ?? loggedCrashRank) !== loggedCrashRank))
+      (etcdWriters.has(writer) && (!isSharedLogger(program.name) || (crashRank ?? loggedCrashRank) !== loggedCrashRank))
     );
   }
 
@@ -73,11 +73,11 @@ export function createLineClassifier(
       const at = times.resolve(line, program === 'systemd' || program === 'kernel' || text.includes('(total time: '));
       emit({ kind: 'other', text: copyString(text.slice(0, maxOtherLineChars)), program, source, at });
     } else if (parsed.line === undefined)
-      emit({ kind: 'unread', why: parsed.reason ?? 'form', lineNumber, source, at: times.resolve(line, true) });
+      emit({ kind: 'unread', reason: parsed.reason ?? 'form', lineNumber, source, at: times.resolve(line, true) });
     else {
       const { level, message, fields } = parsed.line;
-      const isCut = parsed.reason === undefined ? undefined : true;
-      emit({ kind: 'etcd', line: { at: times.resolve(line, true), level, message, fields }, source, isCut });
+      const isTruncated = parsed.reason === undefined ? undefined : true;
+      emit({ kind: 'etcd', line: { at: times.resolve(line, true), level, message, fields }, source, isTruncated });
     }
   }
 
@@ -92,8 +92,10 @@ export function createLineClassifier(
   function enqueue(line: PendingLine): void {
     const { parsed, text } = line;
     detectEtcd(line);
-    if (parsed === undefined && /^-- (?:Logs|Journal) begins? at /.test(text)) times.readHeader(text.slice(0, 200));
-    if (parsed?.line !== undefined && (parsed.crash !== undefined || crashes.size > 0)) trackCrash(line, parsed.crash);
+    if (parsed === undefined && /^-- (?:Logs|Journal) begins? at /.test(text))
+      times.readJournalHeader(text.slice(0, 200));
+    if (parsed?.line !== undefined && (parsed.crashRank !== undefined || crashes.size > 0))
+      trackCrash(line, parsed.crashRank);
     times.lookAhead(line);
     pending.push(line);
     size += text.length;
@@ -115,7 +117,7 @@ export function createLineClassifier(
       const source = meta.source === undefined ? undefined : names.internSource(meta.source);
       const writer = (program ?? source) === undefined ? '' : `${source} ${program?.name} ${meta.pid}`;
       const reason = meta.truncation;
-      const parsed = reason === 'too-long' ? { ...input, line: undefined, reason, crash: undefined } : input;
+      const parsed = reason === 'too-long' ? { ...input, line: undefined, reason, crashRank: undefined } : input;
       const inner = parsed === undefined ? parseKlogTimestamp(text) : parsed.time;
       enqueue({ text, lineNumber: meta.lineNumber, program, source, writer, parsed, inner, outer: meta.time });
     },

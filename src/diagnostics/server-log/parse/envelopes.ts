@@ -31,7 +31,7 @@ const envelopes: readonly Envelope[] = [
   {
     regex: anchor(`(?<time>${isoTime}) (?<stream>std(?:err|out)) (?<mark>[FP])(?: |$)`),
     unwrap(rest, meta, { groups }) {
-      meta.isPart = groups?.mark === 'P';
+      meta.isPartial = groups?.mark === 'P';
       return rest;
     },
   },
@@ -106,7 +106,7 @@ export function stripEnvelope(text: string, meta: LineMeta): string | LogObject 
       meta.stream = groups.stream;
       const timestamp = groups.time === undefined ? undefined : findTimestamp(groups.time);
       // The inner timestamp is closer to the event, but can lack a time zone.
-      if (timestamp !== undefined && (timestamp.offset !== undefined || meta.time?.offset === undefined))
+      if (timestamp !== undefined && (timestamp.offsetMs !== undefined || meta.time?.offsetMs === undefined))
         meta.time = timestamp;
     }
     const rest = text.slice(match[0].length);

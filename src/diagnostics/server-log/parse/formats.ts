@@ -15,7 +15,7 @@ export type ParsedLogLine = {
   readonly reason?: UnparsedReason | undefined;
   /** `etcd` if only etcd writes such a line, and `other` if etcd does not write this format by default. */
   readonly author?: 'etcd' | 'other' | undefined;
-  readonly crash?: number | undefined;
+  readonly crashRank?: number | undefined;
 };
 
 const levels = new Map<string, LogLine['level']>([
@@ -56,10 +56,10 @@ export function parseTextLine(text: string, meta: LineMeta): ParsedLogLine | und
   }
   const [, time = '', message] = (meta.program === 'k3s' && k3sFatal.exec(text)) || [];
   if (message !== undefined) return parseMessage(`k3s, and etcd in it: ${message}`, 'fatal', time, meta);
-  const crash = rankCrashLine(text);
-  if (crash === undefined) return undefined;
+  const crashRank = rankCrashLine(text);
+  if (crashRank === undefined) return undefined;
   const { line, reason } = parseMessage(text.trim(), 'fatal', '', meta);
-  return { line, reason, crash };
+  return { line, reason, crashRank };
 }
 
 /** 3.3 and older write only the message to the journal, which stores time and level separately. */
@@ -91,7 +91,7 @@ function parseMessage(rest: string, levelName: string, timeText: string, meta: L
   if (isLost || message === '' || (reason !== undefined && level !== 'fatal' && !message.includes(' ')))
     return { line: undefined, time, author, reason: reason ?? 'cut' };
   const line = { level, message: copyString(redact(message)), fields: {} };
-  return { line, time, author, reason, crash: level === 'fatal' ? loggedCrashRank : undefined };
+  return { line, time, author, reason, crashRank: level === 'fatal' ? loggedCrashRank : undefined };
 }
 
 function parseConsole(rest: string, level: string, ts: string, meta: LineMeta): ParsedLogLine | undefined {
@@ -125,7 +125,7 @@ export function parseZapLine(object: LogObject, reason?: UnparsedReason, isEtcd 
     return { line: undefined, time, reason: reason ?? 'form', author: author === 'etcd' ? author : undefined };
   }
   const line = { level: parseLevel(level), message: redact(msg), fields };
-  return { line, time, author, reason, crash: line.level === 'fatal' ? loggedCrashRank : undefined };
+  return { line, time, author, reason, crashRank: line.level === 'fatal' ? loggedCrashRank : undefined };
 }
 
 function guessAuthor({ level, ts }: LogObject, fields: LogLine['fields']): ParsedLogLine['author'] {

@@ -14,7 +14,7 @@ export type LineMeta = {
   truncation: UnparsedReason | undefined;
   /** For a long line that was split, the stream of this part and whether more parts follow. */
   stream: string | undefined;
-  isPart: boolean;
+  isPartial: boolean;
 };
 
 export const createLineMeta = (lineNumber: number, truncation?: UnparsedReason): LineMeta => ({
@@ -26,7 +26,7 @@ export const createLineMeta = (lineNumber: number, truncation?: UnparsedReason):
   isSyslog: false,
   truncation,
   stream: undefined,
-  isPart: false,
+  isPartial: false,
 });
 
 /** The names by which an envelope identifies the writer of a line. */

@@ -16,7 +16,7 @@ type EtcdEntry = BaseEntry & {
   readonly kind: 'etcd';
   readonly line: LogLine;
   /** A truncated line has its level, time and message, but can lack fields. */
-  readonly isCut?: boolean | undefined;
+  readonly isTruncated?: boolean | undefined;
 };
 
 /** A line from another program, such as systemd, the kernel or the API server. */
@@ -32,7 +32,7 @@ type OtherEntry = BaseEntry & {
 /** A line that looks like etcd's but could not be parsed. */
 type UnparsedEntry = BaseEntry & {
   readonly kind: 'unread';
-  readonly why: UnparsedReason;
+  readonly reason: UnparsedReason;
   /** 1-based. */
   readonly lineNumber: number;
   readonly at?: number | undefined;
@@ -58,5 +58,5 @@ export function parseLogTime(text: string, now = Date.now()): number | undefined
   const timestamp = findTimestamp(text);
   if (timestamp === undefined) return undefined;
   const clockMs = inferYear(timestamp, now - 182 * dayMs);
-  return clockMs - (timestamp.offset ?? getLocalOffset(clockMs));
+  return clockMs - (timestamp.offsetMs ?? getLocalOffset(clockMs));
 }

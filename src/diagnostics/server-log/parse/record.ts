@@ -89,7 +89,7 @@ export function unwrapRecord(record: LogObject, meta: LineMeta): string | LogObj
     record.log === line &&
     record.time !== undefined &&
     Object.keys(record).length <= (record.attrs ? 4 : 3);
-  meta.isPart = isDocker
+  meta.isPartial = isDocker
     ? !line.endsWith('\n')
     : /^(?:P|true|line-max)$/.test(part ?? '') && getText('last') !== 'true';
   return line;

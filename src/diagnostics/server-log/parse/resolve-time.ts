@@ -15,7 +15,7 @@ export type LineTimestamps = { readonly inner: LogTimestamp | undefined; readonl
 export type TimeResolver = {
   /** Learns from a line that is still buffered. */
   readonly lookAhead: (timestamps: LineTimestamps) => void;
-  readonly readHeader: (text: string) => void;
+  readonly readJournalHeader: (text: string) => void;
   /** Returns epoch ms, and must be called in line order. Assumptions are noted only for relevant lines. */
   readonly resolve: (timestamps: LineTimestamps, isRelevant: boolean) => number | undefined;
   readonly notes: () => readonly string[];
@@ -37,7 +37,7 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
 
   function learnZones({ inner, outer }: LineTimestamps, isLookahead: boolean): void {
     const shift = inner && outer && getZoneShift(inner, outer);
-    let [innerOffset, outerOffset] = [inner?.offset, outer?.offset];
+    let [innerOffset, outerOffset] = [inner?.offsetMs, outer?.offsetMs];
     if (shift !== undefined && innerOffset !== undefined) outerOffset ??= innerOffset - shift;
     if (shift !== undefined && outerOffset !== undefined) innerOffset ??= outerOffset + shift;
     learned.inner = isLookahead ? (learned.inner ?? innerOffset) : (innerOffset ?? learned.inner);
@@ -90,21 +90,23 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
       const last = inferYear(timestamp, span?.last ?? end.at);
       span = { first: span?.first ?? last, last, latest: Math.max(last, span?.latest ?? last) };
     },
-    readHeader(text) {
+    readJournalHeader(text) {
       const [first, last] = text.split(/, ends? at /, 2).map(findTimestamp);
       if (first === undefined) return;
       const at = last?.clockMs ?? first.clockMs + 364 * dayMs;
       if (last !== undefined || at < end.at) end = { at, basis: 'the journal header' };
-      learned.outer ??= (last ?? first).offset;
+      learned.outer ??= (last ?? first).offsetMs;
     },
     resolve(timestamps, isRelevant) {
       learnYear(timestamps, false);
       learnZones(timestamps, false);
       const { inner, outer } = timestamps;
-      if (inner?.offset !== undefined) return inner.clockMs - inner.offset;
+      if (inner?.offsetMs !== undefined) return inner.clockMs - inner.offsetMs;
       const shift = inner && outer && getZoneShift(inner, outer);
-      if (outer?.offset !== undefined)
-        return (inner && shift !== undefined ? inferYear(inner, outer.clockMs) - shift : outer.clockMs) - outer.offset;
+      if (outer?.offsetMs !== undefined)
+        return (
+          (inner && shift !== undefined ? inferYear(inner, outer.clockMs) - shift : outer.clockMs) - outer.offsetMs
+        );
       if (inner === undefined) return outer && applyZone(applyYear(outer, isRelevant), learned.outer, isRelevant);
       return applyInnerZone(applyYear(inner, isRelevant), shift, isRelevant);
     },

@@ -25,7 +25,7 @@ const nulRun = '\0'.repeat(8);
 
 /** Splits text into records. Most are one line, some span several, and one line of JSON can hold millions. */
 export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
-  const joiner = createWrapJoiner((line, number) => unwrapper.line(line, createLineMeta(number)));
+  const joiner = createWrapJoiner((line, number) => unwrapper.addLine(line, createLineMeta(number)));
   let block: BlockParser | undefined;
   let width: number | undefined;
   let lines: string[] = [];
@@ -45,12 +45,12 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
     lineNumber += 1;
     if (block === undefined ? joiner.consume(line, width) : block.consume(line, lineNumber)) return;
     endRecord();
-    if (isJsonDocumentStart(line)) block = createJsonDocument(unwrapper.text);
-    else if (isJournalEntryStart(line)) block = createJournalParser(unwrapper.record);
+    if (isJsonDocumentStart(line)) block = createJsonDocument(unwrapper.addText);
+    else if (isJournalEntryStart(line)) block = createJournalParser(unwrapper.addRecord);
     if (block?.consume(line, lineNumber)) return;
     const header = lineNumber <= maxHeaderLine ? parseTableHeader(line) : undefined;
     if (header === undefined) joiner.begin(line, lineNumber);
-    else block = createTableParser(header, unwrapper.record, unwrapper.text);
+    else block = createTableParser(header, unwrapper.addRecord, unwrapper.addText);
   }
 
   function flushBatch(): void {
@@ -68,8 +68,8 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
     joiner.end();
     lineNumber += 1;
     const head = takeLineHead(partial);
-    if (/^\s*[[{]\s*["[{]/.test(head)) overflow = createJsonDocument(unwrapper.text);
-    else unwrapper.line(stripFormatting(head), createLineMeta(lineNumber, 'too-long'));
+    if (/^\s*[[{]\s*["[{]/.test(head)) overflow = createJsonDocument(unwrapper.addText);
+    else unwrapper.addLine(stripFormatting(head), createLineMeta(lineNumber, 'too-long'));
     overflow ??= { write: () => undefined, end: () => undefined };
     overflow.write(partial, lineNumber);
     partial = '';

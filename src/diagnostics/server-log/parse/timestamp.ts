@@ -5,7 +5,7 @@ export type LogTimestamp = {
   readonly clockMs: number;
   readonly hasYear: boolean;
   /** Positive east of UTC. */
-  readonly offset: number | undefined;
+  readonly offsetMs: number | undefined;
 };
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
@@ -28,7 +28,7 @@ const unixTime = /^(\d{9,10})(?:\.(\d{1,9})|(\d{3})(?:\d{3}){0,2})?\b/;
 export function findTimestamp(text: string): LogTimestamp | undefined {
   if (commonIso.test(text)) return parseCommonIso(text);
   const unix = unixTime.exec(text);
-  if (unix) return { clockMs: Number(unix[1]) * 1000 + fractionToMs(unix[2] ?? unix[3]), hasYear: true, offset: 0 };
+  if (unix) return { clockMs: Number(unix[1]) * 1000 + fractionToMs(unix[2] ?? unix[3]), hasYear: true, offsetMs: 0 };
   const date = numericDate.exec(text);
   if (date) return buildTimestamp(date[1], Number(date[2]), date[3], date, 4, parseZone(date[8]));
   const named = namedMonth.exec(text);
@@ -48,7 +48,7 @@ function parseCommonIso(text: string): LogTimestamp | undefined {
   const readPair = (index: number) => (text.charCodeAt(index) - 48) * 10 + text.charCodeAt(index + 1) - 48;
   const ms =
     ((readPair(11) * 60 + readPair(14)) * 60 + readPair(17)) * 1000 + readPair(20) * 10 + text.charCodeAt(22) - 48;
-  return { clockMs: lastDay.clockMs + ms, hasYear: true, offset: text.endsWith('Z') ? 0 : undefined };
+  return { clockMs: lastDay.clockMs + ms, hasYear: true, offsetMs: text.endsWith('Z') ? 0 : undefined };
 }
 
 export function parseKlogTimestamp(text: string): LogTimestamp | undefined {
@@ -62,14 +62,14 @@ function buildTimestamp(
   day: string | undefined,
   parts: readonly string[],
   hourIndex: number,
-  offset?: number,
+  offsetMs?: number,
 ): LogTimestamp | undefined {
   const [date, hour] = [Number(day), Number(parts[hourIndex])];
   if (month < 1 || month > 12 || date < 1 || date > 31 || hour > 23) return undefined;
   const seconds = Number(parts[hourIndex + 1]) * 60 + Number(parts[hourIndex + 2]);
   const clockMs =
     Date.UTC(Number(year ?? 2000), month - 1, date, hour) + seconds * 1000 + fractionToMs(parts[hourIndex + 3]);
-  return { clockMs, hasYear: year !== undefined, offset };
+  return { clockMs, hasYear: year !== undefined, offsetMs };
 }
 
 const fractionToMs = (fraction: string | undefined): number =>

@@ -21,10 +21,10 @@ import { isBareZapObject, unwrapRecord } from './record.ts';
 
 /** Strips all envelopes from lines. */
 export type Unwrapper = {
-  readonly line: LogTextHandler;
+  readonly addLine: LogTextHandler;
   /** Accepts text from a record, which can have several lines. */
-  readonly text: LogTextHandler;
-  readonly record: LogRecordHandler;
+  readonly addText: LogTextHandler;
+  readonly addRecord: LogRecordHandler;
   readonly end: () => void;
 };
 
@@ -115,7 +115,7 @@ export function createUnwrapper(
   }
 
   return {
-    line(line, meta) {
+    addLine(line, meta) {
       // journalctl indents the continuation lines of a message to align with the first.
       const first = line.startsWith('          ') && previous?.isSyslog ? previous : undefined;
       if (first === undefined) {
@@ -124,8 +124,8 @@ export function createUnwrapper(
       } else
         readLine(line.replace(/^ +/, ''), { ...first, lineNumber: meta.lineNumber, truncation: meta.truncation }, 1);
     },
-    text: readLines,
-    record: readRecord,
+    addText: readLines,
+    addRecord: readRecord,
     end: parts.end,
   };
 }
@@ -149,20 +149,20 @@ function createPartJoiner(emit: LogTextHandler) {
   return {
     /** Returns whether the text was consumed. The line is emitted once it is complete. */
     consume(text: string, meta: LineMeta): boolean {
-      const { stream, isPart } = meta;
+      const { stream, isPartial } = meta;
       meta.stream = undefined;
-      meta.isPart = false;
-      if (stream === undefined || (!isPart && pending.size === 0)) return false;
+      meta.isPartial = false;
+      if (stream === undefined || (!isPartial && pending.size === 0)) return false;
       const key = `${meta.source} ${meta.program} ${stream}`;
       // The last part of the previous line was lost.
       if (isEtcdLineStart(text)) flush(key);
-      if (!isPart && !pending.has(key)) return false;
+      if (!isPartial && !pending.has(key)) return false;
       const line = pending.get(key) ?? { text: '', meta };
       if (line.meta.truncation !== 'too-long') line.text += text;
       line.meta.truncation ??= meta.truncation;
       if (line.text.length > maxLogLineChars) [line.text, line.meta.truncation] = [takeLineHead(line.text), 'too-long'];
       pending.set(key, line);
-      if (!isPart) flush(key);
+      if (!isPartial) flush(key);
       if (pending.size > maxStreams) flush(pending.keys().next().value ?? '');
       return true;
     },

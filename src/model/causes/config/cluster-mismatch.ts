@@ -3,7 +3,7 @@ import {
   type ForeignCluster,
   findForeignClusters,
   formatClusterSize,
-  isDisplaced,
+  isAddressTakenOver,
   isIntendedCluster,
 } from '../../checks/members/foreign-clusters.ts';
 import type { Optional, Step } from '../../core/step.ts';
@@ -21,7 +21,7 @@ import { formatJoinFlags, listMemberAddSteps, listNodeJoinSteps } from '../membe
 export const clusterMismatch: CauseDefinition = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
-  reads: 'cluster id of every endpoint, and voters and revision of each cluster',
+  inputs: 'cluster id of every endpoint, and voters and revision of each cluster',
   namedBy: ['cluster-mismatch'],
   find: (context) => {
     const others = findForeignClusters(context.view);
@@ -33,7 +33,7 @@ export const clusterMismatch: CauseDefinition = {
           ? explainMultipleClusters(finding)
           : explainForeignEndpoint(context, finding, other, isCertain);
       }),
-      ...context.view.members.filter(isDisplaced).map((member) => {
+      ...context.view.members.filter(isAddressTakenOver).map((member) => {
         const other = others.find(({ expectedMember }) => expectedMember?.id === member.id);
         return explainDisplacedMember(context, member, other, isCertain);
       }),

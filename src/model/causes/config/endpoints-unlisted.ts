@@ -20,7 +20,7 @@ export const endpointsUnlisted: CauseDefinition = {
   title: 'endpoints not in the member list',
   diagnostic: 'health',
   isTitleRedundant: true,
-  reads: 'the given endpoints, their errors, and the member list',
+  inputs: 'the given endpoints, their errors, and the member list',
   namedBy: ['unlisted-endpoint'],
   find: (context) => {
     const { view, moment } = context;

@@ -15,7 +15,7 @@ export const timeoutsDiffer: CauseDefinition = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
   diagnostic: 'network',
-  reads:
+  inputs:
     'leader changes counted by each member, compared with the term and the other members; the flags of each member',
   chart: 'round-trip',
   namedBy: ['leader-lost', 'election-timeout'],

@@ -32,7 +32,7 @@ export const busyHost: CauseDefinition = {
   id: 'busy-host',
   title: 'resource starvation',
   states: ['too-few-voters'],
-  reads:
+  inputs:
     'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio and hostSwapPagesPerSecond of a slow member; for remote members, the response times of Status and /metrics',
   chart: 'slow-requests',
   find: (context) => {
@@ -60,15 +60,15 @@ type StarvedMember = {
 function assessMember(context: CauseContext, member: MemberView): StarvedMember | undefined {
   const { moment } = context;
   const { id, sample } = member;
-  const isSlow = moment.last((past) => hasSlowResponse(past.member(id) ?? sample), slowWindowSeconds) !== undefined;
+  const isSlow = moment.findLast((past) => hasSlowResponse(past.member(id) ?? sample), slowWindowSeconds) !== undefined;
   const hasSymptoms =
     getFindings(context, symptomChecks, id).length + getFindings(context, ['peer-rtt-p99']).length > 0;
   if (!isSlow && !hasSymptoms && !sample.host?.etcdThrottles) return undefined;
   const { shortage, isMeasured, isGuess } = pickShortage(context, member);
   if (shortage === undefined) return undefined;
   const diskFindings = getFindings(context, diskChecks, id);
-  if (diskFindings.length > 0 && !shortage.looksLikeSlowDisk) return undefined;
-  const isWeak = isGuess || shortage.isSlight === true;
+  if (diskFindings.length > 0 && !shortage.explainsDiskLatency) return undefined;
+  const isWeak = isGuess || shortage.isMild === true;
   const support = [...getFindings(context, isWeak ? slowMemberChecks : latencyChecks, id), ...diskFindings];
   if (isWeak && (support.length === 0 || hasBetterExplanation(context))) return undefined;
   const isStopped = isMeasured && measureCpuWait(moment, member) < minCpuWaitSeconds;
@@ -85,7 +85,7 @@ function pickShortage(context: CauseContext, member: MemberView) {
   const measured = measureShortage(context, member) ?? detectThrottling(context.moment, member);
   if (measured) return { shortage: measured, isMeasured: true, isGuess: false };
   const inferred = inferShortage(context.moment, member);
-  const guessed = inferred?.needsNoFinding ? undefined : guessShortage(member);
+  const guessed = inferred?.isConclusive ? undefined : guessShortage(member);
   return { shortage: guessed ?? inferred, isMeasured: false, isGuess: guessed !== undefined };
 }
 
@@ -109,8 +109,8 @@ function explainGroup(
   const first = group.find(({ shortage }) => shortage.summary === summary) ?? group[0];
   const members = group.map(({ member }) => member);
   const support = starved.flatMap((entry) => entry.support);
-  const slowLinks = starved.some(({ shortage }) => shortage.isSlight) ? [] : findRttFindings(context, starved);
-  const isConclusive = group.some(({ isSlowNow, shortage }) => isSlowNow && shortage.needsNoFinding);
+  const slowLinks = starved.some(({ shortage }) => shortage.isMild) ? [] : findRttFindings(context, starved);
+  const isConclusive = group.some(({ isSlowNow, shortage }) => isSlowNow && shortage.isConclusive);
   if (first === undefined || (support.length + slowLinks.length === 0 && !isConclusive)) return undefined;
   const { shortage, isMeasured } = first;
   const isOver = ongoing.length === 0;

@@ -6,7 +6,7 @@ import { formatWithSubject, getFindings, getSoleMember, listAffectedMembers } fr
 export const clockDrift: CauseDefinition = {
   id: 'clock-drift',
   title: 'clock drift',
-  reads: 'clock-skew',
+  inputs: 'clock-skew',
   namedBy: ['clock-skew'],
   find: (context) => {
     const support = getFindings(context, ['clock-skew']);

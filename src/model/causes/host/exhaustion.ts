@@ -32,7 +32,7 @@ export function findExhaustion({ moment }: CauseContext, member: MemberView): Ex
   const last = findMomentBeforeExit(moment, member.id);
   const readLast = (metric: MetricId) => last && findLastReading(last, member.id, metric, lookbackSeconds);
   const readFree = (past: Moment | undefined) => getFreeDiskBytes(past?.member(member.id)?.host);
-  const lastFree = free ?? readFree(last?.last((past) => readFree(past) !== undefined, lookbackSeconds));
+  const lastFree = free ?? readFree(last?.findLast((past) => readFree(past) !== undefined, lookbackSeconds));
   if (lastFree !== undefined && lastFree < freeSpaceThresholds.critical) return describeLowDisk(member, lastFree);
   const fdRatio = readLast('openFdsRatio') ?? 0;
   if (fdRatio > (metricRegistry.openFdsRatio.levels?.warning ?? 1)) return describeLowFds(member, fdRatio);
@@ -64,7 +64,7 @@ function findMomentBeforeExit(moment: Moment, id: string): Moment | undefined {
   // A restart first seen when the member came back belongs to the same exit.
   const isSeparateExit = restart !== undefined && !access.some(({ sampleNumber }) => sampleNumber === restart);
   const exitSample = Math.max(wentDown?.sampleNumber ?? 0, isSeparateExit ? restart : 0);
-  return moment.earlier(exitSample)?.before;
+  return moment.earlier(exitSample)?.previous;
 }
 
 const describeLowDisk = (member: MemberView, free: number): Exhaustion => ({

@@ -19,11 +19,11 @@ export type Shortage = {
   readonly resource: 'memory' | 'cpu' | 'likely-cpu' | 'cpu-or-network';
   readonly evidence: readonly string[];
   readonly steps: readonly Step[];
-  readonly looksLikeSlowDisk?: boolean;
+  readonly explainsDiskLatency?: boolean;
   /** A mild shortage yields to any other measured problem. */
-  readonly isSlight?: boolean;
+  readonly isMild?: boolean;
   /** If true, slow responses alone are enough to report the shortage. Otherwise a check must have fired too. */
-  readonly needsNoFinding?: boolean;
+  readonly isConclusive?: boolean;
   /** Seconds since the shortage ended. Undefined while it lasts. */
   readonly endedSeconds?: number | undefined;
 };
@@ -38,7 +38,7 @@ function trackLatest<T>(detect: (past: Moment, id: string) => T | undefined) {
   const foundColumn: ColumnDefinition = (past, id) => Number(detect(past, id) !== undefined);
   return (moment: Moment, id: string): { readonly found: T; readonly endedSeconds: number | undefined } | undefined => {
     const isFound = moment.column(foundColumn, id);
-    const last = moment.last(({ sampleNumber }) => isFound.at(sampleNumber) === 1, lookbackSeconds);
+    const last = moment.findLast(({ sampleNumber }) => isFound.at(sampleNumber) === 1, lookbackSeconds);
     const found = last && detect(last, id);
     if (last === undefined || found === undefined) return undefined;
     const seconds = moment.secondsSince(last);
@@ -64,9 +64,9 @@ export function detectThrottling(moment: Moment, member: MemberView): Shortage |
       ...(wait === undefined ? [] : [`it waits ${formatSeconds(wait)} for a CPU each time it is runnable`]),
     ],
     steps: ["Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)"],
-    looksLikeSlowDisk: canExplainDiskLatency(member, wait ?? 0),
-    isSlight: !isHeavy,
-    needsNoFinding: isHeavy,
+    explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0),
+    isMild: !isHeavy,
+    isConclusive: isHeavy,
     endedSeconds: last.endedSeconds,
   };
 }
@@ -114,9 +114,7 @@ export function measureShortage(context: CauseContext, member: MemberView): Shor
   // Throttling explains the CPU waits in the window, even after it has ended.
   if (throttling?.endedSeconds !== undefined) return detectEtcdSwapping(member);
   const waits = detectCpuWait(context, member);
-  return (
-    detectEtcdSwapping(member) ?? (throttling && waits ? { ...throttling, isSlight: false } : (throttling ?? waits))
-  );
+  return detectEtcdSwapping(member) ?? (throttling && waits ? { ...throttling, isMild: false } : (throttling ?? waits));
 }
 
 const thresholds = {
@@ -138,7 +136,7 @@ function detectCpuWait({ moment, view }: CauseContext, member: MemberView): Shor
   return {
     ...busy,
     evidence: [`${member.label} waits ${formatSeconds(wait)} for a CPU each time it is runnable`, ...busy.evidence],
-    looksLikeSlowDisk: canExplainDiskLatency(member, wait),
+    explainsDiskLatency: canExplainDiskLatency(member, wait),
   };
 }
 
@@ -160,7 +158,7 @@ function detectEtcdSwapping(member: MemberView): Shortage | undefined {
   const swapping = detectHostSwapping(member);
   if (swapping === undefined || faults < thresholds.faultsPerSecond || bytes === 0) return undefined;
   const swappedText = `${formatBytes(bytes)} of etcd's memory is swapped out, with ${formatCount(faults)} major page faults per second`;
-  return { ...swapping, evidence: [swappedText, ...swapping.evidence], looksLikeSlowDisk: true };
+  return { ...swapping, evidence: [swappedText, ...swapping.evidence], explainsDiskLatency: true };
 }
 
 function detectHostSwapping(member: MemberView): Shortage | undefined {
@@ -209,7 +207,7 @@ export function inferShortage(moment: Moment, member: MemberView): Shortage | un
   const { responseTimes, internalDelays } = last.found;
   const variation = `response times of ${member.label} vary: ${responseTimes}`;
   const common = {
-    looksLikeSlowDisk: internalDelays !== undefined || canExplainDiskLatency(member, 0),
+    explainsDiskLatency: internalDelays !== undefined || canExplainDiskLatency(member, 0),
     endedSeconds: last.endedSeconds,
   };
   if (internalDelays !== undefined)
@@ -217,7 +215,7 @@ export function inferShortage(moment: Moment, member: MemberView): Shortage | un
       ...common,
       summary: 'all responses are slow',
       resource: 'likely-cpu',
-      needsNoFinding: true,
+      isConclusive: true,
       evidence: [variation, ...internalDelays],
       steps: [showThrottling(member), removeCpuLimit, showBusyHost(member)],
     };
@@ -283,7 +281,7 @@ const slowCommitSeconds = 0.05;
 
 /** Evidence of delays inside the process despite a fast disk and a light load. */
 function describeInternalDelays(moment: Moment, id: string): readonly string[] | undefined {
-  const scraped = moment.last((past) => past.member(id)?.metrics !== undefined, responseWindowSeconds);
+  const scraped = moment.findLast((past) => past.member(id)?.metrics !== undefined, responseWindowSeconds);
   const member = scraped?.member(id);
   if (scraped === undefined || member === undefined) return undefined;
   const context = createMetricContext(scraped, member, responseWindowSeconds);

@@ -12,7 +12,7 @@ import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts'
 export type Burst = {
   readonly rate: RateOverTime;
   /** The multiple of the baseline rate. Undefined if the baseline is close to zero. */
-  readonly times: number | undefined;
+  readonly factor: number | undefined;
   /** Wall-clock ms of the last sample before the burst, and of the last sample in it. */
   readonly since: number;
   readonly lastAt: number;
@@ -42,16 +42,17 @@ export function detectBurst(moment: Moment, kind: keyof typeof kinds): Burst | u
   const { counter, minRate } = kinds[kind];
   const rate = getRateOverTime(moment, counter);
   const isHigh = (perSecond: number) => perSecond >= minRate && perSecond >= burstFactor * (rate?.baseline ?? 0);
-  if (rate === undefined || !isHigh(rate.now)) return undefined;
+  if (rate === undefined || !isHigh(rate.current)) return undefined;
   const rateAt = createRateReader(moment, counter);
   const isInBurst = (past: Moment) => isHigh(rateAt(past) ?? 0);
-  const last = moment.last(isInBurst, rate.blockSeconds) ?? moment;
+  const last = moment.findLast(isInBurst, rate.blockSeconds) ?? moment;
   let first = last;
-  for (let past: Moment | undefined = last; past; past = past.before?.last(isInBurst, maxPauseSeconds)) first = past;
+  for (let past: Moment | undefined = last; past; past = past.previous?.findLast(isInBurst, maxPauseSeconds))
+    first = past;
   return {
     rate,
-    times: rate.baseline >= minRate / 100 ? Math.round(rate.now / rate.baseline) : undefined,
-    since: (first.before ?? first).at,
+    factor: rate.baseline >= minRate / 100 ? Math.round(rate.current / rate.baseline) : undefined,
+    since: (first.previous ?? first).at,
     lastAt: last.at,
   };
 }

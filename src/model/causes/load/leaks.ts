@@ -19,7 +19,7 @@ export const leaseLeak: CauseDefinition = {
   diagnostic: 'clients',
   states: ['notice'],
   isTitleRedundant: true,
-  reads: 'the lease-leak finding, and LeaseGrant calls per member',
+  inputs: 'the lease-leak finding, and LeaseGrant calls per member',
   namedBy: ['lease-leak'],
   find: (context) => {
     const { view, moment } = context;
@@ -83,7 +83,7 @@ export const resourceLeak: CauseDefinition = {
   diagnostic: 'clients',
   states: ['notice'],
   isTitleRedundant: true,
-  reads: 'the steady-growth finding',
+  inputs: 'the steady-growth finding',
   namedBy: ['steady-growth'],
   find: (context) => {
     const support = getFindings(context, ['steady-growth']);
@@ -97,7 +97,7 @@ export const resourceLeak: CauseDefinition = {
     return {
       about: getSoleMember(members),
       confidence: 'medium',
-      headline: `${brief}: possibly ${first.suspect}.`,
+      headline: `${brief}: possibly ${first.likelyCause}.`,
       brief,
       effect: 'Reads and writes work for now.',
       support,

@@ -1,6 +1,6 @@
 import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../../../util/format.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
-import { describeCalls, explainCpuUse } from '../../checks/load/unusual-cpu.ts';
+import { describeCalls, explainCpuUsage } from '../../checks/load/unusual-cpu.ts';
 import { onHost } from '../../core/step.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -22,7 +22,7 @@ export const overload: CauseDefinition = {
   id: 'overload',
   title: 'overload',
   diagnostic: 'clients',
-  reads:
+  inputs:
     'slowApplyPerSecond, clientSentBytesPerSecond, cpuCores and proposalsPending, while walFsyncP99 and peerRttP99 are normal',
   chart: 'slow-requests',
   find: (context) =>
@@ -76,7 +76,7 @@ function explainOverload(
         'proposalsPending',
       ]),
       writer && `${describeWriter(writer)}: ${formatWriterShare(writer)}`,
-      ...(explainCpuUse(context.moment, member, context.view)?.changed ?? []).slice(0, 2).map(describeCalls),
+      ...(explainCpuUsage(context.moment, member, context.view)?.elevated ?? []).slice(0, 2).map(describeCalls),
     ],
     against:
       walFsyncP99.value !== undefined && walFsyncP99.level === 'ok'
@@ -101,14 +101,14 @@ export const expensiveCalls: CauseDefinition = {
   chart: 'cpu',
   diagnostic: 'clients',
   states: ['notice'],
-  reads: 'the unusual-cpu finding',
+  inputs: 'the unusual-cpu finding',
   namedBy: ['unusual-cpu'],
   find: (context) =>
     context.view.members.flatMap((member) => {
       const support = getFindings(context, ['unusual-cpu'], member.id);
-      const usage = support.length > 0 ? explainCpuUse(context.moment, member, context.view) : undefined;
+      const usage = support.length > 0 ? explainCpuUsage(context.moment, member, context.view) : undefined;
       if (usage?.culprit === undefined) return [];
-      const { culprit, changed } = usage;
+      const { culprit, elevated } = usage;
       const isLogin = culprit.name === 'Authenticate';
       const brief = `${member.label} is busy with ${isLogin ? 'password logins' : `${culprit.name} calls`}`;
       return {
@@ -121,7 +121,7 @@ export const expensiveCalls: CauseDefinition = {
         ownConsequences: [...loadChecks, 'heartbeat-failures', 'linearizable-read'],
         evidence: [
           isLogin && 'each login checks a bcrypt hash, which is slow by design',
-          ...[culprit, ...changed.filter((calls) => calls !== culprit).slice(0, 2)].map(describeCalls),
+          ...[culprit, ...elevated.filter((calls) => calls !== culprit).slice(0, 2)].map(describeCalls),
         ],
         steps: [
           isLogin

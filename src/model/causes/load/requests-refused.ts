@@ -10,7 +10,7 @@ export const requestsRefused: CauseDefinition = {
   title: 'requests rejected',
   diagnostic: 'clients',
   states: ['notice'],
-  reads: 'the requests-refused finding, and whether authentication is enabled',
+  inputs: 'the requests-refused finding, and whether authentication is enabled',
   namedBy: ['requests-refused'],
   find: (context) => {
     const support = getFindings(context, ['requests-refused']);
@@ -31,7 +31,7 @@ export const requestsRefused: CauseDefinition = {
         ...others.map((group) => detail(describeCount(group))),
         ...rejected.map((group) => detail(describeRareErrors(group))),
       ],
-      against: main.isUnsure
+      against: main.isUncertain
         ? 'etcd does not record why a watch ends: clients can also cancel them, or send too many pings ("too_many_pings")'
         : undefined,
       steps: [
@@ -44,21 +44,23 @@ export const requestsRefused: CauseDefinition = {
 };
 
 /** etcd counts only the gRPC code, so several possible errors make the cause a guess. */
-function rateConfidence({ isUnsure, errors }: RejectedCalls): Cause['confidence'] {
-  if (isUnsure) return 'low';
+function rateConfidence({ isUncertain, errors }: RejectedCalls): Cause['confidence'] {
+  if (isUncertain) return 'low';
   return errors.length > 1 ? 'medium' : 'high';
 }
 
 const quoteError = (id: ClientErrorId): string => `"${clientErrors[id].message}"`;
 
-const describeErrors = ({ errors, isUnsure }: RejectedCalls): readonly string[] =>
-  errors.map((id, index) => `${index > 0 ? 'or' : `clients ${isUnsure ? 'probably get' : 'get'}`} ${quoteError(id)}`);
+const describeErrors = ({ errors, isUncertain }: RejectedCalls): readonly string[] =>
+  errors.map(
+    (id, index) => `${index > 0 ? 'or' : `clients ${isUncertain ? 'probably get' : 'get'}`} ${quoteError(id)}`,
+  );
 
 const describeCount = ({ count, seconds, methods, members }: RejectedCalls): string =>
   `${formatInteger(count)} ${joinNames(methods)} calls in ${formatDuration(Math.round(seconds))} on ${joinLabels(members)}`;
 
-function describeRareErrors({ seldom }: RejectedCalls): string | undefined {
-  const messages = seldom.map(quoteError);
+function describeRareErrors({ rareErrors }: RejectedCalls): string | undefined {
+  const messages = rareErrors.map(quoteError);
   return messages.length === 0
     ? undefined
     : `etcd counts ${joinNames(messages)} under the same code; the client's log shows which error it is`;

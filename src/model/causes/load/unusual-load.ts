@@ -1,7 +1,7 @@
 import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
-import { findRunawayRate, isRewritingSameKeys } from '../../checks/load/unusual-writes.ts';
+import { findRunawayRate, isRewritingSameKeys } from '../../checks/load/write-rate.ts';
 import { hasNoQuota } from '../../core/reading.ts';
 import { describeRateChange, getRateOverTime, measureRateStreak } from '../../history/rate-over-time.ts';
 import type { MemberSample } from '../../sample/sample.ts';
@@ -32,7 +32,7 @@ export const writeBurst: CauseDefinition = {
   title: 'write burst',
   diagnostic: 'writers',
   isNote: true,
-  reads: 'revisions per second now and before, walFsyncP99',
+  inputs: 'revisions per second now and before, walFsyncP99',
   find: (context) => (findRunawayRate(context.moment, context.alerts) ? [] : explainBurst(context, 'writes')),
 };
 
@@ -42,7 +42,7 @@ export const readBurst: CauseDefinition = {
   title: 'read burst',
   diagnostic: 'clients',
   isNote: true,
-  reads: 'bytes sent to clients by all members, now and before, walFsyncP99',
+  inputs: 'bytes sent to clients by all members, now and before, walFsyncP99',
   find: (context) => explainBurst(context, 'reads'),
 };
 
@@ -55,10 +55,10 @@ export const clientsGone: CauseDefinition = {
   id: 'clients-gone',
   title: 'clients gone',
   isNote: true,
-  reads: 'revisions per second now and before, watchers',
+  inputs: 'revisions per second now and before, watchers',
   find: (context) => {
     const rate = getRateOverTime(context.moment, getMaxRevision);
-    if (rate === undefined || rate.now >= maxIdleRate || hasWarnings(context)) return [];
+    if (rate === undefined || rate.current >= maxIdleRate || hasWarnings(context)) return [];
     // Without watchers, this applies even after the idle rate has become the baseline.
     const isUnused = hasLostAllWatchers(context);
     const seconds = measureRateStreak(
@@ -85,13 +85,13 @@ function explainBurst(context: CauseContext, kind: 'writes' | 'reads'): Possible
   if (burst === undefined) return [];
   const { rate, since } = burst;
   const format = kind === 'writes' ? formatPerSecond : (bytes: number) => `${formatBytes(bytes)}B/s`;
-  const factor = burst.times === undefined ? '' : ` (${burst.times}x the usual rate)`;
+  const factor = burst.factor === undefined ? '' : ` (${burst.factor}x the usual rate)`;
   const disk = findMaxReading(context.view.members, 'walFsyncP99');
   const activity = kind === 'writes' ? detectActivity(context.moment)?.text : undefined;
   const writer = kind === 'writes' && activity === undefined ? findMainWriter(context.moment) : undefined;
   const mainWriter = writer && `mostly ${describeWriteTarget(writer)}${writer.writer ? ` by ${writer.writer}` : ''}`;
   const name = capitalize(activity ?? (kind === 'writes' ? 'write burst' : 'read burst'));
-  const stats = `${capitalize(kind)} at ${format(rate.now)}${factor} since ${formatClock(since).slice(0, 5)}`;
+  const stats = `${capitalize(kind)} at ${format(rate.current)}${factor} since ${formatClock(since).slice(0, 5)}`;
   const fsync = disk ? ` WAL fsync p99 is ${formatSeconds(disk.value)}.` : '';
   return {
     severity: 'info',
@@ -123,7 +123,7 @@ export const runawayWriter: CauseDefinition = {
   id: 'runaway-writer',
   title: 'runaway writer',
   diagnostic: 'writers',
-  reads: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
+  inputs: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
   find: (context) => {
     const load = getFindings(context, ['write-load']);
     const support = [...load, ...getFindings(context, ['unusual-writes'])];
@@ -183,7 +183,7 @@ function describeKeys({ objects, keys: [first] }: WriterView, isRewriting: boole
 }
 
 function describeWriteRate(rate: ReturnType<typeof findRunawayRate>, load: readonly Finding[]): string {
-  if (rate) return `The write rate is ${formatPerSecond(rate.now)}, up from ${formatPerSecond(rate.baseline)}.`;
+  if (rate) return `The write rate is ${formatPerSecond(rate.current)}, up from ${formatPerSecond(rate.baseline)}.`;
   return `The write rate is above ${load.some(({ isCustomThreshold }) => isCustomThreshold) ? 'your threshold' : 'what etcd is designed for'}.`;
 }
 

@@ -4,7 +4,7 @@ import type { Commands } from '../../commands/commands.ts';
 import { parseUrlHost } from '../../commands/endpoint.ts';
 import type { Optional, Step } from '../../core/step.ts';
 import { seesLeader } from '../../sample/access.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
 import { pickLeaderOrVoter } from '../evidence.ts';

@@ -14,7 +14,7 @@ export const learnerNotPromoted: CauseDefinition = {
   id: 'learner-not-promoted',
   title: 'learner not promoted',
   states: ['notice'],
-  reads: 'raft index of the learner over time, and its start time',
+  inputs: 'raft index of the learner over time, and its start time',
   namedBy: ['learner'],
   find: (context) => {
     const { moment, view, commands } = context;
@@ -58,7 +58,7 @@ export const learnerStalled: CauseDefinition = {
   id: 'learner-stalled',
   title: 'learner stalled',
   diagnostic: 'health',
-  reads: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
+  inputs: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
   chart: 'behind',
   namedBy: ['learner-stuck'],
   find: (context) =>

@@ -28,8 +28,8 @@ export const memberDown: CauseDefinition = {
   title: 'member down',
   diagnostic: 'health',
   states: ['no-leader', 'no-tolerance'],
-  isAbsence: true,
-  reads:
+  reportsDowntime: true,
+  inputs:
     'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of its peers, and the last readings of its host',
   namedBy: ['member-down'],
   find: (context) => [
@@ -50,10 +50,10 @@ const withLoggedExit = (context: CauseContext, member: MemberView, cause: Possib
 
 function explainDownMember(context: CauseContext, member: MemberView): PossibleCause {
   const { disconnectedPeers } = getPeerConnections(context, member.id);
-  const { seen, repeated, isLoop } = findRecentExits(context.moment, member.id);
+  const { observed, repeated, isLoop } = findRecentExits(context.moment, member.id);
   const exhaustion = findExhaustion(context, member);
   const isStopping = member.state.kind === 'stopping';
-  const hasFailedToStart = isLoop || repeated.at(-1)?.by === 'peers';
+  const hasFailedToStart = isLoop || repeated.at(-1)?.evidence === 'peers';
   const isRecent =
     !hasFailedToStart &&
     !exhaustion?.isCurrent &&
@@ -75,7 +75,7 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     ownConsequences: ['disk-space'],
     evidence: [
       exhaustion?.evidence,
-      hasFailedToStart && describeMemberExits(context, seen),
+      hasFailedToStart && describeMemberExits(context, observed),
       mayBeLooping && disconnects,
       member.sample.statusError?.text ?? 'no response',
       describeLastResponse(member),
@@ -92,12 +92,16 @@ function rateConfidence(isRecent: boolean, peersAgree: boolean): PossibleCause['
   return peersAgree ? 'high' : 'medium';
 }
 
-function listStartSteps({ commands: { state, logs } }: CauseContext, member: MemberView, exhaustion?: Exhaustion) {
+function listStartSteps(
+  { commands: { processStatus, logs } }: CauseContext,
+  member: MemberView,
+  exhaustion?: Exhaustion,
+) {
   const start = isHostUnreachable(member.sample.statusError)
     ? `Bring the host of ${member.label} back online`
     : `Start etcd on ${member.label} with its existing data directory`;
   if (exhaustion) return [...exhaustion.steps, start, logs(member)];
-  return [start, state(member), logs(member), 'If it crashes again or its data is gone, its log shows why'];
+  return [start, processStatus(member), logs(member), 'If it crashes again or its data is gone, its log shows why'];
 }
 
 function describeState({ sample }: MemberView, exhaustion: Exhaustion | undefined, isRecent: boolean, isLoop: boolean) {
@@ -124,8 +128,8 @@ export const memberHung: CauseDefinition = {
   diagnostic: 'health',
   states: ['no-leader', 'no-tolerance'],
   isNote: true,
-  isAbsence: true,
-  reads: 'Status timeouts of each member, etcd_network_active_peers of its peers',
+  reportsDowntime: true,
+  inputs: 'Status timeouts of each member, etcd_network_active_peers of its peers',
   namedBy: ['member-down'],
   find: (context) => filterMembers(context, isUnresponsive).map((member) => explainHungMember(context, member)),
 };

@@ -34,7 +34,7 @@ export const memberStarting: CauseDefinition = {
   title: 'waiting for peers',
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],
-  reads: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
+  inputs: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
   namedBy: ['member-down', 'endpoint-down'],
   find: (context) => {
     const { view } = context;
@@ -176,7 +176,7 @@ function describeCert({ member, peerPort, name }: PolledTarget): string | undefi
 
 const adviseStart = ({ commands }: CauseContext, down: readonly PolledTarget[]): Step[] => [
   `Start etcd on ${down.length > 2 ? 'the other members' : formatTargetNames(down)} with ${plural(down, 'its existing data directory', 'their existing data directories')}`,
-  ...down.slice(0, 1).flatMap((target) => [commands.state(target), commands.logs(target)]),
+  ...down.slice(0, 1).flatMap((target) => [commands.processStatus(target), commands.logs(target)]),
 ];
 
 /** Advice for when the other members are running, or their state is unknown. */

@@ -20,7 +20,7 @@ import { blocksLearnersText, formatJoinFlags } from './join-steps.ts';
 export const neverStarted: CauseDefinition = {
   id: 'never-started',
   title: 'member never started',
-  reads: 'member list',
+  inputs: 'member list',
   namedBy: ['member-unstarted'],
   find: (context) =>
     getFindings(context, ['member-unstarted']).flatMap((finding) => {
@@ -83,7 +83,7 @@ function listNewClusterSteps({ view, commands }: CauseContext): readonly Optiona
   return [
     `Only if etcd cannot run at that URL, back up the data and let ${voter.label} continue alone`,
     commands.etcdoc('snapshot backup.db', undefined, voter),
-    ...(commands.newCluster(voter)?.steps ?? [
+    ...(commands.recovery(voter)?.steps ?? [
       `Start ${voter.label} once with --force-new-cluster, then remove the flag and restart it. It keeps its data`,
     ]),
   ];

@@ -2,7 +2,7 @@ import { formatDuration } from '../../../util/format.ts';
 import { formatClock } from '../../../util/time.ts';
 import { findCordonConflict, findRebootBlocker } from '../../checks/host/nodes.ts';
 import type { Step } from '../../core/step.ts';
-import { findActiveNodeSteps, findPlannedReboot, formatRebootProgress } from '../../view/reboots.ts';
+import { findOpenMaintenance, findPlannedReboot, formatRebootProgress } from '../../view/reboots.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
@@ -12,7 +12,7 @@ export const plannedReboot: CauseDefinition = {
   id: 'planned-reboot',
   title: 'planned reboot',
   states: ['no-tolerance'],
-  reads: 'Status of each member and its node',
+  inputs: 'Status of each member and its node',
   namedBy: ['planned-reboot'],
   find: (context) =>
     context.view.members.flatMap((member): PossibleCause | [] => {
@@ -40,7 +40,7 @@ export const nodesCordoned: CauseDefinition = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
   states: ['no-tolerance', 'cordons'],
-  reads: 'the nodes of the voters',
+  inputs: 'the nodes of the voters',
   namedBy: ['nodes-cordoned'],
   find: (context) => {
     const support = getFindings(context, ['nodes-cordoned']);
@@ -79,9 +79,9 @@ export function withFailedReboot(context: CauseContext, member: MemberView, caus
 }
 
 function describeCordon({ view }: CauseContext, member: MemberView): string {
-  const at = findActiveNodeSteps(view, member)?.cordonedAt;
+  const at = findOpenMaintenance(view, member)?.cordonedAt;
   return `the node of ${member.label} ${at === undefined ? 'is cordoned' : `was cordoned at ${formatClock(at)}`}`;
 }
 
 const adviseUncordon = ({ commands, view }: CauseContext, member: MemberView): Step =>
-  commands.uncordon(findActiveNodeSteps(view, member)?.node ?? member.label);
+  commands.uncordon(findOpenMaintenance(view, member)?.node ?? member.label);

@@ -22,7 +22,7 @@ export const restart: CauseDefinition = {
   title: 'restart',
   diagnostic: 'logs',
   states: ['no-tolerance'],
-  reads: 'process_start_time_seconds and counters of each member',
+  inputs: 'process_start_time_seconds and counters of each member',
   find: (context) =>
     context.view.members.flatMap((member) => {
       const support = getFindings(context, ['member-restarted'], member.id);
@@ -50,8 +50,8 @@ export const restart: CauseDefinition = {
 export function explainCrashLoop(context: CauseContext, member: MemberView): PossibleCause {
   const { label, id, access } = member;
   const exhaustion = findExhaustion(context, member);
-  const { seen } = findRecentExits(context.moment, id);
-  const restarts = listRestarts(context.moment, id).filter(({ mono }) => mono >= (seen[0]?.mono ?? 0));
+  const { observed } = findRecentExits(context.moment, id);
+  const restarts = listRestarts(context.moment, id).filter(({ mono }) => mono >= (observed[0]?.mono ?? 0));
   const downFindings = getFindings(context, ['member-down'], id);
   return {
     about: member,
@@ -65,9 +65,9 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
     ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'linearizable-read', 'follower-lag'],
     evidence: [
       exhaustion?.evidence,
-      seen.length > 0 && describeMemberExits(context, seen),
+      observed.length > 0 && describeMemberExits(context, observed),
       describeDisconnects(context, member),
-      seen.length === 0 && describeReading(member, 'uptimeSeconds'),
+      observed.length === 0 && describeReading(member, 'uptimeSeconds'),
       restarts.length > 0 && detail(describeRunTimes(context, member, restarts.slice(-maxListedRuns))),
       access === 'down' && detail(member.sample.statusError?.text),
     ],
@@ -79,8 +79,10 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
 export function listCrashSteps({ commands, view, moment }: CauseContext, member: MemberView): readonly Step[] {
   // A member that has lost its WAL exits at the first heartbeat.
   const hasData =
-    (member.seenSeconds ?? 0) > 0 ||
-    findRecentExits(moment, member.id).repeated.some(({ by, ranSeconds }) => by === 'answers' && ranSeconds > 0);
+    (member.observedUptimeSeconds ?? 0) > 0 ||
+    findRecentExits(moment, member.id).repeated.some(
+      ({ evidence, ranSeconds }) => evidence === 'answers' && ranSeconds > 0,
+    );
   return [
     commands.logs(member),
     onHost(member, 'df -h', 'on "no space left", free disk space'),
@@ -95,7 +97,7 @@ export function describeMemberExits({ moment }: CauseContext, exits: readonly Me
   const [first = moment] = exits;
   const seconds = moment.secondsSince(first) + moment.sample.intervalSeconds;
   const frequency = `${formatTimes(exits.length)} in the last ${formatDuration(seconds)}`;
-  return exits.some(({ by }) => by === 'address')
+  return exits.some(({ evidence }) => evidence === 'address')
     ? `its port opened and closed again ${frequency}`
     : `its process exited ${frequency}`;
 }
@@ -116,7 +118,7 @@ const describeRunTimes = ({ moment }: CauseContext, { id }: MemberView, restarts
 export const restartRisk: CauseDefinition = {
   id: 'restart-risk',
   title: 'restart risk',
-  reads: "the open data files, mounts and CA files of each member's process",
+  inputs: "the open data files, mounts and CA files of each member's process",
   namedBy: ['restart-risk'],
   find: (context) => {
     const { view, commands } = context;
@@ -135,7 +137,7 @@ export const restartRisk: CauseDefinition = {
         headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${risk.text}.`,
         effect: risk.effect,
         support: group.map(({ finding }) => finding),
-        evidence: [...new Set(group.map((entry) => entry.risk.why))],
+        evidence: [...new Set(group.map((entry) => entry.risk.evidence))],
         steps: [risk.losesData && commands.snapshot(member), risk.remedy],
       };
     });

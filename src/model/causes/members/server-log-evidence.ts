@@ -80,10 +80,10 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
   const evidence = `its log shows ${exit.count > 1 ? `${exit.count} exits, the last` : 'an exit'} ${age} ago: ${exit.text}`;
   if (kindsWithoutReason.has(exit.kind)) return { member, evidence };
   const advise = (Object.hasOwn(remediesByKind, exit.kind) && remediesByKind[exit.kind]) || adviseUnknown;
-  const { reason = exit.text, steps, isComplete } = advise(exitContext);
+  const { reason = exit.text, steps, coversRestart } = advise(exitContext);
   const restart = exit.hitStartLimit
     ? 'After the fix, run systemctl reset-failed and start the unit: systemd has stopped retrying'
-    : !isComplete && exit.manifest === undefined && 'After the fix, restart etcd unless it restarts automatically';
+    : !coversRestart && exit.manifest === undefined && 'After the fix, restart etcd unless it restarts automatically';
   const brief = `${member?.label ?? 'The local etcd'} ${exit.count > 1 ? 'keeps exiting' : 'exited'}`;
   return { member, evidence, failure: { brief, reason, steps: [...steps, restart, context.commands.logs(host)] } };
 }
@@ -94,7 +94,7 @@ const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'serv
 type Remedy = (exitContext: ExitContext) => {
   readonly reason?: string | undefined;
   readonly steps: readonly Optional<Step>[];
-  readonly isComplete?: true;
+  readonly coversRestart?: true;
 };
 
 const locateSettings = ({ manifest }: LoggedExit): string => manifest ?? "etcd's arguments, environment or config file";
@@ -102,13 +102,13 @@ const locateSettings = ({ manifest }: LoggedExit): string => manifest ?? "etcd's
 const adviseUnknown: Remedy = ({ exit }) =>
   exit.count > 1
     ? { steps: [`Fix this error: restarts have not helped. Check recent changes to ${locateSettings(exit)}`] }
-    : { steps: ['Fix this error if it names a setting or a file, then start etcd again'], isComplete: true };
+    : { steps: ['Fix this error if it names a setting or a file, then start etcd again'], coversRestart: true };
 
 const adviseInspect =
   (reason?: string): Remedy =>
   ({ exit: { dataDir = 'DATA-DIR', walDir }, host }) => {
     const paths = `${quoteShellArg(dataDir)}${walDir === undefined ? '' : ` --wal-dir ${quoteShellArg(walDir)}`}`;
-    return { reason, steps: [onHost(host, `etcdoc inspect ${paths}`, 'shows how to recover')], isComplete: true };
+    return { reason, steps: [onHost(host, `etcdoc inspect ${paths}`, 'shows how to recover')], coversRestart: true };
   };
 
 const remediesByKind: Readonly<Record<string, Remedy>> = {
@@ -179,12 +179,12 @@ const remediesByKind: Readonly<Record<string, Remedy>> = {
       'Find its original data directory: check --data-dir and unmounted volumes',
       ...(member && view.quorum.voters > 1 ? listRejoinSteps(view, commands, member) : []),
     ],
-    isComplete: true,
+    coversRestart: true,
   }),
   removed: () => ({
     reason: 'it was removed from the cluster',
     steps: ['To rejoin, move its data directory aside and add it as a new member through one of the others'],
-    isComplete: true,
+    coversRestart: true,
   }),
 };
 

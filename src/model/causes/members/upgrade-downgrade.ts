@@ -11,7 +11,7 @@ export const upgradeInProgress: CauseDefinition = {
   id: 'upgrade-in-progress',
   title: 'upgrade in progress',
   isNote: true,
-  reads: 'version of each member, restarts',
+  inputs: 'version of each member, restarts',
   find: (context) => {
     const direction = inferVersionDirection(context.moment, context.view);
     if (direction === 'downgrade') return [];
@@ -20,7 +20,7 @@ export const upgradeInProgress: CauseDefinition = {
     return explainSkew(context, {
       advisory,
       text: `upgrade in progress${direction === undefined ? ', or a downgrade' : ''}: ${describeRemaining(context, lowest)}`,
-      next:
+      advice:
         direction === undefined
           ? 'Continue in the same direction, one member at a time. Wait until each is healthy'
           : 'Continue one member at a time, and wait until each is healthy. Do not roll back once all run the new version',
@@ -33,7 +33,7 @@ export const downgradeInProgress: CauseDefinition = {
   id: 'downgrade-in-progress',
   title: 'downgrade in progress',
   isNote: true,
-  reads: 'version of each member, restarts, downgradeInfo in the Status of each member',
+  inputs: 'version of each member, restarts, downgradeInfo in the Status of each member',
   namedBy: ['downgrade-enabled'],
   find: (context) => {
     const direction = inferVersionDirection(context.moment, context.view);
@@ -41,7 +41,7 @@ export const downgradeInProgress: CauseDefinition = {
     if (direction !== 'downgrade') return explainUnusedDowngrade(context);
     const running = explainSkew(context, {
       text: `downgrade in progress: ${describeRemaining(context, highest)}`,
-      next: 'Continue one member at a time, and wait until each is healthy. Do not upgrade the finished ones',
+      advice: 'Continue one member at a time, and wait until each is healthy. Do not upgrade the finished ones',
     });
     return [explainUnusedDowngrade(context), running].flat();
   },
@@ -68,10 +68,10 @@ function explainUnusedDowngrade(context: CauseContext): PossibleCause | [] {
   };
 }
 
-type VersionChange = { readonly text: string; readonly next: string; readonly advisory?: Advisory | undefined };
+type VersionChange = { readonly text: string; readonly advice: string; readonly advisory?: Advisory | undefined };
 
 /** When an advisory warns against this upgrade, its remedy is the next step and its findings set the severity. */
-function explainSkew(context: CauseContext, { text, next, advisory }: VersionChange): PossibleCause | [] {
+function explainSkew(context: CauseContext, { text, advice, advisory }: VersionChange): PossibleCause | [] {
   const support = getFindings(context, ['version-skew']);
   if (support.length === 0) return [];
   const isSupported = support.every(({ severity }) => severity === 'info');
@@ -87,7 +87,7 @@ function explainSkew(context: CauseContext, { text, next, advisory }: VersionCha
       advisory?.text,
       ...context.view.members.flatMap(({ label, version }) => (version === undefined ? [] : [`${label}: ${version}`])),
     ],
-    steps: advisory === undefined ? [next] : [...new Set([advisory, ...advised].map(({ remedy }) => remedy))],
+    steps: advisory === undefined ? [advice] : [...new Set([advisory, ...advised].map(({ remedy }) => remedy))],
   };
 }
 

@@ -14,7 +14,7 @@ export const addressUnknown: CauseDefinition = {
   diagnostic: 'health',
   states: ['notice'],
   isTitleRedundant: true,
-  reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
+  inputs: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   namedBy: ['address-unknown'],
   find: (context) => {
     const support = getFindings(context, ['address-unknown']);

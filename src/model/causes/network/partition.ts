@@ -30,7 +30,7 @@ export const partition: CauseDefinition = {
   title: 'partition',
   diagnostic: 'network',
   states: ['no-quorum', 'no-leader', 'too-few-voters', 'no-tolerance'],
-  reads:
+  inputs:
     'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',
   find: (context) => {

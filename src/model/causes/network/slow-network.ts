@@ -14,7 +14,7 @@ export const slowNetwork: CauseDefinition = {
   id: 'slow-network',
   title: 'slow network',
   diagnostic: 'network',
-  reads: 'peer RTT of every pair of members, walFsyncP99',
+  inputs: 'peer RTT of every pair of members, walFsyncP99',
   chart: 'round-trip',
   find: (context) => {
     const links = listLinks(context);
@@ -29,7 +29,7 @@ export const slowNetwork: CauseDefinition = {
     return {
       ...locateSlowLinks(context, slow, links),
       confidence: observations < 2 ? 'low' : observations < 4 || isDiskSlow ? 'medium' : 'high',
-      canBeCpu: 'slow peer round trips',
+      cpuSymptom: 'slow peer round trips',
       effect: 'Reads and writes work, but every write needs a round trip.',
       support,
       severity: slow.some(({ rtt }) => rtt.level === 'critical') ? 'critical' : 'warning',

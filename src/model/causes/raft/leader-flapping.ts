@@ -18,7 +18,7 @@ export const leaderFlapping: CauseDefinition = {
   id: 'leader-flapping',
   title: 'leader flapping',
   diagnostic: 'network',
-  reads: 'leader changes, heartbeat failures, restarts, outages, slow disks and slow links in the last 15 minutes',
+  inputs: 'leader changes, heartbeat failures, restarts, outages, slow disks and slow links in the last 15 minutes',
   chart: 'round-trip',
   namedBy: ['leader-changes'],
   find: (context) => {
@@ -84,7 +84,7 @@ function listElectionTriggers(context: CauseContext): string[] {
     ].filter((text) => typeof text === 'string');
   });
   const resolved = alerts.filter(
-    ({ check, clearedAt, goneAt }) => electionChecks.includes(check) && (clearedAt ?? goneAt ?? 0) > from,
+    ({ check, clearedAt, absentSince }) => electionChecks.includes(check) && (clearedAt ?? absentSince ?? 0) > from,
   );
   const slow = [...getFindings(context, electionChecks), ...resolved.map(({ finding }) => finding)].filter(
     ({ severity }) => severity !== 'info',

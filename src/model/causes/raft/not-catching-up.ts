@@ -1,6 +1,6 @@
 import { formatBytes, formatTimes } from '../../../util/format.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
-import { isHeardByPeers } from '../../checks/members/membership.ts';
+import { isSendingToPeers } from '../../checks/members/membership.ts';
 import { isSendingSnapshot } from '../../checks/storage/in-flight.ts';
 import { onHost } from '../../core/step.ts';
 import { getPageSpan } from '../../history/page-span.ts';
@@ -21,7 +21,7 @@ import {
 } from '../cause-definition.ts';
 import { findLeader, getFindings, getWorstSeverity } from '../evidence.ts';
 import { addLoggedWarning } from '../general-evidence.ts';
-import { listMtuSteps } from './entries-not-stored.ts';
+import { listMtuSteps } from './replication-stalled.ts';
 
 /** A member serves clients only after applying the raft log, so without entries it looks frozen or unstarted. */
 export const notCatchingUp: CauseDefinition = {
@@ -30,14 +30,14 @@ export const notCatchingUp: CauseDefinition = {
   chart: 'behind',
   diagnostic: 'logs',
   states: ['no-tolerance'],
-  reads: 'the peer port of a member that serves no clients, and the bytes that its peers receive from it',
+  inputs: 'the peer port of a member that serves no clients, and the bytes that its peers receive from it',
   namedBy: ['member-down', 'member-unstarted'],
   find: (context) => {
     const { view, moment } = context;
     const leader = findLeader(view);
     return view.members.flatMap((member) => {
       const isRunning =
-        member.role === 'unstarted' ? isHeardByPeers(moment, member.id) : isStarting(member, 'catching-up');
+        member.role === 'unstarted' ? isSendingToPeers(moment, member.id) : isStarting(member, 'catching-up');
       if (leader === undefined || !isRunning || member.state.kind === 'crash-looping') return [];
       const support = getFindings(context, ['member-down', 'member-unstarted'], member.id);
       if (support.every(({ severity }) => severity === 'info')) return [];
@@ -82,7 +82,7 @@ export const snapshotFailing: CauseDefinition = {
   chart: 'behind',
   diagnostic: 'logs',
   states: ['no-tolerance'],
-  reads: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
+  inputs: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
   find: (context) => {
     const leader = findLeader(context.view);
     const set = leader?.sample.metrics?.set;

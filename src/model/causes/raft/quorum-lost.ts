@@ -26,9 +26,9 @@ export const quorumLost: CauseDefinition = {
   title: 'quorum lost',
   diagnostic: 'health',
   states: ['no-quorum'],
-  isAbsence: true,
+  reportsDowntime: true,
   isInStatusLine: true,
-  reads: 'Status of the voters',
+  inputs: 'Status of the voters',
   // The members that are down are the reason for the lost quorum, so their findings need no note about it.
   namedBy: ['quorum-lost', 'member-down'],
   find: (context) => {
@@ -77,7 +77,7 @@ export const quorumLost: CauseDefinition = {
         missing <= 0 && 'Check the network between the remaining voters',
         ...startable
           .slice(0, Math.max(1, missing))
-          .flatMap((member) => [context.commands.state(member), context.commands.logs(member)]),
+          .flatMap((member) => [context.commands.processStatus(member), context.commands.logs(member)]),
 
         ...(recovery?.newCluster ?? []).map(detail),
       ],
@@ -118,11 +118,11 @@ function planRecovery(context: CauseContext, down: readonly MemberView[]): Recov
   const { label } = survivor;
   const revision = survivor.sample.status?.revision ?? 0n;
   const lostRevisions = findMaxRevision(context, down) - revision;
-  const distro = commands.newCluster(survivor);
+  const distro = commands.recovery(survivor);
   // Without --no-expand, the command could pick a member that is slightly behind.
   const snapshot = commands.etcdoc(`snapshot${others.length > 0 ? ' --no-expand' : ''} backup.db`, undefined, survivor);
   // With discovery, etcdoc uses the member on the host where it runs.
-  const backup = commands.findsMember ? { ...snapshot, where: `on ${label}` } : snapshot;
+  const backup = commands.discoversLocalMember ? { ...snapshot, where: `on ${label}` } : snapshot;
   const contents = lostRevisions > 0n ? `all but the last ${formatInteger(lostRevisions)} revisions` : 'all its data';
   const unreachable = down.filter(({ sample }) => sample.statusError?.code !== 'port-closed');
   const backupSteps = distro?.save ?? [
@@ -159,7 +159,7 @@ const maxRevisionAgeSeconds = 900;
 function findMaxRevision({ moment }: CauseContext, down: readonly MemberView[]): bigint {
   const revisions = down.map(({ id, ageSeconds = Number.POSITIVE_INFINITY }) => {
     if (ageSeconds > maxRevisionAgeSeconds) return 0n;
-    return moment.last((past) => past.member(id)?.status !== undefined)?.member(id)?.status?.revision ?? 0n;
+    return moment.findLast((past) => past.member(id)?.status !== undefined)?.member(id)?.status?.revision ?? 0n;
   });
   return revisions.sort((a, b) => Number(b - a))[0] ?? 0n;
 }

@@ -18,7 +18,7 @@ export const certificate: CauseDefinition = {
   id: 'certificate',
   title: 'certificate',
   states: ['unreachable', 'no-quorum', 'too-few-voters', 'no-tolerance'],
-  reads: 'serving certificates, certificate files, TLS errors of members and endpoints',
+  inputs: 'serving certificates, certificate files, TLS errors of members and endpoints',
   namedBy: ['cert-expiry'],
   find: (context) => explainTlsErrors(context) ?? explainExpiry(context) ?? [],
 };
@@ -47,11 +47,11 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
     failing.length === view.members.length &&
     main.length >= Math.max(failures.length, view.endpoints.length);
   const names = main.map(({ name }) => name);
-  const { headline, why, steps, dont, isGuess } = adviseOnTlsError(code, {
+  const { headline, evidence, steps, dont, isGuess } = adviseOnTlsError(code, {
     subject: isAll ? 'the members' : joinNames(names),
-    verb: (singular, plural) => (main.length === 1 ? singular : plural),
+    conjugate: (singular, plural) => (main.length === 1 ? singular : plural),
     commands,
-    showServed: (fields) => showCertificate(first.endpoint, fields),
+    showServingCert: (fields) => showCertificate(first.endpoint, fields),
   });
   // If a member rejects our certificate but serves metrics, its findings determine the severity.
   const isUnreachable = view.members.length === 0 || failing.some(({ access }) => access === 'down');
@@ -71,7 +71,7 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
       ...(failing.length === view.members.length ? (['endpoint-down', 'stale'] as const) : []),
     ],
     evidence: [
-      why,
+      evidence,
       ...groupTlsErrors(failures).map((group) => `${group.map(({ name }) => name).join(', ')}: ${group[0].error.text}`),
     ],
     against: 'not a crash: the port responds to the handshake',
@@ -117,7 +117,7 @@ function explainExpiry(context: CauseContext): PossibleCause | undefined {
       support.length > 0
         ? support.map(formatWithSubject)
         : expiring.map((entry) => `${entry.member.label}: serving certificate ${describeExpiry(entry.secondsLeft)}`),
-    steps: [`Renew the certificate before ${isExpired ? 'any restart' : 'it expires'}`, commands.certificates],
+    steps: [`Renew the certificate before ${isExpired ? 'any restart' : 'it expires'}`, commands.renewCertificates],
   };
 }
 
@@ -127,7 +127,7 @@ function describeExpiry(secondsLeft: number): string {
 }
 
 type TlsAdvice = Pick<PossibleCause, 'headline' | 'steps' | 'dont'> & {
-  readonly why?: string;
+  readonly evidence?: string;
   readonly isGuess?: true;
 };
 
@@ -135,10 +135,10 @@ type TlsContext = {
   /** The members or endpoints that have the error. */
   readonly subject: string;
   /** Picks the verb form that agrees with `subject`. */
-  readonly verb: (singular: string, plural: string) => string;
+  readonly conjugate: (singular: string, plural: string) => string;
   readonly commands: Commands;
   /** Prints these fields of the first subject's serving certificate. */
-  readonly showServed: (fields: string) => Step;
+  readonly showServingCert: (fields: string) => Step;
 };
 
 function adviseOnTlsError(code: ErrorCode | undefined, context: TlsContext): TlsAdvice {
@@ -163,7 +163,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     headline: `The serving certificate of ${subject} has expired.`,
     steps: [
       `Renew the --cert-file. ${noRestart}`,
-      commands.certificates,
+      commands.renewCertificates,
       'Check the peer certificates, which often expire at the same time',
     ],
     dont: 'restart a member without renewing: it cannot rejoin with an expired peer certificate',
@@ -177,23 +177,23 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     ],
     dont: 'restart a member before its CA file is renewed',
   }),
-  'server-cert-not-yet-valid': ({ subject, showServed }) => ({
+  'server-cert-not-yet-valid': ({ subject, showServingCert }) => ({
     headline: `The serving certificate of ${subject} is not valid yet.`,
     steps: [
       'Check the clock of this host. If it is correct, fix the clock of the issuing host and reissue the certificate',
-      showServed('-dates'),
+      showServingCert('-dates'),
     ],
   }),
-  'server-ca-unknown': ({ subject, showServed }) => ({
+  'server-ca-unknown': ({ subject, showServingCert }) => ({
     headline: `etcdoc does not trust the CA of ${subject}.`,
-    steps: ['Pass the CA that signed the serving certificate with --cacert', discover, showServed('-issuer')],
+    steps: ['Pass the CA that signed the serving certificate with --cacert', discover, showServingCert('-issuer')],
   }),
-  'server-name-mismatch': ({ subject, showServed }) => ({
+  'server-name-mismatch': ({ subject, showServingCert }) => ({
     headline: `The serving certificate of ${subject} does not match the address.`,
     steps: [
       'Pass a name from the certificate with --endpoints',
       `Or reissue the --cert-file with this address in its SANs. ${noRestart}`,
-      showServed('-ext subjectAltName'),
+      showServingCert('-ext subjectAltName'),
     ],
   }),
   'server-internal-error': ({ subject }) => ({
@@ -204,15 +204,15 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
       readLog,
     ],
   }),
-  'client-cert-missing': ({ subject, verb }) => ({
-    headline: `${subject} ${verb('requires', 'require')} a client certificate.`,
+  'client-cert-missing': ({ subject, conjugate }) => ({
+    headline: `${subject} ${conjugate('requires', 'require')} a client certificate.`,
     steps: ['Pass a client certificate with --cert and --key', discover],
   }),
   'client-cert-expired': ({ commands }) => ({
     headline: "etcdoc's client certificate has expired.",
     steps: [
       'Renew the certificate, or pass a valid one with --cert and --key',
-      commands.findsMember ? commands.certificates : discover,
+      commands.discoversLocalMember ? commands.renewCertificates : discover,
     ],
   }),
   'client-cert-not-yet-valid': () => ({
@@ -225,16 +225,16 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     headline: "etcdoc's client certificate lacks clientAuth.",
     steps: ['Pass a certificate with the key usage clientAuth with --cert and --key', discover],
   }),
-  'client-cert-rejected': ({ subject, verb }) => ({
-    headline: `${subject} ${verb('rejects', 'reject')} etcdoc's client certificate.`,
+  'client-cert-rejected': ({ subject, conjugate }) => ({
+    headline: `${subject} ${conjugate('rejects', 'reject')} etcdoc's client certificate.`,
     steps: [
       "Pass a --cert that etcd's --trusted-ca-file has signed, and that is not revoked or excluded by name",
       discover,
       readLog,
     ],
   }),
-  'client-ca-unknown': ({ subject, verb }) => ({
-    headline: `${subject} ${verb('does', 'do')} not trust the CA of etcdoc's client certificate.`,
+  'client-ca-unknown': ({ subject, conjugate }) => ({
+    headline: `${subject} ${conjugate('does', 'do')} not trust the CA of etcdoc's client certificate.`,
     steps: [
       "Pass a --cert that etcd's --trusted-ca-file has signed",
       discover,
@@ -242,27 +242,27 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     ],
   }),
   // etcd can also have separate CAs for servers and clients on purpose.
-  'shared-ca-unknown': ({ subject, verb }) => ({
-    headline: `${subject} probably still ${verb('trusts', 'trust')} an old CA.`,
+  'shared-ca-unknown': ({ subject, conjugate }) => ({
+    headline: `${subject} probably still ${conjugate('trusts', 'trust')} an old CA.`,
     isGuess: true,
-    why: "the same CA signed the serving certificate and etcdoc's, and both are valid",
+    evidence: "the same CA signed the serving certificate and etcdoc's, and both are valid",
     steps: [
       `If the CA was replaced, restart the affected members ${restartForCa}`,
       peerCaCaution,
       'If clients have a separate CA, pass a --cert from that CA',
     ],
   }),
-  'ca-not-reloaded': ({ subject, verb }) => ({
-    headline: `${subject} still ${verb('trusts', 'trust')} the old CA.`,
-    why: 'the CA file on this host has a certificate that is newer than the etcd process',
+  'ca-not-reloaded': ({ subject, conjugate }) => ({
+    headline: `${subject} still ${conjugate('trusts', 'trust')} the old CA.`,
+    evidence: 'the CA file on this host has a certificate that is newer than the etcd process',
     steps: [`Restart the affected members ${restartForCa}`, peerCaCaution],
   }),
-  'not-tls': ({ subject, verb }) => ({
-    headline: `${subject} ${verb('does', 'do')} not use TLS.`,
+  'not-tls': ({ subject, conjugate }) => ({
+    headline: `${subject} ${conjugate('does', 'do')} not use TLS.`,
     steps: ['Use http:// in --endpoints, or set https:// in --listen-client-urls'],
   }),
-  'tls-version': ({ subject, verb }) => ({
-    headline: `${subject} ${verb('supports', 'support')} neither TLS 1.2 nor TLS 1.3.`,
+  'tls-version': ({ subject, conjugate }) => ({
+    headline: `${subject} ${conjugate('supports', 'support')} neither TLS 1.2 nor TLS 1.3.`,
     steps: ['Check that the address belongs to etcd, and enable TLS 1.2 on any proxy in between'],
   }),
 };

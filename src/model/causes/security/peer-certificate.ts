@@ -23,7 +23,7 @@ export const peerCertificate: CauseDefinition = {
   title: 'peer certificate',
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],
-  reads: 'the certificate on the peer port of each member, and the peer URLs in the member list',
+  inputs: 'the certificate on the peer port of each member, and the peer URLs in the member list',
   namedBy: ['peer-certificate'],
   find: (context) => {
     const { view, moment, commands } = context;
@@ -65,7 +65,7 @@ export const peerCertificate: CauseDefinition = {
         `Issue a new --peer-cert-file ${isSingle ? `for ${first.target.name}` : 'for each of them'} ${joinNames([...requirements])}. etcd loads it without a restart`,
         fault.kind === 'trust'
           ? 'To change the CA, first put both CAs in every --peer-trusted-ca-file and restart the members one at a time'
-          : commands.certificates !== showExpiryStep && commands.certificates,
+          : commands.renewCertificates !== showExpiryStep && commands.renewCertificates,
         showCertificate(getTargetPeerUrl(first.target) ?? '', opensslFlags[fault.kind]),
         detail(commands.logs(first.target)),
       ],

@@ -11,7 +11,7 @@ export const dataDiffers: CauseDefinition = {
   title: 'data inconsistency',
   diagnostic: 'hashkv',
   states: ['corrupt', 'too-few-voters', 'no-tolerance', 'unhealthy'],
-  reads: 'alarms in Status.errors; revision and applied index of each member',
+  inputs: 'alarms in Status.errors; revision and applied index of each member',
   namedBy: ['alarm-corrupt'],
   find: (context) => {
     const support = getFindings(context, ['alarm-corrupt']);

@@ -35,7 +35,7 @@ export const quotaExhausted: CauseDefinition = {
   diagnostic: 'keyspace',
   states: ['nospace'],
   isInStatusLine: true,
-  reads: 'alarms in Status.errors, dbSizeBytes, quotaBytes, dbInUseBytes',
+  inputs: 'alarms in Status.errors, dbSizeBytes, quotaBytes, dbInUseBytes',
   chart: 'database',
   namedBy: ['alarm-nospace'],
   find: (context) => {
@@ -88,11 +88,11 @@ function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: 
 const isMostlyFree = ({ readings: { dbInUseRatio } }: MemberView): boolean =>
   dbInUseRatio.value !== undefined && dbInUseRatio.value < fragmentationThresholds.inUseRatio;
 
-export const quotaSoon: CauseDefinition = {
+export const quotaNearlyFull: CauseDefinition = {
   id: 'quota-soon',
   title: 'quota almost exhausted',
   diagnostic: 'keyspace',
-  reads: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
+  inputs: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
   chart: 'database',
   find: (context) => {
     const support = getFindings(context, ['quota-used', 'growth-forecast']);
@@ -151,7 +151,7 @@ export const noCompaction: CauseDefinition = {
   id: 'no-compaction',
   title: 'no compaction',
   diagnostic: 'logs',
-  reads: 'secondsSinceCompaction, compacted revision, revision',
+  inputs: 'secondsSinceCompaction, compacted revision, revision',
   chart: 'database',
   namedBy: ['compaction-stalled'],
   find: (context) => {
@@ -187,7 +187,7 @@ export const fragmentation: CauseDefinition = {
   id: 'fragmentation',
   title: 'fragmentation',
   diagnostic: 'defrag-plan',
-  reads: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
+  inputs: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
   chart: 'database',
   namedBy: ['fragmentation'],
   find: (context) => {
@@ -246,7 +246,7 @@ export const quotaDiffers: CauseDefinition = {
   id: 'quota-differs',
   title: 'quotas differ',
   chart: 'database',
-  reads: 'quotaBytes and dbSizeBytes of all members',
+  inputs: 'quotaBytes and dbSizeBytes of all members',
   namedBy: ['member-differs'],
   find: (context) => {
     const support = getFindings(context, ['member-differs']).filter(({ severity }) => severity !== 'info');

@@ -15,7 +15,7 @@ export const defragmentation: CauseDefinition = {
   chart: 'database',
   states: ['no-commits', 'too-few-voters'],
   isTitleRedundant: true,
-  reads: 'defragInFlight',
+  inputs: 'defragInFlight',
   namedBy: ['defrag-in-flight'],
   find: (context) => {
     const support = getFindings(context, ['defrag-in-flight']);

@@ -7,7 +7,7 @@ import {
   listEarlierFailures,
   minStallSeconds,
   type Stalls,
-} from '../../checks/members/past-trouble.ts';
+} from '../../checks/members/past-failures.ts';
 import { onHost } from '../../core/step.ts';
 import type { Moment } from '../../history/moment.ts';
 import { sumSeries } from '../../sample/series-index.ts';
@@ -20,7 +20,7 @@ export const recentStall: CauseDefinition = {
   chart: 'fsync',
   diagnostic: 'disk',
   states: ['notice'],
-  reads: 'fsyncs above 2 s in the last 15 minutes, dated by the samples, the local log or the uptime',
+  inputs: 'fsyncs above 2 s in the last 15 minutes, dated by the samples, the local log or the uptime',
   namedBy: ['past-trouble'],
   find: (context) => explainStalls(context, (ageSeconds) => ageSeconds <= recentSeconds),
 };
@@ -31,7 +31,7 @@ export const earlierStall: CauseDefinition = {
   title: 'earlier disk stall',
   chart: 'fsync',
   isNote: true,
-  reads: 'older or undated fsyncs above 2 s, during the first two minutes of monitoring',
+  inputs: 'older or undated fsyncs above 2 s, during the first two minutes of monitoring',
   namedBy: ['past-trouble'],
   find: (context) =>
     context.moment.historySeconds() < 120 ? explainStalls(context, (ageSeconds) => ageSeconds > recentSeconds) : [],
@@ -90,5 +90,5 @@ function findLastStall(moment: Moment, id: string, { count }: Stalls): number | 
     past.member(id)?.metrics !== undefined && (countStalls(past.member(id))?.count ?? 0) < count;
   // Skip the scan if the count has not changed in the window.
   if (countStalls(moment.since(recentSeconds).member(id))?.count === count) return undefined;
-  return moment.last(hasFewer, recentSeconds)?.at;
+  return moment.findLast(hasFewer, recentSeconds)?.at;
 }

@@ -12,7 +12,7 @@ export const dataRollback: CauseDefinition = {
   title: 'data rolled back',
   states: ['no-tolerance', 'unhealthy', 'notice'],
   isTitleRedundant: true,
-  reads: 'revision, key count and voters, now and in earlier samples',
+  inputs: 'revision, key count and voters, now and in earlier samples',
   namedBy: ['went-back'],
   find: (context) => {
     const support = getFindings(context, ['went-back']);
@@ -64,7 +64,7 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
     return {
       reason: 'a new cluster was forced',
       steps: [
-        survivor && context.commands.state(survivor, 'remove --force-new-cluster before its next start'),
+        survivor && context.commands.processStatus(survivor, 'remove --force-new-cluster before its next start'),
         context.commands.addsMembers
           ? `Join the hosts of ${names} to the cluster again`
           : `Add ${names} again, one at a time`,

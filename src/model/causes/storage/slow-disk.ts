@@ -6,7 +6,7 @@ import { metricRegistry } from '../../metrics/registry.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import { findOutlierBaseline } from '../../view/member-differences.ts';
-import { listOtherVoters } from '../../view/quorum.ts';
+import { listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -31,7 +31,7 @@ export const slowDisk: CauseDefinition = {
   id: 'slow-disk',
   title: 'slow disk',
   diagnostic: 'disk',
-  reads: 'walFsyncP99, backendCommitP99, peerRttP99 of all members',
+  inputs: 'walFsyncP99, backendCommitP99, peerRttP99 of all members',
   chart: 'fsync',
   find: (context) => {
     const slow = context.view.members.filter(({ id }) => getFindings(context, diskChecks, id).length > 0);
@@ -72,7 +72,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
     about: member,
     confidence,
     severity: hasFewWrites(member) ? 'info' : undefined,
-    canBeCpu: hasFastFsync(member) && 'slow commits',
+    cpuSymptom: hasFastFsync(member) && 'slow commits',
     ...(isWithinDefaults(support)
       ? describeCustomBreach(`The disk of ${member.label} is`)
       : {
@@ -139,7 +139,7 @@ function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): Po
       ? describeCustomBreach(prefix)
       : {
           headline: slow.every(hasFastFsync) ? 'The members commit slowly, although fsync is fast.' : `${prefix} slow.`,
-          canBeCpu: slow.every(hasFastFsync) && 'slow commits',
+          cpuSymptom: slow.every(hasFastFsync) && 'slow commits',
           effect: 'Reads and writes work, but every write is slow.',
           dont: 'take a voter down until the disks recover',
         }),
@@ -189,7 +189,9 @@ function describeLatency({ readings }: MemberView, others: number | undefined): 
 function describeEffect({ view: { quorum, members } }: CauseContext, member: MemberView): string {
   if (member.role === 'leader') return 'It is the leader, so every write waits for this disk.';
   if (member.role === 'learner') return 'Reads and writes work, because a learner does not vote.';
-  const fast = listOtherVoters(members, member).filter((voter) => !isOverThreshold(voter, 'walFsyncP99')).length;
+  const fast = listOtherAvailableVoters(members, member).filter(
+    (voter) => !isOverThreshold(voter, 'walFsyncP99'),
+  ).length;
   if (fast < quorum.needed) return 'Reads work. Every write waits for a slow disk.';
   return fast - 1 < quorum.needed
     ? 'Reads and writes work. If another member fails, every write waits for this disk.'
@@ -197,7 +199,7 @@ function describeEffect({ view: { quorum, members } }: CauseContext, member: Mem
 }
 
 function warnAgainstDrain({ view: { members } }: CauseContext, member: MemberView): string | undefined {
-  const others = listOtherVoters(members, member);
+  const others = listOtherAvailableVoters(members, member);
   const names = others.length > 3 ? 'another voter' : joinLabels(others, 'or');
   return others.length === 0 ? undefined : `drain or restart ${names} until ${member.label} recovers`;
 }

@@ -59,7 +59,7 @@ export const advisories: readonly Advisory[] = [
   {
     date: '2022-11-21',
     releases: [['3.5.0', '3.5.6']],
-    defragmenting: 'always',
+    defragWarning: 'always',
     severity: 'warning',
     text: 'a crash during online defragmentation can leave a member with inconsistent data',
     remedy: 'Upgrade to the latest 3.5. Until then, defragment only offline (etcdutl defrag on a stopped member).',
@@ -107,7 +107,7 @@ export const advisories: readonly Advisory[] = [
       ['3.0.0', '3.2.29'],
       ['3.3.0', '3.3.19'],
     ],
-    defragmenting: 'always',
+    defragWarning: 'always',
     severity: 'warning',
     text: 'defragmentation can corrupt data in this release',
     remedy: pre34Remedy,
@@ -149,7 +149,7 @@ export function findAdvisories(
 /** The bugs that defragmentation can trigger, newest first. Includes rare ones, because the user is about to run it. */
 export const findDefragBugs = (version: string, conditions?: ClusterConditions): readonly KnownBug[] =>
   [...bugCategories.flatMap(({ bugs }) => bugs), ...advisories]
-    .filter((bug) => bug.defragmenting && affectsVersion(bug, version) && canConditionsApply(bug.when, conditions))
+    .filter((bug) => bug.defragWarning && affectsVersion(bug, version) && canConditionsApply(bug.when, conditions))
     .toSorted((a, b) => (a.date < b.date ? 1 : -1));
 
 export const findUpgradeAdvisory = (versions: readonly string[]): Advisory | undefined =>

@@ -28,7 +28,7 @@ const corruptionBugs: readonly KnownBug[] = [
     releases: fixedIn('3.4.38', '3.5.23', '3.6.5'),
     when: ['several'],
     rare: true,
-    defragmenting: 'always',
+    defragWarning: 'always',
     text: 'a snapshot received during defragmentation can corrupt the member',
     source: 'etcd issue 20271, pull requests 20659, 20653, 20650',
   },
@@ -81,7 +81,7 @@ const crashBugs: readonly KnownBug[] = [
   {
     date: '2024-11-12',
     releases: fixedIn('3.4.35', '3.5.17'),
-    defragmenting: 'without room',
+    defragWarning: 'without room',
     text: 'a member that runs out of disk space during defragmentation crashes on the next write',
     source: 'etcd issue 18810, pull requests 18843, 18842',
   },

@@ -9,7 +9,7 @@ const maxQuotaBytes = 8 * 2 ** 30;
 export const largeQuotaCheck: Check = {
   id: 'large-quota',
   title: 'quota above 8 GiB',
-  reads: 'quotaBytes',
+  inputs: 'quotaBytes',
   metric: 'quotaBytes',
   evaluateMember: ({ readings: { quotaBytes } }) => {
     const { value = 0 } = quotaBytes;
@@ -35,7 +35,7 @@ export const manyWatchersCheck: Check = {
   id: 'many-watchers',
   title: 'near 50,000 watchers',
   diagnostic: 'clients',
-  reads: 'watchers',
+  inputs: 'watchers',
   metric: 'watchers',
   clearSeconds: 60,
   evaluateMember: ({ readings: { watchers } }) => {

@@ -1,16 +1,16 @@
 import { formatBytes, joinLabels } from '../../../util/format.ts';
 import { capitalize, joinFirstFew } from '../../../util/strings.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { findDifferences } from '../../view/member-differences.ts';
 import { findQuotaMismatch } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, isSubjectDown, listMissingMetrics, listUnmeasured } from '../check.ts';
 import { reportRestartRisks } from './restart-risks.ts';
 
-const flagCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable' | 'unknown'> = {
+const flagCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable' | 'isInconclusive'> = {
   unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.flags ? undefined : noFlagsReason)),
   notApplicable: (members) => (members.some(({ sample }) => sample.flags) ? undefined : noFlagsReason),
-  unknown: isSubjectDown,
+  isInconclusive: isSubjectDown,
 };
 
 const noFlagsReason = 'the command line is unknown';
@@ -37,7 +37,7 @@ function findSlowHeartbeatPeers(member: MemberView, { members }: Facts): readonl
 export const electionTimeoutCheck: Check = {
   id: 'election-timeout',
   title: 'election timeout too short',
-  reads: '--heartbeat-interval and --election-timeout of each member, from /debug/vars',
+  inputs: '--heartbeat-interval and --election-timeout of each member, from /debug/vars',
   ...flagCheckDefaults,
   evaluateMember: (member, _, facts) => {
     const slow = findSlowHeartbeatPeers(member, facts);
@@ -57,7 +57,7 @@ export const electionTimeoutCheck: Check = {
 export const forceNewClusterCheck: Check = {
   id: 'force-new-cluster',
   title: 'started with --force-new-cluster',
-  reads: 'the command line of each member, from /debug/vars',
+  inputs: 'the command line of each member, from /debug/vars',
   ...flagCheckDefaults,
   evaluateMember: (member, _, facts) => {
     if (!member.sample.flags?.forcesNewCluster) return undefined;
@@ -70,7 +70,7 @@ export const forceNewClusterCheck: Check = {
 export const memberDiffersCheck: Check = {
   id: 'member-differs',
   title: 'member differs',
-  reads: 'the quota, the tuning flags and all sizes and counts of each member',
+  inputs: 'the quota, the tuning flags and all sizes and counts of each member',
   // A rolling change of the configuration passes through this state.
   forSeconds: 900,
   clearSeconds: 60,
@@ -90,5 +90,5 @@ export const memberDiffersCheck: Check = {
   },
   unmeasured: listMissingMetrics,
   notApplicable: (members) => (members.length === 1 ? 'the cluster has one member' : undefined),
-  unknown: ({ members }) => members.some(({ access }) => access === 'down'),
+  isInconclusive: ({ members }) => members.some(({ access }) => access === 'down'),
 };

@@ -4,7 +4,7 @@ import type { CheckId } from '../../core/check-id.ts';
 import { timings } from '../../core/timings.ts';
 import { seesLeader } from '../../sample/access.ts';
 import type { CaFile, VolatileData } from '../../sample/host-sample.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckFinding, listUnmeasured } from '../check.ts';
@@ -27,7 +27,7 @@ export type RestartRisk = {
   /** A clause about the member: "its data is on ...". */
   readonly text: string;
   readonly effect?: string | undefined;
-  readonly why?: string | undefined;
+  readonly evidence?: string | undefined;
   readonly remedy: string;
 };
 
@@ -99,7 +99,7 @@ function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk |
       ? rebuild
       : `stop etcd, copy its data directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
   const remedy = `Save a snapshot on persistent storage. Then ${fix}`;
-  return { id: storage, why: `etcd has its files open in ${path}`, remedy, ...storageRisks[storage] };
+  return { id: storage, evidence: `etcd has its files open in ${path}`, remedy, ...storageRisks[storage] };
 }
 
 /** Only the running command line is known. If the flag has been removed since, a restart is safe. */
@@ -185,7 +185,7 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | 
       canRejoin: allowIfPartitioned(member, 'no'),
       text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
       effect: 'Open peer connections keep working, but new ones fail.',
-      why: `every certificate in ${peerCa.path} has expired`,
+      evidence: `every certificate in ${peerCa.path} has expired`,
       remedy: 'Renew the CA on all members, then restart them all. Expect a short loss of quorum',
     };
   // A CA that was renewed with the same key is harmless, but the old key is not known.
@@ -196,14 +196,14 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | 
       canRejoin: allowIfPartitioned(member, 'unknown'),
       text: 'its peer CA was replaced after etcd started',
       effect,
-      why: evidence,
+      evidence,
       remedy:
         'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
     };
   if (changed === undefined) return undefined;
   const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
   const text = 'its CA file changed after etcd started';
-  return { id: 'ca-changed', check, canRejoin: 'yes', text, effect, why: evidence, remedy };
+  return { id: 'ca-changed', check, canRejoin: 'yes', text, effect, evidence, remedy };
 }
 
 const needsHost = "needs etcdoc on the member's host, with access to the etcd process";
@@ -211,13 +211,13 @@ const needsHost = "needs etcdoc on the member's host, with access to the etcd pr
 export const restartRiskCheck: Check = {
   id: 'restart-risk',
   title: 'restart risk',
-  reads: "the open data files, mounts and CA files of each member's process",
+  inputs: "the open data files, mounts and CA files of each member's process",
   evaluateMember: (member, _, facts) =>
     member.sample.host?.startFiles &&
     reportRestartRisks('restart-risk', member, facts, 'the files of the etcd process'),
   unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.host?.startFiles ? undefined : needsHost)),
   notApplicable: (members) => (members.some(({ sample }) => sample.host?.startFiles) ? undefined : needsHost),
-  unknown: (_, member) => member?.access !== 'full',
+  isInconclusive: (_, member) => member?.access !== 'full',
 };
 
 /** One warning for all the restart risks of a member that belong to this check. */

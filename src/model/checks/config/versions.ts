@@ -28,7 +28,7 @@ const skewMessages: Readonly<Record<VersionDirection | 'unknown', SkewMessages>>
 export const versionSkewCheck: Check = {
   id: 'version-skew',
   title: 'version skew',
-  reads: 'Status of the members',
+  inputs: 'Status of the members',
   evaluate: (facts, { moment }) => {
     const { versions } = facts;
     const [lowest, highest] = [versions[0], versions.at(-1)];
@@ -50,7 +50,7 @@ export const versionSkewCheck: Check = {
 export const downgradeEnabledCheck: Check = {
   id: 'downgrade-enabled',
   title: 'downgrade enabled',
-  reads: 'downgradeInfo in the Status of each member (3.6)',
+  inputs: 'downgradeInfo in the Status of each member (3.6)',
   // An administrator who has just enabled it needs time to replace the first member.
   forSeconds: 900,
   evaluate: (facts) => {
@@ -73,7 +73,7 @@ export const downgradeEnabledCheck: Check = {
 export const versionAdvisoryCheck: Check = {
   id: 'version-advisory',
   title: 'version advisory',
-  reads: 'version of each member and a dated table of advisories',
+  inputs: 'version of each member and a dated table of advisories',
   evaluateMember: ({ version }, { moment }, facts) => {
     // Advisories on an upgrade between two versions do not apply to a downgrade.
     const peerVersions = inferVersionDirection(moment, facts) === 'downgrade' ? [] : facts.versions;
@@ -94,5 +94,5 @@ export const versionAdvisoryCheck: Check = {
         ? `its release is newer than etcdoc's advisories (${lastAdvisoryReview.date})`
         : undefined;
     }),
-  unknown: (_, member) => member !== undefined && member.version === undefined,
+  isInconclusive: (_, member) => member !== undefined && member.version === undefined,
 };

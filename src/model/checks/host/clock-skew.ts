@@ -14,7 +14,7 @@ type OffsetRange = { readonly low: number; readonly high: number };
 export const clockSkewCheck: Check = {
   id: 'clock-skew',
   title: 'clock skew',
-  reads: 'Date header of /metrics of each member',
+  inputs: 'Date header of /metrics of each member',
   thresholdUnit: 'seconds',
   formatPassed: ({ sample: { metrics } }) =>
     metrics?.clock &&
@@ -30,7 +30,7 @@ export const clockSkewCheck: Check = {
     return clocks.flatMap(({ member, range }) => {
       const others = clocks.filter((other) => other.member !== member).map((other) => other.range);
       const minSkew = computeMinSkew(range, others);
-      const breach = findBreachedLevel(minSkew, context.bounds);
+      const breach = findBreachedLevel(minSkew, context.thresholds);
       if (!breach) return [];
       const medianOffset = median(others.map(({ low, high }) => (low + high) / 2));
       const offset = (range.low + range.high) / 2 - medianOffset;
@@ -53,9 +53,9 @@ export const clockSkewCheck: Check = {
           const range = estimateOffsetRange(context.moment, member);
           if (!range) return 'its responses have no Date header';
           const error = (range.high - range.low) / 2;
-          return error > (context.bounds.warning ?? 1) ? `only accurate to ${formatSeconds(error)}` : undefined;
+          return error > (context.thresholds.warning ?? 1) ? `only accurate to ${formatSeconds(error)}` : undefined;
         }),
-  unknown: (_, member) => member !== undefined && !member.sample.metrics?.clock,
+  isInconclusive: (_, member) => member !== undefined && !member.sample.metrics?.clock,
 };
 
 /** Intersects the ranges of a member's recent responses. Ignores responses from before a clock step. */
@@ -65,7 +65,7 @@ function estimateOffsetRange(moment: Moment, { id }: MemberView): OffsetRange | 
   let low = lows.at(moment.sampleNumber);
   let high = highs.at(moment.sampleNumber);
   if (low === undefined || high === undefined) return undefined;
-  const first = Math.max(moment.sampleNumber - combinedSamples, moment.comparableFrom, moment.oldest.sampleNumber);
+  const first = Math.max(moment.sampleNumber - combinedSamples, moment.firstAfterGap, moment.oldest.sampleNumber);
   for (let number = moment.sampleNumber - 1; number >= first; number -= 1) {
     const overlapLow: number = Math.max(low, lows.at(number) ?? low);
     const overlapHigh: number = Math.min(high, highs.at(number) ?? high);

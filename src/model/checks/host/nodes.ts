@@ -2,11 +2,11 @@ import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { clamp, median } from '../../../util/math.ts';
 import { isMisconfigured } from '../../history/node-maintenance.ts';
 import { isLearner } from '../../sample/access.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { hasIssue, isUnavailable } from '../../view/member-state.ts';
 import { listUnavailableVoters } from '../../view/quorum.ts';
 import {
-  findActiveNodeSteps,
+  findOpenMaintenance,
   findPlannedReboot,
   formatRebootProgress,
   listCordonedVoters,
@@ -29,17 +29,17 @@ export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
   states: ['no-tolerance'],
-  reads: 'Status of each member and its node',
+  inputs: 'Status of each member and its node',
   thresholdUnit: 'seconds of downtime, learned unless set',
   levels: {},
-  quiet: true,
-  silent: true,
+  neverAlerts: true,
+  omitsEvents: true,
   ...nodeCheckDefaults,
-  evaluateMember: (member, { bounds }, facts) => {
+  evaluateMember: (member, { thresholds }, facts) => {
     const reboot = findPlannedReboot(facts, member);
     if (reboot === undefined || isMisconfigured(member.sample) || hasIssue(member, 'cut-off')) return undefined;
     const value = measureRebootSeconds(facts, reboot);
-    const threshold = bounds.critical ?? bounds.warning ?? estimateMaxDowntime(facts);
+    const threshold = thresholds.critical ?? thresholds.warning ?? estimateMaxDowntime(facts);
     if (value > threshold || findRebootBlocker(facts, member) !== undefined) return undefined;
     return {
       severity: 'warning',
@@ -81,7 +81,7 @@ export const nodesCordonedCheck: Check = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
   states: ['no-tolerance', 'cordons'],
-  reads: 'the nodes of the voters',
+  inputs: 'the nodes of the voters',
   ...nodeCheckDefaults,
   evaluate: (facts) => {
     const conflict = findCordonConflict(facts);
@@ -90,7 +90,7 @@ export const nodesCordonedCheck: Check = {
     const severity = stopsWrites ? 'critical' : 'warning';
     return { severity, text, remedy, source: 'etcd fault tolerance: (n-1)/2 failures' };
   },
-  cleared: () => 'at most one node is cordoned now',
+  formatCleared: () => 'at most one node is cordoned now',
 };
 
 type CordonConflict = {
@@ -105,7 +105,7 @@ type CordonConflict = {
 export function findCordonConflict(facts: Facts): CordonConflict | undefined {
   const [cordoned, down] = [listCordonedVoters(facts), listUnavailableVoters(facts)];
   const up = cordoned.filter((member) => !down.includes(member));
-  const pending = up.filter((member) => findActiveNodeSteps(facts, member)?.backAt === undefined);
+  const pending = up.filter((member) => findOpenMaintenance(facts, member)?.backAt === undefined);
   const lossCount = pending.length + down.length;
   const stopsWrites = pending.length > 0 && lossCount > 1 && facts.quorum.voters - lossCount < facts.quorum.needed;
   if (up.length === 0 || (cordoned.length < 2 && !stopsWrites)) return undefined;
@@ -127,7 +127,7 @@ const hasNoNodes = (members: readonly MemberView[]): boolean =>
 export const nodeRolesCheck: Check = {
   id: 'node-roles',
   title: 'members and control-plane nodes',
-  reads: 'member list; nodes with the etcd role, or else the control-plane role',
+  inputs: 'member list; nodes with the etcd role, or else the control-plane role',
   evaluate: ({ controlPlane, members }) => {
     if (controlPlane?.roleNodes === undefined) return [];
     if (members.some(({ sample }) => sample.nodePending || sample.isNodeEncrypted)) return [];

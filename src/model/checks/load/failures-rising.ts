@@ -5,7 +5,7 @@ import { getPageSpan, getPageSpanBetween } from '../../history/page-span.ts';
 import { findLastStreak, rankIncreases, sumIncrease } from '../../history/streak.ts';
 import { type FailureCounter, failureCounters } from '../../metrics/failure-counters.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, lacksMetrics, listMissingMetrics } from '../check.ts';
 /** Reports every failure counter that keeps rising and has no check with its own thresholds. */
@@ -14,7 +14,7 @@ export const failuresRisingCheck: Check = {
   title: 'failure counter rising',
   tags: ['request', 'server-error'],
   diagnostic: 'logs',
-  reads:
+  inputs:
     "etcd's counters of failed snapshots, promotions, peer connections, health checks, read indexes and client streams",
   forSeconds: 30,
   clearSeconds: 30,
@@ -40,7 +40,7 @@ export const failuresRisingCheck: Check = {
     };
   },
   unmeasured: listMissingMetrics,
-  unknown: lacksMetrics,
+  isInconclusive: lacksMetrics,
 };
 
 const lookBack = { seconds: 120, pauseSeconds: 30 };
@@ -61,7 +61,7 @@ function measureRise(counter: FailureCounter, { id }: MemberView, moment: Moment
   // A one-off check sees only the end of a streak. Accept it if most failures predate the first sample.
   const set = streak.from.member(id)?.metrics?.set;
   const wasRising =
-    streak.isOpen && streak.to === moment && set !== undefined && (sumSeries(set, family, where) ?? 0) > count;
+    streak.isPartial && streak.to === moment && set !== undefined && (sumSeries(set, family, where) ?? 0) > count;
   if (count < minCount || !(wasRising || (streak.intervals >= sustained.samples && span.seconds >= sustained.seconds)))
     return undefined;
   const name = label && rankIncreases(span, family, label, where)[0]?.name;

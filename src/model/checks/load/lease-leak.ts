@@ -1,7 +1,7 @@
 import { formatDuration, formatInteger } from '../../../util/format.ts';
 import type { Moment } from '../../history/moment.ts';
 import { findLastStreak } from '../../history/streak.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { type LeaseCounts, pickLeaseReporter, readLeaseCounts } from '../../view/leases.ts';
 import { type Check, type CheckFinding, markUnmeasured, noMetricsReason } from '../check.ts';
 
@@ -12,10 +12,10 @@ export const leaseLeakCheck: Check = {
   id: 'lease-leak',
   title: 'lease leak',
   diagnostic: 'clients',
-  reads:
+  inputs:
     'growth of granted minus revoked leases (etcd_debugging_lease_granted_total, etcd_debugging_lease_revoked_total, etcd_debugging_lease_ttl_total)',
   levels: { warning: 500 },
-  evaluate: (facts, { moment, bounds: { warning = Infinity, critical = Infinity } }) => {
+  evaluate: (facts, { moment, thresholds: { warning = Infinity, critical = Infinity } }) => {
     const backlog = findLeaseBacklog(facts, moment);
     const value = backlog === undefined ? 0 : backlog.granted - backlog.revoked;
     if (backlog === undefined || value < Math.min(warning, critical)) return reportOutstandingLeases(facts, moment);
@@ -31,11 +31,11 @@ export const leaseLeakCheck: Check = {
     };
   },
   unmeasured: ({ members }, { moment }) => {
-    if (pickLeaseReporter(members) !== undefined) return moment.before ? [] : markUnmeasured(minHistorySeconds);
+    if (pickLeaseReporter(members) !== undefined) return moment.previous ? [] : markUnmeasured(minHistorySeconds);
     return markUnmeasured(members.some(({ sample }) => sample.metrics) ? 'lease metrics are missing' : noMetricsReason);
   },
-  unknown: ({ members }) => pickLeaseReporter(members) === undefined,
-  cleared: ({ max = 0 }) =>
+  isInconclusive: ({ members }) => pickLeaseReporter(members) === undefined,
+  formatCleared: ({ max = 0 }) =>
     `leases no longer accumulate (max ${formatInteger(max)}); existing ones remain until they expire`,
 };
 
@@ -49,7 +49,7 @@ function reportOutstandingLeases({ members }: Facts, moment: Moment): CheckFindi
   const [value, ttlSeconds] = [totals.granted - totals.revoked, totals.seconds / totals.granted];
   if (value < minOutstandingLeases || ttlSeconds <= shortTtlSeconds) return [];
   // If the count is still growing, wait for the leak detection to decide.
-  if (moment.before && measureGrowth(moment.before, moment, member.id)) return [];
+  if (moment.previous && measureGrowth(moment.previous, moment, member.id)) return [];
   return {
     severity: 'info',
     value,
@@ -91,7 +91,7 @@ export function findLeaseBacklog({ members }: Facts, moment: Moment): LeaseBackl
   if (member === undefined || totals === undefined) return undefined;
   const measure = (from: Moment, to: Moment) => measureGrowth(from, to, member.id);
   const recentMoments = moment.past(recentSeconds + moment.sample.intervalSeconds / 2).slice(0, -1);
-  const first = recentMoments.find((past) => past.member(member.id)?.metrics) ?? moment.before;
+  const first = recentMoments.find((past) => past.member(member.id)?.metrics) ?? moment.previous;
   const recent = first && measure(first, moment);
   if (recent === undefined || moment.secondsSince(first ?? moment) < minHistorySeconds) return undefined;
   const streak = findLastStreak(moment, lookBack, (from, to) => measure(from, to) !== undefined);
@@ -105,7 +105,7 @@ export function findLeaseBacklog({ members }: Facts, moment: Moment): LeaseBackl
   // If the growth predates the history, estimate its duration from the count. Many short leases alone prove nothing,
   // because they could belong to as many clients.
   const outstanding = totals.granted - totals.revoked;
-  if (streak.isOpen && (hasLongTtl || isAccumulating(totals)) && outstanding / observed.perSecond >= minSeconds)
+  if (streak.isPartial && (hasLongTtl || isAccumulating(totals)) && outstanding / observed.perSecond >= minSeconds)
     return { ...totals, since: member.label, perSecond, ttlSeconds };
   return seconds >= minSeconds ? { ...observed, since: seconds, perSecond, ttlSeconds } : undefined;
 }

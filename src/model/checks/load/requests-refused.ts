@@ -13,7 +13,7 @@ import {
 } from '../../sample/client-errors.ts';
 import type { LabelFilter } from '../../sample/metric-set.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, listUnmeasured, noMetricsReason } from '../check.ts';
 import { evaluateConditions } from '../config/conditions.ts';
@@ -23,9 +23,9 @@ export const requestsRefusedCheck: Check = {
   id: 'requests-refused',
   title: 'requests rejected',
   diagnostic: 'clients',
-  reads:
+  inputs:
     'grpc_server_handled_total by method and code; keepalives that renewed no lease; watches that ended without an event',
-  quiet: true,
+  neverAlerts: true,
   evaluate: (facts, { moment }) => {
     const rejected = findRejectedCalls(facts, moment);
     if (rejected.length === 0) return [];
@@ -45,19 +45,19 @@ export const requestsRefusedCheck: Check = {
       return secondsLeft > 0 ? secondsLeft : undefined;
     });
   },
-  cleared: () => 'requests are no longer rejected',
+  formatCleared: () => 'requests are no longer rejected',
 };
 
 /** "cp-1 rejects 7 writes/s: too large or too many operations" */
 export function describeRejectedCalls(
-  { calls, isUnsure, count, seconds, members, errors }: RejectedCalls,
+  { calls, isUncertain, count, seconds, members, errors }: RejectedCalls,
   describeError: (error: ClientErrorId) => string = (error) => clientErrors[error].short,
 ): string {
   const rate = count / seconds;
   const [amount, unit] = rate < 0.75 ? [60 * rate, 'min'] : [rate, 's'];
   const rateText = `${formatCount(Math.round(amount))} ${calls}/${unit}`;
   const reasons = joinNames(errors.map(describeError), 'or');
-  if (isUnsure) return `${rateText} end without an event, possibly due to: ${reasons}`;
+  if (isUncertain) return `${rateText} end without an event, possibly due to: ${reasons}`;
   return `${members.length === 1 ? joinLabels(members) : 'etcd'} rejects ${rateText}: ${reasons}`;
 }
 
@@ -65,7 +65,7 @@ export function describeRejectedCalls(
 export type RejectedCalls = ReturnType<typeof listPossibleErrors> & {
   readonly calls: string;
   /** Whether the clients could have canceled the calls themselves. */
-  readonly isUnsure: boolean;
+  readonly isUncertain: boolean;
   readonly count: number;
   readonly seconds: number;
   readonly methods: readonly string[];
@@ -81,7 +81,7 @@ type RejectionCounter = Omit<RejectionKind, 'where'> & {
   readonly where: LabelFilter & { readonly grpc_method: readonly string[] };
   /** Returns how many of the counted calls were harmless or not rejected at all. */
   readonly countHarmless?: (spans: Spans, count: number) => number;
-  readonly isUnsure?: true;
+  readonly isUncertain?: true;
 };
 
 const sumSpans = (spans: Spans, family: string, where?: LabelFilter): number =>
@@ -144,9 +144,9 @@ const rejectionCounters: readonly RejectionCounter[] = [
     family: handledCallsFamily,
     where: { grpc_method: ['Watch'] },
     countHarmless: countNormalWatches,
-    isUnsure: true,
+    isUncertain: true,
     errors: ['compacted'],
-    seldom: ['noUser', 'invalidToken', 'denied'],
+    rareErrors: ['noUser', 'invalidToken', 'denied'],
     expected: 'in bursts',
   },
 ];
@@ -171,10 +171,10 @@ export function findRejectedCalls(facts: Facts, moment: Moment): readonly Reject
   // Watches also end when a member loses its leader, or goes down and its clients move to other members.
   const areVotersHealthy = facts.quorum.healthy === facts.quorum.voters;
   return rejectionCounters
-    .filter(({ isUnsure }) => areVotersHealthy || !isUnsure)
+    .filter(({ isUncertain }) => areVotersHealthy || !isUncertain)
     .filter((kind) => sumSpans(recentSpans, kind.family, kind.where) >= thresholds[kind.expected].count)
     .flatMap((kind) => measureRejections(kind, members, facts, moment) ?? [])
-    .toSorted((a, b) => Number(a.isUnsure) - Number(b.isUnsure) || b.count / b.seconds - a.count / a.seconds);
+    .toSorted((a, b) => Number(a.isUncertain) - Number(b.isUncertain) || b.count / b.seconds - a.count / a.seconds);
 }
 
 function measureRejections(
@@ -186,7 +186,7 @@ function measureRejections(
   const getSpans = (from: Moment, to: Moment): Spans => members.map(({ id }) => getPageSpanBetween(from, to, id));
   const min = thresholds[kind.expected];
   // Fast path: most clusters have keepalives and watches, but reject none.
-  const recentFrom = kind.countHarmless && (moment.before?.since(2 * minQuietSeconds) ?? moment);
+  const recentFrom = kind.countHarmless && (moment.previous?.since(2 * minQuietSeconds) ?? moment);
   if (recentFrom && countRejections(kind, getSpans(recentFrom, moment)) === 0) return undefined;
   const window = kind.expected === 'never' ? lookBack : { ...lookBack, pauseSeconds: minQuietSeconds };
   const streak = findLastStreak(moment, window, (from, to) => countRejections(kind, getSpans(from, to)) > 0);
@@ -196,9 +196,9 @@ function measureRejections(
   const [count, seconds] = [countRejections(kind, spans), streak.to.secondsSince(streak.from)];
   if (facts.lockProblem === 'denied' && isOwnProbing(kind, spans, count)) return undefined;
   const hasLasted = streak.intervals > 1 && seconds >= min.seconds;
-  const spansHistory = streak.isOpen && seconds >= minHistorySeconds && streak.to === moment;
+  const spansHistory = streak.isPartial && seconds >= minHistorySeconds && streak.to === moment;
   if (count < Math.max(min.count, min.perSecond * seconds) || !(hasLasted || spansHistory)) return undefined;
-  const { family, where, calls, isUnsure = false } = kind;
+  const { family, where, calls, isUncertain = false } = kind;
   const methods = where.grpc_method.filter((method) => sumSpans(spans, family, { ...where, grpc_method: method }) > 0);
   const counts = new Map(members.map((member, index) => [member, sumIncrease(spans[index], family, where)]));
   const hasLargeShare = (member: MemberView) => 2 * (counts.get(member) ?? 0) >= Math.max(...counts.values());
@@ -206,7 +206,7 @@ function measureRejections(
     .filter((member) => counts.get(member))
     .toSorted((a, b) => Number(hasLargeShare(b)) - Number(hasLargeShare(a)));
   const errors = listPossibleErrors(kind, methods, evaluateConditions(facts).users);
-  return { calls, isUnsure, count, seconds, methods, members: rejecting, ...errors };
+  return { calls, isUncertain, count, seconds, methods, members: rejecting, ...errors };
 }
 
 /** At startup, etcdoc reads the lock and tries each prefix of the Kubernetes nodes. */

@@ -13,7 +13,7 @@ import { type Check, lacksMetrics, listMissingMetrics, markUnmeasured } from '..
 export const steadyGrowthCheck: Check = {
   id: 'steady-growth',
   title: 'steady growth',
-  reads:
+  inputs:
     'watchers, watch streams, pending events, file descriptors, read transactions, goroutines, keys, memory and the data directory, over 30 seconds to 30 minutes',
   clearSeconds: 60,
   evaluateMember: (member, { moment }, { members }) => {
@@ -32,7 +32,7 @@ export const steadyGrowthCheck: Check = {
     const secondsLeft = minWindowSeconds - moment.historySeconds();
     return secondsLeft > 0 ? markUnmeasured(secondsLeft) : listMissingMetrics(facts);
   },
-  unknown: lacksMetrics,
+  isInconclusive: lacksMetrics,
 };
 
 export type Leak = LeakRule & { readonly metric: MetricId; readonly seconds: number; readonly text: string };

@@ -3,7 +3,7 @@ import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, type PageSpan } from '../../history/page-span.ts';
 import { rankIncreases, sumIncrease } from '../../history/streak.ts';
 import { handledCallsFamily } from '../../sample/client-errors.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { outlierFactor } from '../../view/member-differences.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { Check } from '../check.ts';
@@ -11,12 +11,13 @@ import type { Check } from '../check.ts';
 export const unusualCpuCheck: Check = {
   id: 'unusual-cpu',
   title: 'unusual CPU use',
-  reads: "cpuCores and grpc_server_handled_total by method, compared with the member's past and with the other members",
+  inputs:
+    "cpuCores and grpc_server_handled_total by method, compared with the member's past and with the other members",
   metric: 'cpuCores',
   forSeconds: 60,
   clearSeconds: 10,
   evaluateMember: (member, { moment }, facts) => {
-    const usage = explainCpuUse(moment, member, facts);
+    const usage = explainCpuUsage(moment, member, facts);
     if (usage?.culprit === undefined) return undefined;
     return {
       severity: usage.culprit.name === 'Authenticate' ? 'warning' : 'info',
@@ -32,10 +33,10 @@ export const unusualCpuCheck: Check = {
 /** `baseline` is the rate on this member earlier, or on a member that uses far less CPU. */
 export type MethodRate = { readonly name: string; readonly perSecond: number; readonly baseline?: number | undefined };
 
-export type CpuUse = {
+export type CpuUsage = {
   readonly cores: number;
   /** The methods that are called far more often than usual, the most frequent first. */
-  readonly changed: readonly MethodRate[];
+  readonly elevated: readonly MethodRate[];
   readonly culprit: MethodRate | undefined;
 };
 
@@ -48,7 +49,7 @@ const routineMethods: readonly string[] = ['Range', 'Txn', 'Put', 'DeleteRange']
 /** These scan the database, so a few calls are enough. */
 const scanningMethods: readonly string[] = ['Hash', 'HashKV', 'Snapshot', 'Defragment', 'Compact', 'LeaseLeases'];
 
-export function explainCpuUse(moment: Moment, member: MemberView, { members }: Facts): CpuUse | undefined {
+export function explainCpuUsage(moment: Moment, member: MemberView, { members }: Facts): CpuUsage | undefined {
   if ((member.readings.cpuCores.value ?? 0) < minCores.logins / 2) return undefined;
   const span = getPageSpan(moment, member.id, windowSeconds);
   const cores = span ? measureCores(span) : 0;
@@ -67,10 +68,10 @@ export function explainCpuUse(moment: Moment, member: MemberView, { members }: F
   );
   const logins = rates.find(({ name }) => name === 'Authenticate');
   if (logins && logins.perSecond * loginSeconds >= Math.max(minCores.logins, cores / outlierFactor))
-    return { cores, changed: elevated, culprit: logins };
+    return { cores, elevated, culprit: logins };
   const isCulprit = ({ name, perSecond }: MethodRate, rank: number) =>
     scanningMethods.includes(name) || (rank === 0 && perSecond >= 50 && !routineMethods.includes(name));
-  return { cores, changed: elevated, culprit: cores >= minCores.other ? elevated.find(isCulprit) : undefined };
+  return { cores, elevated, culprit: cores >= minCores.other ? elevated.find(isCulprit) : undefined };
 }
 
 const measureCores = (span: PageSpan): number => sumIncrease(span, 'process_cpu_seconds_total') / span.seconds;

@@ -3,7 +3,7 @@ import { unknownReasons } from '../../core/reading.ts';
 import { timings } from '../../core/timings.ts';
 import { findLastRestart, getSecondsSinceRestart, isJoining } from '../../history/member-history.ts';
 import { hasLocalError, isLearner, isScrapeSkipped } from '../../sample/access.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { explainHang } from '../../view/health.ts';
 import { getCurrentState, hasIssue, isStarting, isUnavailable } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -19,10 +19,10 @@ import {
 export const memberDownCheck: Check = {
   id: 'member-down',
   title: 'member down',
-  isAbsence: true,
+  reportsDowntime: true,
   diagnostic: 'health',
   states: ['no-leader', 'no-tolerance'],
-  reads: 'Status and /metrics of each member',
+  inputs: 'Status and /metrics of each member',
   evaluateMember: (member, { moment }, facts) => {
     const { sample } = member;
     const state = getCurrentState(member);
@@ -50,7 +50,7 @@ export const memberDownCheck: Check = {
       source: 'Status of the member',
     };
   },
-  cleared: (_, after) => `reachable again ${after}`,
+  formatCleared: (_, after) => `reachable again ${after}`,
 };
 
 function describeUnavailable(member: MemberView, { clusterId }: Facts): Omit<CheckFinding, 'severity'> {
@@ -85,8 +85,8 @@ export const memberRestartedCheck: Check = {
   id: 'member-restarted',
   title: 'member restarted',
   diagnostic: 'logs',
-  reads: 'process_start_time_seconds and counters; version',
-  silent: true,
+  inputs: 'process_start_time_seconds and counters; version',
+  omitsEvents: true,
   evaluateMember: (member, { moment }) => {
     const restart = findLastRestart(moment, member.id);
     const seconds = getSecondsSinceRestart(moment, member.id);
@@ -107,7 +107,7 @@ export const memberRestartedCheck: Check = {
 export const metricsUnavailableCheck: Check = {
   id: 'metrics-unavailable',
   title: 'metrics unavailable',
-  reads: '/metrics of each member',
+  inputs: '/metrics of each member',
   forSeconds: 10,
   evaluateMember: (member, { moment, localId }) => {
     if (member.access !== 'api-only' || isScrapeSkipped(member.sample)) return undefined;
@@ -123,6 +123,6 @@ export const metricsUnavailableCheck: Check = {
   },
   unmeasured: (facts) =>
     listUnmeasured(facts, ({ sample }) => (isScrapeSkipped(sample) ? unknownReasons['not-asked'].text : undefined)),
-  unknown: isSubjectDown,
-  cleared: (_, after) => `metrics are reachable again ${after}`,
+  isInconclusive: isSubjectDown,
+  formatCleared: (_, after) => `metrics are reachable again ${after}`,
 };

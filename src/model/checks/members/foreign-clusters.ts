@@ -1,7 +1,7 @@
 import { formatInteger, plural } from '../../../util/format.ts';
-import { type ClusterWeight, isClearlyIntended, isNeverWritten } from '../../sample/intended-cluster.ts';
+import { type ClusterCandidate, isClearlyIntended, isNeverWritten } from '../../sample/intended-cluster.ts';
 import type { EndpointSample, OtherCluster } from '../../sample/sample.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 
 /** Another cluster that responds at some of the endpoints. Older recordings lack its `details`. */
@@ -28,7 +28,7 @@ export const isInForeignCluster = (facts: Facts, { id }: MemberView): boolean =>
   findForeignClusters(facts).some(({ expectedMember }) => expectedMember?.id === id);
 
 /** Whether another cluster responds at the address of a member that ran before. */
-export const isDisplaced = ({ access, sample }: MemberView): boolean =>
+export const isAddressTakenOver = ({ access, sample }: MemberView): boolean =>
   access === 'down' && sample.statusError?.kind === 'cluster-mismatch';
 
 function isExpectedAt(member: MemberView, endpoints: readonly EndpointSample[]): boolean {
@@ -48,14 +48,14 @@ export function isIntendedCluster(facts: Facts, others: readonly ForeignCluster[
   );
 }
 
-const weighThisCluster = ({ explicitEndpoints, endpoints, quorum, revision }: Facts): ClusterWeight => ({
+const weighThisCluster = ({ explicitEndpoints, endpoints, quorum, revision }: Facts): ClusterCandidate => ({
   endpoints: explicitEndpoints && explicitEndpoints.length - endpoints.length,
   voters: quorum.voters,
   revision,
 });
 
 /** "3 voters, revision 812". */
-export function formatClusterSize(cluster: ClusterWeight): string {
+export function formatClusterSize(cluster: ClusterCandidate): string {
   const { voters, revision } = cluster;
   const revisionText = revision === undefined ? 'its revision is unknown' : `revision ${formatInteger(revision)}`;
   const data = isNeverWritten(cluster) ? 'no key was ever written to it' : revisionText;

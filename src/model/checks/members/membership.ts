@@ -7,7 +7,7 @@ import { getPageSpan } from '../../history/page-span.ts';
 import { sumIncrease } from '../../history/streak.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import { isLearner } from '../../sample/access.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, isSubjectDown, listUnmeasured, sharedRemedies } from '../check.ts';
 import { isInForeignCluster } from './foreign-clusters.ts';
@@ -18,7 +18,7 @@ const maxVoters = 7;
 export const evenMembersCheck: Check = {
   id: 'even-members',
   title: 'even number of voters',
-  reads: 'member list',
+  inputs: 'member list',
   evaluate: ({ quorum: { voters }, clusterId }) => {
     if (clusterId === undefined || voters === 0 || voters % 2 === 1) return [];
     const hasTwo = voters === 2;
@@ -34,17 +34,17 @@ export const evenMembersCheck: Check = {
       source: 'etcd FAQ: why an odd number of members',
     };
   },
-  unknown: hasNoMembers,
+  isInconclusive: hasNoMembers,
 };
 
 export const tooManyMembersCheck: Check = {
   id: 'too-many-members',
   title: 'too many voters',
-  reads: 'member list',
+  inputs: 'member list',
   levels: { warning: maxVoters },
-  evaluate: ({ quorum: { voters }, clusterId }, { bounds }) => {
+  evaluate: ({ quorum: { voters }, clusterId }, { thresholds }) => {
     if (clusterId === undefined) return [];
-    const breach = findBreachedLevel(voters, bounds);
+    const breach = findBreachedLevel(voters, thresholds);
     if (!breach) return [];
     return {
       ...breach,
@@ -55,7 +55,7 @@ export const tooManyMembersCheck: Check = {
       source: 'etcd FAQ: at most seven members',
     };
   },
-  unknown: hasNoMembers,
+  isInconclusive: hasNoMembers,
 };
 
 function hasNoMembers({ members }: Facts): boolean {
@@ -70,7 +70,7 @@ export const forgottenLearnerSeconds = 300;
 export const learnerCheck: Check = {
   id: 'learner',
   title: 'learner',
-  reads: 'Status of the member, raftIndexLag, its start time',
+  inputs: 'Status of the member, raftIndexLag, its start time',
   evaluateMember: (member, context, { members }) => {
     if (!isRespondingLearner(member)) return undefined;
     const lag = member.readings.raftIndexLag.value ?? 0;
@@ -90,7 +90,7 @@ export const learnerCheck: Check = {
       source: 'etcd learner design',
     };
   },
-  unknown: isSubjectDown,
+  isInconclusive: isSubjectDown,
 };
 
 export const learnerStuckCheck: Check = {
@@ -98,16 +98,16 @@ export const learnerStuckCheck: Check = {
   title: 'learner stuck',
   diagnostic: 'health',
   chart: 'behind',
-  reads: 'raft index in the Status of the learner, over five minutes',
+  inputs: 'raft index in the Status of the learner, over five minutes',
   thresholdUnit: 'seconds',
   levels: { warning: stuckSeconds },
   evaluateMember: (member, context) => {
     if (!isRespondingLearner(member)) return undefined;
     const lag = member.readings.raftIndexLag.value ?? 0;
-    const { warning = stuckSeconds, critical = warning } = context.bounds;
+    const { warning = stuckSeconds, critical = warning } = context.thresholds;
     const maxSeconds = Math.max(warning, critical);
     const stallSeconds = lag > caughtUpEntries ? measureStallSeconds(context.moment, member.id, maxSeconds) : 0;
-    const breach = findBreachedLevel(stallSeconds, context.bounds);
+    const breach = findBreachedLevel(stallSeconds, context.thresholds);
     if (!breach) return undefined;
     return {
       ...breach,
@@ -119,14 +119,14 @@ export const learnerStuckCheck: Check = {
     };
   },
   unmeasured: (facts, context) => {
-    const secondsLeft = (context.bounds.warning ?? stuckSeconds) - context.moment.historySeconds();
+    const secondsLeft = (context.thresholds.warning ?? stuckSeconds) - context.moment.historySeconds();
     return listUnmeasured(facts, ({ role, readings }) =>
       secondsLeft > 0 && role === 'learner' && (readings.raftIndexLag.value ?? 0) > caughtUpEntries
         ? secondsLeft
         : undefined,
     ).filter(({ subject }) => facts.members.some(({ id, sample }) => id === subject && isLearner(sample)));
   },
-  unknown: isSubjectDown,
+  isInconclusive: isSubjectDown,
 };
 
 /** How long a member's raft index has been unchanged, capped at about twice the threshold. */
@@ -144,12 +144,12 @@ const isRespondingLearner = ({ role, sample }: MemberView): boolean =>
 export const memberUnstartedCheck: Check = {
   id: 'member-unstarted',
   title: 'member never started',
-  reads: 'member list',
+  inputs: 'member list',
   forSeconds: 60,
   evaluateMember: (member, { etcdctl, moment }, facts) => {
     // cluster-mismatch reports a member that started as a separate cluster.
     if (member.role !== 'unstarted' || isInForeignCluster(facts, member)) return undefined;
-    const isRunning = isHeardByPeers(moment, member.id);
+    const isRunning = isSendingToPeers(moment, member.id);
     const isHarmless = isLearner(member.sample) || facts.quorum.canLose > 0;
     return {
       severity: isHarmless && isJustAdded(moment, member.id) ? 'info' : 'warning',
@@ -160,8 +160,8 @@ export const memberUnstartedCheck: Check = {
       source: 'etcd runtime reconfiguration guide',
     };
   },
-  unknown: (facts, member) => member !== undefined && isInForeignCluster(facts, member),
-  cleared: () => 'has started or was removed',
+  isInconclusive: (facts, member) => member !== undefined && isInForeignCluster(facts, member),
+  formatCleared: () => 'has started or was removed',
 };
 
 /** The normal time from `member add` until etcd runs on the new host. */
@@ -169,7 +169,7 @@ const joinSeconds = 30;
 
 /** Returns false for a member that was already in the first sample, because its age is unknown. */
 export const isJustAdded = (moment: Moment, id: string): boolean =>
-  moment.last((past) => past.sample.clusterId !== undefined && past.member(id) === undefined, joinSeconds) !==
+  moment.findLast((past) => past.sample.clusterId !== undefined && past.member(id) === undefined, joinSeconds) !==
   undefined;
 
 /** Removal comes second, because a member that is receiving its first snapshot also looks unstarted. */
@@ -182,7 +182,7 @@ function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: C
 }
 
 /** Whether raft messages from the member have arrived recently, which proves that its etcd is running. */
-export const isHeardByPeers = (moment: Moment, id: string): boolean =>
+export const isSendingToPeers = (moment: Moment, id: string): boolean =>
   moment.sample.members.some((peer) => {
     const span = getPageSpan(moment, peer.id, timings.startSeconds);
     return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: id }) > 0;
@@ -192,7 +192,7 @@ export const isHeardByPeers = (moment: Moment, id: string): boolean =>
 export const sameNameCheck: Check = {
   id: 'same-name',
   title: 'duplicate member name',
-  reads: 'member list',
+  inputs: 'member list',
   evaluate: (facts) => {
     const groups = findDuplicateNames(facts).map(([name, members]) => `${members.length} members are named ${name}`);
     if (groups.length === 0) return [];
@@ -203,7 +203,7 @@ export const sameNameCheck: Check = {
       source: 'etcd configuration: the name must be unique',
     };
   },
-  unknown: hasNoMembers,
+  isInconclusive: hasNoMembers,
 };
 
 export const findDuplicateNames = ({ members }: Facts): readonly (readonly [string, readonly MemberView[]])[] =>

@@ -8,7 +8,7 @@ export const addressUnknownCheck: Check = {
   id: 'address-unknown',
   title: 'no reachable address',
   diagnostic: 'health',
-  reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
+  inputs: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   evaluate: ({ members }) => {
     const problem = findAddressProblem(members);
     if (problem === undefined) return [];

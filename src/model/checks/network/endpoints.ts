@@ -5,7 +5,7 @@ import type { Moment } from '../../history/moment.ts';
 import { hasResponded, isUnstarted } from '../../sample/access.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';
 import type { EndpointSample, ErrorKind, MemberSample } from '../../sample/sample.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { Check, CheckFinding } from '../check.ts';
 import {
@@ -22,7 +22,7 @@ export const endpointDownCheck: Check = {
   title: 'cluster unreachable',
   diagnostic: 'health',
   states: ['unreachable'],
-  reads: 'the given or discovered endpoints, and all members',
+  inputs: 'the given or discovered endpoints, and all members',
   evaluate: ({ members, endpoints }) => {
     if (members.length > 0) return reportAllUnreachable(members);
     // An endpoint that rejects our credentials is reachable. access-denied reports it.
@@ -39,16 +39,16 @@ export const endpointDownCheck: Check = {
     };
   },
   unmeasured: () => [],
-  cleared: (_, after) => `cluster is reachable again ${after}`,
+  formatCleared: (_, after) => `cluster is reachable again ${after}`,
 };
 
 export const staleCheck: Check = {
   id: 'stale',
   title: 'stale data',
   states: ['unreachable'],
-  reads: 'responses of all members',
+  inputs: 'responses of all members',
   evaluate: ({ freshness, members }, { moment }) => {
-    const lastChange = moment.changes('anyAnswered').at(-1);
+    const lastChange = moment.changes('anyResponded').at(-1);
     if (freshness.state !== 'stale' || members.length === 0 || !lastChange) return [];
     const seconds = moment.secondsSince(lastChange) + moment.sample.intervalSeconds;
     return {
@@ -61,7 +61,7 @@ export const staleCheck: Check = {
     };
   },
   unmeasured: () => [],
-  cleared: (_, after) => `a member is responding again ${after}`,
+  formatCleared: (_, after) => `a member is responding again ${after}`,
 };
 
 /** Each unreachable member has its own finding. This one adds that no member is left. */
@@ -80,7 +80,7 @@ function reportAllUnreachable(members: readonly MemberView[]): CheckFinding | []
 export const clusterMismatchCheck: Check = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
-  reads: 'cluster id of each endpoint, and voters and revision of each cluster',
+  inputs: 'cluster id of each endpoint, and voters and revision of each cluster',
   evaluate: (facts) => {
     // member-down reports a member whose address another cluster has taken over.
     const others = findForeignClusters(facts).filter(
@@ -134,7 +134,7 @@ export const maxNamedEndpoints = 3;
 export const unlistedEndpointCheck: Check = {
   id: 'unlisted-endpoint',
   title: 'endpoint not in the member list',
-  reads: 'the given endpoints and the member list',
+  inputs: 'the given endpoints and the member list',
   forSeconds: 10,
   evaluate: (facts, { moment }) => {
     const names = findUnlistedEndpoints(facts, moment).map(({ endpoint }) => endpoint);
@@ -149,7 +149,7 @@ export const unlistedEndpointCheck: Check = {
       source: 'member list',
     };
   },
-  cleared: () => 'all given endpoints respond again or were removed from the list',
+  formatCleared: () => 'all given endpoints respond again or were removed from the list',
 };
 
 export const describeUnlistedEndpoints = ({ explicitEndpoints = [] }: Facts, count: number): string =>
@@ -168,7 +168,7 @@ export function findUnlistedEndpoints(facts: Facts, moment: Moment): readonly En
   const failed = excludeMemberEndpoints(joining, candidates);
   if (failed.length > members.filter(isDown).length) return failed;
   // Each could be another address of a member that is down, unless it also failed while all were up.
-  const lastAllUp = moment.last(({ sample }) => sample.members.length > 0 && !sample.members.some(isDown));
+  const lastAllUp = moment.findLast(({ sample }) => sample.members.length > 0 && !sample.members.some(isDown));
   return failed.filter(({ endpoint }) => lastAllUp?.sample.endpoints.some((other) => other.endpoint === endpoint));
 }
 

@@ -10,7 +10,7 @@ import { findSilentLinks } from '../../metrics/silent-links.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, lacksMetrics, listMissingMetrics } from '../check.ts';
 
@@ -26,7 +26,7 @@ export const peerDisconnectedCheck: Check = {
   tags: ['link', 'absence'],
   diagnostic: 'network',
   chart: 'round-trip',
-  reads:
+  inputs:
     'etcd_network_active_peers, etcd_network_peer_sent_failures_total and the link heartbeats in etcd_network_peer_received_bytes_total, for listed members',
   // Failed sends per second (etcd mixin etcdMembersDown).
   levels: { warning: 0.01 },
@@ -37,7 +37,7 @@ export const peerDisconnectedCheck: Check = {
     checkHeartbeats(context.moment, member, facts) ??
     checkSends(member, facts, context),
   unmeasured: (facts) => (facts.members.length < 2 ? [] : listMissingMetrics(facts)),
-  unknown: lacksMetrics,
+  isInconclusive: lacksMetrics,
 };
 
 const peerRemedy =
@@ -98,14 +98,14 @@ const isSlow = (member: MemberSample | undefined): boolean =>
   member?.statusError?.kind === 'timeout' || (member?.status?.rttSeconds ?? 0) > slowResponseSeconds;
 
 /** Reports peers that are up, but to which sends fail. */
-function checkSends(member: MemberView, facts: Facts, { moment, bounds }: CheckContext): CheckFinding | undefined {
+function checkSends(member: MemberView, facts: Facts, { moment, thresholds }: CheckContext): CheckFinding | undefined {
   if (!member.sample.metrics) return undefined;
   const context = createMetricContext(moment, member.sample, windowSeconds);
   let worst = 0;
   const peers = facts.members.filter((peer) => {
     if (peer.id === member.id || peer.access === 'down' || wasDown(moment, peer.id, downtimeGraceSeconds)) return false;
     const { value = 0, events = 0 } = evaluateQuery(getFailureQuery(peer.id), context);
-    if (!findBreachedLevel(value, bounds) || events < minFailures) return false;
+    if (!findBreachedLevel(value, thresholds) || events < minFailures) return false;
     // Without recent failures, the rate is left over from before the peer's restart.
     const recent = evaluateQuery(getFailureQuery(peer.id), {
       ...context,
@@ -115,7 +115,7 @@ function checkSends(member: MemberView, facts: Facts, { moment, bounds }: CheckC
     worst = Math.max(worst, value);
     return true;
   });
-  const breach = findBreachedLevel(worst, bounds);
+  const breach = findBreachedLevel(worst, thresholds);
   if (!breach || wasDown(moment, member.id, downtimeGraceSeconds)) return undefined;
   return {
     ...breach,

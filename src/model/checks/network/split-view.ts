@@ -15,7 +15,7 @@ export const splitViewCheck: Check = {
   title: 'members disagree',
   tags: ['election'],
   diagnostic: 'health',
-  reads: 'leader and term in the Status of each member; etcd_network_known_peers (3.6)',
+  inputs: 'leader and term in the Status of each member; etcd_network_known_peers (3.6)',
   forSeconds: 5,
   clearSeconds: 10,
   evaluate: (facts, { moment }) =>

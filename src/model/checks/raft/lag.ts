@@ -1,7 +1,7 @@
 import { formatCount } from '../../../util/format.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { isLearner, seesLeader } from '../../sample/access.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, lacksReading, listMissingReadings, sharedRemedies, toBreach } from '../check.ts';
@@ -13,7 +13,7 @@ export const followerLagCheck: Check = {
   tags: ['lag'],
   diagnostic: 'network',
   chart: 'behind',
-  reads: 'raftIndexLag',
+  inputs: 'raftIndexLag',
   metric: 'raftIndexLag',
   forSeconds: 5,
   clearSeconds: 10,
@@ -28,8 +28,9 @@ export const followerLagCheck: Check = {
       source: 'etcd sends a snapshot to a follower that lags by more than the retained entries (5000 by default)',
     };
   },
-  unknown: lacksReading('raftIndexLag'),
-  cleared: ({ max }, after) => `caught up ${after}${max === undefined ? '' : ` (max lag ${formatCount(max)} entries)`}`,
+  isInconclusive: lacksReading('raftIndexLag'),
+  formatCleared: ({ max }, after) =>
+    `caught up ${after}${max === undefined ? '' : ` (max lag ${formatCount(max)} entries)`}`,
 };
 
 export const revisionLagCheck: Check = {
@@ -38,7 +39,7 @@ export const revisionLagCheck: Check = {
   tags: ['lag'],
   diagnostic: 'health',
   chart: 'behind',
-  reads: 'revisionLag, appliedIndex in the Status of each member',
+  inputs: 'revisionLag, appliedIndex in the Status of each member',
   forSeconds: 5,
   clearSeconds: 10,
   evaluateMember: (member, { getLevels }, facts) => {
@@ -66,7 +67,7 @@ export const revisionLagCheck: Check = {
     };
   },
   unmeasured: (facts) => listMissingReadings(facts, 'revisionLag'),
-  unknown: lacksReading('revisionLag'),
+  isInconclusive: lacksReading('revisionLag'),
 };
 
 /** How many revisions a member is ahead of the others (negative if behind). Prefers peers that have not diverged. */
@@ -83,7 +84,7 @@ export const noNewEntryCheck: Check = {
   tags: ['lag'],
   diagnostic: 'health',
   chart: 'behind',
-  reads: 'standstillSeconds',
+  inputs: 'standstillSeconds',
   metric: 'standstillSeconds',
   forSeconds: 5,
   clearSeconds: 10,
@@ -102,8 +103,8 @@ export const noNewEntryCheck: Check = {
       source: "a healthy voter's raft log advances with the leader's",
     };
   },
-  unknown: lacksReading('standstillSeconds'),
-  cleared: (_, after) => `is storing entries again ${after}`,
+  isInconclusive: lacksReading('standstillSeconds'),
+  formatCleared: (_, after) => `is storing entries again ${after}`,
 };
 
 export const nothingCommittedCheck: Check = {
@@ -111,7 +112,7 @@ export const nothingCommittedCheck: Check = {
   title: 'commits stalled',
   diagnostic: 'health',
   states: ['no-commits'],
-  reads: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
+  inputs: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
   evaluate: ({ commitsStalledSince, at, leader }, { moment }) => {
     if (commitsStalledSince === undefined) return [];
     const seconds = Math.max(0, at - commitsStalledSince) / 1000;
@@ -126,6 +127,6 @@ export const nothingCommittedCheck: Check = {
   },
   unmeasured: (facts) =>
     listMissingReadings(facts, 'proposalsPending').filter(({ subject }) => subject === facts.leader.id),
-  unknown: ({ leader }) => leader.id === undefined,
-  cleared: (_, after) => `writes are committed again ${after}`,
+  isInconclusive: ({ leader }) => leader.id === undefined,
+  formatCleared: (_, after) => `writes are committed again ${after}`,
 };

@@ -35,7 +35,7 @@ export const leaderChangesCheck: Check = {
   title: 'leader changes',
   tags: ['absence', 'slow-leader'],
   diagnostic: 'network',
-  reads: 'Status of the members; leaderChanges',
+  inputs: 'Status of the members; leaderChanges',
   levels: { warning: leaderChangeThreshold.count },
   clearSeconds: 10,
   evaluate: (_, context) => {
@@ -68,8 +68,8 @@ export const leaderChangesCheck: Check = {
   },
 };
 
-const getThresholds = ({ bounds, getLevels }: CheckContext): CheckContext['bounds'] => ({
-  ...bounds,
+const getThresholds = ({ thresholds, getLevels }: CheckContext): CheckContext['thresholds'] => ({
+  ...thresholds,
   ...getLevels('leaderChanges'),
 });
 
@@ -89,7 +89,7 @@ export const leaderLostCheck: Check = {
   id: 'leader-lost',
   title: 'member keeps losing the leader',
   diagnostic: 'network',
-  reads: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
+  inputs: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
   evaluateMember: (member, { moment }, { members }) => {
     const leader = members.find(({ role }) => role === 'leader');
     if (leader === undefined || member.role !== 'follower') return undefined;
@@ -108,8 +108,8 @@ export const leaderLostCheck: Check = {
   },
   // Status shows only the losses that coincide with a poll.
   unmeasured: listMissingMetrics,
-  unknown: isSubjectDown,
-  cleared: () => 'no longer loses the leader',
+  isInconclusive: isSubjectDown,
+  formatCleared: () => 'no longer loses the leader',
 };
 
 /** Returns the losses observed or inferred from counters, or undefined if they are few or possibly long past. */

@@ -10,7 +10,7 @@ export const linearizableReadCheck: Check = {
   diagnostic: 'health',
   effect: 'Linearizable reads through it fail or are slow.',
   chart: 'answer-time',
-  reads: 'linearizableReadSeconds',
+  inputs: 'linearizableReadSeconds',
   metric: 'linearizableReadSeconds',
   clearSeconds: 10,
   evaluateMember: (member, context) => reportFailedRead(member) ?? reportSlowRead(member, context),
@@ -19,7 +19,7 @@ export const linearizableReadCheck: Check = {
       ({ subject }) => !facts.members.some((member) => member.id === subject && reportFailedRead(member)),
     ),
   // A member that is down has not shown that its reads are fast again.
-  unknown: (_, member) => member !== undefined && (member.access === 'down' || !member.sample.linearizable),
+  isInconclusive: (_, member) => member !== undefined && (member.access === 'down' || !member.sample.linearizable),
 };
 
 /** Ignores learners (they reject such reads), auth errors (the member did respond) and members that are down. */

@@ -2,7 +2,7 @@ import { measureLeaderless } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { countVoters, hasResponded, isLearner } from '../../sample/access.ts';
 import { listSeries } from '../../sample/metric-set.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 
@@ -11,7 +11,7 @@ export const quorumLostCheck: Check = {
   title: 'quorum lost',
   diagnostic: 'health',
   states: ['no-quorum'],
-  reads: 'Status of the voters',
+  inputs: 'Status of the voters',
   evaluate: (facts) => {
     const { state, voters, needed } = facts.quorum;
     if (state !== 'lost') return [];
@@ -33,7 +33,7 @@ export const quorumLostCheck: Check = {
       source: 'etcd mixin etcdInsufficientMembers',
     };
   },
-  cleared: (_, after) => `quorum restored ${after}`,
+  formatCleared: (_, after) => `quorum restored ${after}`,
 };
 
 export const quorumMarginCheck: Check = {
@@ -41,11 +41,11 @@ export const quorumMarginCheck: Check = {
   title: 'no fault tolerance',
   tags: ['absence', 'election'],
   diagnostic: 'health',
-  reads: 'Status of the voters',
+  inputs: 'Status of the voters',
   evaluate: ({ quorum, clusterId }, { moment }) => {
     const { state, voters, healthy, needed } = quorum;
     // Voters that could not be queried might be healthy.
-    const unknown = countVoters(moment.sample).hidden;
+    const unknown = countVoters(moment.sample).unobservable;
     const maxHealthy = healthy + unknown;
     if (clusterId === undefined || state === 'lost' || healthy === 0 || maxHealthy >= voters || maxHealthy > needed)
       return [];
@@ -64,8 +64,8 @@ export const quorumMarginCheck: Check = {
     };
   },
   // While quorum is lost there is no margin either, so the alert continues.
-  unknown: ({ quorum }) => quorum.state !== 'ok',
-  cleared: (_, after) => `fault tolerance restored ${after}`,
+  isInconclusive: ({ quorum }) => quorum.state !== 'ok',
+  formatCleared: (_, after) => `fault tolerance restored ${after}`,
 };
 
 export const noLeaderCheck: Check = {
@@ -73,7 +73,7 @@ export const noLeaderCheck: Check = {
   title: 'no leader',
   tags: ['absence', 'election', 'slow-leader'],
   diagnostic: 'health',
-  reads: 'Status of the members',
+  inputs: 'Status of the members',
   evaluate: (facts, { moment }) => {
     const change = moment.changes('leader').at(-1);
     if (change?.value.state !== 'none') return [];
@@ -102,7 +102,7 @@ export const noLeaderCheck: Check = {
       source: 'etcd mixin etcdNoLeader',
     };
   },
-  cleared: ({ subject }, after) =>
+  formatCleared: ({ subject }, after) =>
     `${subject === 'cluster' ? 'a leader was elected' : 'sees the leader again'} ${after}`,
 };
 

@@ -1,14 +1,14 @@
 import { joinLabels } from '../../../util/format.ts';
 import { areAlarmsHidden, isFullyDenied, isStatusDenied } from '../../sample/access.ts';
 import { explainDenial, formatDenial, listAuthErrors } from '../../sample/connection-errors.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { Check, CheckFinding } from '../check.ts';
 
 export const accessDeniedCheck: Check = {
   id: 'access-denied',
   title: 'access denied',
   states: ['denied'],
-  reads: 'authentication errors from etcd',
+  inputs: 'authentication errors from etcd',
   // Any change to users or roles invalidates our token until we authenticate again.
   forSeconds: 10,
   evaluate: (facts) => {
@@ -20,7 +20,7 @@ export const accessDeniedCheck: Check = {
     return { severity, text: `${denial}: ${text}`, shorter: [denial], remedy, source: error.text };
   },
   unmeasured: () => [],
-  cleared: () => 'etcd allows Status again',
+  formatCleared: () => 'etcd allows Status again',
 };
 
 function describeUnmeasured({ members }: Facts): Pick<CheckFinding, 'severity' | 'text'> {

@@ -8,7 +8,7 @@ import {
   type PeerTlsSample,
   servesPeersOnly,
 } from '../../sample/peer-port-sample.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { Check } from '../check.ts';
 import { describeCertificateFaults, listLatentFaults } from '../config/restart-risks.ts';
 import { type CertificateFault, findCertificateFaults, isSelfSigned } from './certificate-faults.ts';
@@ -18,7 +18,7 @@ export const peerCertificateCheck: Check = {
   title: 'peer certificate',
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],
-  reads: "the certificate on each member's peer port, and the CAs that the port accepts",
+  inputs: "the certificate on each member's peer port, and the CAs that the port accepts",
   evaluate: (facts, { moment }) => {
     const faulty = findFaultyCertificates(facts, moment);
     const isCritical = faulty.length > 0 && listPolledTargets(facts).some(isTargetIsolated);
@@ -41,7 +41,7 @@ export const peerCertificateCheck: Check = {
     members.length > 0 && members.every(({ sample }) => sample.peerUrls[0]?.startsWith('http:'))
       ? 'peers do not use TLS'
       : undefined,
-  cleared: () => 'its peer certificate no longer blocks a member',
+  formatCleared: () => 'its peer certificate no longer blocks a member',
 };
 
 const unmeasuredReasons: Partial<Record<PeerTlsSample['state'], string>> = {
@@ -117,7 +117,7 @@ function findIssuerMismatch(
 
 /** Whether probing of the peer port began only recently, so that a normal startup could still be in progress. */
 const isNewlyProbed = (moment: Moment, { id }: PolledTarget): boolean =>
-  moment.last((past) => past.before !== undefined && isUnprobed(past, id), timings.startSeconds) !== undefined;
+  moment.findLast((past) => past.previous !== undefined && isUnprobed(past, id), timings.startSeconds) !== undefined;
 
 const isUnprobed = (moment: Moment, id: string): boolean =>
   (moment.member(id) ?? moment.sample.endpoints.find(({ endpoint }) => endpoint === id))?.peerPort === undefined;

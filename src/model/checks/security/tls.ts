@@ -3,7 +3,7 @@ import { formatDuration } from '../../../util/format.ts';
 import { parseUrlHost } from '../../commands/endpoint.ts';
 import type { Levels } from '../../metrics/registry.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import { type Check, type CheckFinding, listUnmeasured, sharedRemedies } from '../check.ts';
 import { findPeerCertificate, formatDay } from './certificate-faults.ts';
 
@@ -12,25 +12,25 @@ const daySeconds = 86_400;
 export const certExpiryCheck: Check = {
   id: 'cert-expiry',
   title: 'certificate expiry',
-  reads: "each member's serving and peer certificates, the client's, and files that discovery found",
+  inputs: "each member's serving and peer certificates, the client's, and files that discovery found",
   thresholdUnit: 'seconds left',
   formatPassed: ({ sample: { servingCertNotAfter } }, at) =>
     servingCertNotAfter === undefined ? undefined : `${formatDuration((servingCertNotAfter - at) / 1000)} left`,
   levels: { warning: 30 * daySeconds, critical: 7 * daySeconds, below: true },
-  evaluateMember: ({ sample }, { bounds }, facts) => {
-    const serving = reportExpiry('serving certificate', sample.servingCertNotAfter, facts, bounds);
+  evaluateMember: ({ sample }, { thresholds }, facts) => {
+    const serving = reportExpiry('serving certificate', sample.servingCertNotAfter, facts, thresholds);
     const notAfter = findPeerCertificate(sample)?.notAfter;
     // Once it has expired, peer-certificate reports it. Both only warn, because open peer connections outlive it.
     if (notAfter === undefined || notAfter < facts.at) return serving;
-    const peer = reportExpiry('peer certificate', notAfter, facts, bounds);
+    const peer = reportExpiry('peer certificate', notAfter, facts, thresholds);
     if (peer === undefined) return serving;
     return serving
       ? { ...serving, text: `${serving.text}; ${peer.text}` }
-      : { ...peer, severity: 'warning', threshold: bounds.warning };
+      : { ...peer, severity: 'warning', threshold: thresholds.warning };
   },
-  evaluate: (facts, { moment, bounds }) =>
+  evaluate: (facts, { moment, thresholds }) =>
     (moment.sample.certificates ?? []).flatMap(({ what: name, notAfter }) => {
-      const details = reportExpiry('certificate', notAfter, facts, bounds);
+      const details = reportExpiry('certificate', notAfter, facts, thresholds);
       if (!details) return [];
       const remedy = `${details.remedy} ${mountRemedy}`;
       return { subjectType: 'file', subject: name, subjectName: name, ...details, remedy };
@@ -45,9 +45,9 @@ export const certExpiryCheck: Check = {
     members.length > 0 && members.every(({ sample }) => sample.endpoint.startsWith('http:') && !sample.peerTls)
       ? 'no member is queried over TLS'
       : undefined,
-  unknown: (_, member) =>
+  isInconclusive: (_, member) =>
     member !== undefined && member.sample.servingCertNotAfter === undefined && !member.sample.peerTls?.certificate,
-  cleared: () => 'certificate was renewed',
+  formatCleared: () => 'certificate was renewed',
 };
 
 /** A container that mounts a single file keeps the version of that file from its start. */
@@ -82,7 +82,7 @@ function reportExpiry(
 export const clientUrlCheck: Check = {
   id: 'client-url-without-tls',
   title: 'client URL without TLS',
-  reads: 'the client URLs in the member list, and the endpoints in use',
+  inputs: 'the client URLs in the member list, and the endpoints in use',
   evaluateMember: (member, _, { members }) => {
     const urls = findPlaintextUrls(member.sample.clientUrls);
     const usesTls = members.some(({ sample }) => [sample.endpoint, ...sample.clientUrls].some(isSecure));
@@ -94,8 +94,8 @@ export const clientUrlCheck: Check = {
       source: 'member list',
     };
   },
-  unknown: ({ members }) => members.length === 0,
-  cleared: () => 'advertises https',
+  isInconclusive: ({ members }) => members.length === 0,
+  formatCleared: () => 'advertises https',
 };
 
 const isSecure = (url: string) => url.startsWith('https:');

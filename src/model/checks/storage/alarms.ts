@@ -2,7 +2,7 @@ import type { CheckId } from '../../core/check-id.ts';
 import type { ProblemTraits } from '../../core/traits.ts';
 import { getAlarmName } from '../../sample/alarms.ts';
 import { compareVersions } from '../../sample/versions.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { Alarm } from '../../view/view.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 import { affectsVersion, type KnownBug } from '../config/bug.ts';
@@ -18,7 +18,7 @@ const createAlarmCheck = (
 ): Check => ({
   id,
   ...traits,
-  reads: 'Status.errors',
+  inputs: 'Status.errors',
   evaluate: (facts) => {
     const raised = facts.alarms.filter((alarm) => alarm.type === type);
     if (raised.length === 0) return [];
@@ -28,8 +28,8 @@ const createAlarmCheck = (
     return { severity: 'critical', text, remedy, source };
   },
   // Metrics expose only some alarms, so without Status an alarm can still be active.
-  unknown: ({ members }) => members.every(({ sample }) => sample.status === undefined),
-  cleared: () => `${traits.title} is disarmed`,
+  isInconclusive: ({ members }) => members.every(({ sample }) => sample.status === undefined),
+  formatCleared: () => `${traits.title} is disarmed`,
 });
 
 export const alarmNospaceCheck = createAlarmCheck('alarm-nospace', 'NOSPACE', {

@@ -5,7 +5,7 @@ import { forecastQuota, getDataGrowth } from '../../metrics/growth.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { MetricSet } from '../../sample/metric-set.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import {
   type Check,
   isSubjectDown,
@@ -27,15 +27,15 @@ export const fragmentationCheck: Check = {
   title: 'fragmentation',
   diagnostic: 'defrag-plan',
   chart: 'database',
-  reads: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
+  inputs: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
   levels: { warning: fragmentationThresholds.inUseRatio, below: true },
   forSeconds: 60,
   clearSeconds: 10,
-  evaluateMember: (member, { bounds, getLevels }) => {
+  evaluateMember: (member, { thresholds, getLevels }) => {
     const { dbInUseRatio, dbInUseBytes, dbSizeBytes } = member.readings;
     const [ratio, used, size] = [dbInUseRatio.value, dbInUseBytes.value, dbSizeBytes.value];
     if (ratio === undefined || used === undefined || size === undefined) return undefined;
-    const breach = findBreachedLevel(ratio, { ...bounds, ...getLevels('dbInUseRatio') });
+    const breach = findBreachedLevel(ratio, { ...thresholds, ...getLevels('dbInUseRatio') });
     if (!breach || used <= fragmentationThresholds.inUseBytes) return undefined;
     return {
       ...breach,
@@ -47,19 +47,19 @@ export const fragmentationCheck: Check = {
     };
   },
   unmeasured: (facts) => listMissingReadings(facts, 'dbInUseRatio'),
-  unknown: lacksReading('dbInUseRatio'),
+  isInconclusive: lacksReading('dbInUseRatio'),
 };
 
 const hourSeconds = 3600;
 /** Below this share of the quota the finding is never critical: a new cluster grows fast at first and then stops. */
 const minCriticalQuotaRatio = 0.5;
 
-export const growthCheck: Check = {
+export const growthForecastCheck: Check = {
   id: 'growth-forecast',
   title: 'growth forecast',
   diagnostic: 'writers',
   chart: 'database',
-  reads: 'dbInUseBytes over ten minutes to four hours, quotaBytes',
+  inputs: 'dbInUseBytes over ten minutes to four hours, quotaBytes',
   thresholdUnit: 'seconds until full',
   levels: { warning: 24 * hourSeconds, critical: hourSeconds, below: true },
   forSeconds: 60,
@@ -71,7 +71,7 @@ export const growthCheck: Check = {
     const forecast = forecastQuota(growth, inUse, quota);
     if (!forecast) return undefined;
     const { seconds, soonest, latest } = forecast;
-    const thresholds = { ...context.bounds, ...context.getLevels('secondsToQuota') };
+    const thresholds = { ...context.thresholds, ...context.getLevels('secondsToQuota') };
     const canBeCritical = inUse / quota >= minCriticalQuotaRatio;
     // Use the optimistic estimate, because one burst in a quiet history can produce a misleading slope.
     const breach = findBreachedLevel(latest, canBeCritical ? thresholds : { ...thresholds, critical: undefined });
@@ -94,7 +94,7 @@ export const growthCheck: Check = {
       const { secondsLeft } = getDataGrowth(context.moment, member.id);
       return secondsLeft > 0 ? secondsLeft : undefined;
     }),
-  unknown: isSubjectDown,
+  isInconclusive: isSubjectDown,
 };
 
 /** Three missed compactions, at the Kubernetes interval of five minutes. */
@@ -107,7 +107,7 @@ export const compactionCheck: Check = {
   title: 'compaction stalled',
   diagnostic: 'logs',
   chart: 'database',
-  reads: 'secondsSinceCompaction, revision and compacted revision, uptimeSeconds',
+  inputs: 'secondsSinceCompaction, revision and compacted revision, uptimeSeconds',
   thresholdUnit: 'seconds',
   levels: { warning: overdueSeconds },
   forSeconds: 60,
@@ -115,7 +115,7 @@ export const compactionCheck: Check = {
     const { revision, compactRevision } = facts;
     const last = findLastCompaction(context.moment, facts);
     if (revision === undefined || last === undefined) return [];
-    const breach = findBreachedLevel(last.seconds, context.bounds);
+    const breach = findBreachedLevel(last.seconds, context.thresholds);
     if (!breach) return [];
     const retained = Number(revision) - (compactRevision ?? 0);
     if (retained < minRevisions || !(facts.revisionPerSecond ?? 0)) return [];
@@ -134,12 +134,12 @@ export const compactionCheck: Check = {
     const last = findLastCompaction(context.moment, facts);
     if (last === undefined)
       return markUnmeasured({ reason: 'not-exposed', text: 'not exposed by this version (since 3.5.0)' });
-    const { warning = overdueSeconds } = context.bounds;
+    const { warning = overdueSeconds } = context.thresholds;
     if (last.isLowerBound && last.seconds < warning) return markUnmeasured(warning - last.seconds);
     return facts.revisionPerSecond === undefined ? markUnmeasured('needs a second sample') : [];
   },
-  unknown: (facts) => facts.members.every(({ sample }) => !sample.metrics),
-  cleared: () => 'compaction is running again',
+  isInconclusive: (facts) => facts.members.every(({ sample }) => !sample.metrics),
+  formatCleared: () => 'compaction is running again',
 };
 
 /** With `isLowerBound`, the last compaction is older than the history, so its real age can be greater. */
@@ -170,7 +170,7 @@ function inferLastCompaction(moment: Moment, { compactRevision, members }: Facts
     const revision = revisions.at(sampleNumber);
     return revision === undefined ? undefined : revision >= compactRevision;
   };
-  const isLowerBound = moment.last((past) => isSame(past) === false) === undefined;
+  const isLowerBound = moment.findLast((past) => isSame(past) === false) === undefined;
   return { seconds: moment.secondsWhile(isSame), hasCompacted: true, isLowerBound };
 }
 

@@ -13,14 +13,14 @@ export const diskSpaceCheck: Check = {
   id: 'disk-space',
   title: 'low disk space',
   diagnostic: 'disk',
-  reads: "free space under the data directory and the WAL, read on each member's host",
+  inputs: "free space under the data directory and the WAL, read on each member's host",
   levels: freeSpaceThresholds,
   clearSeconds: 10,
   formatPassed: (member) =>
     isFreeSpaceKnown(member) ? `${formatBytes(getFreeDiskBytes(member.sample.host) ?? 0)} free` : undefined,
-  evaluateMember: ({ sample }, { bounds }) => {
+  evaluateMember: ({ sample }, { thresholds }) => {
     const free = getFreeDiskBytes(sample.host);
-    const breach = free === undefined ? undefined : findBreachedLevel(free, bounds);
+    const breach = free === undefined ? undefined : findBreachedLevel(free, thresholds);
     if (free === undefined || breach === undefined) return undefined;
     return {
       ...breach,
@@ -36,8 +36,8 @@ export const diskSpaceCheck: Check = {
     members
       .filter((member) => members.some(isFreeSpaceKnown) && !isFreeSpaceKnown(member) && member.role !== 'unstarted')
       .map(({ id, label }) => ({ subject: id, subjectName: label, text: unknownReasons['no-host'].text })),
-  unknown: (_, member) => member !== undefined && !isFreeSpaceKnown(member),
-  cleared: () => 'disk has free space again',
+  isInconclusive: (_, member) => member !== undefined && !isFreeSpaceKnown(member),
+  formatCleared: () => 'disk has free space again',
 };
 
 const isFreeSpaceKnown = ({ sample }: MemberView): boolean => getFreeDiskBytes(sample.host) !== undefined;
@@ -45,7 +45,7 @@ const isFreeSpaceKnown = ({ sample }: MemberView): boolean => getFreeDiskBytes(s
 export const fileSystemHungCheck: Check = {
   id: 'file-system-hung',
   title: 'hung file system',
-  reads:
+  inputs:
     "the duration of etcdoc's own reads of the data directory, the WAL and the server log on this host (limit: 2 s)",
   clearSeconds: 10,
   evaluate: (_, { moment }) =>
@@ -66,5 +66,5 @@ export const fileSystemHungCheck: Check = {
     members.some(({ sample: { host } }) => host?.diskBytes !== undefined && host.from === undefined)
       ? undefined
       : 'no member runs on this host, or its files cannot be read',
-  cleared: (_, after) => `file system is responding again ${after}`,
+  formatCleared: (_, after) => `file system is responding again ${after}`,
 };

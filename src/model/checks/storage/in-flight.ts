@@ -7,7 +7,7 @@ import { type Check, listMissingMetrics, sharedRemedies } from '../check.ts';
 export const defragInFlightCheck: Check = {
   id: 'defrag-in-flight',
   title: 'defragmentation in progress',
-  reads: 'defragInFlight',
+  inputs: 'defragInFlight',
   metric: 'defragInFlight',
   evaluateMember: (member) => {
     if (!hasIssue(member, 'defragmenting')) return undefined;
@@ -18,13 +18,13 @@ export const defragInFlightCheck: Check = {
       source: 'etcd_disk_defrag_inflight',
     };
   },
-  cleared: (_, after) => `defragmentation finished ${after}`,
+  formatCleared: (_, after) => `defragmentation finished ${after}`,
 };
 
 export const snapshotInFlightCheck: Check = {
   id: 'snapshot-in-flight',
   title: 'snapshot transfer',
-  reads:
+  inputs:
     'snapshotsInFlight, etcd_network_snapshot_receive_inflights_total, etcd_server_snapshot_apply_in_progress_total',
   evaluateMember: (member) => {
     const text = describeSnapshotTransfer(member);

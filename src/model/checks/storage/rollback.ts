@@ -8,7 +8,7 @@ export const rollbackCheck: Check = {
   id: 'went-back',
   title: 'data rolled back',
   states: ['no-tolerance', 'unhealthy'],
-  reads: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
+  inputs: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
   evaluate: (_, { moment }) => {
     const rollback = findCurrentRollback(moment);
     if (rollback === undefined) return [];
@@ -16,10 +16,10 @@ export const rollbackCheck: Check = {
     return { severity, text: describeRollback(rollback), remedy, source: "the leader's earlier responses" };
   },
   unmeasured: markUnmeasuredIfNoApi,
-  cleared: () => 'the rollback is no longer reported; whether clients were restarted is unknown',
+  formatCleared: () => 'the rollback is no longer reported; whether clients were restarted is unknown',
 };
 
-export const findCurrentRollback = (moment: Moment): Rollback | undefined => moment.changes('wentBack').at(-1)?.value;
+export const findCurrentRollback = (moment: Moment): Rollback | undefined => moment.changes('rollback').at(-1)?.value;
 
 /** "the revision dropped from 171 to 21" */
 export function describeRollback({ kind, before, after }: Rollback): string {

@@ -7,7 +7,7 @@ import type { MetricQuery } from '../query.ts';
 /** The definition of a metric, shared by the parser, the screen, the checks, /metrics and the docs. */
 export type MetricEntry = {
   readonly title: string;
-  readonly brief?: string | undefined;
+  readonly shortTitle?: string | undefined;
   readonly unit: Unit;
   readonly query: MetricQuery;
   readonly column?: Column | undefined;
@@ -21,7 +21,7 @@ export type MetricEntry = {
   /** The first etcd release that exposes it, if not 3.4.0. */
   readonly sinceVersion?: string | undefined;
   /** The option that etcd needs to expose it, if it does not by default. */
-  readonly needs?: string | undefined;
+  readonly requiredOption?: string | undefined;
   /** The value depends on a member's role or age, so a difference between members means nothing. */
   readonly isIncomparable?: true | undefined;
   readonly leak?: LeakRule | undefined;
@@ -34,7 +34,7 @@ type Column = {
   readonly width: number;
   readonly weight: number;
   /** Overrides the default format of the unit. */
-  readonly show?: 'perHour' | 'duration' | 'withUnit' | undefined;
+  readonly format?: 'perHour' | 'duration' | 'withUnit' | undefined;
 };
 
 /** The thresholds of a metric, in its unit. They are maximums, or minimums with `below`. */
@@ -73,7 +73,7 @@ export type LeakRule = {
   readonly minGrowth: number;
   /** Normal load can make the gauge grow for this long. */
   readonly minSeconds?: number;
-  readonly suspect: string;
+  readonly likelyCause: string;
   readonly remedy: string;
   readonly diagnostic: DiagnosticId;
 };

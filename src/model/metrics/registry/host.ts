@@ -55,7 +55,7 @@ export const hostMetrics = {
     title: 'host disk wait',
     unit: 'seconds',
     query: ratio(hostRate('diskRequestSeconds'), hostRate('diskRequests')),
-    column: { header: 'disk wait', width: 9, weight: 11, show: 'withUnit' },
+    column: { header: 'disk wait', width: 9, weight: 11, format: 'withUnit' },
     help: 'Mean latency of reads and writes on that device, including queue time.',
   },
   hostDiskUsedRatio: {
@@ -83,7 +83,7 @@ export const hostMetrics = {
     title: 'CPU wait',
     unit: 'seconds',
     query: ratio(hostRate('etcdWaitSeconds'), hostRate('etcdTurns')),
-    column: { header: 'cpu wait', width: 8, weight: 15, show: 'withUnit' },
+    column: { header: 'cpu wait', width: 8, weight: 15, format: 'withUnit' },
     help: 'Mean time that a runnable etcd thread waits for a CPU. Needs etcdoc on that host.',
   },
   cpuThrottledPerSecond: {
@@ -109,7 +109,7 @@ export const hostMetrics = {
     leak: {
       minGrowth: 2 ** 30,
       minSeconds: 600,
-      suspect: 'WAL files are written faster than etcd purges them',
+      likelyCause: 'WAL files are written faster than etcd purges them',
       remedy: 'Lower --snapshot-count, and make sure that --max-wals and --max-snapshots are not 0',
       diagnostic: 'disk',
     },

@@ -7,7 +7,7 @@ export const networkMetrics = {
     title: 'mean peer RTT',
     unit: 'seconds',
     query: { kind: 'roundTrip' },
-    column: { header: 'peer RTT', width: 8, weight: 80, show: 'withUnit' },
+    column: { header: 'peer RTT', width: 8, weight: 80, format: 'withUnit' },
     levels: { warning: 0.05, critical: 0.15 },
     check: {
       id: 'peer-rtt-p99',

@@ -14,7 +14,7 @@ export const processMetrics = {
     leak: {
       minGrowth: 256 * 2 ** 20,
       minSeconds: 60,
-      suspect: 'large writes accumulate in the raft log',
+      likelyCause: 'large writes accumulate in the raft log',
       remedy:
         'If the writes are large, lower --snapshot-count: etcd keeps those entries in memory. Otherwise look for large reads',
       diagnostic: 'writers',
@@ -44,7 +44,7 @@ export const processMetrics = {
     isIncomparable: true,
     unit: 'seconds',
     query: timeSince('process_start_time_seconds'),
-    column: { header: 'up', width: 6, weight: 48, show: 'duration' },
+    column: { header: 'up', width: 6, weight: 48, format: 'duration' },
     help: 'Time since the process started.',
   },
 } as const satisfies Record<string, MetricEntry>;
@@ -57,7 +57,7 @@ export const resourceMetrics = {
     query: gauge('etcd_debugging_mvcc_pending_events_total'),
     leak: {
       minGrowth: 5000,
-      suspect: 'a client has stopped reading its watches',
+      likelyCause: 'a client has stopped reading its watches',
       remedy: 'Restart that client, and change it to read or cancel its watches',
       diagnostic: 'clients',
     },
@@ -69,7 +69,7 @@ export const resourceMetrics = {
     query: gauge('etcd_debugging_mvcc_watch_stream_total'),
     leak: {
       minGrowth: 200,
-      suspect: 'a client opens watch streams and never closes them',
+      likelyCause: 'a client opens watch streams and never closes them',
       remedy: 'Restart that client, and change it to close or share its watch streams',
       diagnostic: 'clients',
     },
@@ -81,7 +81,7 @@ export const resourceMetrics = {
     query: gauge('process_open_fds'),
     leak: {
       minGrowth: 200,
-      suspect: 'a client opens connections and never closes them',
+      likelyCause: 'a client opens connections and never closes them',
       remedy: 'Restart that client, and change it to reuse one connection',
       diagnostic: 'clients',
     },
@@ -93,7 +93,7 @@ export const resourceMetrics = {
     query: gauge('etcd_mvcc_db_open_read_transactions'),
     leak: {
       minGrowth: 6,
-      suspect: 'snapshot downloads or large reads do not finish',
+      likelyCause: 'snapshot downloads or large reads do not finish',
       remedy: 'Stop the stuck backup or read: it keeps etcd from reusing free database pages',
       diagnostic: 'clients',
     },
@@ -105,7 +105,7 @@ export const resourceMetrics = {
     query: gauge('go_goroutines'),
     leak: {
       minGrowth: 2000,
-      suspect: 'requests or streams start but never finish',
+      likelyCause: 'requests or streams start but never finish',
       remedy: 'Restart the client that opens them, and give its requests a timeout',
       diagnostic: 'clients',
     },

@@ -63,7 +63,7 @@ export const requestMetrics = {
       source: 'etcd mixin etcdGRPCRequestsSlow (0.15 s); OpenShift (3 s)',
       forSeconds: 60,
     },
-    needs: 'etcd --metrics=extensive, or etcd 3.7 and later',
+    requiredOption: 'etcd --metrics=extensive, or etcd 3.7 and later',
     help: 'Server-side latency of unary calls, except defragmentation. Needs etcd --metrics=extensive, or etcd 3.7 and later.',
   },
   putsPerSecond: {
@@ -100,7 +100,7 @@ export const requestMetrics = {
     title: 'watchers',
     leak: {
       minGrowth: 500,
-      suspect: 'a client opens watches and never cancels them',
+      likelyCause: 'a client opens watches and never cancels them',
       remedy: 'Restart that client, and change it to cancel or reuse its watches',
       diagnostic: 'clients',
     },

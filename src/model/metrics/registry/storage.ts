@@ -64,7 +64,7 @@ export const databaseMetrics = {
     title: 'database growth',
     unit: 'bytesPerSecond',
     query: growthRate(dbInUse),
-    column: { header: 'grows/h', width: 7, weight: 20, show: 'perHour' },
+    column: { header: 'grows/h', width: 7, weight: 20, format: 'perHour' },
     help: 'Growth of the data in use: the slope over ten minutes to four hours, capped at that of the last three minutes.',
   },
   secondsToQuota: {
@@ -80,7 +80,7 @@ export const databaseMetrics = {
     leak: {
       minGrowth: 20_000,
       minSeconds: 600,
-      suspect: 'a client creates keys and never deletes them',
+      likelyCause: 'a client creates keys and never deletes them',
       remedy: 'Stop that client, or make it delete its keys or attach leases to them',
       diagnostic: 'keyspace',
     },
@@ -108,7 +108,7 @@ export const databaseMetrics = {
 export const diskMetrics = {
   walFsyncP99: {
     title: 'WAL fsync p99',
-    brief: 'fsync p99',
+    shortTitle: 'fsync p99',
     unit: 'seconds',
     query: quantile(0.99, 'etcd_disk_wal_fsync_duration_seconds'),
     column: { header: 'fsync', width: 5, weight: 95 },
@@ -126,7 +126,7 @@ export const diskMetrics = {
   },
   backendCommitP99: {
     title: 'backend commit p99',
-    brief: 'commit p99',
+    shortTitle: 'commit p99',
     unit: 'seconds',
     query: quantile(0.99, 'etcd_disk_backend_commit_duration_seconds'),
     column: { header: 'commit', width: 6, weight: 94 },

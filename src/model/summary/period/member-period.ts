@@ -105,7 +105,7 @@ export function createMemberPeriod(id: string): MemberAggregator {
 /** Returns undefined if the member could not be queried. */
 export function getPeriodState(moment: Moment, member: MemberSample): keyof typeof periodStateValues | undefined {
   if (isUnstarted(member) || isUnobservable(member)) return undefined;
-  const steps = moment.changes('nodeSteps').at(-1)?.value ?? [];
+  const steps = moment.changes('maintenances').at(-1)?.value ?? [];
   if (!hasResponded(member) || steps.some((node) => node.memberId === member.id && isStillDown(node))) return 'away';
   const leader = moment.changes('leader').at(-1)?.value;
   return leader?.state === 'leader' && leader.id === member.id ? 'leads' : 'answers';

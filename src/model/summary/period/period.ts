@@ -46,7 +46,7 @@ export type Availability = {
 export type ArchivedEntry = Omit<TimelineEntry, 'events'>;
 
 /** The timeline of a period, oldest first, and the number of entries dropped to bound its size. */
-type ArchivedTimeline = { readonly timeline: readonly ArchivedEntry[]; readonly leftOut: number };
+type ArchivedTimeline = { readonly timeline: readonly ArchivedEntry[]; readonly omittedCount: number };
 
 /** One chart column: the times of its first and last sample (wall-clock ms), and the maximum of each series. */
 export type PeriodColumn = {
@@ -85,12 +85,12 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
     counts.samples += 1;
     counts.intervalSeconds = Math.max(counts.intervalSeconds, moment.sample.intervalSeconds);
     if (last) {
-      const isClockStep = !moment.before && isContinuous(last, moment.sample);
+      const isClockStep = !moment.previous && isContinuous(last, moment.sample);
       const seconds = isClockStep ? moment.secondsSince(last) : Math.max(0, moment.at - last.at) / 1000;
       counts.seconds += seconds;
-      if (!moment.before && !isClockStep) counts.missingSeconds += seconds;
+      if (!moment.previous && !isClockStep) counts.missingSeconds += seconds;
     }
-    if (last && !moment.before)
+    if (last && !moment.previous)
       counts.gaps = withSpan(counts.gaps, { at: last.at, endedAt: moment.at, isPartial: false });
     if (listLeaderChanges(moment.changes('leader')).at(-1)?.to.sampleNumber === moment.sampleNumber)
       counts.leaderChanges += 1;
@@ -179,7 +179,7 @@ function createTimelineArchive(since: number) {
     },
     result(): ArchivedTimeline {
       const byId = new Map([...archived, ...latest.filter(isInPeriod).toReversed()].map((entry) => [entry.id, entry]));
-      return { timeline: [...byId.values()].sort((a, b) => a.at - b.at), leftOut: omittedCount };
+      return { timeline: [...byId.values()].sort((a, b) => a.at - b.at), omittedCount };
     },
   };
 }
@@ -202,8 +202,8 @@ function createDownsampler() {
     else columns.push(column);
   };
   return {
-    add({ at, before }: Moment, values: PeriodColumn['values']) {
-      followsGap ||= before === undefined;
+    add({ at, previous }: Moment, values: PeriodColumn['values']) {
+      followsGap ||= previous === undefined;
       // After the clock is set back, skip the time range that is already covered.
       if (at < (columns.at(-1)?.lastAt ?? at)) return;
       append({ at, lastAt: at, followsGap, values });

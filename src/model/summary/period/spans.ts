@@ -38,12 +38,15 @@ export function createSpanTracker(): SpanTracker {
   let open: TimeSpan | undefined;
   let wasActive: boolean | undefined;
   return {
-    add({ at, before }, isActive) {
-      if (open && (!before || !isActive)) {
-        ended = withSpan(ended, before && isActive === false ? { ...open, endedAt: at } : { ...open, isPartial: true });
+    add({ at, previous }, isActive) {
+      if (open && (!previous || !isActive)) {
+        ended = withSpan(
+          ended,
+          previous && isActive === false ? { ...open, endedAt: at } : { ...open, isPartial: true },
+        );
         open = undefined;
       }
-      if (isActive) open = { at, isPartial: !before || wasActive === undefined, ...open, endedAt: at };
+      if (isActive) open = { at, isPartial: !previous || wasActive === undefined, ...open, endedAt: at };
       wasActive = isActive;
     },
     result: () => (open ? { ...withSpan(ended, { ...open, isPartial: true }), isOngoing: true } : ended),

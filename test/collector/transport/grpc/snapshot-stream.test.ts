@@ -28,7 +28,7 @@ const part = (remaining: number, blob: Uint8Array) =>
     [3, blob],
   ]);
 const piece = new Uint8Array(32 * 1024).fill(7);
-const patient = { silenceMs: 20_000 };
+const patient = { idleTimeoutMs: 20_000 };
 
 test('delivers chunks in order and then ends', async () => {
   const client = await clientOf({
@@ -64,7 +64,7 @@ test('applies backpressure without counting it as idle time', async () => {
     if (taken < 400) ahead.push((sent - taken) * piece.length);
   };
   // Long enough for a busy machine, and shorter than the disk stands still.
-  await client.snapshot(onPart, { silenceMs: 3000 });
+  await client.snapshot(onPart, { idleTimeoutMs: 3000 });
   expect(taken).toBe(all);
   // As much as lets a distant member send without a pause, and what the buffers of both sides hold.
   const most = Math.max(...ahead);
@@ -90,7 +90,7 @@ test('times out on a member that sends nothing or only empty chunks', async () =
     })(),
   });
   for (const client of [silent, empty])
-    await expect(client.snapshot(async () => undefined, { silenceMs: 300 })).rejects.toMatchObject({
+    await expect(client.snapshot(async () => undefined, { idleTimeoutMs: 300 })).rejects.toMatchObject({
       kind: 'timeout',
       message: expect.stringMatching(/did not respond within 300 ms$/),
     });

@@ -47,7 +47,7 @@ describe('a line that is cut off', () => {
           expect(entries).toHaveLength(3);
           const [first] = entries;
           if (length < apply.indexOf(',"took"')) expect(first).toMatchObject({ kind: 'unread', lineNumber: 1 });
-          else expect(first).toMatchObject({ kind: 'etcd', isCut: true, line: { message: whole?.message } });
+          else expect(first).toMatchObject({ kind: 'etcd', isTruncated: true, line: { message: whole?.message } });
           if (first?.kind === 'etcd') expect(whole?.fields).toMatchObject(first.line.fields);
         },
       ),

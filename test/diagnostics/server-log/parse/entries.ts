@@ -29,8 +29,8 @@ export const gistOf = (entries: readonly ServerLogEntry[]): string[] =>
   entries.flatMap((entry) => {
     if (entry.kind === 'other') return [];
     return entry.kind === 'unread'
-      ? `unread: ${entry.why}`
-      : `${entry.isCut ? 'cut ' : ''}${entry.line.level}: ${entry.line.message}`;
+      ? `unread: ${entry.reason}`
+      : `${entry.isTruncated ? 'cut ' : ''}${entry.line.level}: ${entry.line.message}`;
   });
 
 export const iso = '2026-12-22T07:19:19.631Z';

@@ -161,16 +161,19 @@ describe('the lock behind a yes', () => {
     expect(await runAction(drainReady('c', 5))).toMatchObject({ status: 'stopped' });
   });
 
-  test.each(['getLatest', 'grantLease', 'putIf'] as const)('the answer is unknown if %s is denied', async (call) => {
-    startFakeCluster().hooks[call] = () => {
-      throw new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7, code: 'permission-denied' });
-    };
-    const { status, summary } = await runAction(drainReady('b'));
-    expect([status, summary]).toEqual([
-      'unknown',
-      expect.stringContaining('readwrite permission on etcdoc/reservation'),
-    ]);
-  });
+  test.each(['getLinearizable', 'grantLease', 'putIf'] as const)(
+    'the answer is unknown if %s is denied',
+    async (call) => {
+      startFakeCluster().hooks[call] = () => {
+        throw new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7, code: 'permission-denied' });
+      };
+      const { status, summary } = await runAction(drainReady('b'));
+      expect([status, summary]).toEqual([
+        'unknown',
+        expect.stringContaining('readwrite permission on etcdoc/reservation'),
+      ]);
+    },
+  );
 
   test('there is no yes if the final write of the lock fails', async () => {
     const cluster = startFakeCluster();

@@ -30,7 +30,7 @@ export function failWithTimeout(): never {
 
 /** Plans to defragment every member, with the leader moved away before its turn. */
 export const defragAll: MakePlan = (view) =>
-  planDefragmentation(view, { compaction: false, moveLeader: true, wholeCluster: true });
+  planDefragmentation(view, { compaction: false, moveLeader: true, isWholeCluster: true });
 
 /** Makes a plan for the named member. */
 export const planFor =
@@ -133,7 +133,7 @@ export function startFakeCluster(members: Cluster = {}) {
   io.watchMembers.mockImplementation((_, { windowSeconds }) => {
     const monitor = createMonitor({ windowSeconds });
     const poll = () => sleep(cluster.pollSeconds).then(() => monitor.push(takeSample()));
-    return { next: poll, now: poll, setWindow: monitor.setWindow, close() {} };
+    return { next: poll, sampleNow: poll, setWindow: monitor.setWindow, close() {} };
   });
   onTestFinished(() => {
     for (const mock of Object.values(io)) mock.mockReset();
@@ -211,7 +211,7 @@ function createLockStore() {
       store({ value, lease: seconds === 0 ? 0n : grantLease(seconds) });
     },
     calls: {
-      getLatest: () => ({ found: read() }),
+      getLinearizable: () => ({ found: read() }),
       grantLease,
       revokeLease: (lease: bigint) => void leases.delete(lease),
       renewLease(lease: bigint) {

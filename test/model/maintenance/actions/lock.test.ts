@@ -4,7 +4,7 @@ import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import { defragAll, failWithTimeout, finish, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
 
 const defragInPlace: typeof defragAll = (view) =>
-  planDefragmentation(view, { compaction: false, moveLeader: false, wholeCluster: true });
+  planDefragmentation(view, { compaction: false, moveLeader: false, isWholeCluster: true });
 
 test('two actions that start at the same moment run one after the other', async () => {
   const cluster = startFakeCluster();
@@ -27,7 +27,7 @@ test('a plan that starts with a compaction waits for the lock too', async () => 
   const cluster = startFakeCluster();
   cluster.pollSeconds = 300;
   cluster.lock.giveToOther(7200);
-  await runAction((view) => planDefragmentation(view, { compaction: true, moveLeader: false, wholeCluster: true }));
+  await runAction((view) => planDefragmentation(view, { compaction: true, moveLeader: false, isWholeCluster: true }));
   expect(cluster.changes).toEqual([]);
 });
 
@@ -91,7 +91,7 @@ test('an action stops when another has taken its expired lock, and leaves that l
 });
 
 test.each([
-  ['getLatest', new EtcdError('timeout', 'no response within 5000 ms')],
+  ['getLinearizable', new EtcdError('timeout', 'no response within 5000 ms')],
   ['putIf', new EtcdError('rpc', 'etcdserver: too many concurrent requests')],
 ] as const)('nothing changes when the lock is unknown because %s fails', async (call, error) => {
   const cluster = startFakeCluster();
@@ -104,7 +104,7 @@ test.each(['defragmenting', 'hung'] as const)('an action waits for the lock whil
   const cluster = startFakeCluster();
   const onPlanned = () => {
     cluster.set({ a: state });
-    cluster.hooks.getLatest = failWithTimeout;
+    cluster.hooks.getLinearizable = failWithTimeout;
     cluster.after(16, () => {
       cluster.set({ a: 'healthy' });
       cluster.hooks = {};

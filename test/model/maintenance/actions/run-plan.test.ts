@@ -152,7 +152,7 @@ describe('a defragmentation', () => {
   test('skips a member that has become a learner', async () => {
     const cluster = startFakeCluster({ d: 'healthy' });
     const plan: MakePlan = (view) =>
-      planDefragmentation(view, { compaction: false, moveLeader: false, wholeCluster: true });
+      planDefragmentation(view, { compaction: false, moveLeader: false, isWholeCluster: true });
     expect(await runAction(plan, { onPlanned: () => cluster.set({ d: 'learner' }) })).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['defragment b', 'defragment c', 'defragment a']);
   });

@@ -10,13 +10,13 @@ import { describeExhaustions } from '../host/exhaustion.ts';
 import { explainExit, withExitReason, withUnfinishedStart } from '../members/server-log-evidence.ts';
 
 /** No member responds: either all are down or this host is cut off. Quorum is therefore unknown, not lost. */
-export const noAnswer: CauseDefinition = {
+export const clusterUnreachable: CauseDefinition = {
   id: 'no-answer',
   title: 'cluster unreachable',
   diagnostic: 'health',
   states: ['unreachable'],
-  isAbsence: true,
-  reads: 'Status and /metrics of each member, and endpoint errors',
+  reportsDowntime: true,
+  inputs: 'Status and /metrics of each member, and endpoint errors',
   namedBy: ['endpoint-down', 'member-down', 'stale'],
   find: (context) => {
     const { members } = context.view;
@@ -132,7 +132,7 @@ function listSteps(context: CauseContext, failed: readonly FailedTarget[], failu
   const [first] = failed;
   if (first === undefined) return [];
   const { label, host, port } = first;
-  const processSteps = [context.commands.state(first), context.commands.logs(first)];
+  const processSteps = [context.commands.processStatus(first), context.commands.logs(first)];
   const isLocal = label === localHostLabel;
   const networkStep = {
     where: 'from here and from another host',

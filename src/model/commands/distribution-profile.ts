@@ -15,15 +15,15 @@ export type DistributionProfile = {
   /** A hint on where else the log can be. */
   readonly logRemark?: string | undefined;
   /** The command that shows whether etcd is running on its host. */
-  readonly state: string;
+  readonly statusCommand: string;
   /** For hosts without a shell: wraps the log and status commands. `shellHint` then says how to get a shell. */
-  readonly onNode?: ((target: CommandTarget, command: string) => CommandStep) | undefined;
-  readonly shell?: string | undefined;
-  readonly certificates: Step;
+  readonly wrapCommand?: ((target: CommandTarget, command: string) => CommandStep) | undefined;
+  readonly shellHint?: string | undefined;
+  readonly certRenewal: Step;
   readonly backups?: BackupLocations | undefined;
   /** The distribution's own snapshot command. */
   readonly snapshot?: ((target: CommandTarget) => CommandStep) | undefined;
-  readonly newCluster?: RecoveryProcedure | undefined;
+  readonly recovery?: RecoveryProcedure | undefined;
   readonly rejoin?: RejoinProcedure | undefined;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
@@ -53,18 +53,18 @@ export type BackupLocations = {
   /** The name of the distribution's backup directory, next to etcd's data directory. */
   readonly siblingDirectory?: string | undefined;
   /** Explains where the backups are if they are not on this host. */
-  readonly elsewhere?: string | undefined;
+  readonly remoteHint?: string | undefined;
 };
 
 export function buildHostStep(profile: DistributionProfile, kind: 'log' | 'state', target: CommandTarget): CommandStep {
-  const command = kind === 'state' ? profile.state : (profile.logCommand ?? buildLogCommand(profile.logs[0]));
-  return profile.onNode?.(target, command) ?? onHost(target, command);
+  const command = kind === 'state' ? profile.statusCommand : (profile.logCommand ?? buildLogCommand(profile.logs[0]));
+  return profile.wrapCommand?.(target, command) ?? onHost(target, command);
 }
 
 /** Suggests the raw log if `remark` says what to look for or the host has no shell, and etcdoc's analysis otherwise. */
 export function buildLogStep(profile: DistributionProfile, target: CommandTarget, remark?: string): CommandStep {
   const rawLogStep = { ...buildHostStep(profile, 'log', target), remark: remark ?? profile.logRemark };
-  if (remark !== undefined || profile.onNode !== undefined) return rawLogStep;
+  if (remark !== undefined || profile.wrapCommand !== undefined) return rawLogStep;
   return { ...onHost(target, 'etcdoc diagnose logs', 'shows errors and the last exit reason'), byHand: [rawLogStep] };
 }
 

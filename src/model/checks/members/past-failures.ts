@@ -8,12 +8,12 @@ import { getHistogramIndex, sumSeries } from '../../sample/series-index.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, listMissingMetrics } from '../check.ts';
 /** Reports what a member has counted since its start. It is always info, so it never changes the exit code. */
-export const pastTroubleCheck: Check = {
+export const pastFailuresCheck: Check = {
   id: 'past-trouble',
   title: 'past trouble',
-  reads:
+  inputs:
     'fsyncs and commits above 2 s, time spent on defragmentation, and all failure counters since the start of each member',
-  silent: true,
+  omitsEvents: true,
   evaluateMember: (member, { moment }) => {
     const stalls = countStalls(member.sample);
     const events = [...(stalls ? [describeStalls(stalls, 'fsync')] : []), ...listEarlierFailures(moment, member)];

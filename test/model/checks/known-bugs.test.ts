@@ -55,7 +55,7 @@ test.each([
   expect(found[0]?.severity).toBe(severity);
   expect(found.map(({ text }) => text).join()).toContain(words);
   const known = summarizeKnownBugs(version, {});
-  expect(known).toMatchObject({ text: expect.stringContaining('since 2021'), fixed: '3.5.0' });
+  expect(known).toMatchObject({ text: expect.stringContaining('since 2021'), fixVersion: '3.5.0' });
   expect(known?.text).not.toContain('2026');
 });
 

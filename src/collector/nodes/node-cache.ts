@@ -22,7 +22,7 @@ const maxFailures = 6;
 const maxBackoffMs = 60_000;
 
 /** Reads nodes from the most up-to-date member, one read per member at a time. Stale responses are dropped. */
-export function createNodeReads() {
+export function createNodeCache() {
   let last: LastNodeRead | undefined;
   /** Responses below this revision are stale. */
   let minRevision = 0n;
@@ -96,7 +96,7 @@ export function createNodeReads() {
     },
     last: (): LastNodeRead | undefined => last,
     /** Whether the first response or a search by address is still outstanding. */
-    isPending: (): boolean => (last ? last.search?.next !== undefined : (failure?.isTransient ?? busyIds.size > 0)),
+    isPending: (): boolean => (last ? last.search?.nextKey !== undefined : (failure?.isTransient ?? busyIds.size > 0)),
     /** Explains why there is no result. */
     problem: (): string | undefined =>
       last ? undefined : (failure?.text ?? (busyIds.size > 0 ? 'the nodes have not been read yet' : undefined)),

@@ -66,7 +66,7 @@ export function deriveFacts(
     quorum: deriveQuorum(moment, members),
     leader,
     isLeaderUnstable: isLeaderUnstable(moment),
-    commitsStalledSince: moment.changes('commitsNothing').at(-1)?.value,
+    commitsStalledSince: moment.changes('commitStall').at(-1)?.value,
     term: getMaxTerm(sample),
     revision: getMaxRevision(sample),
     revisionPerSecond: measureClusterRevisionRate(moment),
@@ -79,14 +79,14 @@ export function deriveFacts(
     alarms,
     members,
     endpoints: sample.endpoints,
-    unasked: sample.unasked,
+    unpolled: sample.unasked,
     lock: sample.reservation,
     lockProblem: sample.lockProblem,
     explicitEndpoints: sample.given,
     writes: deriveWrites(moment, getWritesWindow(windowSeconds)),
     controlPlane: sample.controlPlane && deriveControlPlane(sample.controlPlane),
-    nodeSteps: moment.changes('nodeSteps').at(-1)?.value,
-    writesStates: [...moment.changes('writes')],
+    nodeSteps: moment.changes('maintenances').at(-1)?.value,
+    writeAvailability: [...moment.changes('writes')],
     notices: sample.notices,
     rtt,
     silentPairs: findSilentPairs(moment),
@@ -104,9 +104,9 @@ function findCompactRevision(sample: ClusterSample): number | undefined {
 
 /** Members that never started do not affect freshness. */
 function deriveFreshness(moment: Moment): ViewFreshness {
-  const complete = moment.changes('allAnswered').at(-1);
+  const complete = moment.changes('allResponded').at(-1);
   if (complete?.value) return { state: 'complete', completeAt: moment.at };
-  const anyResponded = moment.changes('anyAnswered').at(-1);
+  const anyResponded = moment.changes('anyResponded').at(-1);
   const isStale =
     anyResponded?.value === false && moment.mono - anyResponded.mono > 2 * moment.sample.intervalSeconds * 1000;
   return { state: isStale ? 'stale' : 'partial', completeAt: complete?.previousAt };
@@ -162,11 +162,11 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     access: getAccess(member),
     version: getMemberVersion(member),
     ageSeconds: measureResponseAge(context),
-    seenSeconds: measureObservedUptime(context),
+    observedUptimeSeconds: measureObservedUptime(context),
     startedAt: getLocalStartTime(member.metrics),
     restartedAt: moment.memberChanges(member.id, 'restartedAt').at(-1)?.value,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
-    untested: !hasStoredEntry(moment, member.id),
+    isDiskUnverified: !hasStoredEntry(moment, member.id),
     relayAgeSeconds: measureRelayAge(context),
     readings,
     alarms,

@@ -7,7 +7,7 @@ import {
   type RateOverTime,
 } from '../../history/rate-over-time.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import type { Facts } from '../../view/derive-view.ts';
+import type { Facts } from '../../view/facts.ts';
 import type { Alert } from '../../view/finding.ts';
 import { getMaxRevision } from '../../view/revision.ts';
 import { describeWriter, findMainWriter } from '../../view/writes.ts';
@@ -26,18 +26,18 @@ export const unusualWritesCheck: Check = {
   id: 'unusual-writes',
   title: 'unusual writes',
   diagnostic: 'writers',
-  reads: 'revisions per second now and before, etcd_debugging_mvcc_keys_total, etcd_mvcc_delete_total',
+  inputs: 'revisions per second now and before, etcd_debugging_mvcc_keys_total, etcd_mvcc_delete_total',
   outlastsWindow: true,
   clearSeconds: 10,
   evaluate: (_, { moment, alerts = [] }) => {
     const rate = findRunawayRate(moment, alerts);
     if (rate === undefined) return [];
-    const [now, baseline] = [formatPerSecond(rate.now), formatPerSecond(rate.baseline)];
+    const [now, baseline] = [formatPerSecond(rate.current), formatPerSecond(rate.baseline)];
     const writer = findMainWriter(moment);
     const sameKeysSuffix = isRewritingSameKeys(moment, rate) ? ' to the same keys' : '';
     return {
       severity: 'warning',
-      value: rate.now,
+      value: rate.current,
       threshold: rate.baseline * runawayFactor,
       unit: 'perSecond',
       text: writer
@@ -53,9 +53,9 @@ export const unusualWritesCheck: Check = {
     const hasBaseline = getRateOverTime(moment, getMaxRevision) !== undefined;
     return hasBaseline ? [] : markUnmeasured(getSecondsToBaseline(moment));
   },
-  unknown: ({ revision }) => revision === undefined,
+  isInconclusive: ({ revision }) => revision === undefined,
   // The text omits the duration, because a slow write loop is detected up to 30 seconds after it starts.
-  cleared: ({ max = 0 }) => `write rate is back to normal (max ${formatPerSecond(max)})`,
+  formatCleared: ({ max = 0 }) => `write rate is back to normal (max ${formatPerSecond(max)})`,
 };
 
 /** After this long, the elevated rate has become the new baseline. */
@@ -69,19 +69,21 @@ export function findRunawayRate(moment: Moment, alerts: readonly Alert[]): RateO
   const rate = getRateOverTime(moment, getMaxRevision);
   if (rate === undefined || isRunaway(moment, rate)) return rate;
   const alert = alerts.find(
-    ({ check, goneAt, clearedAt }) => check === 'unusual-writes' && goneAt === undefined && clearedAt === undefined,
+    ({ check, absentSince, clearedAt }) =>
+      check === 'unusual-writes' && absentSince === undefined && clearedAt === undefined,
   );
   const threshold = alert?.finding.threshold;
   if (alert === undefined || threshold === undefined || moment.at - alert.raisedAt > maxRunawayMs) return undefined;
   const minRate = Math.max(threshold, minRewriteRate, (alert.finding.value ?? 0) * minSustainedRatio);
-  return rate.now >= minRate ? { ...rate, baseline: threshold / runawayFactor } : undefined;
+  return rate.current >= minRate ? { ...rate, baseline: threshold / runawayFactor } : undefined;
 }
 
 /** A rate below this fraction of the previous sample's rate means that the burst is ending. */
 const minSustainedRatio = 0.9;
 
 const isRunaway = (moment: Moment, rate: RateOverTime): boolean =>
-  rate.now >= runawayFactor * rate.baseline && (rate.now >= fastWritesPerSecond || isRewritingSameKeys(moment, rate));
+  rate.current >= runawayFactor * rate.baseline &&
+  (rate.current >= fastWritesPerSecond || isRewritingSameKeys(moment, rate));
 
 /** Whether the same keys are rewritten repeatedly: the key count is stable and nothing is deleted. */
 export function isRewritingSameKeys(moment: Moment, rate: RateOverTime): boolean {
@@ -105,14 +107,14 @@ export const writeLoadCheck: Check = {
   id: 'write-load',
   title: 'write load',
   diagnostic: 'writers',
-  reads: 'proposalsCommittedPerSecond of the whole cluster',
+  inputs: 'proposalsCommittedPerSecond of the whole cluster',
   levels: { warning: loadThresholds.warning },
   forSeconds: 10,
   clearSeconds: 10,
   evaluate: (facts, context) => {
     const rate = getWriteRate(facts);
     if (rate === undefined) return [];
-    const { warning = loadThresholds.warning, critical = Infinity } = context.bounds;
+    const { warning = loadThresholds.warning, critical = Infinity } = context.thresholds;
     if (rate === 0 || rate < Math.min(loadThresholds.info, warning, critical)) return [];
     const severity = rate >= critical ? 'critical' : rate >= warning ? 'warning' : 'info';
     const threshold = { critical, warning, info: loadThresholds.info }[severity];
@@ -127,7 +129,7 @@ export const writeLoadCheck: Check = {
     };
   },
   unmeasured: (facts) => (getWriteRate(facts) === undefined ? markUnmeasured('needs a second sample') : []),
-  unknown: (facts) => getWriteRate(facts) === undefined,
+  isInconclusive: (facts) => getWriteRate(facts) === undefined,
 };
 
 function getWriteRate({ totals, revisionPerSecond }: Facts): number | undefined {

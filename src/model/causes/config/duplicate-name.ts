@@ -3,11 +3,11 @@ import type { CauseDefinition } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
 
 /** Happens when members are set up from the same config file, or without --name. */
-export const sameName: CauseDefinition = {
+export const duplicateName: CauseDefinition = {
   id: 'same-name',
   title: 'duplicate member name',
   states: ['notice'],
-  reads: 'member list',
+  inputs: 'member list',
   namedBy: ['same-name'],
   find: (context) => {
     const support = getFindings(context, ['same-name']);

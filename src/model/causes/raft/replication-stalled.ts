@@ -4,7 +4,7 @@ import { buildMtuPingStep } from '../../commands/endpoint.ts';
 import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { createMetricContext, evaluateCounter } from '../../metrics/evaluation.ts';
-import { listOtherVoters } from '../../view/quorum.ts';
+import { listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -21,12 +21,12 @@ const memberConsequences = [
 ];
 
 /** A voter responds and follows the leader but stores no entries: its disk hangs, or large packets are dropped. */
-export const entriesNotStored: CauseDefinition = {
+export const replicationStalled: CauseDefinition = {
   id: 'entries-not-stored',
   title: 'replication stalled',
   diagnostic: 'disk',
   states: ['no-commits', 'no-tolerance'],
-  reads: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
+  inputs: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
   chart: 'behind',
   namedBy: ['no-new-entry', 'nothing-committed'],
   find: (context) => {
@@ -43,7 +43,7 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
   const stallSeconds = member.readings.standstillSeconds.value ?? 0;
   const reason = diagnoseStall(context, member, stallSeconds);
   const duration = formatObservedDuration(context.moment, stallSeconds);
-  const others = listOtherVoters(members, member);
+  const others = listOtherAvailableVoters(members, member);
   return {
     about: member,
     confidence: reason.kind === undefined ? 'medium' : 'high',

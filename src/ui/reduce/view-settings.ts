@@ -4,14 +4,14 @@ import { listAllColumns } from '../members/columns.ts';
 import { type SortColumn, type UiState, withMessage, writerSorts } from '../state.ts';
 import type { Reducers } from './action.ts';
 
-export const tableReducers: Reducers = {
-  sort(state, { by }, { sortable, view }) {
+export const viewReducers: Reducers = {
+  sort(state, { by }, { sortColumns, view }) {
     if (state.focus === 'writers') {
       const sort = cycle(writerSorts, state.writers.sort, by);
       const title = sort === 'weight' ? 'load' : sort;
       return withMessage({ ...state, writers: { ...state.writers, sort } }, `sorted by ${title}`);
     }
-    const column = cycle(sortable, state.sort.column, by);
+    const column = cycle(sortColumns, state.sort.column, by);
     return withMessage({ ...state, sort: { ...state.sort, column } }, `sorted by ${getSortTitle(column, view)}`);
   },
   invert(state) {
@@ -30,7 +30,7 @@ export const tableReducers: Reducers = {
   },
   autoScale: ({ autoScale, ...state }) =>
     withMessage({ ...state, autoScale: !autoScale }, autoScale ? 'scale by thresholds' : 'scale by visible values'),
-  header: (state) => ({ ...state, header: !state.header }),
+  header: (state) => ({ ...state, hasFullHeader: !state.hasFullHeader }),
   density(state) {
     const density = cycle(['normal', 'wide', 'compact'] as const, state.density, 1);
     return withMessage({ ...state, density }, `layout: ${density}`);

@@ -15,8 +15,8 @@ type ListSummary = {
 export type ListFormat<Row> = {
   readonly head: PrintableText;
   /** `offset` is the number of rows already printed. */
-  readonly rows: (rows: readonly Row[], offset: number) => PrintableText;
-  readonly end: (summary: ListSummary) => PrintableText;
+  readonly formatRows: (rows: readonly Row[], offset: number) => PrintableText;
+  readonly formatEnd: (summary: ListSummary) => PrintableText;
 };
 
 /** Widths are fixed, because printing starts before all rows are known. The last column has width 0. */
@@ -59,9 +59,9 @@ export function createTextListFormat<Row>(columns: readonly Column<Row>[]): List
   const header = columns.length > 1 ? formatLine(([name]) => name) : '';
   return {
     head: emptyText,
-    rows: (rows, offset) =>
+    formatRows: (rows, offset) =>
       cleanLines((offset === 0 ? header : '') + rows.map((row) => formatLine(([, , cell]) => cell(row))).join('')),
-    end: () => emptyText,
+    formatEnd: () => emptyText,
   };
 }
 
@@ -70,9 +70,9 @@ export function createJsonListFormat<Row>(header: Readonly<Record<string, unknow
   const formatFields = (fields: object) => JSON.stringify(fields).slice(1, -1);
   return {
     head: cleanJson(`{${formatFields(header)},"${name}":[`),
-    rows: (rows, offset) =>
+    formatRows: (rows, offset) =>
       cleanJson(rows.map((row, i) => `${offset + i === 0 ? '' : ','}\n${JSON.stringify(row)}`).join('')),
-    end: ({ count, after = null, problem = null, notes }) =>
+    formatEnd: ({ count, after = null, problem = null, notes }) =>
       cleanJson(`\n],${formatFields({ count, after, problem, notes })}}\n`),
   };
 }

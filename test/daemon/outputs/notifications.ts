@@ -45,7 +45,7 @@ export function noticeOf(plan: NoticePlan = {}): AlertNotification {
   return {
     ...{ kind: 'alert', at, state: over ? 'resolved' : 'firing', occasion, alert, severity },
     // A subject that is named is no member: the cluster, an endpoint, a file.
-    ...{ findingGone: plan.findingGone, memberId: plan.subject === undefined ? subject : undefined },
+    ...{ isFindingGone: plan.findingGone, memberId: plan.subject === undefined ? subject : undefined },
     ...{ endpoint: plan.endpoint ?? 'https://10.0.0.11:2379', cause: plan.cause },
   };
 }
@@ -71,7 +71,7 @@ export function contextOf(
     node: 'node-a',
     version: '0.0.0',
     environment: {},
-    daemonState: () => ({ view, firing: firing() }),
+    getState: () => ({ view, firing: firing() }),
     ...changes,
   };
 }

@@ -44,7 +44,7 @@ test('for: accepts seconds and durations, per check or metric, and leaves thresh
   const checks = 'member-down: { for: 300 }, peer-rtt-p99: { for: 10m }';
   expect(read(`thresholds: { checks: { ${checks} }, metrics: { walFsyncP99: { for: 1m30s } } }`)).toEqual({
     metrics: {},
-    waits: { 'member-down': 300, 'peer-rtt-p99': 600, 'wal-fsync-p99': 90 },
+    alertDelays: { 'member-down': 300, 'peer-rtt-p99': 600, 'wal-fsync-p99': 90 },
   });
 });
 
