@@ -37,7 +37,8 @@ export async function matchByStartTime(
   if (candidates.length === 0)
     return (await hasHiddenListener(host, member, page)) ? { process: undefined } : undefined;
   if ((await resolveLocalUrls([page.from, member.endpoint])).length === 0) return undefined;
-  return { process: candidates.length === 1 ? candidates[0] : undefined };
+  if (candidates.length === 1) return { process: candidates[0] };
+  return (await matchByListener(host, candidates, member)) ?? { process: undefined };
 }
 
 /** Detects a local member without its metrics page, by the process that listens on its endpoint. */

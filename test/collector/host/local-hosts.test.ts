@@ -1,9 +1,12 @@
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
+import { readListeningSockets } from '../../../src/collector/discovery/tcp-table.ts';
 import { readHostStats } from '../../../src/collector/host/host-stats.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
 import { findProcessFiles, readProcessStat, readStallStats } from '../../../src/collector/host/process-stats.ts';
@@ -49,9 +52,9 @@ function hostWith(changes: Readonly<Record<string, string>> = {}) {
   for (const [path, text] of Object.entries({ ...files, ...changes })) writeFileSync(made(path), text);
   for (const [path, target] of Object.entries(links)) symlinkSync(target, made(path));
   const add = createLocalHosts({ hostRoot: root });
-  const hostOf = async (name: string, started: number, address = '192.0.2.77') => {
+  const hostOf = async (name: string, started: number, address = '192.0.2.77', port = 2379) => {
     const sample = sampleOf({ seconds: 0, members: { [name]: { page: { process_start_time_seconds: started } } } });
-    const endpoint = `http://${address}:2379`;
+    const endpoint = `http://${address}:${port}`;
     const members = sample.members.map(({ metrics, ...one }) => ({
       ...one,
       endpoint,
@@ -81,6 +84,19 @@ test('a tunneled member is not local, nor is a remote one with the same start ti
   const k3s = { 'proc/70/stat': statOf(70, 'k3s-server', 4012), 'proc/70/cmdline': 'k3s server\0' };
   expect(await hostWith(k3s).hostOf('b', started)).toBeUndefined();
   expect(await hostWith(k3s).hostOf('a', started + 1, '127.0.0.1')).toMatchObject({ etcdTurns: 400 });
+});
+
+test('tells two processes with the same name and start time apart by their listening port', async () => {
+  await using server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const socket = [...readListeningSockets('/proc/self/net/tcp')].find(({ local }) => local.port === port);
+  const twin = { 'proc/60/stat': statOf(60, 'etcd', 4012), 'proc/60/cmdline': 'etcd\0--name=a\0' };
+  expect((await hostWith(twin).hostOf('a', started, '127.0.0.1', port))?.etcdTurns).toBeUndefined();
+
+  const { root, hostOf } = hostWith(twin);
+  symlinkSync(`socket:[${socket?.inode}]`, join(root, 'proc/70/fd/8'));
+  expect(await hostOf('a', started, '127.0.0.1', port)).toMatchObject({ etcdTurns: 400 });
 });
 
 test('is not fooled by PID reuse', async () => {
