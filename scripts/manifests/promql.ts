@@ -7,9 +7,9 @@ export function toPromql(expression: Expression, getMatchers: (name: string) => 
     switch (node.kind) {
       case 'select':
         return formatSelector(node);
-      case 'over':
+      case 'range':
         return `${node.op === 'last' ? 'last_over_time' : node.op}(${formatSelector(node.operand, node.seconds)})`;
-      case 'increaseOf':
+      case 'subquery':
         return `increase((${format(node.operand)})[${formatPromDuration(node.seconds)}:${formatPromDuration(node.step)}])`;
       case 'predict':
         return `predict_linear(${formatSelector(node.operand, node.seconds)}, ${node.ahead})`;

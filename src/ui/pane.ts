@@ -44,7 +44,7 @@ export type Tone =
   | 'badge-unknown'
   | 'badge-planned'
   /** Chart bars within their threshold. */
-  | 'calm'
+  | 'normal'
   /** Chart bars over their threshold that raised no alert. */
   | 'spike'
   /** Charts of values that have no threshold. */

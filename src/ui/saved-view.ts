@@ -20,7 +20,7 @@ export function restoreView(view: SavedViewSettings): UiState {
     ...initialState,
     focus: hidden.includes('members') ? 'events' : 'members',
     hidden,
-    sort: { column: sort === 'name' ? 'given' : sort, inverted: get('reverse') },
+    sort: { column: sort, inverted: get('reverse') },
     columns: Object.fromEntries(
       Object.entries(get('columns')).flatMap(([id, shown]) => (shown === undefined ? [] : [[id, shown]])),
     ),
@@ -42,7 +42,7 @@ export function captureView(
   return {
     interval: intervalSeconds,
     window: state.windowSeconds,
-    sort: sort.column === 'given' ? 'name' : sort.column,
+    sort: sort.column,
     reverse: sort.inverted,
     columns: Object.fromEntries(
       [...new Set([...columnIds, ...Object.keys(columns)])].flatMap((id) =>

@@ -183,7 +183,7 @@ function toReducerContext(frame: Frame): ReducerContext {
     newestAt: facts.newestAt,
     numberAt: monitor.numberAt,
     visiblePanes: listFramePanes(frame),
-    sortColumns: view ? listSortColumns(view, columns, state.columns, display) : ['given'],
+    sortColumns: view ? listSortColumns(view, columns, state.columns, display) : ['name'],
     pageRows: Math.max(1, rows - 4),
     metricPages: state.overlay.kind === 'metrics' ? host.metricPages(state.paused) : undefined,
     diagnostics: host.diagnostics.map(({ id }) => id),

@@ -45,8 +45,8 @@ export type UiState = {
   readonly message?: { readonly text: string; readonly tone: 'ok' | 'warning' | 'critical' } | undefined;
 };
 
-/** `given` keeps the view's own order, which is by name. */
-export type SortColumn = 'given' | 'health' | 'role' | 'id' | 'version' | 'age' | AnyMetricId;
+/** `name` keeps the view's own order. */
+export type SortColumn = 'name' | 'health' | 'role' | 'id' | 'version' | 'age' | AnyMetricId;
 
 /** `weight` combines writes and bytes. */
 export const writerSorts = ['weight', 'writes', 'bytes', 'deletes', 'writer', 'resource'] as const;
@@ -114,7 +114,7 @@ export const initialState: UiState = {
   focus: 'members',
   hidden: [],
   zoomed: false,
-  sort: { column: 'given', inverted: false },
+  sort: { column: 'name', inverted: false },
   writers: { sort: 'weight', inverted: false },
   columns: {},
   windowSeconds: 60,

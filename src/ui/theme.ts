@@ -45,12 +45,14 @@ function createBasicTheme(warning: 'yellow' | 'magenta', accent: 'cyan' | 'blue'
     'badge-critical': basic.inverse.red,
     'badge-unknown': basic.inverse,
     'badge-planned': basic.inverse[accent],
-    calm: basic.green,
+    normal: basic.green,
     series: basic[accent],
   };
 }
 
-type Palette = Readonly<Record<'dim' | 'ok' | 'warning' | 'critical' | 'accent' | 'calm' | 'spike' | 'series', number>>;
+type Palette = Readonly<
+  Record<'dim' | 'ok' | 'warning' | 'critical' | 'accent' | 'normal' | 'spike' | 'series', number>
+>;
 
 /** Badges set both colors, so they are the same on every background. */
 function createExtendedTheme(palette: Palette): Styles {
@@ -72,17 +74,17 @@ function createExtendedTheme(palette: Palette): Styles {
     'badge-critical': badge(231, 160),
     'badge-unknown': badge(16, 245),
     'badge-planned': badge(16, 75),
-    calm: extended.ansi256(palette.calm),
+    normal: extended.ansi256(palette.normal),
     spike: extended.ansi256(palette.spike),
     series: extended.ansi256(palette.series),
   };
 }
 
 const palettes: Readonly<Record<Background, Palette>> = {
-  dark: { dim: 246, ok: 78, warning: 215, critical: 203, accent: 75, calm: 65, spike: 242, series: 38 },
-  light: { dim: 242, ok: 28, warning: 130, critical: 160, accent: 26, calm: 65, spike: 245, series: 31 },
+  dark: { dim: 246, ok: 78, warning: 215, critical: 203, accent: 75, normal: 65, spike: 242, series: 38 },
+  light: { dim: 242, ok: 28, warning: 130, critical: 160, accent: 26, normal: 65, spike: 245, series: 31 },
   // Mid-tones are readable on any background. They slightly favor a dark one, which is more common.
-  unknown: { dim: 244, ok: 65, warning: 166, critical: 197, accent: 32, calm: 65, spike: 243, series: 32 },
+  unknown: { dim: 244, ok: 65, warning: 166, critical: 197, accent: 32, normal: 65, spike: 243, series: 32 },
 };
 
 const themes: Readonly<Record<'16' | '256', Readonly<Record<Background, Styles>>>> = {

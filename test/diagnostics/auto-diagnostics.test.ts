@@ -131,7 +131,7 @@ test('the keyspace sample finds the largest resource by bytes, and reads no Secr
   const ask: FetchKeys = async ({ key, end, limit, want }) => {
     const found = all.filter((one) => one.key.compare(key) >= 0 && (end[0] === 0 || one.key.compare(end) < 0));
     const keys = found.slice(0, limit);
-    if (want === 'sizes') expect(keys.map((one) => one.key).join()).not.toContain('secrets');
+    if (want === 'values') expect(keys.map((one) => one.key).join()).not.toContain('secrets');
     return { count: found.length, keys };
   };
   expect(await sampleKeyspace(ask)).toMatchObject({ resource: 'configmaps', keys: 20, secrets: 5 });

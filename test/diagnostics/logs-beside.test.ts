@@ -115,7 +115,7 @@ describe('the exit reason', () => {
     const isSound = (lines: readonly string[]) =>
       lines
         .map((text) => parseServiceEvent({ text }))
-        .every((news) => news?.type !== 'end' || Number.isInteger(news.report.exitCode));
+        .every((news) => news?.type !== 'exit' || Number.isInteger(news.report.exitCode));
     fc.assert(fc.property(fc.array(damaged), isSound));
   });
 });

@@ -8,7 +8,7 @@ export function withHappenings(view: ClusterView): ClusterView {
     const text = [event.subjectName, event.text].filter(Boolean).join(' ');
     return {
       id: String(index),
-      kind: event.kind === 'MARK' ? 'mark' : event.kind === 'INFO' ? 'note' : 'trouble',
+      kind: event.kind === 'MARK' ? 'mark' : event.kind === 'INFO' ? 'note' : 'incident',
       at: event.at,
       endedAt: alert ? undefined : event.at,
       severity: alert?.severity ?? 'info',

@@ -37,7 +37,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
       ['/a/0', 0],
       ['/a/1', 0],
     ]);
-    const measured = await client.keys({ ...range, limit: 3, want: 'sizes' }, 5_000);
+    const measured = await client.keys({ ...range, limit: 3, want: 'values' }, 5_000);
     expect(measured.keys.map(({ valueBytes }) => valueBytes)).toEqual([100, 200, 1100]);
   });
 

@@ -141,8 +141,8 @@ describe('order', () => {
       .join('');
 
   test.each([
-    ['given', false, 'cab'],
-    ['given', true, 'bac'],
+    ['name', false, 'cab'],
+    ['name', true, 'bac'],
     ['health', false, 'bca'],
     ['walFsyncP99', false, 'bac'],
     ['walFsyncP99', true, 'abc'],
@@ -160,7 +160,7 @@ describe('order', () => {
     const view = clusterView(members);
     const keys = fitTableShape(view, 200, {}, look).columns.map(({ key }) => key);
     expect(keys).toEqual(expect.arrayContaining(['version']));
-    expect(listSortColumns(view, 200, {}, look)).toEqual(['given', 'health', 'role', ...keys]);
+    expect(listSortColumns(view, 200, {}, look)).toEqual(['name', 'health', 'role', ...keys]);
   });
 
   test('puts unhealthy members first when not all fit', () => {

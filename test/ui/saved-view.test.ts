@@ -15,7 +15,7 @@ type Kept = Pick<
   'hidden' | 'sort' | 'columns' | 'windowSeconds' | 'chart' | 'autoScale' | 'density' | 'hasFullHeader' | 'ongoingOnly'
 >;
 
-const sortColumns: readonly SortColumn[] = ['given', 'health', 'role', ...columnIds];
+const sortColumns: readonly SortColumn[] = ['name', 'health', 'role', ...columnIds];
 
 /** All that keys can do to what is kept. */
 const kept: fc.Arbitrary<Kept> = fc.record({

@@ -9,7 +9,7 @@ const textTones: readonly Tone[] = [
   ...(['dim', 'ok', 'warning', 'critical', 'accent', 'key', 'past'] as const),
   ...badges.map((badge) => `badge-${badge}` as const),
 ];
-const chartTones: readonly Tone[] = ['calm', 'spike', 'series'];
+const chartTones: readonly Tone[] = ['normal', 'spike', 'series'];
 
 /** The relative luminance of WCAG 2. */
 function luminance(color: string): number {

@@ -165,7 +165,7 @@ export async function* readRecordedLines(
         if (value !== undefined) yield { number, value };
       }
   } catch (error) {
-    if (error instanceof InputError && error.kind === 'cut' && parsedCount > 0) return onTruncated?.();
+    if (error instanceof InputError && error.kind === 'truncated' && parsedCount > 0) return onTruncated?.();
     if (!(error instanceof InputError || 'code' in (error as Error))) throw error;
     throw toRecordingReadError(name, error);
   }

@@ -30,8 +30,8 @@ export type OutputContext = {
 /** `reason` contains no secrets. */
 export type AttemptResult =
   | { readonly kind: 'sent' }
-  | { readonly kind: 'later'; readonly reason: string; readonly retryAfterMs?: number | undefined }
-  | { readonly kind: 'refused'; readonly reason: string };
+  | { readonly kind: 'retryable'; readonly reason: string; readonly retryAfterMs?: number | undefined }
+  | { readonly kind: 'rejected'; readonly reason: string };
 
 export const deliveryLimits = {
   /** Per attempt, from the DNS lookup to the end of the response. */
@@ -91,9 +91,9 @@ export function createDelivery<T>({ batchSize, send, limits }: DeliveryOptions<T
 
   function settle(outcome: AttemptResult): void {
     problem = outcome.kind === 'sent' ? undefined : outcome.reason;
-    failureStreak = outcome.kind === 'later' ? failureStreak + 1 : 0;
+    failureStreak = outcome.kind === 'retryable' ? failureStreak + 1 : 0;
     if (outcome.kind === 'sent') sent += queue.end();
-    else if (outcome.kind === 'refused') failed += queue.end();
+    else if (outcome.kind === 'rejected') failed += queue.end();
     else {
       failed += queue.requeue(limits.maxAttempts, performance.now() - limits.maxAgeMs);
       // There is no time for another attempt while the output closes.
@@ -143,7 +143,7 @@ async function tryOnce<T>(
   controller: AbortController,
   timeoutMs: number,
 ): Promise<AttemptResult> {
-  const timedOut: AttemptResult = { kind: 'later', reason: `no response within ${timeoutMs / 1000} s` };
+  const timedOut: AttemptResult = { kind: 'retryable', reason: `no response within ${timeoutMs / 1000} s` };
   const timers: NodeJS.Timeout[] = [setTimeout(() => controller.abort(), timeoutMs)];
   const hardTimeout = new Promise<AttemptResult>((resolve) => {
     timers.push(setTimeout(() => resolve(timedOut), timeoutMs + 1_000));
@@ -153,7 +153,7 @@ async function tryOnce<T>(
     return await Promise.race([send(contents, controller.signal), hardTimeout]);
   } catch (error) {
     if (controller.signal.aborted) return timedOut;
-    return { kind: 'later', reason: errorMessage(error) };
+    return { kind: 'retryable', reason: errorMessage(error) };
   } finally {
     for (const timer of timers) clearTimeout(timer);
   }

@@ -67,11 +67,11 @@ export async function postToReceiver(
     const { header, secrets } = readCredentials(receiver);
     const headers = { 'user-agent': userAgent, ...(header !== undefined && { authorization: header }) };
     const result = await postJsonOnce({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
-    const hasSkippedCa = result.kind === 'later' && ca?.warning !== undefined;
+    const hasSkippedCa = result.kind === 'retryable' && ca?.warning !== undefined;
     return hasSkippedCa ? { ...result, reason: clean(`${result.reason}; ${ca.warning}`) } : result;
   } catch (error) {
     // The file could be in the middle of a rotation. The next attempt reads it again.
-    return { kind: 'later', reason: clean(errorMessage(error)) };
+    return { kind: 'retryable', reason: clean(errorMessage(error)) };
   }
 }
 
@@ -114,7 +114,7 @@ export async function postJsonOnce(request: PostRequest, signal: AbortSignal) {
     return classifyResponse(await reply, okStatuses, describe);
   } catch (error) {
     const reason = signal.aborted ? 'timed out' : describeFailure(error as Error);
-    return { kind: 'later', reason: describe(reason) } as const;
+    return { kind: 'retryable', reason: describe(reason) } as const;
   }
 }
 
@@ -126,8 +126,8 @@ function classifyResponse(
   if ((status >= 200 && status < 300) || okStatuses.includes(status)) return { kind: 'sent' };
   const reason = describe(`returned ${status}${body.trim() === '' ? '' : `: ${body}`}`);
   const isRetryable = status === 408 || status === 429 || status >= 500;
-  if (!isRetryable) return { kind: 'refused', reason };
-  return { kind: 'later', reason, retryAfterMs: parseRetryAfter(headers['retry-after'], Date.now()) };
+  if (!isRetryable) return { kind: 'rejected', reason };
+  return { kind: 'retryable', reason, retryAfterMs: parseRetryAfter(headers['retry-after'], Date.now()) };
 }
 
 function describeFailure(error: Error): string {

@@ -32,7 +32,7 @@ export async function sampleKeyspace(unlimited: FetchKeys): Promise<KeyspaceEsti
   const probed: SizedGroup[] = [];
   for (const group of groups.filter((other) => !secrets.includes(other)).slice(0, maxGroups.probed)) {
     const [range] = group.ranges;
-    const [first] = range ? (await fetchKeys({ ...range, limit: 1, want: 'sizes' })).keys : [];
+    const [first] = range ? (await fetchKeys({ ...range, limit: 1, want: 'values' })).keys : [];
     if (first) probed.push({ ...group, bytes: (first.key.length + first.valueBytes) * group.count });
   }
 

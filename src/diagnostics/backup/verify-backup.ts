@@ -67,7 +67,7 @@ function assessFile(path: string, snapshot: SnapshotResult): Verification {
 function assessSnapshot(path: string, snapshot: SnapshotResult): Verification {
   if (snapshot.kind === 'none') {
     const { state, text } = snapshot.failure;
-    if (state !== 'closed') return { state, reason: text };
+    if (state !== 'unopenable') return { state, reason: text };
     const [step] = snapshot.failure.steps;
     const fix = typeof step === 'object' ? prefixStep(text, step) : undefined;
     return { state: 'unread', reason: formatSnapshotFailure(snapshot.failure), fix };

@@ -36,7 +36,7 @@ export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount
   const { member, revision, prefixes, notes } = await runToEnd(attempts);
 
   const throttle = createThrottle();
-  const want = query.withSizes ? 'sizes' : 'keys';
+  const want = query.withSizes ? 'values' : 'keys';
   const fetchPage: FetchPage<KeyValue> = (range) =>
     throttle(() => cluster.client(member.id).values({ ...range, revision, want }, cluster.deadlineMs));
   async function* fetchPages(): AsyncGenerator<readonly KeyValue[]> {

@@ -80,7 +80,7 @@ async function readSizes(
   let largest: LargeObject | undefined;
   let next = key;
   const read = async (from: Uint8Array) => {
-    const response = await fetchKeys({ key: from, end, limit, want: 'sizes' });
+    const response = await fetchKeys({ key: from, end, limit, want: 'values' });
     const last = response.keys.at(-1);
     if (last !== undefined) next = Buffer.concat([last.key, Buffer.of(0)]);
     if (response.keys.length > 0) batches.push(response.keys.map((entry) => entry.key.length + entry.valueBytes));

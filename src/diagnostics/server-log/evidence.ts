@@ -113,7 +113,7 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
     onEvent(event, at, writer, log) {
       const tally = getOrCreate(tallies, writer, createMemberTally);
       order += 1;
-      if (event.type === 'end') addExitReport(tally, { ...event.report, log, order });
+      if (event.type === 'exit') addExitReport(tally, { ...event.report, log, order });
       else if (event.type === 'start') tally.lastStart = pickLater(tally.lastStart, { at, order });
       else if (event.type === 'dropped')
         addStats(tally, suppressedKind, toLineStats(toLogLine(`Suppressed ${event.count} messages`, at)));

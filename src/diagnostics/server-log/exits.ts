@@ -29,7 +29,7 @@ export type ServerExit = Pick<ExitReport, 'at' | 'exitCode' | 'kind' | 'line'> &
 
 /** An event of etcd's service, as logged by systemd, journald or the kernel. */
 export type ServiceEvent =
-  | { readonly type: 'end'; readonly report: ExitReport }
+  | { readonly type: 'exit'; readonly report: ExitReport }
   | { readonly type: 'start' }
   | { readonly type: 'restart' | 'dropped'; readonly count: number };
 
@@ -180,7 +180,7 @@ const kindsByResult = new Map<string, LogKind>([
 type SystemdRule = readonly [regex: RegExp, toEvent: (match: readonly string[], at?: number) => ServiceEvent];
 
 const toExitEvent = (report: Omit<ExitReport, 'source'>, source: ExitReport['source'] = 'systemd'): ServiceEvent => ({
-  type: 'end',
+  type: 'exit',
   report: { ...report, source },
 });
 const createExitRule = (regex: RegExp, role: ExitReport['role'], kind: LogKind): SystemdRule => [

@@ -8,7 +8,7 @@ const etcdMessages = /^(?:slow fdatasync|apply request took too long|starting an
 function isProofOfEtcd(entry: ServerLogEntry): boolean {
   if (entry.kind === 'other') return isEtcdStackOrUsage(entry.text);
   if (isNamedAfterEtcd(entry.source ?? '')) return true;
-  if (entry.kind === 'unread') return false;
+  if (entry.kind === 'unparsed') return false;
   const { fields, message } = entry.line;
   return hasEtcdFields(fields) || hasEtcdPackage(message) || etcdMessages.test(message);
 }

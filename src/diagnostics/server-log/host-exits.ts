@@ -30,7 +30,7 @@ export async function* readHostExits(
   const denied = reports.includes('denied') ? ['Only root can read the exit status of the etcd container.'] : [];
   const onKernelLine = (line: OtherLine) => {
     const event = parseServiceEvent(line);
-    if (event?.type === 'end' && event.report.source === 'the kernel') onReport(event.report);
+    if (event?.type === 'exit' && event.report.source === 'the kernel') onReport(event.report);
   };
   const journal = journalDirs.some((path) => existsOnHost(host, path))
     ? [createJournalSource(undefined, location.root, since, log.tail?.lines)]

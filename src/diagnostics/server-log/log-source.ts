@@ -98,7 +98,7 @@ export async function* readLogSources(
   return { names, failures, nonLogs, assumptions: [...assumptions] };
 }
 
-const isTruncation = (error: unknown): boolean => error instanceof InputError && error.kind === 'cut';
+const isTruncation = (error: unknown): boolean => error instanceof InputError && error.kind === 'truncated';
 
 /** A truncated archive fails twice: in its last file, and then as a whole. */
 const isSameFailure = (a: unknown, b: unknown): boolean => a === b || (isTruncation(a) && isTruncation(b));
@@ -137,7 +137,7 @@ async function readLog(content: LogContent, isLocal: boolean, signal: AbortSigna
   let truncated: ServerLogEntry | undefined;
   const timeNotes = await readLogEntries(decodeChunks(), { changedAt: mtimeMs, isLocal }, (entry) => {
     if (truncated !== undefined) emit(truncated);
-    truncated = entry.kind === 'unread' && entry.reason === 'cut' ? entry : undefined;
+    truncated = entry.kind === 'unparsed' && entry.reason === 'cut' ? entry : undefined;
     if (truncated === undefined) emit(entry);
   });
   const isBeingWritten = !endsWithNewline && formats.length === 0 && Date.now() - (mtimeMs ?? 0) < recentWriteMs;

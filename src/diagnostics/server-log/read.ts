@@ -155,7 +155,7 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
         from = Math.min(from, at ?? from);
         to = Math.max(to, at ?? to);
         listener.onLine(line, getWriter(origin, line), log);
-      } else if (entry.kind === 'unread') {
+      } else if (entry.kind === 'unparsed') {
         const first = unread.get(entry.reason) ?? { reason: entry.reason, count: 0, log, line: entry.lineNumber };
         unread.set(entry.reason, { ...first, count: first.count + 1 });
       } else addOther(entry, log, origin, at);

@@ -8,11 +8,11 @@ import { runInSlices } from '../../system/slices.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 
 /**
- * The reason that a file yields no database. A `damaged` file is a corrupt database, a `closed` file could contain one
- * but cannot be opened, and `other` is a different kind of file.
+ * The reason that a file yields no database. A `damaged` file is a corrupt database, an `unopenable` file could
+ * contain one but cannot be opened, and `other` is a different kind of file.
  */
 export type SnapshotFailure = {
-  readonly state: 'damaged' | 'closed' | 'other';
+  readonly state: 'damaged' | 'unopenable' | 'other';
   /** Phrased to follow the file name. */
   readonly text: string;
   readonly steps: readonly Step[];
@@ -34,7 +34,7 @@ export function failAsOtherFile(fileType: string, step: Step = defaultAdvice): S
 
 /** The fix becomes a step, so that it can be pasted. */
 export function failAsUnopenable(reason: string, fix?: Step): SnapshotFailure {
-  return { state: 'closed', text: `not verified: ${reason}`, steps: fix ? [fix] : [] };
+  return { state: 'unopenable', text: `not verified: ${reason}`, steps: fix ? [fix] : [] };
 }
 
 type TextKind = { readonly pattern: RegExp; readonly name: string; readonly step?: (file: string) => Step };

@@ -47,7 +47,7 @@ type ProbeResult = { readonly snapshot: StreamedDatabase | SnapshotFailure; read
 type Candidate = ProbeResult & { readonly file: InputFile; readonly index: number };
 
 type ArchiveScan = {
-  readonly names: Record<'snapshots' | 'closed' | 'other', string[]>;
+  readonly names: Record<'snapshots' | 'unopenable' | 'other', string[]>;
   walFiles: number;
   best?: Candidate;
   fault?: string | undefined;
@@ -69,7 +69,7 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
     reportedAt = performance.now();
     onProgress?.(bytes);
   };
-  const scan: ArchiveScan = { names: { snapshots: [], closed: [], other: [] }, walFiles: 0 };
+  const scan: ArchiveScan = { names: { snapshots: [], unopenable: [], other: [] }, walFiles: 0 };
   // Shared by all databases in an archive, because one is not yet freed when the next is read.
   const budget = { bytes: getMemoryBudget() };
   try {
@@ -105,7 +105,7 @@ function summarizeScan({ names, walFiles, best, fault }: ArchiveScan, path: stri
     unpack: path === standardInput ? undefined : buildUnpackCommand(path, best.file),
     fault: 'state' in best.snapshot ? undefined : (best.fault ?? fault),
     others: names.snapshots.toSpliced(best.index, 1),
-    closed: names.closed,
+    closed: names.unopenable,
     logFiles: walFiles,
   };
   return { snapshot: best.snapshot, packed };
@@ -118,8 +118,8 @@ const rankCandidate = ({ snapshot, file }: Candidate): number =>
 function explainMissingSnapshot(names: ArchiveScan['names'], fault: string | undefined): SnapshotFailure {
   if (fault !== undefined) return failAsDamaged(fault);
   const advice = 'unpack the archive and the files in it';
-  if (names.closed.length > 0)
-    return failAsUnopenable(`${summarizeNames(names.closed)} in it cannot be opened here`, advice);
+  if (names.unopenable.length > 0)
+    return failAsUnopenable(`${summarizeNames(names.unopenable)} in it cannot be opened here`, advice);
   const contents = names.other.length === 0 ? 'without files' : `of ${summarizeNames(names.other)}`;
   return failAsOtherFile(`an archive ${contents}`);
 }
@@ -149,7 +149,7 @@ async function probeFile(
   }
   snapshot ??= classifyUnknownFile(head, path);
   // A corrupt compressed stream yields garbage, and only fails at its end.
-  if ('state' in snapshot && snapshot.state === 'closed' && entry === undefined && formats.length > 0)
+  if ('state' in snapshot && snapshot.state === 'unopenable' && entry === undefined && formats.length > 0)
     for await (const _ of rest);
   const error = failure();
   if (error?.kind === 'refused') return { snapshot: failAsUnopenable(error.reason, error.fix) };

@@ -117,7 +117,7 @@ function toDefragStep(member: MemberView, view: ClusterView, request: DefragRequ
 function adaptToLeader(steps: readonly PlanStep[], view: ClusterView): readonly PlanStep[] {
   const [next, ...rest] = orderLeaderLast(steps, view);
   const needsTransfer = next?.kind === 'defragment' && next.movesLeader && next.member.id === view.leader.id;
-  if (!needsTransfer || checkStep(next, view).kind !== 'on') return next === undefined ? [] : [next, ...rest];
+  if (!needsTransfer || checkStep(next, view).kind !== 'proceed') return next === undefined ? [] : [next, ...rest];
   return [{ kind: 'move-leader', from: next.member }, { ...next, movesLeader: false }, ...rest];
 }
 
@@ -189,7 +189,7 @@ export function adviseDefragCleanup(label: string, version: string | undefined, 
   const leftover = 'member/snap/db.tmp.* in its data directory';
   if (!/no space left|quota exceeded/i.test(problem))
     return `check that ${label} is running and has disk space: ${leftover} can be left over`;
-  const willCrash = findDefragBugs(version ?? '').some(({ defragWarning }) => defragWarning === 'without room');
+  const willCrash = findDefragBugs(version ?? '').some(({ defragWarning }) => defragWarning === 'low-disk-space');
   return willCrash
     ? `${label} runs ${version} and will crash on the next write: free disk space, remove ${leftover} and restart it`
     : `free disk space and remove ${leftover}`;

@@ -25,7 +25,7 @@ import { describeLagging, findChangeBlocker, findDisarmBlocker, findLeaderBlocke
 import { formatDbSizes, isFullOfLiveData, listFullMembers, shouldDefragment } from './space.ts';
 
 /** `skip` means that the step is no longer needed. `stop` means that it and all later steps are unsafe. */
-export type StepVerdict = { readonly kind: 'on' } | { readonly kind: 'skip' | 'stop'; readonly reason: string };
+export type StepVerdict = { readonly kind: 'proceed' } | { readonly kind: 'skip' | 'stop'; readonly reason: string };
 
 type StepDefinition<T extends PlanStep> = {
   /** Such a step is recorded as an event, and runs only while the cluster is safe to change. */
@@ -66,7 +66,7 @@ export function checkStep(step: PlanStep, view: ClusterView): StepVerdict {
   return blocker === undefined ? (check?.(step, view) ?? proceed) : stopRun(blocker.reason);
 }
 
-const proceed: StepVerdict = { kind: 'on' };
+const proceed: StepVerdict = { kind: 'proceed' };
 const skip = (reason: string): StepVerdict => ({ kind: 'skip', reason });
 export const stopRun = (reason: string): StepVerdict => ({ kind: 'stop', reason });
 

@@ -24,7 +24,7 @@ export type MemberExit = {
   /** Monotonic ms. */
   readonly mono: number;
   /** The evidence that the process ran: its responses, its peers' connections, or a port that was briefly open. */
-  readonly evidence: 'answers' | 'peers' | 'address';
+  readonly evidence: 'responses' | 'peers' | 'port';
   readonly ranSeconds: number;
 };
 
@@ -77,7 +77,7 @@ function assessExits(moment: Moment, id: string): ExitSeries {
   const wasInitiallyDown = initial?.isDown === true;
   const repeated = wasInitiallyDown ? observed : observed.slice(1);
   const weights = repeated.map(({ evidence, ranSeconds }) =>
-    evidence === 'address' || ranSeconds >= shortRunSeconds ? 0.5 : 1,
+    evidence === 'port' || ranSeconds >= shortRunSeconds ? 0.5 : 1,
   );
   // The peers' counters also cover the time before the first sample.
   const disconnects = initial && findFrequentDisconnects(moment, id);
@@ -86,7 +86,7 @@ function assessExits(moment: Moment, id: string): ExitSeries {
     initial !== undefined &&
     (findFrequentDisconnects(initial.moment, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
     (wasInitiallyDown
-      ? last !== undefined || run?.evidence === 'answers'
+      ? last !== undefined || run?.evidence === 'responses'
       : hasStartedWithin(initial.moment, id, timings.startSeconds));
   const isLoop = wasInitiallyLooping || (hasEarlierExits ? 2 : 1) + sum(weights) >= crashLoopExits;
   if (run !== undefined) {
@@ -123,7 +123,7 @@ function scanHistory(moment: Moment, id: string): Scan {
     const { sampleNumber } = past;
     const hasRestarted = restarts.has(sampleNumber);
     // Most samples only extend the current run, and need not be unpacked.
-    if (scan.run?.evidence === 'answers' && scan.previous?.evidence === 'answers' && !hasRestarted) {
+    if (scan.run?.evidence === 'responses' && scan.previous?.evidence === 'responses' && !hasRestarted) {
       const start = starts.at(sampleNumber);
       if (start !== undefined && start === starts.at(sampleNumber - 1)) {
         scan.run.to = past;
@@ -141,12 +141,12 @@ function advanceScan(scan: Scan, moment: Moment, now: Observation, hasRestarted:
   if (run === undefined && now.startedAt !== undefined && now.startedAt === scan.lastStart) scan.observed = [];
   scan.lastStart = now.startedAt ?? scan.lastStart;
   // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
-  if (now.evidence === 'answers') scan.observed = scan.observed.filter(({ evidence }) => evidence !== 'address');
+  if (now.evidence === 'responses') scan.observed = scan.observed.filter(({ evidence }) => evidence !== 'port');
   const isDown = now.evidence === undefined && (now.port === 'refuses' || now.port === 'resets');
   const unseen = isDown && previous?.evidence === undefined ? countUnseenExits(previous, now) : 0;
-  const hasExited = isDown && (run?.evidence !== 'address' || now.port === 'refuses');
-  if (run?.evidence === 'address' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
-  else if (run && (hasExited || (hasRestarted && run.evidence === 'answers'))) recordExit(scan, run, moment, isDown);
+  const hasExited = isDown && (run?.evidence !== 'port' || now.port === 'refuses');
+  if (run?.evidence === 'port' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
+  else if (run && (hasExited || (hasRestarted && run.evidence === 'responses'))) recordExit(scan, run, moment, isDown);
   for (let count = 0; count < unseen; count++)
     scan.observed.push({ mono: moment.mono, evidence: 'peers', ranSeconds: 0 });
   if (previous === undefined) scan.initial = { moment, isDown };
@@ -170,12 +170,12 @@ function recordExit(scan: Scan, run: Run, { mono }: Moment, isDown: boolean): vo
 function startOrExtendRun({ run, previous }: Scan, moment: Moment, now: Observation): Run | undefined {
   if (run !== undefined)
     return {
-      evidence: run.evidence === 'answers' ? run.evidence : (now.evidence ?? run.evidence),
+      evidence: run.evidence === 'responses' ? run.evidence : (now.evidence ?? run.evidence),
       from: run.from,
       to: moment,
     };
   const hasPortOpened = previous?.port === 'refuses' && (now.port === 'silent' || now.port === 'resets');
-  const evidence = now.evidence ?? (hasPortOpened ? 'address' : undefined);
+  const evidence = now.evidence ?? (hasPortOpened ? 'port' : undefined);
   return evidence && { evidence, from: moment, to: moment };
 }
 
@@ -187,14 +187,14 @@ const startColumn: ColumnDefinition = (moment, id) => {
 
 /** The evidence about a process in one sample. */
 type Observation = {
-  readonly evidence: 'answers' | 'peers' | undefined;
+  readonly evidence: 'responses' | 'peers' | undefined;
   readonly port: 'refuses' | 'resets' | 'silent' | 'unreachable';
   readonly startedAt?: number | undefined;
   /** The disconnect count of each peer, by peer id. */
   readonly disconnects: ReadonlyMap<string, number>;
 };
 
-const responding: Observation = { evidence: 'answers', port: 'silent', disconnects: new Map() };
+const responding: Observation = { evidence: 'responses', port: 'silent', disconnects: new Map() };
 
 function observeProcess({ sample: { members } }: Moment, id: string): Observation {
   const member = members.find((candidate) => candidate.id === id);

@@ -55,7 +55,7 @@ const listBlockStarts = memoizeRecent((moment: Moment): readonly Moment[] => {
 function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined {
   const blockSeconds = getBlockSeconds(moment);
   const blocks: Block[] = [];
-  const pauses = moment.changes('writes').filter(({ value }) => value !== 'work');
+  const pauses = moment.changes('writes').filter(({ value }) => value !== 'ok');
   const recovery = moment.changes('anyResponded').at(-1);
   // A restore may have raised the revision while all members were down.
   if (recovery?.previousAt !== undefined && recovery.sampleNumber > moment.since(blockSeconds).sampleNumber)

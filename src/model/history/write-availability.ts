@@ -5,7 +5,7 @@ import { sumSeries } from '../sample/series-index.ts';
 import type { ValueChange } from './value-changes.ts';
 
 /** Whether etcd accepts writes. An election that fits between two samples goes unnoticed. */
-export type WritesState = 'work' | 'fail' | 'unknown';
+export type WritesState = 'ok' | 'fail' | 'unknown';
 
 export type WriteOutage = { readonly failedSeconds: number; readonly unknownSeconds: number };
 
@@ -17,7 +17,7 @@ export function deriveWritesState(sample: ClusterSample, isStalled: boolean): Wr
   if (!canAcceptWrites(sample) || isStalled) return 'fail';
   // Followers keep reporting a dead leader until their election timeout.
   const leader = findLeaderSample(sample);
-  return leader && hasNoData(leader) ? 'unknown' : 'work';
+  return leader && hasNoData(leader) ? 'unknown' : 'ok';
 }
 
 export const getWritesState = (moment: WithChanges): WritesState => moment.changes('writes').at(-1)?.value ?? 'unknown';
@@ -27,7 +27,7 @@ export const measureWriteOutage = (moment: WithChanges, fromAt: number, toAt: nu
   sumWriteOutage(moment.changes('writes'), fromAt, toAt);
 
 export function sumWriteOutage(changes: WritesChanges, fromAt: number, toAt: number): WriteOutage {
-  const ms = { work: 0, fail: 0, unknown: Math.max(0, Math.min(toAt, changes[0]?.at ?? toAt) - fromAt) };
+  const ms = { ok: 0, fail: 0, unknown: Math.max(0, Math.min(toAt, changes[0]?.at ?? toAt) - fromAt) };
   for (const [index, { at, value }] of changes.entries())
     ms[value] += Math.max(0, Math.min(toAt, changes[index + 1]?.at ?? toAt) - Math.max(fromAt, at));
   return { failedSeconds: ms.fail / 1000, unknownSeconds: ms.unknown / 1000 };

@@ -16,9 +16,9 @@ export function evaluateExpression(expression: Expression, store: SeriesStore, a
   switch (expression.kind) {
     case 'select':
       return selectEach(expression, store, (series) => findLatest(series, at - getOffsetMs(expression)));
-    case 'over':
+    case 'range':
       return evaluateRange(expression, store, at);
-    case 'increaseOf':
+    case 'subquery':
       return evaluateSubquery(expression, store, at);
     case 'predict':
       return selectEach(expression.operand, store, (series) => {
@@ -115,7 +115,7 @@ function slicePoints({ times, values }: StoredSeries, start: number, end: number
 
 type Node<Kind extends Expression['kind']> = Extract<Expression, { kind: Kind }>;
 
-function evaluateRange({ op, operand, seconds }: Node<'over'>, store: SeriesStore, at: number): Vector {
+function evaluateRange({ op, operand, seconds }: Node<'range'>, store: SeriesStore, at: number): Vector {
   const end = at - getOffsetMs(operand);
   const start = end - seconds * 1000;
   return selectEach(operand, store, (series) => {
@@ -126,7 +126,7 @@ function evaluateRange({ op, operand, seconds }: Node<'over'>, store: SeriesStor
 }
 
 /** Evaluates the operand at each multiple of `step` in the range, then takes the increase of each series. */
-function evaluateSubquery({ operand, seconds, step }: Node<'increaseOf'>, store: SeriesStore, at: number): Vector {
+function evaluateSubquery({ operand, seconds, step }: Node<'subquery'>, store: SeriesStore, at: number): Vector {
   const start = at - seconds * 1000;
   const byLabels = new Map<string, { labels: Labels; times: number[]; values: number[] }>();
   for (let time = Math.ceil(start / (step * 1000)) * step * 1000; time <= at; time += step * 1000) {

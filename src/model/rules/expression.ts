@@ -5,13 +5,13 @@ export type Expression =
   | Selector
   /** rate, increase or last_over_time of a range, with counter resets and extrapolation as in Prometheus. */
   | {
-      readonly kind: 'over';
+      readonly kind: 'range';
       readonly op: 'rate' | 'increase' | 'last';
       readonly operand: Selector;
       readonly seconds: number;
     }
   /** increase of a subquery: `increase(EXPRESSION[seconds:step])`. */
-  | { readonly kind: 'increaseOf'; readonly operand: Expression; readonly seconds: number; readonly step: number }
+  | { readonly kind: 'subquery'; readonly operand: Expression; readonly seconds: number; readonly step: number }
   /** predict_linear. */
   | { readonly kind: 'predict'; readonly operand: Selector; readonly seconds: number; readonly ahead: number }
   | {
@@ -61,7 +61,7 @@ export function select(name: string, where?: LabelFilter, offset?: number): Sele
 
 const overRange =
   (op: 'rate' | 'increase' | 'last') =>
-  (operand: Selector, seconds: number): Expression => ({ kind: 'over', op, operand, seconds });
+  (operand: Selector, seconds: number): Expression => ({ kind: 'range', op, operand, seconds });
 
 export const rateOver = overRange('rate');
 export const increaseOver = overRange('increase');

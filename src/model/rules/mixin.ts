@@ -102,7 +102,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'leader-changes',
     severity: 'warning',
     forSeconds: 5 * minute,
-    expr: compare({ kind: 'increaseOf', operand: changesSeen, seconds: 15 * minute, step: minute }, '>=', 4),
+    expr: compare({ kind: 'subquery', operand: changesSeen, seconds: 15 * minute, step: minute }, '>=', 4),
     valueText: 'leader changes in 15 min',
   },
   failedRequestsRule('warning', 1, 10 * minute),

@@ -39,13 +39,13 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
 
   function getOrOpen(topic: string, at: number): OpenEntry {
     const existing = open.get(topic) ?? (topic === downtimeTopic ? undefined : entries.findRecent(topic, at));
-    const entry = existing ?? entries.open(topic, 'trouble', at);
+    const entry = existing ?? entries.open(topic, 'incident', at);
     const election =
       !existing &&
       electionTopics.includes(topic) &&
       entries.findRecent('leader-flapping', at, timings.failoverSeconds * 1000);
     if (election && election.kind === 'note') entries.merge(election, entry);
-    entry.kind = 'trouble';
+    entry.kind = 'incident';
     open.set(topic, entry);
     return entry;
   }
@@ -92,13 +92,13 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     const severity = cause?.severity ?? 'info';
     const isExplainedLate =
       (cause !== undefined || entry.kind === 'maintenance') &&
-      before?.entry.kind === 'trouble' &&
+      before?.entry.kind === 'incident' &&
       at - before.entry.at <= lateCauseMs &&
       compareSeverity(severity, before.severity) <= 0;
     const since = isExplainedLate ? before.at : before || alert.flaps > 0 || isInfo ? at : alert.raisedAt;
     assignments.set(alert.key, { entry, at: since, severity });
-    if (entry.kind === 'trouble') entry.at = Math.min(entry.at, since);
-    if (entry.kind === 'trouble' && alert.preexisting && alert.raisedAt <= entry.at) entry.preexisting = true;
+    if (entry.kind === 'incident') entry.at = Math.min(entry.at, since);
+    if (entry.kind === 'incident' && alert.preexisting && alert.raisedAt <= entry.at) entry.preexisting = true;
     if (isExplainedLate) moveEvents(alert.key, before.entry, entry);
   }
 

@@ -51,7 +51,7 @@ export function createTimelineBuilder(): (tick: TimelineTick) => readonly Timeli
       addEvents(entry, [event]);
     }
     incidents.updateLabels(tick);
-    const hasIncident = [...entries.all].some(({ kind, endedAt }) => kind === 'trouble' && endedAt === undefined);
+    const hasIncident = [...entries.all].some(({ kind, endedAt }) => kind === 'incident' && endedAt === undefined);
     loads.updateLabels(tick, hasIncident);
     list = buildList();
     return list;
@@ -80,7 +80,7 @@ function upsertNote(event: EventEntry, entries: EntryStore, { view }: TimelineTi
   const entry =
     (topic && entries.findRecent(topic, at)) ||
     entries.open(topic ?? category ?? 'note', kind === 'MARK' ? 'mark' : 'note', at);
-  if (entry.kind === 'trouble') return entry;
+  if (entry.kind === 'incident') return entry;
   const events = [...entry.events, event];
   const names = events.flatMap((other) => other.subjectName ?? []);
   const prefix = subjectName === undefined ? '' : `${listOrCount(names, 'members')}${check ? ':' : ''} `;

@@ -6,8 +6,8 @@ import type { EventEntry } from './finding.ts';
 export type TimelineEntry = {
   /** Stable across views. The entry disappears from later views if it turns out to be part of another. */
   readonly id: string;
-  /** `load` is a drain, rollout or burst. `trouble` is a cause or an alert. `note` is anything else. */
-  readonly kind: 'maintenance' | 'load' | 'trouble' | 'mark' | 'note';
+  /** `load` is a drain, rollout or burst. `incident` is a cause or an alert. `note` is anything else. */
+  readonly kind: 'maintenance' | 'load' | 'incident' | 'mark' | 'note';
   /** Epoch ms. `endedAt` equals this for an instantaneous entry, and is undefined for an ongoing one. */
   readonly at: number;
   /** Whether the entry could have begun before monitoring did. */

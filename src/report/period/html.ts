@@ -115,7 +115,7 @@ function toMemberSegments(period: Period, id: string): Segment[] {
   const segments = toSegments(period, ({ at, lastAt, values }) => {
     const state = values.get(toMemberSeriesKey(id, 'state'));
     if (state === undefined) return undefined;
-    if (state !== periodStateValues.away) return state === periodStateValues.leads ? 'leads' : 'answers';
+    if (state !== periodStateValues.down) return state === periodStateValues.leader ? 'leads' : 'answers';
     const isPlanned = steps.some(
       ({ isUnplanned, downAt, backAt = at }) =>
         !isUnplanned && downAt !== undefined && downAt <= lastAt && at <= backAt,

@@ -196,11 +196,11 @@ function buildLossSection(period: Period): PeriodSection {
 function explainDataLoss(period: Period): string {
   const { data } = period;
   switch (data.kind) {
-    case 'kept': {
+    case 'intact': {
       const trend = data.from === data.to ? 'stayed at' : `rose from ${formatInteger(data.from)} to`;
       return `The samples show no loss of stored data: the revision ${trend} ${formatInteger(data.to)} and never decreased, and no member reported corruption.`;
     }
-    case 'went-back':
+    case 'rolled-back':
       return `Stored writes were lost: at ${formatPeriodTime(period, data.at)} the revision dropped from ${formatInteger(data.from)} to ${formatInteger(data.to)}, as it does when a backup is restored.`;
     case 'behind':
       return `Data loss is unknown: the revision had reached ${formatInteger(data.from)}, and the members that responded at the end had ${formatInteger(data.to)}.`;
@@ -208,7 +208,7 @@ function explainDataLoss(period: Period): string {
       return `Data loss is unknown: at ${formatPeriodTime(period, data.at)} the cluster id changed.`;
     case 'corrupt':
       return `Data loss is unknown: at ${formatPeriodTime(period, data.at)} the CORRUPT alarm was active.`;
-    case 'untold':
+    case 'unknown':
       return 'Data loss is unknown: that needs the revision of the last sample and of an earlier one.';
   }
 }
@@ -240,8 +240,8 @@ function formatPeriodSummary(period: Period): string {
 /** Returns the worst severity in the period. Unknown data loss or write availability counts as a warning. */
 function getPeriodSeverity({ timeline, data, writes }: Period): Severity {
   const worst = sortBySeverity(timeline)[0]?.severity ?? 'info';
-  if (data.kind === 'went-back' || worst === 'critical') return 'critical';
-  return data.kind === 'kept' && writes.wasKnown && writes.unavailable.count === 0 ? worst : 'warning';
+  if (data.kind === 'rolled-back' || worst === 'critical') return 'critical';
+  return data.kind === 'intact' && writes.wasKnown && writes.unavailable.count === 0 ? worst : 'warning';
 }
 
 function describeMembers(period: Period): string {
@@ -304,6 +304,6 @@ function describeProblems({ timeline, omittedCount }: Period): string[] {
 }
 
 function describeDataLoss({ data }: Period): string {
-  if (data.kind === 'kept') return 'there is no sign of lost data';
-  return data.kind === 'went-back' ? 'data was lost' : 'it is unknown whether data was lost';
+  if (data.kind === 'intact') return 'there is no sign of lost data';
+  return data.kind === 'rolled-back' ? 'data was lost' : 'it is unknown whether data was lost';
 }

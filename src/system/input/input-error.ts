@@ -5,10 +5,10 @@ export type FileFix = { readonly where: string; readonly command: string; readon
 
 /**
  * Unreadable file content. The message is phrased to follow the file name. `refused` is an unsupported type that may be
- * intact, `cut` is a truncated file, and `broken` is a corrupt one.
+ * intact.
  */
 export class InputError extends Error {
-  readonly kind: 'refused' | 'cut' | 'broken';
+  readonly kind: 'refused' | 'truncated' | 'corrupt';
 
   /** The message without the fix. */
   readonly reason: string;
@@ -25,10 +25,10 @@ export class InputError extends Error {
 }
 
 export const createTruncatedError = (format: string): InputError =>
-  new InputError('cut', `its ${format} data is truncated, or the file is still being written`);
+  new InputError('truncated', `its ${format} data is truncated, or the file is still being written`);
 
 export const createCorruptError = (format: string, detail: string): InputError =>
-  new InputError('broken', `its ${format} data is corrupt (${detail})`);
+  new InputError('corrupt', `its ${format} data is corrupt (${detail})`);
 
 /** The result is phrased to follow the file name. */
 export function describeFileError(error: unknown): string {

@@ -69,7 +69,7 @@ function pickBucketTone({ trend, levels, breaches, downSince }: Bars, bucket: nu
   const to = from + time.bucketSeconds * 1000;
   if (trend.failed[bucket]) return to > downSince ? 'critical' : 'dim';
   const severity = findBreachedLevel(trend.values[bucket] ?? 0, levels)?.severity;
-  if (severity === undefined) return hasThresholds(levels) ? 'calm' : 'series';
+  if (severity === undefined) return hasThresholds(levels) ? 'normal' : 'series';
   const breach = breaches.find(({ since, until }) => since < to && until >= from);
   return breach === undefined ? 'spike' : breach.isCritical ? severity : 'warning';
 }

@@ -9,7 +9,7 @@ import { sanitize } from '../widgets/row.ts';
 
 /** A column of numbers. `key` is what `UiState.columns` switches on and off. */
 export type MemberColumn = {
-  readonly key: Exclude<SortColumn, 'given' | 'health' | 'role'>;
+  readonly key: Exclude<SortColumn, 'name' | 'health' | 'role'>;
   readonly header: string;
   readonly title: string;
   /** Set if the column shows a metric. */
@@ -113,7 +113,7 @@ function resize(column: MemberColumn, columns: number): MemberColumn {
 }
 
 export function listSortColumns(...table: Parameters<typeof fitTableShape>): readonly SortColumn[] {
-  return ['given', 'health', 'role', ...fitTableShape(...table).columns.map(({ key }) => key)];
+  return ['name', 'health', 'role', ...fitTableShape(...table).columns.map(({ key }) => key)];
 }
 
 export const hasSparkline = (column: MemberColumn): column is MemberColumn & { readonly key: MetricId } =>

@@ -11,8 +11,8 @@ export function orderMembers(view: ClusterView, { sort, filter }: UiState): read
     [label, sample.name].some((name) => name.toLowerCase().includes(query)),
   );
   const listed = view.members.length > 7 && query !== '' && matching.length > 0 ? matching : view.members;
-  if (sort.column === 'given' && !sort.inverted && listed.length > 7) return sortWorstFirst(listed);
-  if (sort.column === 'given') return sort.inverted ? listed.toReversed() : listed;
+  if (sort.column === 'name' && !sort.inverted && listed.length > 7) return sortWorstFirst(listed);
+  if (sort.column === 'name') return sort.inverted ? listed.toReversed() : listed;
   return sortBy(listed, getSortKey(sort.column), sort.inverted);
 }
 
@@ -50,7 +50,7 @@ const roleRanks: Readonly<Record<MemberRole, number | undefined>> = {
 };
 
 /** Sort keys of the non-metric columns. The worst member, the leader or the least recently seen comes first. */
-const sortKeys: Readonly<Record<Exclude<SortColumn, 'given' | keyof MemberView['readings']>, SortKey>> = {
+const sortKeys: Readonly<Record<Exclude<SortColumn, 'name' | keyof MemberView['readings']>, SortKey>> = {
   health: ({ level }) => levelRank[level],
   role: ({ role }) => roleRanks[role],
   id: ({ id }) => id,
@@ -59,7 +59,7 @@ const sortKeys: Readonly<Record<Exclude<SortColumn, 'given' | keyof MemberView['
   age: ({ ageSeconds }) => ageSeconds,
 };
 
-function getSortKey(column: Exclude<SortColumn, 'given'>): SortKey {
+function getSortKey(column: Exclude<SortColumn, 'name'>): SortKey {
   return column in sortKeys
     ? sortKeys[column as keyof typeof sortKeys]
     : (member) => getReading(member, column as AnyMetricId).value;

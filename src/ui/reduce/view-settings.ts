@@ -40,7 +40,7 @@ export const viewReducers: Reducers = {
 const windowSizes: readonly number[] = [30, 60, 300, 900];
 
 function getSortTitle(column: SortColumn, view: ClusterView | undefined): string {
-  if (column === 'given' || column === 'health' || column === 'role') return column === 'given' ? 'name' : column;
+  if (column === 'name' || column === 'health' || column === 'role') return column;
   return listAllColumns(view).find(({ key }) => key === column)?.title ?? column;
 }
 

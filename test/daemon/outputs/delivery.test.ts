@@ -15,7 +15,7 @@ const quickLimits: DeliveryLimits = {
   maxBackoffMs: 20,
   maxAttempts: 3,
 };
-const later: AttemptResult = { kind: 'later', reason: 'broken' };
+const later: AttemptResult = { kind: 'retryable', reason: 'broken' };
 const sent: AttemptResult = { kind: 'sent' };
 
 const message = (key: string, occasion: AlertMessage<string>['occasion'] = 'raised'): AlertMessage<string> => ({
@@ -91,7 +91,9 @@ describe('a delivery', () => {
   });
 
   test('does not retry rejected messages', async () => {
-    const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? { kind: 'refused', reason: 'bad' } : sent));
+    const { delivery, attempts } = deliveryTo((attempt) =>
+      attempt === 1 ? { kind: 'rejected', reason: 'bad' } : sent,
+    );
     delivery.enqueue([message('a')]);
     await eventually(() => delivery.getCounts().failed === 1);
     expect(delivery.problem()).toBe('bad');

@@ -57,17 +57,17 @@ describe('one post', () => {
     ['huge', 'sent'],
     ['long-line', 'sent'],
     ['gzip-bomb', 'sent'],
-    ['redirect', 'refused'],
-    ['unauthorized', 'refused'],
-    ['not-found', 'refused'],
-    ['server-error', 'later'],
-    ['unavailable', 'later'],
-    ['not-http', 'later'],
-    ['slow-headers', 'later'],
-    ['huge-headers', 'later'],
-    ['never-answers', 'later'],
-    ['reset', 'later'],
-    ['escape-status', 'later'],
+    ['redirect', 'rejected'],
+    ['unauthorized', 'rejected'],
+    ['not-found', 'rejected'],
+    ['server-error', 'retryable'],
+    ['unavailable', 'retryable'],
+    ['not-http', 'retryable'],
+    ['slow-headers', 'retryable'],
+    ['huge-headers', 'retryable'],
+    ['never-answers', 'retryable'],
+    ['reset', 'retryable'],
+    ['escape-status', 'retryable'],
   ])('to one that is %s ends as %s', async (kind, expected) => {
     const url = await hostile(kind);
     // Only a server that never finishes its answer may need the timeout to end the post.
@@ -92,7 +92,7 @@ describe('one post', () => {
     const silent = await startSilentTcp();
     open.push(silent);
     expect(await postJsonOnce({ url: new URL(silent.url), body: '{}' }, within(100))).toEqual({
-      kind: 'later',
+      kind: 'retryable',
       reason: `${new URL(silent.url).host}: timed out`,
     });
     const refused = await postJsonOnce({ url: new URL(await pickRefusedUrl()), body: '{}' }, within(5_000));
@@ -104,7 +104,7 @@ describe('one post', () => {
     const listening = await listen(server);
     open.push(listening);
     const outcome = await postJsonOnce({ url: new URL(listening.url), body: '{}' }, within(5_000));
-    expect(outcome).toMatchObject({ kind: 'later', retryAfterMs: 7_000 });
+    expect(outcome).toMatchObject({ kind: 'retryable', retryAfterMs: 7_000 });
     expect(why(outcome)).toMatch(/returned 429: slowly$/);
   });
 

@@ -60,7 +60,7 @@ describe('a defragmentation', () => {
       return step && checkStep(step, view).kind;
     };
     expect(verdictOf(full)).toBe('skip');
-    expect(verdictOf(alarm(full, 'NOSPACE'))).toBe('on');
+    expect(verdictOf(alarm(full, 'NOSPACE'))).toBe('proceed');
     expect(verdictOf(alarm(full, 'NOSPACE'), { rule: rule('dbSize > 3000*1024*1024') })).toBe('skip');
   });
 
@@ -166,7 +166,7 @@ describe('a defragmentation', () => {
     }).steps;
     if (step?.kind !== 'defragment') throw new Error('the first step is defragmentation');
     expect(describePlanStep(step)).toContain('m2 if the rule is true at that point (now true)');
-    expect(checkStep(step, healthy)).toEqual({ kind: 'on' });
+    expect(checkStep(step, healthy)).toEqual({ kind: 'proceed' });
     const smaller = clusterView([leader, { ...follower, readings: sized(400, 300) }, other]);
     expect(checkStep(step, smaller)).toEqual({ kind: 'skip', reason: 'the rule is false for m2 (400M, 300M in use)' });
   });
@@ -331,7 +331,7 @@ describe('while another alarm is active', () => {
       kind: 'refused',
       advice: { command: 'etcdoc rescue nospace' },
     });
-    expect(checkStep({ kind: 'move-leader', from: leader }, full)).toEqual({ kind: 'on' });
+    expect(checkStep({ kind: 'move-leader', from: leader }, full)).toEqual({ kind: 'proceed' });
   });
 
   test('naming an inactive alarm does not succeed', () => {
@@ -345,7 +345,7 @@ describe('while another alarm is active', () => {
       steps: [{ kind: 'disarm' }],
       cautions: ['Alarm CORRUPT stays active, so etcd keeps rejecting writes.'],
     });
-    expect(isPlan(plan) && plan.steps.map((step) => checkStep(step, both))).toEqual([{ kind: 'on' }]);
+    expect(isPlan(plan) && plan.steps.map((step) => checkStep(step, both))).toEqual([{ kind: 'proceed' }]);
     expect(planRescue(both)).toMatchObject({ kind: 'refused' });
   });
 

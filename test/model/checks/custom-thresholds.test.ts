@@ -140,7 +140,7 @@ describe('for:', () => {
     }));
     const { views, lines } = await watch(slow, 'screen', limits('walFsyncP99: { for: 1m }'));
     const caused = views.find(({ causes }) => causes.length > 0);
-    const told = views.find(({ timeline }) => timeline?.some(({ kind }) => kind === 'trouble'));
+    const told = views.find(({ timeline }) => timeline?.some(({ kind }) => kind === 'incident'));
     expect(told?.at).toBe(lines[0]?.at);
     expect((told?.at ?? 0) - (caused?.at ?? 0)).toBe(60_000);
   });

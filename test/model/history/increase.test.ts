@@ -5,7 +5,7 @@ import { type Buckets, type Page, setOf } from '../samples.ts';
 
 const pair = (from: Page, to: Page, restarted = false) => ({ from: setOf(from), to: setOf(to), restarted });
 
-describe('increaseOf', () => {
+describe('computeIncrease', () => {
   test('is the difference', () => expect(computeIncrease(pair({ x: 5 }, { x: 12 }), 'x')).toBe(7));
   test('is the new value after a fall', () => expect(computeIncrease(pair({ x: 500 }, { x: 12 }), 'x')).toBe(12));
   test('is the new value after a restart, though it outgrew the old', () =>

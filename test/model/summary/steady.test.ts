@@ -62,12 +62,12 @@ describe('the start time', () => {
     )?.text;
   test('is unknown for a preexisting problem', () => {
     expect(getDiagnosis(fullFrom(0)).effect).toMatch(/^No writes for at least 30s\. /);
-    expect(fullFrom(0).timeline?.find(({ kind }) => kind === 'trouble')?.preexisting).toBe(true);
+    expect(fullFrom(0).timeline?.find(({ kind }) => kind === 'incident')?.preexisting).toBe(true);
     expect(endOfAbsence(0, 20)).toBe('reachable again after at least 20s');
   });
   test('is known for a problem that began later', () => {
     expect(getDiagnosis(fullFrom(10)).effect).toMatch(/^No writes since \d\d:\d\d:10 \(20s\)\. /);
-    expect(fullFrom(10).timeline?.find(({ kind }) => kind === 'trouble')?.preexisting).toBeUndefined();
+    expect(fullFrom(10).timeline?.find(({ kind }) => kind === 'incident')?.preexisting).toBeUndefined();
     expect(endOfAbsence(2, 20)).toBe('reachable again after 18s');
   });
 });

@@ -55,14 +55,14 @@ test.each(compressors)('detects %s by content and reads two concatenated files',
 test.each(compressors)('truncated %s is not treated as complete', async (program) => {
   const packed = compressWith(program, text);
   const [one] = await read(packed.subarray(0, packed.length >> 1));
-  expect(one?.fault).toBe('cut');
+  expect(one?.fault).toBe('truncated');
   expect(text.startsWith(one?.text ?? '-')).toBe(true);
 });
 
 test.each(compressors)('%s with a changed byte is broken', async (program) => {
   const packed = compressWith(program, text);
   packed.fill(0x55, 5000, 5010);
-  expect((await read(packed))[0]?.fault).toBe('broken');
+  expect((await read(packed))[0]?.fault).toBe('corrupt');
 });
 
 test('reads all available data from a truncated gzip file', async () => {
@@ -130,12 +130,12 @@ test.each([
   ['zip', () => createArchive('zip', { a: text })],
 ])('a %s that is cut off says so', async (_, make) => {
   const faults = (await read(make().subarray(0, 100_000))).map(({ fault }) => fault);
-  expect(new Set(faults)).toEqual(new Set(['cut']));
+  expect(new Set(faults)).toEqual(new Set(['truncated']));
 });
 
 test('a changed byte in a zip is noticed, and a password is named', async () => {
   expect(await read(createArchive('zip', { a: text }, ['-0']).fill(0x55, 5000, 5001))).toMatchObject([
-    { fault: 'broken' },
+    { fault: 'corrupt' },
   ]);
   expect(await read(createArchive('zip', { a: text }, ['-P', 'x']))).toMatchObject([
     { fault: 'refused', why: expect.stringContaining('password') },

@@ -67,16 +67,16 @@ describe('the color', () => {
 
   test('is green within the threshold even during an alert, so orange is never lower than green', () => {
     const shown = calm({ alerts: [since(60, { severity: 'critical' })] });
-    expect(runs(shown, [0.02, 0.009, 0.9])).toEqual(['warning 1', 'calm 1', 'critical 1']);
+    expect(runs(shown, [0.02, 0.009, 0.9])).toEqual(['warning 1', 'normal 1', 'critical 1']);
   });
 
   test('follows the threshold alone while the config delays the alert', () => {
-    expect(runs(calm({ alertDelays: { 'wal-fsync-p99': 600 } }), [0.001, 0.02])).toEqual(['calm 1', 'warning 1']);
+    expect(runs(calm({ alertDelays: { 'wal-fsync-p99': 600 } }), [0.001, 0.02])).toEqual(['normal 1', 'warning 1']);
   });
 
   test('of a failed poll is red only during the current outage', () => {
     const failures = (shown: ClusterView) => tonesOf(draw(shown, [0, 0, 0, 0, 0], { failed: [-5, -1] })[0]);
-    expect(failures(calm())).toEqual(['dim:x', 'calm:▁▁▁', 'dim:x']);
-    expect(failures(view([downMember('cp-3')]))).toEqual(['dim:x', 'calm:▁▁▁', 'critical:x']);
+    expect(failures(calm())).toEqual(['dim:x', 'normal:▁▁▁', 'dim:x']);
+    expect(failures(view([downMember('cp-3')]))).toEqual(['dim:x', 'normal:▁▁▁', 'critical:x']);
   });
 });

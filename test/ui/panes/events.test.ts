@@ -16,7 +16,7 @@ const having = (...some: readonly Partial<TimelineEntry>[]) =>
   slowDisk({
     timeline: some.map((one) => ({
       id: '1',
-      kind: 'trouble',
+      kind: 'incident',
       at: at - 50_000,
       severity: 'info',
       text: 'said',

@@ -76,7 +76,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       const { message, seconds } = await sendToMember(rpcs.range(request), deadlineMs, signal);
       return { seconds, revision: message.header?.revision ?? 0n };
     },
-    /** Counts a range and returns its first `limit` keys, with value lengths if `want` is `sizes`. Serializable. */
+    /** Counts a range and returns its first `limit` keys, with value lengths if `want` is `values`. Serializable. */
     keys: async ({ limit, ...range }: KeysRequest, deadlineMs: number, signal?: AbortSignal) => {
       const request = { ...range, limit: BigInt(limit), serializable: true };
       const { message } = await send(rpcs.range(request), deadlineMs, signal);
@@ -84,18 +84,18 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     },
     /** A serializable read of one key that the user wants to see. Returns undefined if it does not exist. */
     get: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal): Promise<KeyWithValue | undefined> => {
-      const request = { key, limit: 1n, serializable: true, want: 'sizes' } as const;
+      const request = { key, limit: 1n, serializable: true, want: 'values' } as const;
       return (await send(rpcs.get(request), deadlineMs, signal)).message.kvs[0];
     },
     /** Reads a range with its values, serializable by default. */
-    values: async ({ limit, want = 'sizes', serializable = true, ...range }: ValuesRequest, deadlineMs: number) => {
+    values: async ({ limit, want = 'values', serializable = true, ...range }: ValuesRequest, deadlineMs: number) => {
       const request = { ...range, want, limit: BigInt(limit), serializable };
       const { header, count, kvs, more } = (await send(rpcs.get(request), deadlineMs)).message;
       return { from: toResponder(header), revision: header?.revision ?? 0n, count: Number(count), kvs, more };
     },
     /** A timed linearizable read of one key, which also shows whether consistent reads work. */
     getLinearizable: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
-      const request = { key, limit: 1n, serializable: false, want: 'sizes' } as const;
+      const request = { key, limit: 1n, serializable: false, want: 'values' } as const;
       const { message, seconds } = await sendToMember(rpcs.get(request), deadlineMs, signal);
       const found: KeyWithValue | undefined = message.kvs[0];
       return { seconds, found };

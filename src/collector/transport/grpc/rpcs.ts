@@ -28,8 +28,8 @@ export type RangeRequest = {
   /** Defaults to the latest revision. */
   readonly revision?: bigint | undefined;
   readonly serializable: boolean;
-  /** Only `sizes` makes the member send values. */
-  readonly want: 'count' | 'keys' | 'sizes';
+  /** Only `values` makes the member send values. */
+  readonly want: 'count' | 'keys' | 'values';
   /** Keys last modified before this revision are counted but not sent. */
   readonly minModRevision?: bigint | undefined;
 };

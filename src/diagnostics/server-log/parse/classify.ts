@@ -73,7 +73,7 @@ export function createLineClassifier(
       const at = times.resolve(line, program === 'systemd' || program === 'kernel' || text.includes('(total time: '));
       emit({ kind: 'other', text: copyString(text.slice(0, maxOtherLineChars)), program, source, at });
     } else if (parsed.line === undefined)
-      emit({ kind: 'unread', reason: parsed.reason ?? 'form', lineNumber, source, at: times.resolve(line, true) });
+      emit({ kind: 'unparsed', reason: parsed.reason ?? 'form', lineNumber, source, at: times.resolve(line, true) });
     else {
       const { level, message, fields } = parsed.line;
       const isTruncated = parsed.reason === undefined ? undefined : true;

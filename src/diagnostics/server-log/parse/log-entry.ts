@@ -31,7 +31,7 @@ type OtherEntry = BaseEntry & {
 
 /** A line that looks like etcd's but could not be parsed. */
 type UnparsedEntry = BaseEntry & {
-  readonly kind: 'unread';
+  readonly kind: 'unparsed';
   readonly reason: UnparsedReason;
   /** 1-based. */
   readonly lineNumber: number;

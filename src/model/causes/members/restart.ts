@@ -81,7 +81,7 @@ export function listCrashSteps({ commands, view, moment }: CauseContext, member:
   const hasData =
     (member.observedUptimeSeconds ?? 0) > 0 ||
     findRecentExits(moment, member.id).repeated.some(
-      ({ evidence, ranSeconds }) => evidence === 'answers' && ranSeconds > 0,
+      ({ evidence, ranSeconds }) => evidence === 'responses' && ranSeconds > 0,
     );
   return [
     commands.logs(member),
@@ -97,7 +97,7 @@ export function describeMemberExits({ moment }: CauseContext, exits: readonly Me
   const [first = moment] = exits;
   const seconds = moment.secondsSince(first) + moment.sample.intervalSeconds;
   const frequency = `${formatTimes(exits.length)} in the last ${formatDuration(seconds)}`;
-  return exits.some(({ evidence }) => evidence === 'address')
+  return exits.some(({ evidence }) => evidence === 'port')
     ? `its port opened and closed again ${frequency}`
     : `its process exited ${frequency}`;
 }

@@ -10,7 +10,7 @@ export type KnownBug = {
   /** A cluster is affected only if it meets all of these conditions. */
   readonly when?: readonly ClusterCondition[] | undefined;
   /** Whether to warn before every defragmentation, or only for members that lack the disk space for it. */
-  readonly defragWarning?: 'always' | 'without room' | undefined;
+  readonly defragWarning?: 'always' | 'low-disk-space' | undefined;
   /** Whether the bug needs a badly timed crash, pause or race, or an unusual client. */
   readonly rare?: boolean | undefined;
   /** Bugs with the same text are reported once. */

@@ -81,7 +81,7 @@ const crashBugs: readonly KnownBug[] = [
   {
     date: '2024-11-12',
     releases: fixedIn('3.4.35', '3.5.17'),
-    defragWarning: 'without room',
+    defragWarning: 'low-disk-space',
     text: 'a member that runs out of disk space during defragmentation crashes on the next write',
     source: 'etcd issue 18810, pull requests 18843, 18842',
   },

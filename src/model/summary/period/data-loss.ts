@@ -2,12 +2,12 @@ import { listActiveAlarms } from '../../sample/alarms.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import { getMaxRevision } from '../../view/revision.ts';
 
-/** Whether the revisions of a period show data loss. `untold` means too few revisions. Times are wall-clock ms. */
+/** Whether the revisions of a period show data loss. `unknown` means too few revisions. Times are wall-clock ms. */
 export type DataVerdict =
-  | { readonly kind: 'kept' | 'behind'; readonly from: bigint; readonly to: bigint }
-  | { readonly kind: 'went-back'; readonly at: number; readonly from: bigint; readonly to: bigint }
+  | { readonly kind: 'intact' | 'behind'; readonly from: bigint; readonly to: bigint }
+  | { readonly kind: 'rolled-back'; readonly at: number; readonly from: bigint; readonly to: bigint }
   | { readonly kind: 'other-cluster' | 'corrupt'; readonly at: number }
-  | { readonly kind: 'untold' };
+  | { readonly kind: 'unknown' };
 
 /** Checks that the cluster retains every revision that any member has reported. */
 export function createRevisionTracker() {
@@ -31,14 +31,14 @@ export function createRevisionTracker() {
       const isLower = revision < highest && isLeaderCaughtUp(sample);
       // Require two samples in a row, because a new leader learns the commit index only with its first entry.
       if (isLower) rollback ??= suspected;
-      suspected = isLower ? { kind: 'went-back', at, from: highest, to: revision } : undefined;
+      suspected = isLower ? { kind: 'rolled-back', at, from: highest, to: revision } : undefined;
       if (revision > highest) highest = revision;
     },
     result(): DataVerdict {
       const problem = rollback ?? anomaly;
       if (problem) return problem;
-      if (first === undefined || last === undefined) return { kind: 'untold' };
-      return last < highest ? { kind: 'behind', from: highest, to: last } : { kind: 'kept', from: first, to: last };
+      if (first === undefined || last === undefined) return { kind: 'unknown' };
+      return last < highest ? { kind: 'behind', from: highest, to: last } : { kind: 'intact', from: first, to: last };
     },
   };
 }

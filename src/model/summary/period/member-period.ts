@@ -30,7 +30,7 @@ export const failureMetrics: ReadonlyMap<MetricId, string> = new Map([
 ]);
 
 /** The values of the series `state`. A column with several samples shows the highest. */
-export const periodStateValues = { answers: 0, leads: 1, away: 2 } as const;
+export const periodStateValues = { up: 0, leader: 1, down: 2 } as const;
 
 export const toMemberSeriesKey = (memberId: string, series: MetricId | 'state'): string => `${series} ${memberId}`;
 
@@ -90,7 +90,7 @@ export function createMemberPeriod(id: string): MemberAggregator {
     add(moment) {
       const member = moment.member(id);
       const state = member && getPeriodState(moment, member);
-      downtime.add(moment, state && state === 'away');
+      downtime.add(moment, state && state === 'down');
       if (member) label = getUniqueLabel(moment.sample.members, member);
       if (!member || !state) return [];
       wasQueried = true;
@@ -106,7 +106,7 @@ export function createMemberPeriod(id: string): MemberAggregator {
 export function getPeriodState(moment: Moment, member: MemberSample): keyof typeof periodStateValues | undefined {
   if (isUnstarted(member) || isUnobservable(member)) return undefined;
   const steps = moment.changes('maintenances').at(-1)?.value ?? [];
-  if (!hasResponded(member) || steps.some((node) => node.memberId === member.id && isStillDown(node))) return 'away';
+  if (!hasResponded(member) || steps.some((node) => node.memberId === member.id && isStillDown(node))) return 'down';
   const leader = moment.changes('leader').at(-1)?.value;
-  return leader?.state === 'leader' && leader.id === member.id ? 'leads' : 'answers';
+  return leader?.state === 'leader' && leader.id === member.id ? 'leader' : 'up';
 }

@@ -103,7 +103,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
       if (sample.at < since) return;
       countSample(moment);
       revisions.add(sample);
-      const fails = { work: false, fail: true, unknown: undefined }[getWritesState(moment)];
+      const fails = { ok: false, fail: true, unknown: undefined }[getWritesState(moment)];
       writes.add(moment, fails);
       leader.add(moment, isLeaderless(moment));
       for (const { id } of sample.members) getOrCreate(members, id, () => createMemberPeriod(id));
@@ -140,7 +140,7 @@ function isLeaderless(moment: Moment): boolean | undefined {
   const leader = findReportedLeader(moment.sample);
   if (leader.state !== 'leader') return leader.state === 'none' ? true : undefined;
   const member = moment.member(leader.id);
-  return member && getPeriodState(moment, member) === 'away' ? undefined : false;
+  return member && getPeriodState(moment, member) === 'down' ? undefined : false;
 }
 
 function createAvailability() {

@@ -92,7 +92,7 @@ test('requests are written as etcd reads them', () => {
       { key, rangeEnd: key, countOnly: true },
     ],
     [
-      written(requestEncoders.range, { key, end: key, limit: 9n, revision: 7n, serializable: true, want: 'sizes' }),
+      written(requestEncoders.range, { key, end: key, limit: 9n, revision: 7n, serializable: true, want: 'values' }),
       generated.RangeRequestSchema,
       { key, rangeEnd: key, limit: 9n, revision: 7n, serializable: true },
     ],

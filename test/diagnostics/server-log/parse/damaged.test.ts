@@ -46,7 +46,7 @@ describe('a line that is cut off', () => {
           const entries = entriesOf(cut, cut, prefix + slow);
           expect(entries).toHaveLength(3);
           const [first] = entries;
-          if (length < apply.indexOf(',"took"')) expect(first).toMatchObject({ kind: 'unread', lineNumber: 1 });
+          if (length < apply.indexOf(',"took"')) expect(first).toMatchObject({ kind: 'unparsed', lineNumber: 1 });
           else expect(first).toMatchObject({ kind: 'etcd', isTruncated: true, line: { message: whole?.message } });
           if (first?.kind === 'etcd') expect(whole?.fields).toMatchObject(first.line.fields);
         },

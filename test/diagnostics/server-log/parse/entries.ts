@@ -28,7 +28,7 @@ export const readLine = (text: string): LogLine | undefined => etcdLines(text)[0
 export const gistOf = (entries: readonly ServerLogEntry[]): string[] =>
   entries.flatMap((entry) => {
     if (entry.kind === 'other') return [];
-    return entry.kind === 'unread'
+    return entry.kind === 'unparsed'
       ? `unread: ${entry.reason}`
       : `${entry.isTruncated ? 'cut ' : ''}${entry.line.level}: ${entry.line.message}`;
   });
