@@ -9,6 +9,7 @@ import { createMonitor, type Monitor, type MonitorOptions } from '../model/monit
 import { getAccess, isStatusDenied, isUnstarted, seesLeader } from '../model/sample/access.ts';
 import type { ClusterSample, ErrorKind } from '../model/sample/sample.ts';
 import type { Alert } from '../model/view/finding.ts';
+import { incrementCount } from '../util/collections.ts';
 import { formatDuration } from '../util/format.ts';
 import type { LineQueue } from './log/line-queue.ts';
 import type { PeerLiveness } from './peers/peer-liveness.ts';
@@ -172,16 +173,15 @@ function createCounters(sources: Pick<DaemonOptions, 'lines' | 'getOutputCounts'
       return sources.getOutputCounts();
     },
   } satisfies DaemonTotals;
-  const increment = <K>(map: Map<K, number>, key: K) => void map.set(key, (map.get(key) ?? 0) + 1);
   return {
     totals,
     countSample: (sample: ClusterSample, localId: string | undefined) => {
       totals.samples += 1;
-      for (const kind of listErrorKinds(sample, localId)) increment(totals.scrapeErrors, kind);
+      for (const kind of listErrorKinds(sample, localId)) incrementCount(totals.scrapeErrors, kind);
     },
     countAlerts: (changes: readonly AlertNotification[]) => {
       for (const { occasion, alert, severity } of changes)
-        if (occasion === 'raised') increment(totals.alerts, toAlertCountKey(alert.check, severity));
+        if (occasion === 'raised') incrementCount(totals.alerts, toAlertCountKey(alert.check, severity));
     },
     countLoopError: () => {
       totals.loopErrors += 1;

@@ -2,11 +2,10 @@ import { openHostWithProc } from '../collector/host/kernel-files.ts';
 import { isPresent } from '../model/core/step.ts';
 import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { formatBytes, formatInteger, formatSeconds, plural } from '../util/format.ts';
+import { formatBytes, formatInteger, formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import { describeClusterNow } from './cluster-notes.ts';
 import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation, type HostContext } from './diagnostic.ts';
-import { orDash } from './format.ts';
 import { type ClientConnection, listClientConnections } from './host/connections.ts';
 import {
   buildRejectionNotes,

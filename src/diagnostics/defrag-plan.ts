@@ -1,8 +1,7 @@
 import { type DefragPlan, planDefrag } from '../model/maintenance/defrag-plan.ts';
-import { formatBytes } from '../util/format.ts';
+import { formatBytes, orDash } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import type { Conclusion, Diagnostic } from './diagnostic.ts';
-import { orDash } from './format.ts';
 
 export const defragPlanDiagnostic: Diagnostic = {
   id: 'defrag-plan',

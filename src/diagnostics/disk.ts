@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost } from '../collector/discovery/host-files.ts';
 import {
   type BlockDevice,
@@ -78,7 +78,7 @@ export const diskDiagnostic: Diagnostic = {
     await writers.read();
     for (let done = 0; done < watchSeconds; done += 1) {
       yield createProgress(done, watchSeconds, `watching ${device.label}, second ${done + 1}`);
-      await pause(1000, undefined, { signal }).catch(() => {});
+      await sleep(1000, undefined, { signal }).catch(() => {});
       if (signal.aborted) return undefined;
       await writers.read();
     }

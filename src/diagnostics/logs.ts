@@ -2,11 +2,10 @@ import { listRejoinSteps } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { type Step, toShortStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { formatSeconds } from '../util/format.ts';
-import { formatDayTime } from '../util/time.ts';
+import { formatSeconds, orDash } from '../util/format.ts';
+import { formatDayTime, toIsoOrNull } from '../util/time.ts';
 import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
-import { orDash, toIsoOrNull } from './format.ts';
 import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
 import {

@@ -5,9 +5,8 @@ import { getMetricLevels } from '../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
-import { formatSeconds, plural } from '../util/format.ts';
+import { formatSeconds, orDash, plural } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { orDash } from './format.ts';
 import { callEachMember, joinResultLabels, type MemberResult } from './member-calls.ts';
 
 /** The durations of the Status calls, and of the fastest linearizable read (which learners reject). */

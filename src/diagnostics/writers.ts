@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { unboundedKey } from '../collector/transport/grpc/key-ranges.ts';
 import type { KeyWrite } from '../collector/transport/key-write.ts';
 import { findLocalWal } from '../collector/wal/local-connection.ts';
@@ -71,7 +71,7 @@ async function* observeWal(
   await wal.read(seconds, view.clusterId);
   for (let second = 0; second < seconds && !signal.aborted; second += 1) {
     yield createProgress(second, seconds, 'reading the WAL');
-    await pause(1000, undefined, { signal }).catch(() => undefined);
+    await sleep(1000, undefined, { signal }).catch(() => undefined);
   }
   const sample = await wal.read(seconds, view.clusterId);
   if (sample.problem !== undefined) throw new Error(sample.problem);

@@ -11,8 +11,7 @@ import type { ActionId } from '../model/core/option-values.ts';
 import { formatStep, isPresent, type Step } from '../model/core/step.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
 import { formatBytes, formatSeconds } from '../util/format.ts';
-import { formatIsoTime } from '../util/time.ts';
-import { formatRfc3339 } from './table.ts';
+import { formatIsoTime, formatRfc3339 } from '../util/time.ts';
 import { wrapParagraph, wrapStep } from './text-layout.ts';
 
 export function formatPlan({ title, steps, skipped = [], cautions }: ActionPlan): PrintableText {

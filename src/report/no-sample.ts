@@ -1,8 +1,8 @@
 import { blankView } from '../model/view/view.ts';
 import { cleanLines, formatJson, type PrintableText, redactUrls } from '../text/clean.ts';
+import { formatRfc3339 } from '../util/time.ts';
 import { buildCheckReport } from './check-json.ts';
 import { formatReportOrigin, type ReportOrigin } from './report-options.ts';
-import { formatRfc3339 } from './table.ts';
 import { wrapParagraph } from './text-layout.ts';
 
 /** A check that never got a sample. */

@@ -10,7 +10,7 @@ import { getReportWidth } from '../text/report-width.ts';
 import { fitText } from '../text/width.ts';
 import { formatValue, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
-import { formatIsoTime } from '../util/time.ts';
+import { formatRfc3339 } from '../util/time.ts';
 import type { ViewFormatter } from './report-options.ts';
 import { wrapFacts, wrapParagraph, wrapParagraphs } from './text-layout.ts';
 
@@ -49,11 +49,6 @@ export function formatClusterSummary(view: ClusterView): string {
     ...(view.windowSeconds === 0 ? [] : [`window ${view.windowSeconds}s`]),
   ];
   return wrapFacts(facts, `${formatRfc3339(view.at)}  `);
-}
-
-/** Omits fractions of a second. */
-export function formatRfc3339(at: number): string {
-  return formatIsoTime(at).replace(/\.\d+Z$/, 'Z');
 }
 
 function describeQuorum(view: ClusterView): string[] {

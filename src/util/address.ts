@@ -15,3 +15,15 @@ export function stripBrackets(host: string): string {
 export function isLoopback(host: string): boolean {
   return /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?|\[::1?\])$/i.test(host);
 }
+
+/** Strips the brackets from an IPv6 address. */
+export function parseUrlHost(url: string): string | undefined {
+  const [, address, name] = /^[a-z]+:\/\/(?:\[([^\]]+)\]|([^:/]+))/i.exec(url) ?? [];
+  return address ?? name;
+}
+
+export function parseUrlPort(url: string | undefined, defaultPort: number): string {
+  return /:(\d+)(?:\/|$)/.exec(url ?? '')?.[1] ?? String(defaultPort);
+}
+
+export const stripUrlScheme = (url: string): string => url.replace(/^[a-z]+:\/\//i, '');

@@ -40,3 +40,12 @@ export function dropOldestEntries<Key>(entries: Map<Key, unknown>, maxSize: numb
 
 /** Unlike `[value].flat()`, this does not copy a list. */
 export const toList = <T>(value: T | readonly T[]): readonly T[] => (Array.isArray(value) ? value : [value as T]);
+
+/** Deletes the entries whose key is not the ID of a listed item. */
+export function dropUnlistedIds(byId: Map<string, unknown>, listed: readonly { readonly id: string }[]): void {
+  for (const id of byId.keys()) if (!listed.some((item) => item.id === id)) byId.delete(id);
+}
+
+export function incrementCount<Key>(counts: Map<Key, number>, key: Key): void {
+  counts.set(key, (counts.get(key) ?? 0) + 1);
+}

@@ -101,6 +101,9 @@ export function joinLabels(members: readonly { readonly label: string }[], conju
   return joinNames(labels, conjunction);
 }
 
+export const joinLabelsWithCommas = (members: readonly { readonly label: string }[]): string =>
+  members.map(({ label }) => label).join(', ');
+
 export const formatTimes = (count: number): string => (count === 1 ? 'once' : `${formatInteger(count)} times`);
 
 /** A leading `#` becomes the count: `plural(3, '# member')` is "3 members", and `plural([a], 'is', 'are')` is "is". */
@@ -109,3 +112,7 @@ export function plural(items: number | readonly unknown[], one: string, many = `
   const form = count === 1 ? one : many;
   return form.startsWith('#') ? formatInteger(count) + form.slice(1) : form;
 }
+
+/** Formats a table cell, with a dash for an unknown value. */
+export const orDash = (value: number | undefined, format: (value: number) => string): string =>
+  value === undefined ? '-' : format(value);

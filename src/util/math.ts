@@ -9,3 +9,7 @@ export const sumBy = <T>(items: readonly T[], select: (item: T) => number): numb
 
 /** `min` wins if it exceeds `max`, as it does for the last index of an empty list. */
 export const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));
+
+/** Uses the nearest-rank method. Returns undefined for an empty array. */
+export const pickQuantile = (sorted: Float64Array, fraction: number): number | undefined =>
+  sorted[Math.max(0, Math.ceil(sorted.length * fraction) - 1)];

@@ -1,5 +1,7 @@
 export const hourMs = 3_600_000;
 export const dayMs = 86_400_000;
+/** A Date, and therefore a recording, cannot hold a time further from the epoch. */
+export const maxDateMs = 8.64e15;
 
 /** Formats wall ms as ISO 8601 in UTC. */
 export const formatIsoTime = (at: number): string => new Date(at).toISOString();
@@ -26,8 +28,7 @@ export function resolveTimeOfDay(msOfDay: number, at: number): number {
   return sameDay > at ? sameDay - dayMs : sameDay;
 }
 
-/** Date cannot represent times outside this range. */
-const isValidTime = (at: number): boolean => Math.abs(at) <= 8.64e15;
+const isValidTime = (at: number): boolean => Math.abs(at) <= maxDateMs;
 
 /** Whether a periodic task is due, in monotonic ms. It can run half a poll early, so it is never a whole poll late. */
 export function isDue(
@@ -38,3 +39,13 @@ export function isDue(
 ): boolean {
   return lastMono === undefined || mono - lastMono >= everySeconds * 1000 - intervalSeconds * 500;
 }
+
+/** Formats wall ms as YYYY-MM-DD in UTC. */
+export const formatDay = (at: number): string => formatIsoTime(at).slice(0, 10);
+
+/** Omits fractions of a second. */
+export function formatRfc3339(at: number): string {
+  return formatIsoTime(at).replace(/\.\d+Z$/, 'Z');
+}
+
+export const toIsoOrNull = (at: number | undefined): string | null => (at === undefined ? null : formatIsoTime(at));

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { readSmallText } from '../../system/input/text.ts';
 import { isWritable } from '../../system/regular-file.ts';
@@ -43,7 +44,7 @@ function mayExist(file: string): boolean {
     statSync(file);
     return true;
   } catch (error) {
-    return !['ENOENT', 'ENOTDIR', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '');
+    return !['ENOENT', 'ENOTDIR', 'EACCES'].includes(getErrnoCode(error));
   }
 }
 

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
+import { getErrnoCode } from '../../system/errno.ts';
 import { isWritable } from '../../system/regular-file.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import { type Environment, getHomeDirectory } from './environment.ts';
@@ -18,7 +19,7 @@ export function writeNewFile(path: string, text: string): string {
       writeFileSync(candidate, text, { flag: 'wx', mode: 0o600 });
       return candidate;
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || attempt === 100) throw error;
+      if (getErrnoCode(error) !== 'EEXIST' || attempt === 100) throw error;
     }
   }
 }

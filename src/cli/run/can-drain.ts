@@ -13,6 +13,7 @@ import { buildCheckReport, formatCheckJson, toDrainJson } from '../../report/che
 import { adjustExitCode, type ReportOptions } from '../../report/report-options.ts';
 import { formatJson, redactUrls } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
+import { joinLabelsWithCommas } from '../../util/format.ts';
 import { formatClock } from '../../util/time.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { createConnector } from '../options/read-connection.ts';
@@ -122,7 +123,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       if (drains.length === 0)
         throw new UsageError(
           '--can-drain',
-          `unknown member ${name}; the members are ${view.members.map(({ label }) => label).join(', ')}`,
+          `unknown member ${name}; the members are ${joinLabelsWithCommas(view.members)}`,
         );
       const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
       const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toDrainJson) };

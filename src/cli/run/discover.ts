@@ -3,7 +3,7 @@ import { type Discovery, discover, explainFailedDiscovery } from '../../collecto
 import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
 import { wrapParagraph } from '../../report/text-layout.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
-import { formatIsoTime } from '../../util/time.ts';
+import { formatDay, formatIsoTime } from '../../util/time.ts';
 import { resolveHostRoot } from '../options/discovery.ts';
 import { readSettings } from '../options/read-settings.ts';
 import { print } from '../process/standard-output.ts';
@@ -57,7 +57,7 @@ function formatDetails({ found }: NonNullable<Discovery['chosen']>): string[] {
     ['log', walDir],
     ['run by', owner?.name],
     ...readCertificateExpiries(certificateFiles).map(
-      ({ what, notAfter }) => ['', `${what} expires ${formatDate(notAfter)}`] as const,
+      ({ what, notAfter }) => ['', `${what} expires ${formatDay(notAfter)}`] as const,
     ),
     ...listUnreadableCertificates([...certificateFiles, ...unreadFiles]).map(({ text }) => ['unread', text] as const),
   ];
@@ -92,5 +92,3 @@ function formatJsonReport({ candidates, chosen }: Discovery, hostRoot: string): 
   };
   return formatJson(report, 2);
 }
-
-const formatDate = (at: number): string => formatIsoTime(at).slice(0, 10);

@@ -15,6 +15,7 @@ import {
   timedEntryHeader,
   walEntryHeader,
 } from '../../report/files/wal-entries.ts';
+import { getErrnoCode } from '../../system/errno.ts';
 import { clean, joinPrintable, type PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { dayMs, hourMs, resolveTimeOfDay } from '../../util/time.ts';
@@ -98,7 +99,7 @@ function readWalDirectory(directory: string, from: string): string[] {
   try {
     return listWalFiles(directory);
   } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
+    const code = getErrnoCode(error);
     if (['ENOENT', 'ENOTDIR'].includes(code)) return [];
     throw new UsageError(from, `cannot read ${directory}`, getReadErrorHint(code));
   }

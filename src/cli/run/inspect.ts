@@ -12,6 +12,7 @@ import {
   formatInspectReport,
   type InspectedFile,
 } from '../../report/files/inspect-report.ts';
+import { getErrnoCode } from '../../system/errno.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
@@ -59,8 +60,7 @@ function checkExists(path: string): void {
     statSync(path);
   } catch (error) {
     // A path in an unreadable directory is not missing. The report explains why its state is unknown.
-    if ((error as NodeJS.ErrnoException).code !== 'EACCES')
-      throw new UsageError(path, 'no such file or directory', 'check the path');
+    if (getErrnoCode(error) !== 'EACCES') throw new UsageError(path, 'no such file or directory', 'check the path');
   }
 }
 

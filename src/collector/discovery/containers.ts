@@ -1,10 +1,11 @@
 import { basename } from 'node:path';
 import { getUrlPort, isLoopback } from '../../util/address.ts';
+import { getNested } from '../../util/json.ts';
 import { type DiscoveryOutcome, toFailedOutcome } from './candidate.ts';
 import type { EtcdSettings } from './evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from './host-files.ts';
 import { splitUrls } from './urls.ts';
-import { getNested, readHostYaml, toFlagValue, toYamlList } from './yaml-values.ts';
+import { readHostYaml, toFlagValue, toYamlList } from './yaml-values.ts';
 
 type Variables = Readonly<Record<string, string>>;
 

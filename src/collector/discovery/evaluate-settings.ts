@@ -1,10 +1,11 @@
 import { getUrlPort } from '../../util/address.ts';
+import { getNested } from '../../util/json.ts';
 import { type CertificateFile, type DiscoveredEtcd, type DiscoveryOutcome, toFailedOutcome } from './candidate.ts';
 import { type ClientPair, listSiblingPairs, pickClientPair } from './client-pairs.ts';
 import { type EtcdServer, toEtcdServer } from './etcd-server.ts';
 import { existsOnHost, type HostFiles } from './host-files.ts';
 import { pickReachableUrls, splitUrls, toConnectableUrl } from './urls.ts';
-import { getNested, readHostYaml, toFlagValues } from './yaml-values.ts';
+import { readHostYaml, toFlagValues } from './yaml-values.ts';
 
 /** etcd's settings, keyed by flag name. */
 export type EtcdSettings = Readonly<Record<string, string>>;

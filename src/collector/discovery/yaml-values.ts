@@ -15,15 +15,6 @@ export function readHostYaml(host: HostFiles, path: string): YamlRead {
   }
 }
 
-export function getNested(value: unknown, ...keys: readonly string[]): unknown {
-  let current = value;
-  for (const key of keys) {
-    if (typeof current !== 'object' || current === null || !Object.hasOwn(current, key)) return undefined;
-    current = (current as Record<string, unknown>)[key];
-  }
-  return current;
-}
-
 /** Converts a scalar to a string, and a list to a comma-separated string. */
 export function toFlagValue(value: unknown): string | undefined {
   if (typeof value === 'string') return value;

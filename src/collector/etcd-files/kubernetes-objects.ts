@@ -1,6 +1,7 @@
 import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import { shorten } from '../../text/shorten.ts';
 import { isRecord } from '../../util/json.ts';
+import { maxDateMs } from '../../util/time.ts';
 import { readObjectEnvelope } from './object-envelope.ts';
 import { decodeUtf8, type FieldValue, forEachField, readNumberField } from './protobuf-fields.ts';
 
@@ -160,9 +161,6 @@ function getBooleanField(part: ObjectPart, ...field: FieldName): boolean {
   return value === true || value === 1;
 }
 
-/** The largest time that a Date, and therefore a recording, can hold. */
-const maxTimeMs = 8.64e15;
-
 /** Returns epoch ms. A protobuf time has seconds=1 and nanos=2. */
 function getTimeField(part: ObjectPart, ...field: FieldName): number | undefined {
   const value = getField(part, ...field);
@@ -170,7 +168,7 @@ function getTimeField(part: ObjectPart, ...field: FieldName): number | undefined
     value instanceof Uint8Array
       ? (readNumberField(value, 1) ?? 0) * 1000 + Math.floor((readNumberField(value, 2) ?? 0) / 1e6)
       : Date.parse(typeof value === 'string' ? value : '');
-  return at > 0 && at <= maxTimeMs ? at : undefined;
+  return at > 0 && at <= maxDateMs ? at : undefined;
 }
 
 /** In protobuf a map is a list of entries with key=1 and value=2. */

@@ -5,7 +5,7 @@ import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
 import { isDue } from '../../util/time.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
@@ -54,7 +54,7 @@ export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 
   let lastMachine: HostSample | undefined;
 
   const detectNewRuns = async ({ members }: ClusterSample) => {
-    for (const id of runs.keys()) if (!members.some((member) => member.id === id)) runs.delete(id);
+    dropUnlistedIds(runs, members);
     let processes: readonly ProcessStat[] | undefined;
     const lookups = members.map(async (member) => {
       const page = member.metrics?.relay === undefined ? member.metrics : undefined;
@@ -214,8 +214,7 @@ function createOfflineDisks(connection: Pick<LocalConnection, 'dataDir' | 'walDi
     remember: (id: string, location: DataLocation): void => void locations.set(id, location),
     add: async (sample: ClusterSample): Promise<ClusterSample> => {
       const { mono, intervalSeconds } = sample;
-      for (const byId of [locations, usageById])
-        for (const id of byId.keys()) if (!sample.members.some((member) => member.id === id)) byId.delete(id);
+      for (const byId of [locations, usageById]) dropUnlistedIds(byId, sample.members);
       const members = await addDisks(sample);
       const isMissing = (member: MemberSample) =>
         !hasResponded(member) && !isUnstarted(member) && member.host === undefined;

@@ -4,7 +4,7 @@ import { type CredentialFile, readDaemonToken, toCredentialFile } from '../../sy
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { isLoopback } from '../../util/address.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
 import type { Connection } from '../transport/connection.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
 import type { ListedMember } from '../transport/grpc/etcd-client.ts';
@@ -101,7 +101,7 @@ export function createPeerHosts({ pages, listUrls }: Pick<PeerDaemonAccess, 'pag
 
   return async (sample: ClusterSample): Promise<ClusterSample> => {
     const { clusterId } = sample;
-    for (const id of peers.keys()) if (!sample.members.some((member) => member.id === id)) peers.delete(id);
+    dropUnlistedIds(peers, sample.members);
     if (clusterId === undefined || !sample.members.some(findUrl)) return sample;
     await waitAtMost(Promise.all(sample.members.map((member) => fetchHost(member, clusterId))), waitMs);
     const members = sample.members.map((member) => {

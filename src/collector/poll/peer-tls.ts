@@ -2,7 +2,7 @@ import { findLatentCertificateFaults } from '../../model/checks/security/certifi
 import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import type { Connection } from '../transport/connection.ts';
 import { describeCertificate } from '../transport/peer-certificate.ts';
@@ -40,7 +40,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
 
   return (sample: ClusterSample): ClusterSample => {
     const { at, mono } = sample;
-    for (const id of probes.keys()) if (!sample.members.some((member) => member.id === id)) probes.delete(id);
+    dropUnlistedIds(probes, sample.members);
     if (sample.members.length < 2 && sample.unasked === undefined) return sample;
     const members = sample.members.map((member): MemberSample => {
       if (member.status === undefined || !member.peerUrls[0]?.startsWith('https:')) return member;

@@ -1,4 +1,5 @@
 import type { MemberSample, StartFlags } from '../../model/sample/sample.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import { isRecord, tryParseJson } from '../../util/json.ts';
 import { readFlags } from '../discovery/command-line.ts';
 
@@ -30,7 +31,7 @@ export function createStartFlags(readText: (url: string, timeoutMs: number) => P
   };
 
   return (members: readonly MemberSample[]): readonly MemberSample[] => {
-    for (const id of cache.keys()) if (!members.some((member) => member.id === id)) cache.delete(id);
+    dropUnlistedIds(cache, members);
     return members.map((member) => addFlags(member, members));
   };
 }

@@ -4,7 +4,7 @@ import { hasNoData, hasResponded, isLearner, seesLeader } from '../../model/samp
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { retryOnReset } from '../transport/etcd-error.ts';
@@ -87,7 +87,7 @@ export function createAddressChecker(context: Context) {
   };
 
   return async (members: readonly MemberSample[]): Promise<readonly MemberSample[]> => {
-    for (const id of outages.keys()) if (!members.some((other) => other.id === id)) outages.delete(id);
+    dropUnlistedIds(outages, members);
     const mono = performance.now();
     for (const { id, endpoint } of members.filter(hasResponded)) outages.set(id, { last: { endpoint, mono } });
     const unreachable = members.filter(canBeAddressProblem);

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { maxMetricValue } from '../../model/sample/metric-set.ts';
 import { type ErrorCode, type ErrorKind, errorCodes, errorKinds, type SampleError } from '../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
+import { maxDateMs } from '../../util/time.ts';
 
 // zod generates its parsers at run time by default. The executable has no JIT, and would interpret them.
 z.config({ jitless: true });
@@ -12,7 +13,7 @@ export type FieldSchemas<T> = Readonly<Record<keyof T, z.ZodType>>;
 export const zText = z.string().overwrite(shorten);
 export const zTexts = z.array(z.string()).overwrite(shortenAll);
 /** Milliseconds within the range of a Date. Every number is bounded, or a loop over time might never end. */
-export const zTime = z.number().min(-8.64e15).max(8.64e15);
+export const zTime = z.number().min(-maxDateMs).max(maxDateMs);
 export const zSeconds = z.number().min(-8.64e12).max(8.64e12);
 export const zNumber = z.number().min(-maxMetricValue).max(maxMetricValue);
 export const zBigInt = z

@@ -12,6 +12,7 @@ import {
 import { gzipSync } from 'node:zlib';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, Mark } from '../../model/sample/sample.ts';
+import { getErrnoCode } from '../../system/errno.ts';
 import { formatJson } from '../../text/clean.ts';
 import { describeWriteError } from '../../text/errors.ts';
 import { getOrCreate } from '../../util/collections.ts';
@@ -161,7 +162,7 @@ function renameWithSuffix(path: string, minNumber: number): string {
       // A rename overwrites its target, so the name is claimed first with an exclusive create.
       closeSync(openExclusive(name));
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
+      if (getErrnoCode(error) === 'EEXIST') continue;
       throw error;
     }
     renameSync(path, name);

@@ -2,6 +2,7 @@ import { lockKeyName } from '../../model/maintenance/lock.ts';
 import type { MaintenanceLock } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
 import { tryParseJson } from '../../util/json.ts';
+import { maxDateMs } from '../../util/time.ts';
 import type { KeyWithValue } from './grpc/etcd-client.ts';
 
 export const lockKey = new TextEncoder().encode(lockKeyName);
@@ -23,8 +24,6 @@ export function decodeLock({ value, lease }: Pick<KeyWithValue, 'value' | 'lease
     isPermanent: lease === 0n || undefined,
   };
 }
-
-const maxDateMs = 8.64e15;
 
 const toTime = (value: unknown): number | undefined =>
   typeof value === 'number' && Math.abs(value) <= maxDateMs ? value : undefined;

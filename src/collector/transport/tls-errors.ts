@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificateUsages, type PeerCertificate, type TlsErrorCode } from '../../model/sample/peer-port-sample.ts';
-import { formatIsoTime } from '../../util/time.ts';
+import { certificateUsages, type PeerCertificate } from '../../model/sample/peer-port-sample.ts';
+import type { TlsErrorCode } from '../../model/sample/sample.ts';
+import { formatDay } from '../../util/time.ts';
 import { EtcdError } from './etcd-error.ts';
 import type { TlsMaterial } from './tls-store.ts';
 
@@ -31,7 +32,7 @@ export function explainServerCertError(
   const { validFrom = '', validTo = '' } = certificate ?? {};
   if (code === 'CERT_HAS_EXPIRED')
     return Date.parse(validTo) < Date.now()
-      ? tlsError('server-cert-expired', `${label} expired on ${formatDay(validTo)}: renew it on that member`)
+      ? tlsError('server-cert-expired', `${label} expired on ${formatCertDate(validTo)}: renew it on that member`)
       : tlsError('server-ca-expired', `a CA certificate in the chain of ${label} has expired: renew the CA`);
   if (code === 'CERT_NOT_YET_VALID') return tlsError('server-cert-not-yet-valid', formatNotYetValid(label, validFrom));
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
@@ -65,7 +66,7 @@ export function explainTlsAlert(code: string, message: string, tls: TlsMaterial 
   const { validFrom, validTo, issuer } = clientCert;
   const label = `the client certificate ${files.cert}`;
   if (Date.parse(validTo) < Date.now())
-    return tlsError('client-cert-expired', `${label} expired on ${formatDay(validTo)}: renew it`);
+    return tlsError('client-cert-expired', `${label} expired on ${formatCertDate(validTo)}: renew it`);
   if (Date.parse(validFrom) > Date.now())
     return tlsError('client-cert-not-yet-valid', formatNotYetValid(label, validFrom));
   if (!listKeyUsages(clientCert).includes('clientAuth'))
@@ -95,11 +96,11 @@ const alertNames: Readonly<Record<string, string>> = {
 const formatAlert = (name: string): string => name.toLowerCase().replaceAll('_', ' ');
 
 const formatNotYetValid = (label: string, validFrom: string): string =>
-  `${label} is not valid before ${formatDay(validFrom)}: check the clocks`;
+  `${label} is not valid before ${formatCertDate(validFrom)}: check the clocks`;
 
-function formatDay(date: string): string {
+function formatCertDate(date: string): string {
   const timestamp = Date.parse(date);
-  return Number.isNaN(timestamp) ? 'an unknown date' : formatIsoTime(timestamp).slice(0, 10);
+  return Number.isNaN(timestamp) ? 'an unknown date' : formatDay(timestamp);
 }
 
 /** Formats a distinguished name on one line. */

@@ -2,6 +2,7 @@ import type { AlertNotification, Heartbeat } from '../../model/alerts/notificati
 import { getCheckMetric } from '../../report/check-metric.ts';
 import { expositionTypes, negotiateFormat } from '../../report/metrics/exposition-format.ts';
 import { clean, formatJson, redactUrls } from '../../text/clean.ts';
+import { joinLabelsWithCommas } from '../../util/format.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import { formatFiring } from '../log/daemon-log.ts';
 import { type DaemonState, getHealthStatus } from '../state/daemon-state.ts';
@@ -89,7 +90,7 @@ function renderIndex({ daemonState, version, pages }: PageData): string {
   const clusterText =
     view === undefined
       ? 'waiting for the first sample'
-      : `cluster ${view.clusterId ?? '(unknown id)'}, ${members.map(({ label }) => label).join(', ') || 'no member found'}`;
+      : `cluster ${view.clusterId ?? '(unknown id)'}, ${joinLabelsWithCommas(members) || 'no member found'}`;
   const scopeText = scope === 'local' ? 'the member on this host' : 'the whole cluster';
   return `<!DOCTYPE html>
 <html lang="en">

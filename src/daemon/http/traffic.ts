@@ -1,3 +1,5 @@
+import { incrementCount } from '../../util/collections.ts';
+
 const rejectReasons = [
   'connections',
   'in-flight',
@@ -33,8 +35,8 @@ export function createTrafficCounter(): TrafficCounter {
     responses,
     rejections,
     openConnections: 0,
-    countResponse: (path, status) => responses.set(`${path} ${status}`, (responses.get(`${path} ${status}`) ?? 0) + 1),
-    countRejection: (reason) => rejections.set(reason, (rejections.get(reason) ?? 0) + 1),
+    countResponse: (path, status) => incrementCount(responses, `${path} ${status}`),
+    countRejection: (reason) => incrementCount(rejections, reason),
   };
 }
 

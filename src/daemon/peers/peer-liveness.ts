@@ -3,6 +3,7 @@ import { resolveHostName } from '../../system/host-addresses.ts';
 import { sendHttpRequest } from '../../system/http-request.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { isLoopback, joinHostPort, stripBrackets } from '../../util/address.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import { memberHeader, serverName, silentHeader } from '../http/page.ts';
 import type { ListenAddress } from '../state/settings.ts';
 import { isLocalName } from './local-member.ts';
@@ -62,7 +63,7 @@ export function watchPeerLiveness(options: PeerLivenessOptions) {
       usesDns = view.clusterId === undefined && name !== undefined;
       if (view.clusterId === undefined && name !== undefined) dnsPeers.probe(name);
       const others = view.members.filter(({ id, role }) => id !== localId && role !== 'unstarted');
-      for (const id of peers.keys()) if (!others.some((other) => other.id === id)) peers.delete(id);
+      dropUnlistedIds(peers, others);
       for (const member of others) {
         const host = getMemberHost(member);
         const last = peers.get(member.id)?.probedMono ?? Number.NEGATIVE_INFINITY;

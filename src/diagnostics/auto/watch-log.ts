@@ -2,6 +2,7 @@ import { getStartTime } from '../../model/history/process-start.ts';
 import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -30,7 +31,7 @@ export function watchExits(findServers: FindServers): Watcher {
   let [lastRunMono, delayMs] = [Number.NEGATIVE_INFINITY, recheckMs.first];
 
   const trackRestarts = ({ members, at }: ClusterSample) => {
-    for (const id of uptimes.keys()) if (!members.some((member) => member.id === id)) uptimes.delete(id);
+    dropUnlistedIds(uptimes, members);
     for (const { id, status, metrics } of members) {
       if (status === undefined) continue;
       const before = uptimes.get(id)?.startedAt;

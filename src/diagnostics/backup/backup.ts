@@ -6,7 +6,7 @@ import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts';
 import { summarizeNames } from '../../model/files/archive.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
+import { formatBytes, formatDuration, formatInteger, orDash } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import {
@@ -16,7 +16,6 @@ import {
   type EtcdLocation,
   type HostContext,
 } from '../diagnostic.ts';
-import { orDash } from '../format.ts';
 import { assessBackups, type BackupEvidence } from './assess-backups.ts';
 import { findSnapshots } from './find-snapshots.ts';
 import { type BackupSettings, readBackupSettings } from './settings.ts';

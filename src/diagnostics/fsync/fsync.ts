@@ -3,11 +3,10 @@ import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import { withLevel } from '../../model/metrics/read-metric.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { formatBytes, formatSeconds } from '../../util/format.ts';
+import { formatBytes, formatSeconds, orDash } from '../../util/format.ts';
+import { pickQuantile } from '../../util/math.ts';
 import { awaitWithProgress, type Conclusion, concludeUnknown, createProgress, type Diagnostic } from '../diagnostic.ts';
-import { orDash } from '../format.ts';
 import { describeSeparateWal } from '../host/data-directory.ts';
-import { pickQuantile } from '../quantile.ts';
 import { findProbeTarget, maxProbeRate, maxProbeWrites, probeDisk, probeSeconds, probeWriteBytes } from './probe.ts';
 
 const maxSize = formatBytes(maxProbeWrites * probeWriteBytes);

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { etcdReserveBytes } from '../../collector/etcd-files/wal-file.ts';
 import { isWritable } from '../../system/regular-file.ts';
 import { formatBytes } from '../../util/format.ts';
@@ -51,7 +51,7 @@ async function writeAndSync(file: FileHandle, signal: AbortSignal, onSync: (coun
     count += 1;
     onSync(count);
     const aheadMs = (count / maxProbeRate) * 1000 - (performance.now() - started);
-    if (aheadMs > 1) await pause(aheadMs);
+    if (aheadMs > 1) await sleep(aheadMs);
   }
   return latencies.subarray(0, count).sort();
 }

@@ -1,7 +1,7 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import type { EtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
-import { getPrefixEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
+import { getNextKey, getPrefixEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyValue } from '../../collector/transport/grpc/responses.ts';
 import { isDenied } from '../../collector/transport/grpc/rpc-errors.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
@@ -75,7 +75,7 @@ async function startListing({ client, deadlineMs }: Cluster, member: MemberView,
 
 /** Returns the range of keys that have the prefix and sort after `after`, or no range if there can be none. */
 function toRanges(prefix: Uint8Array, after: Uint8Array | undefined): KeyRange[] {
-  const next = Buffer.concat([after ?? Buffer.alloc(0), Buffer.of(0)]);
+  const next = getNextKey(after ?? Buffer.alloc(0));
   const [key, end] = [Buffer.compare(next, prefix) > 0 ? next : prefix, getPrefixEnd(prefix)];
   return end === unboundedKey || Buffer.compare(key, end) < 0 ? [{ key, end }] : [];
 }
@@ -123,7 +123,7 @@ function createThrottle(): <T>(call: () => Promise<T>) => Promise<T> {
   let owedMs = 0;
   return async (call) => {
     if (owedMs >= pauseMs.min) {
-      await pause(Math.min(owedMs, pauseMs.max));
+      await sleep(Math.min(owedMs, pauseMs.max));
       owedMs = 0;
     }
     const start = performance.now();

@@ -1,5 +1,5 @@
 import { EtcdError } from '../../collector/transport/etcd-error.ts';
-import { getPrefixEnd, isSameRangeEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
+import { getNextKey, getPrefixEnd, isSameRangeEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { clamp, sumBy } from '../../util/math.ts';
 
@@ -46,7 +46,7 @@ export async function* walkRange<Key extends KeyValuePair>(
     if (kvs.length > 0) yield kvs;
     limit = adaptLimit(limit, kvs);
     if (more && first !== undefined && last !== undefined) {
-      key = Buffer.concat([last, Buffer.of(0)]);
+      key = getNextKey(last);
       if (count <= maxRangeKeys) continue;
       stride = measureStride(first, last);
     } else {

@@ -2,6 +2,7 @@ import { binaryKeysLabel, parseKeyScope } from '../../collector/etcd-files/keys.
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { EtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
 import {
+  getNextKey,
   getPrefixEnd,
   isSameRangeEnd,
   toKeyBytes,
@@ -96,9 +97,7 @@ const separators = ['  ', '##', '-.', '0:'] as const;
 function findGroupEnd(key: Uint8Array): Uint8Array {
   const end = findResourceEnd(key);
   // A non-UTF-8 key can sort after the computed range end.
-  return end !== undefined && (end === unboundedKey || Buffer.compare(end, key) > 0)
-    ? end
-    : Buffer.concat([key, Buffer.of(0)]);
+  return end !== undefined && (end === unboundedKey || Buffer.compare(end, key) > 0) ? end : getNextKey(key);
 }
 
 /** Returns undefined if the key is a group by itself. */

@@ -3,7 +3,7 @@ import { toPrefixRange } from '../../collector/transport/grpc/key-ranges.ts';
 import { countActiveLeases } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
-import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio } from '../../util/format.ts';
+import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio, orDash } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import {
@@ -13,7 +13,6 @@ import {
   type DiagnosticContext,
   type Progress,
 } from '../diagnostic.ts';
-import { orDash } from '../format.ts';
 import { callAnyMember } from '../member-calls.ts';
 import type { KeyspaceBaseline, ResourceWrites } from './baseline.ts';
 import { describeKeyChanges, diffKeyGroups, formatSignedChange, type GroupChange } from './changes.ts';

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
-import { getPrefixEnd, toPrefixRange, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
+import { getNextKey, getPrefixEnd, toPrefixRange, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { sum, sumBy } from '../../util/math.ts';
@@ -82,7 +82,7 @@ async function readSizes(
   const read = async (from: Uint8Array) => {
     const response = await fetchKeys({ key: from, end, limit, want: 'values' });
     const last = response.keys.at(-1);
-    if (last !== undefined) next = Buffer.concat([last.key, Buffer.of(0)]);
+    if (last !== undefined) next = getNextKey(last.key);
     if (response.keys.length > 0) batches.push(response.keys.map((entry) => entry.key.length + entry.valueBytes));
     for (const entry of response.keys) {
       const bytes = entry.key.length + entry.valueBytes;

@@ -1,5 +1,6 @@
 import { decodeMessage, keyValue } from '../../collector/transport/grpc/responses.ts';
 import { findKeyInFile } from '../../inspect/keys/open-database.ts';
+import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { readInputBytes } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
@@ -33,7 +34,7 @@ export async function readObjectInput(path: string | undefined, signal: AbortSig
   if (path === undefined && process.stdin.isTTY) throw new Error(`${name} is a terminal: pipe a value into it`);
   const input = await readInputBytes(path ?? standardInput, maxInputMiB, signal).catch((error: unknown) => {
     if (error instanceof InputError) throw new InputError(error.kind, `${name}: ${error.reason}`, error.fix);
-    const isLarge = (error as NodeJS.ErrnoException).code === 'EFBIG';
+    const isLarge = getErrnoCode(error) === 'EFBIG';
     throw new Error(
       isLarge ? `${name} is larger than ${maxInputMiB} MiB: select fewer keys` : `${name}: ${describeFileError(error)}`,
     );

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberView } from '../../model/view/view.ts';
 import { formatCount, formatDuration, plural } from '../../util/format.ts';
 import type { WritingContext } from '../diagnostic.ts';
@@ -63,7 +63,7 @@ export async function createPerfKeys(
           await tryMembers(members, ({ id }) => writer(id).revokeLease(lease, deadlineMs, timeout));
           return undefined;
         } catch {
-          await pause(200);
+          await sleep(200);
         }
       }
       const remaining = await tryMembers(members, countKeys).catch(() => undefined);

@@ -1,7 +1,8 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { LoadSize } from '../../model/core/diagnostic.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
+import { incrementCount } from '../../util/collections.ts';
 
 /** `clients` is the maximum number of puts in flight. */
 type Load = { readonly perSecond: number; readonly clients: number };
@@ -49,7 +50,7 @@ export async function runLoad(
       if (stop.aborted) return;
       const text = shorten(errorMessage(error));
       const name = errors.has(text) || errors.size < maxErrorKinds ? text : 'other errors';
-      errors.set(name, (errors.get(name) ?? 0) + 1);
+      incrementCount(errors, name);
     }
   };
   const started = performance.now();
@@ -60,7 +61,7 @@ export async function runLoad(
       inFlight.add(request);
       sent += 1;
     }
-    await pause(tickMs);
+    await sleep(tickMs);
     const now = performance.now();
     tokens = Math.min(tokens + ((now - last) / 1000) * perSecond, Math.max(1, perSecond * maxBurstSeconds));
     last = now;

@@ -2,11 +2,9 @@ import type { LoadSize } from '../../model/core/diagnostic.ts';
 import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { formatCount, formatSeconds, formatValue, plural } from '../../util/format.ts';
-import { sum } from '../../util/math.ts';
+import { formatCount, formatSeconds, formatValue, orDash, plural } from '../../util/format.ts';
+import { pickQuantile, sum } from '../../util/math.ts';
 import type { Conclusion } from '../diagnostic.ts';
-import { orDash } from '../format.ts';
-import { pickQuantile } from '../quantile.ts';
 import { type LoadOutcome, perfLoads } from './load.ts';
 
 export type PerfEvidence = {

@@ -1,9 +1,8 @@
 import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { formatSeconds } from '../../util/format.ts';
-import { formatDayTime } from '../../util/time.ts';
+import { formatDayTime, toIsoOrNull } from '../../util/time.ts';
 import type { Progress } from '../diagnostic.ts';
-import { toIsoOrNull } from '../format.ts';
 import type { OtherLine } from './exits.ts';
 import { copyString } from './parse/line-meta.ts';
 import { parseLogTime } from './parse/log-entry.ts';

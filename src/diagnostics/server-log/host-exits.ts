@@ -1,7 +1,7 @@
 import { existsOnHost, globHostFiles, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
-import { getNested } from '../../collector/discovery/yaml-values.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
-import { tryParseJson } from '../../util/json.ts';
+import { getNested, tryParseJson } from '../../util/json.ts';
+import { maxDateMs } from '../../util/time.ts';
 import type { Progress } from '../diagnostic.ts';
 import { classifyExitCode, type ExitReport, exitKinds, type OtherLine, parseServiceEvent } from './exits.ts';
 import { getLogLocations } from './find-logs.ts';
@@ -14,7 +14,6 @@ type ContainerStatus = { readonly at: unknown; readonly exitCode: unknown; reado
 const kernelFiles = ['/var/log/kern.log*', '/var/log/kernel.log*'];
 const journalDirs = ['/var/log/journal', '/run/log/journal'];
 const podLogs = /^\/var\/log\/pods\/([^/_]+)_([^/_]+)\/([^/]+)\//;
-const maxDateMs = 8.64e15;
 
 /** Reads etcd's exits from the local container runtime and kernel log. Returns notes on unreadable sources. */
 export async function* readHostExits(

@@ -1,4 +1,5 @@
 import { prefixStep, type Step } from '../../model/core/step.ts';
+import { getErrnoCode } from '../../system/errno.ts';
 import { createFileKindError, signatureBytes } from '../../system/input/file-kinds.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
@@ -105,7 +106,7 @@ const isSameFailure = (a: unknown, b: unknown): boolean => a === b || (isTruncat
 
 function describeFailure(name: string, error: unknown): Step {
   if (error instanceof InputError && error.fix) return prefixStep(`${name}: ${error.reason}`, error.fix);
-  const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES';
+  const isDenied = getErrnoCode(error) === 'EACCES';
   return `${name}: ${describeFileError(error)}${isDenied ? ', run as root' : ''}`;
 }
 

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../util/collections.ts';
+import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { copyString } from './parse/line-meta.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
@@ -39,7 +39,7 @@ export function createMemberTracker() {
     if (!value || value === '0' || writer[key] === value) return writer;
     const { origin } = writer;
     const existing = writers.find((other) => other.origin === origin && other[key] === value);
-    if (existing !== undefined && writer[key] !== undefined) switches.set(origin, (switches.get(origin) ?? 0) + 1);
+    if (existing !== undefined && writer[key] !== undefined) incrementCount(switches, origin);
     // A start with a name can belong to a different member than the ID logged before it.
     const isUnassigned = writer[key] === undefined && (key === 'id' || writer.id === undefined);
     const next = isUnassigned ? writer : (existing ?? create(origin));

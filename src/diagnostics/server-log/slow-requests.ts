@@ -1,6 +1,6 @@
 import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { shorten } from '../../text/shorten.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { parseDuration } from '../../util/duration.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
@@ -114,8 +114,7 @@ export function createSlowRequestTally() {
       group.longestSeconds = Math.max(group.longestSeconds, seconds);
       group.bytes += bytes;
       group.last = Math.max(group.last ?? 0, at ?? 0) || undefined;
-      if (group.kinds.has(kind) || group.kinds.size < maxGroups)
-        group.kinds.set(kind, (group.kinds.get(kind) ?? 0) + 1);
+      if (group.kinds.has(kind) || group.kinds.size < maxGroups) incrementCount(group.kinds, kind);
     },
     /** Sorted by count, descending. */
     groups: (): ReadonlyMap<string, SlowRequests> =>

@@ -1,10 +1,10 @@
-import { isLoopback } from '../../util/address.ts';
+import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { formatBytes, formatDuration, joinLabels, plural } from '../../util/format.ts';
 import { findDefragBugs } from '../checks/config/advisories.ts';
 import { formatKnownBug } from '../checks/config/bug.ts';
 import { type ClusterConditions, evaluateConditions } from '../checks/config/conditions.ts';
-import { parseUrlHost } from '../commands/endpoint.ts';
 import { isAlarmActive } from '../view/alarms.ts';
+import { findLeader } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import {
@@ -136,7 +136,7 @@ function listDefragCautions(
 ): string[] {
   const maxSeconds = Math.max(...targets.map((member) => estimateDefragSeconds(member) ?? 0));
   const pause = maxSeconds > 0 ? `, for about ${formatDuration(Math.max(1, maxSeconds))}` : '';
-  const leader = targets.find(({ role }) => role === 'leader');
+  const leader = findLeader(targets);
   const isOnlyVoter = isWholeCluster && view.quorum.voters === 1;
   const cautions = [
     ...listBugCautions(targets, evaluateConditions(view)),

@@ -1,6 +1,6 @@
 import { toList } from '../../util/collections.ts';
 import { findCheck, labelCustomThreshold } from '../checks/custom-thresholds.ts';
-import { compareSeverity, maxSeverity, type Severity, sortBySeverity } from '../core/severity.ts';
+import { compareSeverity, getWorstSeverity, maxSeverity, type Severity, sortBySeverity } from '../core/severity.ts';
 import { addManualSteps, isPresent } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
@@ -12,7 +12,7 @@ import { findPlannedReboot, isRebooting, measureRebootSeconds, wasReadDuringElec
 import type { ClusterView } from '../view/view.ts';
 import type { CauseContext, CauseDefinition, Detailed, PossibleCause } from './cause-definition.ts';
 import { causeDefinitions } from './causes.ts';
-import { getFindings, getWorstSeverity } from './evidence.ts';
+import { getFindings } from './evidence.ts';
 import { addGeneralEvidence, describeUnexplained } from './general-evidence.ts';
 import { isCausedByDefrag } from './storage/defragmentation.ts';
 

@@ -1,6 +1,6 @@
 import { formatValue } from '../../util/format.ts';
 import type { CheckId } from '../core/check-id.ts';
-import { isBreached, maxSeverity, type Severity } from '../core/severity.ts';
+import { isBreached } from '../core/severity.ts';
 import { onHost, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { getSecondsSinceRestart } from '../history/member-history.ts';
@@ -9,6 +9,7 @@ import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Finding } from '../view/finding.ts';
+import { findLeader } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CauseContext } from './cause-definition.ts';
 
@@ -61,14 +62,9 @@ export function getPeerConnections({ view, moment }: CauseContext, id: string) {
 
 export const formatWithSubject = ({ subjectName, text }: Finding): string => `${subjectName}: ${text}`;
 
-export const getWorstSeverity = (items: readonly Pick<Finding, 'severity'>[], min: Severity = 'info'): Severity =>
-  items.reduce((worst, { severity }) => maxSeverity(worst, severity), min);
-
-export const findLeader = ({ members }: Facts): MemberView | undefined => members.find(({ role }) => role === 'leader');
-
 /** Picks the target for a cluster-wide command. */
 export const pickLeaderOrVoter = (view: Facts): MemberView | undefined =>
-  findLeader(view) ?? view.members.find(({ access, role }) => access !== 'down' && role !== 'learner');
+  findLeader(view.members) ?? view.members.find(({ access, role }) => access !== 'down' && role !== 'learner');
 
 export const getSoleMember = (members: readonly MemberView[]): MemberView | undefined =>
   members.length === 1 ? members[0] : undefined;

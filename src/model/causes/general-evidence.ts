@@ -2,8 +2,7 @@ import { formatInteger, formatRatio, formatTimes, joinLabels } from '../../util/
 import { findCheck } from '../checks/custom-thresholds.ts';
 import { isPresent, type Optional, onHost } from '../core/step.ts';
 import type { CheckTag } from '../core/traits.ts';
-import { getPageSpan } from '../history/page-span.ts';
-import { rankIncreases } from '../history/streak.ts';
+import { getPageSpan, rankIncreases } from '../history/page-span.ts';
 import { failedCalls } from '../metrics/registry/requests.ts';
 import { metricRegistry } from '../metrics/registry.ts';
 import { handledCallsFamily } from '../sample/client-errors.ts';

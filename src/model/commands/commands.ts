@@ -1,4 +1,4 @@
-import { isLoopback } from '../../util/address.ts';
+import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { addRemark, type CommandStep, onHost, type Step, type SuggestedAction } from '../core/step.ts';
 import { listVotersLeaderLast } from '../view/members.ts';
@@ -11,7 +11,6 @@ import {
   createEndpointResolver,
   endpointPlaceholder,
   getApiEndpoint,
-  parseUrlHost,
 } from './endpoint.ts';
 import {
   buildExportsCommand,

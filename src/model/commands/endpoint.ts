@@ -1,4 +1,4 @@
-import { isLoopback } from '../../util/address.ts';
+import { isLoopback, parseUrlHost, parseUrlPort } from '../../util/address.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { type CommandStep, onHost } from '../core/step.ts';
 import type { MemberView } from '../view/view.ts';
@@ -29,16 +29,6 @@ export function createEndpointResolver(members: readonly Addressable[]): <T exte
     if (getApiEndpoint(member) !== undefined || host === undefined || isAlone) return member;
     return { ...member, sample: { ...member.sample, endpoint: endpointPlaceholder } };
   };
-}
-
-/** Strips the brackets from an IPv6 address. */
-export function parseUrlHost(url: string): string | undefined {
-  const [, address, name] = /^[a-z]+:\/\/(?:\[([^\]]+)\]|([^:/]+))/i.exec(url) ?? [];
-  return address ?? name;
-}
-
-export function parseUrlPort(url: string | undefined, defaultPort: number): string {
-  return /:(\d+)(?:\/|$)/.exec(url ?? '')?.[1] ?? String(defaultPort);
 }
 
 export const getClientPort = ({ sample }: MemberView): string =>

@@ -1,11 +1,11 @@
-import { isLoopback } from '../../util/address.ts';
+import { isLoopback, parseUrlHost, parseUrlPort, stripUrlScheme } from '../../util/address.ts';
 import { joinNames } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { KnownPeer, PeerPortSample } from '../sample/peer-port-sample.ts';
 import type { EndpointSample, SampleError } from '../sample/sample.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
-import { type CommandTarget, parseUrlHost, parseUrlPort } from './endpoint.ts';
+import type { CommandTarget } from './endpoint.ts';
 
 /** A polled member, or a polled endpoint if there is no member list, with the details that advice needs. */
 export type PolledTarget = CommandTarget & {
@@ -83,5 +83,3 @@ function findNameByUrl(urls: readonly (string | undefined)[], peers: readonly Kn
 }
 
 const toHostLabel = (host: string): string => (isLoopback(host) ? localHostLabel : host);
-
-export const stripUrlScheme = (url: string): string => url.replace(/^[a-z]+:\/\//i, '');

@@ -1,5 +1,4 @@
-import { isLoopback } from '../../util/address.ts';
-import { parseUrlHost, parseUrlPort } from './endpoint.ts';
+import { isLoopback, parseUrlHost, parseUrlPort } from '../../util/address.ts';
 
 /** A shell's proxy settings, as etcdctl reads them. The address is omitted because it can contain a password. */
 export type ShellProxy = {

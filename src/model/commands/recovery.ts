@@ -1,7 +1,7 @@
-import { joinHostPort } from '../../util/address.ts';
+import { joinHostPort, parseUrlHost } from '../../util/address.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { type CommandStep, onHost, type Step } from '../core/step.ts';
-import { buildTalosctl, type CommandTarget, parseUrlHost } from './endpoint.ts';
+import { buildTalosctl, type CommandTarget } from './endpoint.ts';
 import type { ConnectionSettings } from './etcdctl.ts';
 
 /** How a distribution rebuilds the cluster from one surviving member after a permanent loss of quorum. */

@@ -43,3 +43,6 @@ export function getSeverityMarker(severity: Level | Severity | undefined): strin
 export function withSeverityMarker(value: string, severity: Level | undefined): string {
   return `${value} ${getSeverityMarker(severity)}`.trimEnd();
 }
+
+export const getWorstSeverity = (items: readonly { readonly severity: Severity }[], min: Severity = 'info'): Severity =>
+  items.reduce((worst, { severity }) => maxSeverity(worst, severity), min);

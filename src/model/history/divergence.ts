@@ -1,3 +1,4 @@
+import { dropUnlistedIds } from '../../util/collections.ts';
 import { timings } from '../core/timings.ts';
 import type { ClusterSample, StatusSample } from '../sample/sample.ts';
 
@@ -12,7 +13,7 @@ export function createDivergenceDetector(): (sample: ClusterSample) => ReadonlyM
   return ({ members, mono }) => {
     const statuses = members.flatMap(({ id, status }) => (status ? [{ id, status }] : []));
     for (const member of statuses) updateMismatch(mismatches, member, statuses, mono);
-    for (const id of mismatches.keys()) if (!members.some((member) => member.id === id)) mismatches.delete(id);
+    dropUnlistedIds(mismatches, members);
     return mismatches.size === 0 ? noDivergence : new Map([...mismatches].map(([id, { level }]) => [id, level]));
   };
 }

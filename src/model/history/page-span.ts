@@ -1,4 +1,6 @@
+import { hasLabels, type LabelFilter } from '../sample/metric-set.ts';
 import type { PagePair } from './increase.ts';
+import { computeIncrease } from './increase.ts';
 import type { Moment } from './moment.ts';
 import { getStartTime } from './process-start.ts';
 
@@ -61,4 +63,23 @@ function listPairs(start: Moment, end: Moment, id: string): PagePair[] {
   }
   extendTo(end, false);
   return pairs;
+}
+
+/** Sums the increase of a counter family over a span. An unknown increase counts as 0. */
+export const sumIncrease = (span: PageSpan | undefined, family: string, where?: LabelFilter): number =>
+  span?.pairs.reduce((sum, pair) => sum + (computeIncrease(pair, family, where) ?? 0), 0) ?? 0;
+
+/** How much a counter grew for each value of a label, largest first. Values that did not grow are left out. */
+export function rankIncreases(
+  span: PageSpan | undefined,
+  family: string,
+  label: string,
+  where?: LabelFilter,
+): readonly { readonly name: string; readonly count: number }[] {
+  const series = span?.pairs.at(-1)?.to.shape.families.get(family) ?? [];
+  const names = new Set(series.flatMap(({ labels }) => (hasLabels(labels, where) ? (labels[label] ?? []) : [])));
+  return [...names]
+    .map((name) => ({ name, count: sumIncrease(span, family, { ...where, [label]: name }) }))
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count);
 }

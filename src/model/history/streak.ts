@@ -1,8 +1,5 @@
 import { formatDuration } from '../../util/format.ts';
-import { hasLabels, type LabelFilter } from '../sample/metric-set.ts';
-import { computeIncrease } from './increase.ts';
 import type { Moment } from './moment.ts';
-import type { PageSpan } from './page-span.ts';
 
 /** A period in which an event kept recurring. */
 export type EventStreak = {
@@ -41,25 +38,6 @@ export function findLastStreak(
   }
   if (streak === undefined) return undefined;
   return { ...streak, isPartial: streak.from.previous === undefined || moment.secondsSince(streak.from) > seconds };
-}
-
-/** Sums the increase of a counter family over a span. An unknown increase counts as 0. */
-export const sumIncrease = (span: PageSpan | undefined, family: string, where?: LabelFilter): number =>
-  span?.pairs.reduce((sum, pair) => sum + (computeIncrease(pair, family, where) ?? 0), 0) ?? 0;
-
-/** How much a counter grew for each value of a label, largest first. Values that did not grow are left out. */
-export function rankIncreases(
-  span: PageSpan | undefined,
-  family: string,
-  label: string,
-  where?: LabelFilter,
-): readonly { readonly name: string; readonly count: number }[] {
-  const series = span?.pairs.at(-1)?.to.shape.families.get(family) ?? [];
-  const names = new Set(series.flatMap(({ labels }) => (hasLabels(labels, where) ? (labels[label] ?? []) : [])));
-  return [...names]
-    .map((name) => ({ name, count: sumIncrease(span, family, { ...where, [label]: name }) }))
-    .filter(({ count }) => count > 0)
-    .sort((a, b) => b.count - a.count);
 }
 
 /** The duration of a preexisting condition is only a lower bound. */

@@ -1,5 +1,5 @@
 import { memoizeRecent } from '../../util/collections.ts';
-import { formatDuration, joinLabels } from '../../util/format.ts';
+import { formatDuration, joinLabels, joinLabelsWithCommas } from '../../util/format.ts';
 import { type Commands, createCommands } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
@@ -108,7 +108,7 @@ function explainApproval(facts: Facts, member: MemberView): string[] {
   const nodeProblem = withoutNode[0]?.sample.nodeProblem;
   return [
     remaining,
-    nodeProblem && `a cordon of ${withoutNode.map(({ label }) => label).join(', ')} would not be seen (${nodeProblem})`,
+    nodeProblem && `a cordon of ${joinLabelsWithCommas(withoutNode)} would not be seen (${nodeProblem})`,
     withoutMetrics && `the disks of ${withoutMetrics} are not verified (no metrics)`,
     withoutApi && `only the metrics of ${withoutApi} are reachable, not the API`,
     ...listRejoinCaveats(facts, member),

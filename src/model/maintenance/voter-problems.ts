@@ -1,4 +1,4 @@
-import { formatDuration, formatValue, joinLabels, plural } from '../../util/format.ts';
+import { formatDuration, formatValue, joinLabels, joinLabelsWithCommas, plural } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
@@ -117,15 +117,13 @@ export const uptimeRemedy = `wait until every other voter has been up for ${form
 export function describeRecentStarts(recent: readonly MemberView[]): string {
   const [withUptime, withoutUptime] = [recent.filter(reportsUptime), recent.filter((member) => !reportsUptime(member))];
   const parts: string[] = [];
-  if (withUptime.length > 0) parts.push(`${joinWithCommas(withUptime)} started ${formatUptimes(withUptime)} ago`);
+  if (withUptime.length > 0) parts.push(`${joinLabelsWithCommas(withUptime)} started ${formatUptimes(withUptime)} ago`);
   if (withoutUptime.length > 0) {
     const verb = plural(withoutUptime, 'reports no uptime and was', 'report no uptime and were');
-    parts.push(`${joinWithCommas(withoutUptime)} ${verb} seen running for ${formatUptimes(withoutUptime)}`);
+    parts.push(`${joinLabelsWithCommas(withoutUptime)} ${verb} seen running for ${formatUptimes(withoutUptime)}`);
   }
   return `${parts.join(', ')} (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`;
 }
-
-const joinWithCommas = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
 
 function formatUptimes(members: readonly MemberView[]): string {
   const seconds = members.map(getMinUptime);

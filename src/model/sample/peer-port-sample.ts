@@ -50,31 +50,6 @@ export type PeerCertificate = {
 export const servesPeersOnly = (port: PeerPortSample | undefined): boolean =>
   port?.state === 'answers' && port.clientState === 'silent';
 
-/** Why a TLS connection failed. `server` is etcd, and `client` is etcdoc. */
-export const tlsErrorCodes = [
-  'server-cert-expired',
-  'server-cert-not-yet-valid',
-  'server-ca-expired',
-  'server-ca-unknown',
-  'server-name-mismatch',
-  // etcd sends this alert when it cannot load its certificate or key.
-  'server-internal-error',
-  'client-cert-missing',
-  'client-cert-expired',
-  'client-cert-not-yet-valid',
-  'client-cert-usage',
-  'client-cert-rejected',
-  'client-ca-unknown',
-  // The server rejects the CA that also signed its own certificate.
-  'shared-ca-unknown',
-  // Like `shared-ca-unknown`, but the server's CA file has changed since it started.
-  'ca-not-reloaded',
-  'not-tls',
-  'tls-version',
-] as const;
-
-export type TlsErrorCode = (typeof tlsErrorCodes)[number];
-
 export const peerTlsStates = ['pending', 'read', 'unreachable', 'internal-error'] as const;
 
 /** The result of a new TLS handshake with a member's peer port. etcd does not verify open connections again. */

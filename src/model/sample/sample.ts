@@ -2,7 +2,7 @@ import type { AutoDiagnostics } from './auto-diagnostics.ts';
 import type { HostSample, HungFileSystem } from './host-sample.ts';
 import type { ControlPlaneSample, MemberNode } from './kubernetes-sample.ts';
 import type { MetricSet } from './metric-set.ts';
-import { type PeerPortSample, type PeerTlsSample, tlsErrorCodes } from './peer-port-sample.ts';
+import type { PeerPortSample, PeerTlsSample } from './peer-port-sample.ts';
 import type { WritesSample } from './writes-sample.ts';
 
 export const maxPolledMembers = 100;
@@ -17,6 +17,31 @@ export type SampleError = {
 };
 
 type FailedAttempt = { readonly url: string; readonly code?: ErrorCode | undefined };
+
+/** Why a TLS connection failed. `server` is etcd, and `client` is etcdoc. */
+export const tlsErrorCodes = [
+  'server-cert-expired',
+  'server-cert-not-yet-valid',
+  'server-ca-expired',
+  'server-ca-unknown',
+  'server-name-mismatch',
+  // etcd sends this alert when it cannot load its certificate or key.
+  'server-internal-error',
+  'client-cert-missing',
+  'client-cert-expired',
+  'client-cert-not-yet-valid',
+  'client-cert-usage',
+  'client-cert-rejected',
+  'client-ca-unknown',
+  // The server rejects the CA that also signed its own certificate.
+  'shared-ca-unknown',
+  // Like `shared-ca-unknown`, but the server's CA file has changed since it started.
+  'ca-not-reloaded',
+  'not-tls',
+  'tls-version',
+] as const;
+
+export type TlsErrorCode = (typeof tlsErrorCodes)[number];
 
 /** Distinctions within a kind. Kinds are part of recordings and /metrics and cannot be split, so new cases go here. */
 export const errorCodes = [

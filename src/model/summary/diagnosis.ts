@@ -1,5 +1,5 @@
 import { memoizeRecent } from '../../util/collections.ts';
-import { formatDuration, joinNames, plural } from '../../util/format.ts';
+import { formatDuration, joinLabelsWithCommas, joinNames, plural } from '../../util/format.ts';
 import { formatClock } from '../../util/time.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { isUnusedCluster } from '../causes/load/unusual-load.ts';
@@ -113,7 +113,7 @@ function describeTolerance(view: ClusterView): string {
 }
 
 const formatMembers = (members: readonly MemberView[]): string =>
-  members.length > 3 ? `${members.length} members` : members.map(({ label }) => label).join(', ');
+  members.length > 3 ? `${members.length} members` : joinLabelsWithCommas(members);
 
 /** "No writes since 14:01:20 (51s). Reads and deletes still work." */
 function describeEffect(state: StateDefinition, view: ClusterView): string {

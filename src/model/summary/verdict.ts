@@ -1,4 +1,4 @@
-import { type Level, maxSeverity, type Severity } from '../core/severity.ts';
+import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isUnobservable, seesLeader } from '../sample/access.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { listUnqueriedVoters } from '../view/quorum.ts';
@@ -52,7 +52,7 @@ const canReadAlarms = ({ members }: ClusterView): boolean => !areAlarmsHidden(me
 const findWorstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
   alarms.length > 0 || members.some((member) => hasIssue(member, 'diverged'))
     ? 'critical'
-    : [...findings, ...causes].map(({ severity }) => severity).reduce(maxSeverity, 'info');
+    : getWorstSeverity([...findings, ...causes]);
 
 const verdicts: Readonly<Record<Severity, ClusterVerdict>> = {
   critical: 'unhealthy',

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../util/collections.ts';
+import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { trimPeriod } from '../core/message.ts';
@@ -85,7 +85,7 @@ function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly 
   for (const { category, subject = '', subjectName = '' } of tick.events.filter((event) => events.includes(event))) {
     if (category !== 'restart') continue;
     downtime.names.add(subjectName);
-    downtime.restarts.set(subjectName, (downtime.restarts.get(subjectName) ?? 0) + 1);
+    incrementCount(downtime.restarts, subjectName);
     downtime.version = findLastRestart(tick.moment, subject)?.versions?.[1] ?? downtime.version;
   }
 }

@@ -45,3 +45,6 @@ export function explainNoMember(view: ClusterView | undefined, endpoints: readon
   const isDenied = errors.some(({ error }) => error.kind === 'auth');
   return `${isDenied ? 'all members reject this user' : 'all members are unreachable'}: ${details || endpoints.join(', ')}`;
 }
+
+export const findLeader = (members: readonly MemberView[]): MemberView | undefined =>
+  members.find(({ role }) => role === 'leader');

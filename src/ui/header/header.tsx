@@ -7,7 +7,7 @@ import type { MaintenanceSignal } from '../../model/maintenance/stage.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { fitText, measureWidth, splitSentences, wrapText } from '../../text/width.ts';
-import { formatClock, formatIsoTime } from '../../util/time.ts';
+import { formatClock, formatDay } from '../../util/time.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, joinSpans, measureSpans, row, sanitize, span } from '../widgets/row.ts';
@@ -189,7 +189,7 @@ function listCorners(
   const state = pauseLabel === undefined ? freshness.state : [];
   const id = clusterId === undefined ? [] : [span(sanitize(clusterId, display), 'dim')];
   const time = [span(formatClock(at))];
-  const date = columns >= 160 ? [span(`${formatIsoTime(at).slice(0, 10)} `, 'dim')] : [];
+  const date = columns >= 160 ? [span(`${formatDay(at)} `, 'dim')] : [];
   const join = (...parts: readonly Line[]) =>
     parts.flatMap((part) => (part.length > 0 ? [span('  '), ...part] : [])).slice(1);
   const version = versions.length === 0 ? [] : [span(sanitize(`etcd ${versions.join(', ')}`, display), 'dim')];

@@ -6,6 +6,7 @@ import { type Cause, isExplained } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { fillLines, fitText, measureWidth } from '../../text/width.ts';
+import { joinLabelsWithCommas } from '../../util/format.ts';
 import type { Display, Line, PaneContext, Tone } from '../pane.ts';
 import { formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMarker, severityToMarker } from '../widgets/markers.ts';
@@ -118,7 +119,7 @@ function describeUnmeasured(view: ClusterView): string[] {
     }));
   });
   return [...Map.groupBy(missing, ({ text }) => text)].map(
-    ([text, group]) => `not measured on ${group.map(({ label }) => label).join(', ')}: ${text}`,
+    ([text, group]) => `not measured on ${joinLabelsWithCommas(group)}: ${text}`,
   );
 }
 

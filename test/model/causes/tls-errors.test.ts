@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type TlsErrorCode, tlsErrorCodes } from '../../../src/model/sample/peer-port-sample.ts';
+import type { TlsErrorCode } from '../../../src/model/sample/sample.ts';
+import { tlsErrorCodes } from '../../../src/model/sample/sample.ts';
 import { sampleOf } from '../samples.ts';
 import { viewOf } from './views.ts';
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { getPeerHost, parseUrlPort } from '../../../src/model/commands/endpoint.ts';
+import { getPeerHost } from '../../../src/model/commands/endpoint.ts';
+import { parseUrlPort } from '../../../src/util/address.ts';
 import { viewOf } from '../checks/check-findings.ts';
 import { threeAt } from '../samples.ts';
 

@@ -1,3 +1,4 @@
+import { getNested } from '../../../util/json.ts';
 import {
   type DiscoveryOutcome,
   type DistributionProbe,
@@ -12,7 +13,7 @@ import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { findTrustedEtcd } from '../process-owner.ts';
 import { readUnit } from '../systemd/read-unit.ts';
 import { parseClientEndpoints } from '../urls.ts';
-import { getNested, readHostYaml, toFlagValue, toFlagValues, toYamlList } from '../yaml-values.ts';
+import { readHostYaml, toFlagValue, toFlagValues, toYamlList } from '../yaml-values.ts';
 
 /** MicroShift starts etcd with built-in settings, so only its certificates can be found. */
 export const microshift: DistributionProbe = {

@@ -10,6 +10,9 @@ export const toPrefixRange = (prefix: string): KeyRange => ({
   end: getPrefixEnd(toKeyBytes(prefix)),
 });
 
+/** Returns the lowest key above this one. */
+export const getNextKey = (key: Uint8Array): Buffer => Buffer.concat([key, Buffer.of(0)]);
+
 /** Returns the lowest key above all keys with this prefix. */
 export function getPrefixEnd(prefix: Uint8Array): Uint8Array {
   const end = Buffer.from(prefix);

@@ -1,3 +1,4 @@
+import { parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import {
   areAllOnUnstartedHosts,
@@ -5,7 +6,7 @@ import {
   findUnlistedEndpoints,
   maxNamedEndpoints,
 } from '../../checks/network/endpoints.ts';
-import { getApiEndpoint, parseUrlHost } from '../../commands/endpoint.ts';
+import { getApiEndpoint } from '../../commands/endpoint.ts';
 import { onHost } from '../../core/step.ts';
 import type { EndpointSample } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';

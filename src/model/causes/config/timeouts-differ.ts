@@ -1,8 +1,9 @@
 import { joinLabels } from '../../../util/format.ts';
 import { onHost } from '../../core/step.ts';
 import { seesLeader } from '../../sample/access.ts';
+import { findLeader } from '../../view/members.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
-import { findLeader, getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
+import { getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
 
 /** `sort` makes the pipeline exit with 0 even if neither flag is set. */
 const showFlags = "ps -o args= -C etcd | grep -oE '(heartbeat|election)-\\w+.[0-9]+' | sort";
@@ -24,7 +25,7 @@ export const timeoutsDiffer: CauseDefinition = {
     const support = [...flagFindings, ...losses];
     const isCertain = flagFindings.length > 0;
     const losing = listAffectedMembers(context, support);
-    const leader = findLeader(context.view);
+    const leader = findLeader(context.view.members);
     if (losing.length === 0 || leader === undefined) return [];
     const names = joinLabels(losing);
     const soleMember = getSoleMember(losing);

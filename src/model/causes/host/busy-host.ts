@@ -1,7 +1,7 @@
 import { toList } from '../../../util/collections.ts';
 import { formatDuration, joinLabels, plural } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
-import { isBreached } from '../../core/severity.ts';
+import { getWorstSeverity, isBreached } from '../../core/severity.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import { hasSlowResponse } from '../../sample/access.ts';
 import type { Finding } from '../../view/finding.ts';
@@ -14,7 +14,7 @@ import {
   type PossibleCause,
   slowLeaderChecks,
 } from '../cause-definition.ts';
-import { getFindings, getSoleMember, getWorstSeverity } from '../evidence.ts';
+import { getFindings, getSoleMember } from '../evidence.ts';
 import { overload } from '../load/overload.ts';
 import { diskChecks, slowMemberChecks } from '../storage/slow-disk.ts';
 import {

@@ -3,8 +3,7 @@ import { describeLeaseBacklog, findLeaseBacklog, formatBacklogPeriod } from '../
 import { findLeaks } from '../../checks/load/steady-growth.ts';
 import { onHost } from '../../core/step.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getPageSpan } from '../../history/page-span.ts';
-import { sumIncrease } from '../../history/streak.ts';
+import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { metricRegistry } from '../../metrics/registry.ts';
 import { handledCallsFamily } from '../../sample/client-errors.ts';
 import type { Finding } from '../../view/finding.ts';

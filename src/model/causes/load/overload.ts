@@ -1,6 +1,7 @@
 import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../../../util/format.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import { describeCalls, explainCpuUsage } from '../../checks/load/unusual-cpu.ts';
+import { getWorstSeverity } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -56,7 +57,7 @@ function explainOverload(
   return {
     about: member,
     confidence: isSlow && hasLargeReads && walFsyncP99.value !== undefined ? 'high' : 'medium',
-    severity: support.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+    severity: getWorstSeverity(support, 'warning'),
     headline: hasLargeReads
       ? `${member.label} is busy with large reads: it sends ${formatBytes(sent)}/s to clients.`
       : `${member.label} is overloaded${writer ? `: ${describeWriter(writer)}` : ''}.`,

@@ -1,7 +1,6 @@
-import { isLoopback } from '../../../util/address.ts';
+import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
-import { parseUrlHost } from '../../commands/endpoint.ts';
 import type { Optional, Step } from '../../core/step.ts';
 import { seesLeader } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';

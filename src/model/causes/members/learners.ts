@@ -2,8 +2,9 @@ import { formatCount, formatDuration, plural } from '../../../util/format.ts';
 import { forgottenLearnerSeconds } from '../../checks/members/membership.ts';
 import { caughtUpEntries, measureLearnerWait, measureMemberStreak } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
+import { findLeader } from '../../view/members.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
-import { findLeader, getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
+import { getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
 import { blocksLearnersText } from './join-steps.ts';
 
 /** A tool that adds a learner normally promotes it within this time. Kubernetes distributions poll less often. */
@@ -18,7 +19,7 @@ export const learnerNotPromoted: CauseDefinition = {
   namedBy: ['learner'],
   find: (context) => {
     const { moment, view, commands } = context;
-    const leader = findLeader(view);
+    const leader = findLeader(view.members);
     return view.members.flatMap((member) => {
       if (member.role !== 'learner' || leader === undefined || !seesLeader(member.sample)) return [];
       const support = getFindings(context, ['learner'], member.id);

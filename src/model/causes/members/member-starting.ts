@@ -1,12 +1,11 @@
+import { parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
 import { formatDuration, joinNames, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
-import { parseUrlHost, parseUrlPort } from '../../commands/endpoint.ts';
 import {
   formatTargetNames,
   getTargetPeerUrl,
   listPolledTargets,
   type PolledTarget,
-  stripUrlScheme,
 } from '../../commands/polled-targets.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { isPresent, onHost, type Step } from '../../core/step.ts';

@@ -1,10 +1,11 @@
+import { parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { isJustAdded } from '../../checks/members/membership.ts';
 import { areAllOnUnstartedHosts } from '../../checks/network/endpoints.ts';
-import { parseUrlHost } from '../../commands/endpoint.ts';
 import { type Optional, prefixStep, type Step } from '../../core/step.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { Finding } from '../../view/finding.ts';
+import { findLeader } from '../../view/members.ts';
 import { hasNoLeader, listUnavailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -14,7 +15,7 @@ import {
   type PossibleCause,
   slowRequestChecks,
 } from '../cause-definition.ts';
-import { findLeader, getFindings, pickLeaderOrVoter } from '../evidence.ts';
+import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
 import { blocksLearnersText, formatJoinFlags } from './join-steps.ts';
 
 export const neverStarted: CauseDefinition = {
@@ -71,7 +72,7 @@ function explainUnstarted(context: CauseContext, member: MemberView, finding: Fi
 }
 
 function adviseRemoval({ view, commands }: CauseContext, { id }: MemberView): Optional<Step> {
-  const leader = findLeader(view);
+  const leader = findLeader(view.members);
   return leader && prefixStep('or, only if that member is not needed', commands.etcdctl(leader, 'member remove', id));
 }
 

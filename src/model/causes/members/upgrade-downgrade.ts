@@ -1,10 +1,11 @@
 import { joinLabels, plural } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { type Advisory, findUpgradeAdvisory } from '../../checks/config/advisories.ts';
+import { getWorstSeverity } from '../../core/severity.ts';
 import { toMinorVersion } from '../../sample/versions.ts';
 import { findDowngradeTarget, inferVersionDirection } from '../../view/version-direction.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
-import { getFindings, getWorstSeverity } from '../evidence.ts';
+import { getFindings } from '../evidence.ts';
 
 /** Members run different versions, as during a rolling upgrade. */
 export const upgradeInProgress: CauseDefinition = {

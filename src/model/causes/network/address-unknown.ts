@@ -1,7 +1,7 @@
-import { joinHostPort } from '../../../util/address.ts';
+import { joinHostPort, parseUrlHost, parseUrlPort } from '../../../util/address.ts';
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { type AddressProblem, findAddressProblem } from '../../checks/network/address-unknown.ts';
-import { getClientPort, parseUrlHost, parseUrlPort } from '../../commands/endpoint.ts';
+import { getClientPort } from '../../commands/endpoint.ts';
 import { onHost } from '../../core/step.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';

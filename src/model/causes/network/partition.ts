@@ -1,8 +1,7 @@
-import { isLoopback } from '../../../util/address.ts';
+import { isLoopback, parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
 import { joinLabels, joinNames } from '../../../util/format.ts';
 import { findBrokenLinks } from '../../checks/network/peer-disconnected.ts';
-import { buildMtuPingStep, getClientPort, getPeerHost, parseUrlHost, parseUrlPort } from '../../commands/endpoint.ts';
-import { stripUrlScheme } from '../../commands/polled-targets.ts';
+import { buildMtuPingStep, getClientPort, getPeerHost } from '../../commands/endpoint.ts';
 import { addRemark, type CommandStep, onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { getSecondsSinceRestart, measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';

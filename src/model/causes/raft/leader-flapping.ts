@@ -4,9 +4,10 @@ import { getSecondsSinceRestart } from '../../history/member-history.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
 import { increase } from '../../metrics/query.ts';
+import { findLeader } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition } from '../cause-definition.ts';
-import { describeReading, findLeader, findMaxIfHealthy, formatWithSubject, getFindings } from '../evidence.ts';
+import { describeReading, findMaxIfHealthy, formatWithSubject, getFindings } from '../evidence.ts';
 
 const windowSeconds = 900;
 
@@ -32,7 +33,7 @@ export const leaderFlapping: CauseDefinition = {
     );
     const disk = findMaxIfHealthy(view.members, 'walFsyncP99');
     const withoutMetrics = view.members.filter(({ access }) => access === 'api-only').map(({ label }) => label);
-    const leader = findLeader(view);
+    const leader = findLeader(view.members);
     const formerLeader = view.members.find(({ label }) => label === view.leader.last?.from);
     const reasons = listElectionTriggers(context);
     // An unknown heartbeat counter does not prove that no heartbeat was late.

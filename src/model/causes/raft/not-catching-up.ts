@@ -2,14 +2,15 @@ import { formatBytes, formatTimes } from '../../../util/format.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import { isSendingToPeers } from '../../checks/members/membership.ts';
 import { isSendingSnapshot } from '../../checks/storage/in-flight.ts';
+import { getWorstSeverity } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
-import { getPageSpan } from '../../history/page-span.ts';
-import { sumIncrease } from '../../history/streak.ts';
+import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { snapshotFailures } from '../../metrics/failure-counters.ts';
 import { isLearner } from '../../sample/access.ts';
 import { getFreeDiskBytes } from '../../sample/host-sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import { isStarting } from '../../view/member-state.ts';
+import { findLeader } from '../../view/members.ts';
 import { listUnavailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -19,7 +20,7 @@ import {
   type PossibleCause,
   slowRequestChecks,
 } from '../cause-definition.ts';
-import { findLeader, getFindings, getWorstSeverity } from '../evidence.ts';
+import { getFindings } from '../evidence.ts';
 import { addLoggedWarning } from '../general-evidence.ts';
 import { listMtuSteps } from './replication-stalled.ts';
 
@@ -34,7 +35,7 @@ export const notCatchingUp: CauseDefinition = {
   namedBy: ['member-down', 'member-unstarted'],
   find: (context) => {
     const { view, moment } = context;
-    const leader = findLeader(view);
+    const leader = findLeader(view.members);
     return view.members.flatMap((member) => {
       const isRunning =
         member.role === 'unstarted' ? isSendingToPeers(moment, member.id) : isStarting(member, 'catching-up');
@@ -84,7 +85,7 @@ export const snapshotFailing: CauseDefinition = {
   states: ['no-tolerance'],
   inputs: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
   find: (context) => {
-    const leader = findLeader(context.view);
+    const leader = findLeader(context.view.members);
     const set = leader?.sample.metrics?.set;
     if (!leader || !set || !sumSeries(set, snapshotFailures)) return [];
     return context.view.members.flatMap((member) => {

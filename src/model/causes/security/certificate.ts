@@ -1,11 +1,10 @@
+import { stripUrlScheme } from '../../../util/address.ts';
 import { formatDuration, joinNames } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
-import { stripUrlScheme } from '../../commands/polled-targets.ts';
 import type { Step } from '../../core/step.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';
-import type { TlsErrorCode } from '../../sample/peer-port-sample.ts';
-import type { EndpointSample, ErrorCode } from '../../sample/sample.ts';
+import type { EndpointSample, ErrorCode, TlsErrorCode } from '../../sample/sample.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { formatWithSubject, getFindings, getSoleMember } from '../evidence.ts';
 import { findExpiredPeerFiles, showCertificate } from './peer-certificate.ts';

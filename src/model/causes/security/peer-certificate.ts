@@ -1,3 +1,4 @@
+import { stripUrlScheme } from '../../../util/address.ts';
 import { joinNames } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { type CertificateFault, findPeerCertificate } from '../../checks/security/certificate-faults.ts';
@@ -8,7 +9,6 @@ import {
   getTargetPeerUrl,
   listPolledTargets,
   type PolledTarget,
-  stripUrlScheme,
 } from '../../commands/polled-targets.ts';
 import type { CommandStep } from '../../core/step.ts';
 import { servesPeersOnly } from '../../sample/peer-port-sample.ts';

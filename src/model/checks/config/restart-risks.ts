@@ -1,5 +1,6 @@
 import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
 import { formatDuration, joinLabels, joinNames, plural } from '../../../util/format.ts';
+import { formatDay } from '../../../util/time.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { timings } from '../../core/timings.ts';
 import { seesLeader } from '../../sample/access.ts';
@@ -12,7 +13,6 @@ import {
   type CertificateFault,
   findLatentCertificateFaults,
   findPeerCertificate,
-  formatDay,
   rejectsIssuer,
 } from '../security/certificate-faults.ts';
 

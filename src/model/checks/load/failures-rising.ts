@@ -1,8 +1,8 @@
 import { formatDuration, formatInteger } from '../../../util/format.ts';
 import { getSecondsSinceRestart } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getPageSpan, getPageSpanBetween } from '../../history/page-span.ts';
-import { findLastStreak, rankIncreases, sumIncrease } from '../../history/streak.ts';
+import { getPageSpan, getPageSpanBetween, rankIncreases, sumIncrease } from '../../history/page-span.ts';
+import { findLastStreak } from '../../history/streak.ts';
 import { type FailureCounter, failureCounters } from '../../metrics/failure-counters.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';

@@ -1,8 +1,8 @@
 import { formatCount, joinLabels, joinNames } from '../../../util/format.ts';
 import { sumBy } from '../../../util/math.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getPageSpan, getPageSpanBetween, type PageSpan } from '../../history/page-span.ts';
-import { findLastStreak, sumIncrease } from '../../history/streak.ts';
+import { getPageSpan, getPageSpanBetween, type PageSpan, sumIncrease } from '../../history/page-span.ts';
+import { findLastStreak } from '../../history/streak.ts';
 import {
   type ClientErrorId,
   clientErrors,

@@ -1,7 +1,6 @@
 import { formatPerSecond, formatRatio } from '../../../util/format.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getPageSpan, type PageSpan } from '../../history/page-span.ts';
-import { rankIncreases, sumIncrease } from '../../history/streak.ts';
+import { getPageSpan, type PageSpan, rankIncreases, sumIncrease } from '../../history/page-span.ts';
 import { handledCallsFamily } from '../../sample/client-errors.ts';
 import type { Facts } from '../../view/facts.ts';
 import { outlierFactor } from '../../view/member-differences.ts';

@@ -3,11 +3,11 @@ import { prefixStep, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { caughtUpEntries, measureLearnerWait } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getPageSpan } from '../../history/page-span.ts';
-import { sumIncrease } from '../../history/streak.ts';
+import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
+import { findLeader } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, isSubjectDown, listUnmeasured, sharedRemedies } from '../check.ts';
 import { isInForeignCluster } from './foreign-clusters.ts';
@@ -74,7 +74,7 @@ export const learnerCheck: Check = {
   evaluateMember: (member, context, { members }) => {
     if (!isRespondingLearner(member)) return undefined;
     const lag = member.readings.raftIndexLag.value ?? 0;
-    const leader = members.find(({ role }) => role === 'leader');
+    const leader = findLeader(members);
     const isForgotten =
       measureLearnerWait(context.moment, member.id, forgottenLearnerSeconds).seconds >= forgottenLearnerSeconds;
     const isLagging = lag > caughtUpEntries;
@@ -175,7 +175,7 @@ export const isJustAdded = (moment: Moment, id: string): boolean =>
 /** Removal comes second, because a member that is receiving its first snapshot also looks unstarted. */
 function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {
   const start = 'Start etcd on that host with --initial-cluster-state existing.';
-  const leader = members.find(({ role }) => role === 'leader');
+  const leader = findLeader(members);
   return leader === undefined
     ? start
     : prefixStep(`${start} Only if the member is not needed, remove it`, etcdctl(leader, 'member remove', id));

@@ -1,5 +1,4 @@
-import { isLoopback } from '../../../util/address.ts';
-import { parseUrlHost } from '../../commands/endpoint.ts';
+import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 

@@ -1,6 +1,6 @@
+import { parseUrlHost } from '../../../util/address.ts';
 import { formatDuration, plural } from '../../../util/format.ts';
 import { joinFirstFew } from '../../../util/strings.ts';
-import { parseUrlHost } from '../../commands/endpoint.ts';
 import type { Moment } from '../../history/moment.ts';
 import { hasResponded, isUnstarted } from '../../sample/access.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';

@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../../util/collections.ts';
-import { formatPerSecond } from '../../../util/format.ts';
+import { formatPerSecond, joinLabelsWithCommas } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
 import { getSecondsSinceRestart } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
@@ -59,7 +59,7 @@ function checkConnections(moment: Moment, member: MemberView, { members }: Facts
     severity: alive.length > 0 ? 'warning' : 'info',
     value: disconnected.length,
     unit: 'count',
-    text: `no connection to ${joinWithCommas(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
+    text: `no connection to ${joinLabelsWithCommas(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
     remedy: peerRemedy,
     source: 'etcd_network_active_peers',
   };
@@ -73,7 +73,7 @@ function checkHeartbeats(moment: Moment, member: MemberView, facts: Facts): Chec
     severity: 'warning',
     value: peers.length,
     unit: 'count',
-    text: `receives nothing from ${joinWithCommas(peers)}, although both follow the leader`,
+    text: `receives nothing from ${joinLabelsWithCommas(peers)}, although both follow the leader`,
     remedy: peerRemedy,
     source: 'etcd_network_peer_received_bytes_total: link heartbeats',
   };
@@ -121,7 +121,7 @@ function checkSends(member: MemberView, facts: Facts, { moment, thresholds }: Ch
     ...breach,
     value: worst,
     unit: 'perSecond',
-    text: `sends to ${joinWithCommas(peers)} fail at ${formatPerSecond(worst)}`,
+    text: `sends to ${joinLabelsWithCommas(peers)} fail at ${formatPerSecond(worst)}`,
     remedy: peerRemedy,
     source: 'etcd mixin etcdMembersDown (0.01/s)',
   };
@@ -143,5 +143,3 @@ function getFailureQuery(id: string): MetricQuery {
   const create = () => rate('etcd_network_peer_sent_failures_total', { To: id }, { exactly: windowSeconds });
   return getOrCreate(queryCache, id, create);
 }
-
-const joinWithCommas = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');

@@ -1,3 +1,4 @@
+import { joinLabelsWithCommas } from '../../../util/format.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { findLabelById } from '../../sample/access.ts';
@@ -56,7 +57,7 @@ function reportDisagreement(
     severity: leaders > 1 ? 'critical' : 'warning',
     value: groups.size,
     unit: 'count',
-    text: parts.map(([claim, group]) => `${group.map(({ label }) => label).join(', ')} ${claim}`).join('; '),
+    text: parts.map(([claim, group]) => `${joinLabelsWithCommas(group)} ${claim}`).join('; '),
     remedy: 'Check the peer network between these members in both directions, and their peer URLs and certificates.',
     source: 'Status of each member, read in one poll',
   };

@@ -16,6 +16,7 @@ import {
   leaderChangeThreshold,
   measureStableSeconds,
 } from '../../view/leadership.ts';
+import { findLeader } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type Check,
@@ -91,7 +92,7 @@ export const leaderLostCheck: Check = {
   diagnostic: 'network',
   inputs: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
   evaluateMember: (member, { moment }, { members }) => {
-    const leader = members.find(({ role }) => role === 'leader');
+    const leader = findLeader(members);
     if (leader === undefined || member.role !== 'follower') return undefined;
     const losses = findFrequentLosses(moment, member, leader);
     if (losses === undefined || hasOtherReason(moment, member, leader)) return undefined;

@@ -1,6 +1,6 @@
+import { parseUrlHost } from '../../../util/address.ts';
 import { joinNames } from '../../../util/format.ts';
-import { formatIsoTime } from '../../../util/time.ts';
-import { parseUrlHost } from '../../commands/endpoint.ts';
+import { formatDay, formatIsoTime } from '../../../util/time.ts';
 import { getMemberLabel } from '../../sample/access.ts';
 import { certificateUsages, type PeerCertificate } from '../../sample/peer-port-sample.ts';
 import type { MemberSample } from '../../sample/sample.ts';
@@ -106,6 +106,4 @@ function findTrustFaults(member: MemberSample, peers: readonly MemberSample[]): 
   const detail = `issued by ${member.peerTls?.certificate?.issuer}, but a running peer accepts only ${trusted}`;
   return [{ kind: 'trust', summary, detail, requirement: `signed by ${trusted}` }];
 }
-
-export const formatDay = (at: number): string => formatIsoTime(at).slice(0, 10);
 const formatMinute = (at: number): string => `${formatIsoTime(at).slice(0, 16).replace('T', ' ')} UTC`;

@@ -1,11 +1,11 @@
-import { isLoopback } from '../../../util/address.ts';
+import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import { formatDuration } from '../../../util/format.ts';
-import { parseUrlHost } from '../../commands/endpoint.ts';
+import { formatDay } from '../../../util/time.ts';
 import type { Levels } from '../../metrics/registry.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { Facts } from '../../view/facts.ts';
 import { type Check, type CheckFinding, listUnmeasured, sharedRemedies } from '../check.ts';
-import { findPeerCertificate, formatDay } from './certificate-faults.ts';
+import { findPeerCertificate } from './certificate-faults.ts';
 
 const daySeconds = 86_400;
 
