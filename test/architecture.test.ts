@@ -46,7 +46,7 @@ describe('this project', () => {
   test('has unique export names', () => expect(problems(findDuplicateExports(sources))).toEqual([]));
   test('wraps its comments', () => expect(problems(findLongComments(sources))).toEqual([]));
   test('has small files', () => expect(problems(findLongFiles(sources))).toEqual([]));
-  test('names a file that exists in each relative import', () => {
+  test('resolves every relative import to an existing file', () => {
     const missing = Object.entries(sources).flatMap(([path, text]) =>
       listImports(text)
         .filter((specifier) => specifier.startsWith('.'))
@@ -114,7 +114,7 @@ describe('layers', () => {
   });
 
   test.each(['model', 'system', 'report', 'daemon', 'loop', 'text', 'collector', 'diagnostics'])(
-    '%s has no screen library',
+    '%s cannot import UI libraries',
     (layer) => {
       for (const name of ['ink', 'react', 'ink-table', 'react/jsx-runtime'])
         expect(check(`src/${layer}/a.ts`, `import { x } from '${name}';`)).toHaveLength(1);
@@ -122,7 +122,7 @@ describe('layers', () => {
     },
   );
 
-  test.each(['ui', 'cli'])('%s can use the screen libraries', (layer) =>
+  test.each(['ui', 'cli'])('%s can import UI libraries', (layer) =>
     expect(check(`src/${layer}/a.tsx`, "import { Text } from 'ink'; import { useState } from 'react';")).toEqual([]),
   );
 });
@@ -195,7 +195,7 @@ test.each([
 );
 
 describe('import cycles', () => {
-  test('of types are found, each once', () => {
+  test('are detected in type imports, once each', () => {
     const cycle = {
       'src/model/c.ts': "import { a } from './a.ts';",
       'src/model/a.ts': "import type { B } from './b.ts';",
@@ -210,7 +210,7 @@ describe('import cycles', () => {
     ]);
   });
 
-  test('of one file are found', () => {
+  test('are detected when a file imports itself', () => {
     expect(findImportCycles({ 'src/ui/a.ts': "export { x } from './a.ts';" })).toHaveLength(1);
   });
 
@@ -253,7 +253,7 @@ test.each(['// ', '/** ', ' * '])('a comment line that starts with "%s" is limit
 });
 
 describe('the lexer', () => {
-  test('sees through what surrounds an import', () => {
+  test('finds imports regardless of the surrounding syntax', () => {
     const text = [
       "const quote = /['\"]/g; const half = total / 2; // it's",
       // biome-ignore lint/suspicious/noTemplateCurlyInString: a template to be lexed

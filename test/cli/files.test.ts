@@ -89,7 +89,7 @@ describe('the screen', () => {
   const options = { session, monitor, endpoints: [], intervalSeconds: 2, recording, actionsDisabledReason: undefined };
   const host = createScreenHost({ ...options, mode: 'live', speed: 1, connect: undefined, config: undefined });
 
-  test('writes the sample as a recording and the screen beside it', async () => {
+  test('exports the sample as a recording, along with the screen contents', async () => {
     expect(await host.writeSample(0, 'screen')).toBe('there is no sample to write yet');
     monitor.push(sampleOf({ seconds: 0, members: { a: {} } }));
     const said = await host.writeSample(0, 'screen');
@@ -115,7 +115,7 @@ describe('the screen', () => {
     ).rejects.toThrow('no diagnostic');
   });
 
-  test('keeps the interval it was given', () => {
+  test('keeps the configured interval', () => {
     host.setInterval(5);
     expect(host.intervalSeconds).toBe(5);
   });

@@ -22,7 +22,7 @@ test.each([['-w', 'json'], ['--write-out', 'json'], ['--write-out=json']])('chec
   expect([code, JSON.parse(stdout).verdict]).toEqual([0, 'healthy']);
 });
 
-describe('the report of check', () => {
+describe('the check report', () => {
   const quorumLost = [...replay('quorum-lost-and-regained'), '--at', '2026-11-21T04:19:35Z'];
 
   test('has at most 12 lines for a healthy cluster, and more with -v', async () => {

@@ -44,7 +44,7 @@ test.each([
   expect(loaded.filter((path) => unwanted.test(path))).toEqual([]);
 });
 
-test('the definitions of Kubernetes are loaded only to show or to encode an object', () => {
+test('Kubernetes schemas are loaded only to show or encode an object', () => {
   const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
   expect(parts.filter((part) => loadedWith(part).some((path) => path.endsWith('definitions.json'))).sort()).toEqual([
     'src/cli/run/encode-object.ts',

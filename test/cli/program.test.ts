@@ -69,7 +69,7 @@ describe('without a terminal', () => {
       expect(stdout).toContain(word);
   });
 
-  test('the version is that of the package', async () => {
+  test('prints the package version', async () => {
     const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
     const { stdout, ...rest } = await runProgram(['--version']);
     expect(rest).toEqual({ code: 0, stderr: '' });
@@ -82,7 +82,7 @@ describe('without a terminal', () => {
     expect(stdout.match(/^\d{4}-\d\d-\d\dT/gm)).toHaveLength(1);
   });
 
-  test('top --replay --at begins at that moment, with the history before it', async () => {
+  test('top --replay --at starts at that time, with earlier history loaded', async () => {
     const all = await runProgram(['top', '-b', '-o', 'ndjson', '--replay', recording]);
     const moments = all.stdout.trimEnd().split('\n');
     const wanted = moments[moments.length >> 1] ?? '';
@@ -91,7 +91,7 @@ describe('without a terminal', () => {
     expect(stdout).toBe(`${wanted}\n`);
   });
 
-  test('top -b -n prints as many blocks, CSV with one header', async () => {
+  test('top -b -n prints n blocks, with a single header for CSV', async () => {
     const { stdout } = await runProgram(['top', '-b', '-n', '3', '-o', 'csv', '--replay', recording]);
     const lines = stdout.trimEnd().split('\n');
     expect(lines).toHaveLength(1 + 3 * 3);
@@ -122,18 +122,18 @@ describe('without a terminal', () => {
 });
 
 describe('check', () => {
-  test('of a recording keeps the schema', async () => {
+  test('uses the same schema for a recording', async () => {
     const { code, stdout } = await runProgram(['check', '-o', 'json', '--replay', recording]);
     expect(checkReportShape(JSON.parse(stdout))).toEqual([]);
     expect([code, JSON.parse(stdout).exitCode]).toEqual([0, 0]);
   });
 
-  test('of a recording ignores missing certificates', async () => {
+  test('ignores missing certificates for a recording', async () => {
     const env = { ETCDCTL_CACERT: '/nope', ETCDCTL_USER: 'root' };
     expect((await runProgram(['check', '--replay', recording], { env })).code).toBe(0);
   });
 
-  test('has thresholds from variables', async () => {
+  test('reads thresholds from environment variables', async () => {
     const env = { FSYNC_LATENCY_SECONDS: '0.0001', MAX_DB_SIZE_BYTES: '1000' };
     const { code, stdout } = await runProgram(['check', '--replay', recording, '-o', 'json'], { env });
     expect(code).toBe(1);
@@ -158,7 +158,7 @@ describe('check', () => {
     expect({ code, ...JSON.parse(stdout) }).toMatchObject({ code: 1, exitCode: 1, verdict: 'unknown' });
   });
 
-  test('names the addresses of the members, and what is known of the release behind them', async () => {
+  test('reports member addresses and what is known about their release', async () => {
     const { stdout } = await runProgram(['check', '-v', '--replay', recording]);
     expect(stdout).toMatch(/\nMEMBERS\n.*\nADDRESSES\n\S+ +peer http.*\nADVISORIES\n/s);
     expect(stdout).not.toContain('FINDINGS');
@@ -166,7 +166,7 @@ describe('check', () => {
     expect(stdout).toContain(`peer ${members[0].peerUrls[0]}, client ${members[0].clientUrls[0]}`);
   });
 
-  test('that reaches nobody is exit code 3 and says why', async () => {
+  test('exits with 3 and a reason if no member is reachable', async () => {
     const { code, stdout } = await runProgram(['check', '--window', '0.5', ...nowhere]);
     expect(code).toBe(3);
     expect(stdout).toMatch(/^UNKNOWN/);
@@ -178,7 +178,7 @@ describe('check', () => {
     expect(checkReportShape(JSON.parse(json.stdout))).toEqual([]);
   });
 
-  describe('against a port that accepts and never answers', () => {
+  describe('against a port that accepts connections but never responds', () => {
     let server: Server;
     beforeAll(
       () =>
@@ -188,7 +188,7 @@ describe('check', () => {
     );
     afterAll(() => void server.close());
 
-    test('ends by itself', async () => {
+    test('exits without hanging', async () => {
       const address = server.address();
       const port = typeof address === 'object' ? address?.port : undefined;
       const { code } = await runProgram([
@@ -210,7 +210,7 @@ describe('check', () => {
     expect(stderr).toMatch(/^etcdoc: all members are unreachable: http:\/\/127\.0\.0\.1:1: .*\n$/);
   });
 
-  test('lets Ctrl-C end diagnose while it waits for an answer', async () => {
+  test('Ctrl-C interrupts diagnose while it waits for a response', async () => {
     const silent = await startSilentTcp();
     onTestFinished(() => silent.close());
     const interrupt = new AbortController();
@@ -234,7 +234,7 @@ describe('env', () => {
     );
   });
 
-  test('exports nothing where nothing was given or found', async () => {
+  test('exports nothing if nothing was configured or discovered', async () => {
     // An etcd on this machine speaks no TLS without certificates.
     const { stderr, ...ended } = await runProgram(['env', '--insecure-skip-tls-verify']);
     expect(ended).toEqual({ code: 3, stdout: '' });
@@ -259,7 +259,7 @@ describe('env', () => {
     );
   });
 
-  test('does not wait for the command timeout where a server accepts and never answers', async () => {
+  test('does not wait for the command timeout if a server accepts but never responds', async () => {
     const silent = await startSilentTcp();
     try {
       const { stdout } = await runProgram(['env', '--endpoints', silent.url, '--command-timeout', '1h']);
@@ -291,7 +291,7 @@ describe('record', () => {
 });
 
 describe('completion', () => {
-  test('for bash is a script that completes commands, flags and ids', async () => {
+  test('completes commands, flags and ids in bash', async () => {
     const { stdout } = await runProgram(['completion', 'bash']);
     const complete = (...words: string[]) =>
       spawnSync(
@@ -311,7 +311,7 @@ describe('completion', () => {
     expect(complete('etcdoc', 'check', '--insec')).toEqual(['--insecure-skip-tls-verify']);
   });
 
-  test.each(['zsh', 'fish'])('for %s names every command', async (shell) => {
+  test.each(['zsh', 'fish'])('lists every command for %s', async (shell) => {
     const { code, stdout } = await runProgram(['completion', shell]);
     expect(code).toBe(0);
     for (const word of ['top', 'check', 'diagnose', 'record', 'completion', 'hashkv', 'discovery-srv'])

@@ -25,7 +25,7 @@ const cache = join(root, '.cache', 'program');
 const emptyHost = join(root, '.cache', 'empty-host');
 const hour = 3_600_000;
 
-/** ★ The forms that the program comes in, each one file. */
+/** The forms that the program comes in, each one file. */
 const forms = {
   executable: (outfile: string, version: Plugin) => buildExecutable(outfile, undefined, [version]),
   'short-timings': (outfile: string, version: Plugin) =>

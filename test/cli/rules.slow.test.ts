@@ -28,14 +28,14 @@ const findings = async (rules: string, name: string) => {
 };
 
 describe('check --rules', () => {
-  test('legacy says at once that there is no leader', async () => {
+  test('legacy reports a missing leader immediately', async () => {
     const { code, findings: said } = await findings('legacy', 'incidents/lost-quorum');
     expect(code).toBe(1);
     expect(said).toContainEqual(
       expect.objectContaining({ check: 'no-leader', severity: 'critical', source: 'Go etcdoc Leader Status' }),
     );
   });
-  test('mixin waits as Prometheus would, and says for how long', async () => {
+  test('mixin waits as Prometheus would, and reports the duration', async () => {
     const { code, findings: said } = await findings('mixin', 'incidents/lost-quorum');
     expect(code).toBe(0);
     const leader = said.find(({ source }) => source === 'etcd mixin etcdNoLeader');
@@ -54,7 +54,7 @@ describe('check --rules', () => {
       ],
     });
   });
-  test('a set that does not exist', async () => {
+  test('rejects an unknown rule set', async () => {
     const { code, stderr } = await runProgram(['check', '--rules', 'mixins']);
     expect([code, stderr]).toEqual([2, 'etcdoc: --rules: unknown value mixins: did you mean mixin?\n']);
   });

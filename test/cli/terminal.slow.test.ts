@@ -7,7 +7,7 @@ import { programCommand, runProgram } from './program.ts';
 
 const nobody = ['--user', 'root', '--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 
-test('a password is asked for on the terminal and never shown', async () => {
+test('prompts for a password without echoing it', async () => {
   const terminal = await openProgram(['check', ...nobody], { rows: 60 });
   try {
     await terminal.until((screen) => screen.includes('Password for root:'), 'the prompt');
@@ -45,7 +45,7 @@ test('an invalid configuration closes the UI and is reported on the normal scree
   }
 });
 
-test('top -n leaves the screen by itself with the exit code of what it saw', async () => {
+test('top -n closes the UI and exits with the code for the observed health', async () => {
   const args = ['top', '-n', '1', '-d', '0.5', '--endpoints', 'http://127.0.0.1:1'];
   const terminal = await openProgram(args);
   try {

@@ -54,7 +54,7 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([page?.close(), member?.close()]));
 
-test.each(Object.entries(answers))('no sample holds the query of a metrics URL whose page %s', async (_, how) => {
+test.each(Object.entries(answers))('samples omit the query string of a metrics URL whose page %s', async (_, how) => {
   answer = how;
   for (const endpoints of [[member.url], []]) {
     const metricsUrls = [`${page.url}${path}`, `${page.url}/metrics?other=${secret}`];
@@ -139,7 +139,7 @@ test.each([
   [normalizeEndpoint, `http://user:${secret}@host:99999`],
   [normalizeEndpoint, `user:${secret}@host:99999`],
   [normalizeEndpoint, `unix://user:${secret}@host`],
-])('%o says what is wrong with %s without its secret', (normalise, url) => {
+])('%o reports the problem with %s without leaking its secret', (normalise, url) => {
   const read = () =>
     normalise === normalizeEndpoint ? normalizeEndpoint(url, true, 'here') : normalizeMetricsUrl(url, 'here');
   expect(read).toThrow(new RegExp(`^here: (?!.*${secret})`));

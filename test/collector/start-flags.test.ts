@@ -6,7 +6,7 @@ import { memberOf, pageAfter } from '../model/samples.ts';
 const pageOf = (...flags: readonly string[]) => JSON.stringify({ cmdline: ['etcd', ...flags], memstats: {} });
 const own = '--advertise-client-urls=https://a:2379';
 
-test('only the numbers and the switch are taken from a command line', () => {
+test('extracts only the numeric and boolean flags from a command line', () => {
   const flags = [
     own,
     '--heartbeat-interval',
@@ -31,14 +31,14 @@ test.each([
   '<html>',
   'null',
   '{"cmdline":7}',
-])('nothing is known from %s', (page) => expect(parseStartFlags(page)).toBeUndefined());
+])('extracts no flags from %s', (page) => expect(parseStartFlags(page)).toBeUndefined());
 
 function member(name: string, connectedMono: number, endpoint = `https://${name}:2379`): MemberSample {
   const sample = memberOf(name, { page: pageAfter(0), status: { connectedMono } }, 0);
   return { ...sample, endpoint, metrics: sample.metrics && { ...sample.metrics, from: `${endpoint}/metrics` } };
 }
 
-test('the page is read once for each connection, and never at an address of several members', async () => {
+test('fetches /debug/vars once per connection, and never from a shared address', async () => {
   const asked: string[] = [];
   const withFlags = createStartFlags(async (url) => pageOf(own, `--heartbeat-interval=${asked.push(url)}`));
   const heartbeat = async (connectedMono: number) =>

@@ -15,7 +15,7 @@ test('the same configuration has no changes', () => {
   expect(diffConfigs(old, structuredClone(old))).toEqual({ applied: [], deferred: [] });
 });
 
-test('a line of the config file that has only moved is no change', () => {
+test('moving a line in the config file is not a change', () => {
   expect(diffConfigs(old, withSetting('certFrom'))).toEqual({ applied: [], deferred: [] });
 });
 

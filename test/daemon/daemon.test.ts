@@ -103,14 +103,14 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
     expect(getHealthStatus(state)).toBe('healthy');
   });
 
-  test('raises the alert when the host has run for three minutes', () => {
+  test('raises the alert once host uptime reaches three minutes', () => {
     const { addSample } = daemonBesideC({}, undefined, 20);
     expect(addSample(nobodyAt(0))).not.toContainEqual(alarm);
     expect(addSample(nobodyAt(150))).not.toContainEqual(alarm);
     expect(addSample(nobodyAt(165))).toContainEqual(alarm);
   });
 
-  test('waits no more once etcd has answered', () => {
+  test('stops waiting once etcd has responded', () => {
     const { addSample } = daemonBesideC({}, undefined, 20);
     addSample(threeAt(0));
     expect(addSample(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
@@ -122,7 +122,7 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
 });
 
 describe('a daemon', () => {
-  test('reports with its first sample, and knows its local member', () => {
+  test('reports on its first sample and identifies its local member', () => {
     const { addSample, state } = daemonBesideC();
     expect(getHealthStatus(state)).toBe('initializing');
     expect(addSample(threeAt(0))).toEqual(['heartbeat healthy']);
@@ -143,7 +143,7 @@ describe('a daemon', () => {
     expect(getHealthStatus(state)).toBe('healthy');
   });
 
-  test('whose loop hangs reports that, repeats it, and ends it with the next sample', () => {
+  test('raises and repeats an alert while its loop hangs, and resolves it on the next sample', () => {
     const { addSample, wait, state } = daemonBesideC();
     addSample(threeAt(0));
     expect(wait(45)).toEqual([]);
@@ -162,7 +162,7 @@ describe('a daemon', () => {
     expect(getHealthStatus(state)).toBe('stale');
   });
 
-  test('leaves the alerts of the cluster to the daemon of the lowest id, but shows and counts them', () => {
+  test('leaves cluster alerts to the lowest-id daemon, but still shows and counts them', () => {
     const { addSample, state } = daemonBesideC({}, { probe: () => undefined, isAlive: () => true });
     addSample(threeAt(0));
     expect(addSample(threeAt(15, full))).toEqual([]);
@@ -170,7 +170,7 @@ describe('a daemon', () => {
     expect(state.totals.alerts.get('alarm-nospace critical')).toBe(1);
   });
 
-  test('of scope cluster reports everything', () => {
+  test('reports all alerts when scope is cluster', () => {
     const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
     addSample(threeAt(0));
     expect(addSample(threeAt(15, full))).toContain('raised alarm-nospace cluster');
@@ -196,7 +196,7 @@ describe('a daemon', () => {
     expect(after.filter((line) => line.includes('alarm-nospace'))).toEqual([]);
   });
 
-  test('warns of the metrics of its own member that cannot be read, and of no others', () => {
+  test('warns about unreadable metrics only for its local member', () => {
     const { addSample } = daemonBesideC({ scope: 'cluster' });
     const lines: string[] = [];
     for (let seconds = 0; seconds <= 60; seconds += 15)
@@ -205,7 +205,7 @@ describe('a daemon', () => {
     expect(addSample(threeAt(75, { b: { page: false } }, { interval: 15 }))).toEqual(['cleared metrics-unavailable c']);
   });
 
-  test('counts polls that failed, but not the metrics that a distribution keeps to the host', () => {
+  test('counts failed polls, except for metrics that a distribution serves only locally', () => {
     const { addSample, state } = daemonBesideC();
     addSample(threeAt(0, { a: { page: false }, b: 'down' }));
     expect([...state.totals.scrapeErrors]).toEqual([['refused', 1]]);

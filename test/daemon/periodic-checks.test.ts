@@ -5,7 +5,7 @@ import { startPeriodicChecks } from '../../src/daemon/run.ts';
 
 afterEach(() => vi.useRealTimers());
 
-test('each file that cannot be used is reported once, and again when it has been usable in between', () => {
+test('reports an unusable file once, and again if it fails after recovering', () => {
   vi.useFakeTimers();
   const said: string[] = [];
   const now: { ofListener: string[]; ofPeers?: string; notices: string[] | undefined } = {

@@ -19,11 +19,11 @@ function reports(reportEvery: string | undefined, seconds: readonly number[], c:
 }
 const times = (...of: Parameters<typeof reports>): number[] => reports(...of).map(({ at }) => at);
 
-test('a report comes with the second sample, when there are rates, and then at the configured interval', () => {
+test('reports on the second sample, once rates exist, and then at the configured interval', () => {
   expect(times('30', [0, 15, 30, 45, 60, 75])).toEqual([15, 45, 75]);
 });
 
-test('a sample that is a little early has the report that is due', () => {
+test('a slightly early sample still triggers the due report', () => {
   expect(times('30', [0, 15, 30, 44.9, 60, 74])).toEqual([15, 44.9, 74]);
 });
 
@@ -31,7 +31,7 @@ test('there is no report unless it is configured', () => {
   expect(times(undefined, [0, 15, 30, 45])).toEqual([]);
 });
 
-test('it holds the lines and the verdict of check', () => {
+test('the report contains the output and verdict of check', () => {
   const [{ entry } = { entry: undefined }] = reports('30', [0, 15], 'down');
   expect(entry).toMatchObject({ msg: 'ETCD_REPORT', level: 'info', fields: { verdict: 'unhealthy' } });
   expect(entry?.lines?.join('\n')).toMatch(/^UNHEALTHY: 1 critical.*\bmember-down\b/s);

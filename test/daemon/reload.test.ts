@@ -32,20 +32,20 @@ async function changesAfter(file: string, work: () => void): Promise<number> {
   return changes;
 }
 
-test('a file that is written again is one change', async () => {
+test('rewriting a file triggers one change', async () => {
   const file = join(folder, 'plain.yaml');
   writeFileSync(file, 'serve: {}\n');
   expect(await changesAfter(file, () => writeFileSync(file, 'serve: { repeat: 1m }\n'))).toBe(1);
 });
 
-test('a file that is replaced by renaming is one change', async () => {
+test('replacing a file by rename triggers one change', async () => {
   const file = join(folder, 'renamed.yaml');
   writeFileSync(file, 'a');
   writeFileSync(`${file}.new`, 'b');
   expect(await changesAfter(file, () => renameSync(`${file}.new`, file))).toBe(1);
 });
 
-test('a file of a mounted ConfigMap, whose folder is a link that is replaced, is one change', async () => {
+test("a mounted ConfigMap's symlink swap triggers one change", async () => {
   for (const [version, text] of [
     ['..1', 'a'],
     ['..2', 'b'],
@@ -63,14 +63,14 @@ test('a file of a mounted ConfigMap, whose folder is a link that is replaced, is
   expect(await changesAfter(file, swap)).toBe(1);
 });
 
-test('a file that appears or disappears is one change', async () => {
+test('creating or deleting a file triggers one change', async () => {
   const file = join(folder, 'comes.yaml');
   expect(await changesAfter(file, () => writeFileSync(file, 'a'))).toBe(1);
   close();
   expect(await changesAfter(file, () => unlinkSync(file))).toBe(1);
 });
 
-test('all calls that come during a run lead to one more run after it', async () => {
+test('calls during a run coalesce into one follow-up run', async () => {
   const begun: string[] = [];
   const ends: (() => void)[] = [];
   const call = coalesceCalls((why) => {

@@ -95,7 +95,7 @@ describe('an invalid configuration prints one line and exits with 2', () => {
     expect(ended.stderr.trimEnd()).not.toContain('\n');
   });
 
-  test('a port that is taken', async () => {
+  test('a port in use', async () => {
     const holder = await listen(createServer());
     const ended = await runProgram(['serve', ...nowhere, '--listen', `127.0.0.1:${holder.port}`]);
     await holder.close();
@@ -105,7 +105,7 @@ describe('an invalid configuration prints one line and exits with 2', () => {
 });
 
 describe('with no etcd at all the daemon', () => {
-  test('runs on, reports the endpoint that does not answer, and ends with 0 on SIGTERM', async () => {
+  test('keeps running, reports the unresponsive endpoint and exits with 0 on SIGTERM', async () => {
     // The status becomes stale after two intervals without a response.
     const daemon = await start(['--endpoints', 'http://127.0.0.1:1', '--interval', '30']);
     const alert = await daemon.until('the alert', ({ check }) => check === 'endpoint-down');
@@ -124,7 +124,7 @@ describe('with no etcd at all the daemon', () => {
     expect(daemon.stderr()).toBe('');
   });
 
-  test('ends on SIGINT too, and sends heartbeats at their own interval', async () => {
+  test('exits on SIGINT too, and sends heartbeats at their own interval', async () => {
     const daemon = await start(nowhere, { ETCDOC_HEARTBEAT: '1s' });
     await daemon.until('two heartbeats', () => daemon.lines.filter(({ msg }) => msg === 'ETCD_HEARTBEAT').length >= 2);
     expect(await daemon.stop('SIGINT')).toBe(0);
@@ -132,7 +132,7 @@ describe('with no etcd at all the daemon', () => {
 });
 
 describe('the configuration', () => {
-  test('is read again when its file is replaced, and on SIGHUP; a bad one is reported and changes nothing', async () => {
+  test('reloads on file replacement and SIGHUP, and is reported and ignored if invalid', async () => {
     const config = file('reloaded.yaml', 'serve: { repeat: 5m }\n');
     const daemon = await start([...nowhere, '--config', config]);
     const news = (part: string) =>
@@ -163,7 +163,7 @@ describe('the configuration', () => {
     expect(await daemon.stop()).toBe(0);
   });
 
-  test('may name another cluster: the daemon connects to it', async () => {
+  test('can switch the daemon to another cluster', async () => {
     const config = file('moved.yaml', 'etcd: { endpoints: "http://127.0.0.1:1" }\n');
     const daemon = await start(['--interval', '0.5', '--config', config]);
     await daemon.until('the alert', ({ message }) =>

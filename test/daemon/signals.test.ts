@@ -20,8 +20,8 @@ function told() {
   return { calls, handlers: { reload: () => void calls.push('reload'), stop: () => void calls.push('end') } };
 }
 
-describe('a signal of the daemon', () => {
-  test('that comes during the start does not end it: a SIGHUP takes effect after the start', () => {
+describe('a signal to the daemon', () => {
+  test('does not abort startup: SIGHUP is deferred until startup completes', () => {
     const { calls, handlers } = told();
     const started = installSignalHandlers();
     process.emit('SIGHUP', 'SIGHUP');

@@ -109,7 +109,7 @@ describe('the exit reason', () => {
   });
 });
 
-test('disk stalls are the newest 20 since the start of the member', async () => {
+test('keeps the latest 20 disk stalls since the member started', async () => {
   const log = Array.from({ length: 30 }, (_, at) => line(300 - 10 * at, 'warn', 'slow fdatasync', { took: `${at}s` }));
   const readStalls = async (uptimeSeconds: number) => {
     const set = setOf({

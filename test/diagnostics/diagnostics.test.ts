@@ -15,7 +15,7 @@ const view = healthyView();
 const withLearner = lastView(() => ({ a: {}, b: {}, d: { learner: true } }));
 
 describe('every diagnostic', () => {
-  test.each(diagnostics)('$id ends with one result although a member never answers', async (diagnostic) => {
+  test.each(diagnostics)('$id yields one result even if a member never responds', async (diagnostic) => {
     const { result } = await runAll(diagnostic, fakeContext(view, { b: { never: true } }));
     expect(result?.id).toBe(diagnostic.id);
   });
@@ -30,7 +30,7 @@ describe('every diagnostic', () => {
   );
 
   test.each([healthDiagnostic, hashKvDiagnostic, networkDiagnostic])(
-    '$id ends without a result when it is cancelled',
+    '$id yields no result when canceled',
     async (diagnostic) => {
       const context = { ...fakeContext(view, { a: { never: true } }), deadlineMs: 600_000 };
       const running = runAll(diagnostic, context);
@@ -39,7 +39,7 @@ describe('every diagnostic', () => {
     },
   );
 
-  test('has JSON for data', async () => {
+  test('returns JSON-serializable data', async () => {
     for (const diagnostic of diagnostics) {
       const { result } = await runAll(diagnostic, fakeContext(view, { c: { error: 'refused' } }));
       expect(() => JSON.stringify(result)).not.toThrow();
@@ -60,13 +60,13 @@ test('does not query a member known only by its metrics page', async () => {
 });
 
 describe('health', () => {
-  test('is ok when all answer both ways', async () => {
+  test('is ok when all members respond to both kinds of read', async () => {
     const { result } = await runAll(healthDiagnostic, fakeContext(view));
     expect(result).toMatchObject({ verdict: 'ok', notes: [] });
     expect(result?.table?.rows).toHaveLength(3);
   });
 
-  test('tells an alarm from Status and a missing quorum from a missing member', async () => {
+  test('reports an alarm from Status and distinguishes quorum loss from a missing member', async () => {
     const { result } = await runAll(
       healthDiagnostic,
       fakeContext(view, {
@@ -97,7 +97,7 @@ describe('health', () => {
     });
   });
 
-  test('does not ask a learner through the leader', async () => {
+  test('sends no linearizable read to a learner', async () => {
     const { result } = await runAll(
       healthDiagnostic,
       fakeContext(withLearner, { d: { linearizableError: 'not for learners' } }),
@@ -134,7 +134,7 @@ describe('hashkv', () => {
     expect(result?.notes.join()).toContain('compaction');
   });
 
-  test('says who could not be compared, and leaves learners out', async () => {
+  test('lists members that could not be compared and skips learners', async () => {
     const context = fakeContext(withLearner, { b: { never: true } });
     const { result } = await runAll(hashKvDiagnostic, context);
     expect(result).toMatchObject({
@@ -181,14 +181,14 @@ describe('network', () => {
     expect(result?.table?.rows[0]?.slice(5)).toEqual(['', '1 ms', '-']);
   });
 
-  test('is no worse where reads need a user', async () => {
+  test('is not degraded when reads require authentication', async () => {
     const [a, b, c] = [{ readsLocked: true }, { readsLocked: true }, { readsLocked: true }];
     const { result } = await runAll(networkDiagnostic, fakeContext(rtt(0.001), { a, b, c }));
     expect(result?.verdict).toBe('ok');
     expect(result?.table?.rows.map((row) => row[4])).toEqual(['-', '-', '-']);
   });
 
-  test('is critical when a member does not answer', async () => {
+  test('is critical when a member does not respond', async () => {
     const { result } = await runAll(networkDiagnostic, fakeContext(view, { c: { never: true } }));
     expect(result).toMatchObject({ verdict: 'critical', summary: 'c did not respond to every call' });
   });

@@ -57,7 +57,7 @@ test('assesses a dedicated WAL disk and also reports the data disk', () => {
   expect(notes).toContainEqual(expect.stringMatching(/^sdb: 300 writes\/s/));
 });
 
-test('a disk without writes is not called fast', () => {
+test('does not report a disk without writes as fast', () => {
   const layers = [{ label: 'sda2', ...busy, writesPerSecond: 0 }];
   expect(conclude({ layers, writers: [] })).toMatchObject({
     verdict: 'unknown',
@@ -70,7 +70,7 @@ test('uses configured thresholds', () => {
   expect(conclude({ view }).verdict).toBe('ok');
 });
 
-test('the counters of the kernel become times and rates', () => {
+test('converts kernel counters to latencies and rates', () => {
   const root = mkdtempSync(join(tmpdir(), 'etcdoc-diskstats-'));
   mkdirSync(join(root, 'proc'));
   const read = (line: string) => {
@@ -90,7 +90,7 @@ test('the counters of the kernel become times and rates', () => {
   });
 });
 
-test('without a data directory nothing is watched, and it says so', async () => {
+test('reports that nothing is measured without a data directory', async () => {
   expect((await runAll(diskDiagnostic, fakeContext(healthyView()))).result).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringContaining('data directory was not found'),

@@ -24,13 +24,13 @@ test('groups rejections by error, user and resource, with the client-facing mess
   ]);
 });
 
-test('a token is not kept', () => {
+test('does not retain tokens', () => {
   expect(refusalsIn({ msg: 'invalid auth token', token: 'secret.1' })).toEqual([
     { message: 'etcdserver: invalid auth token', count: 1 },
   ]);
 });
 
-test('a lease that etcd revokes twice, and a full database, are no fault of a client', () => {
+test('does not blame a client for a twice-revoked lease or a full database', () => {
   const twice = applied('header:<ID:1 > lease_revoke:<id:4d>', 'lease not found');
   expect(refusalsIn(twice, applied(put, 'etcdserver: no space'))).toEqual([]);
 });

@@ -120,7 +120,7 @@ describe('the exit reason', () => {
   });
 });
 
-test('errors without a name are counted, and each is shown', async () => {
+test('counts and shows each unclassified error', async () => {
   const broken = (peer: string) =>
     `${ago(90).replace('T', ' ').slice(0, -1)} E | rafthttp: failed to read ${peer} on stream Message (unexpected EOF)`;
   const disk = ofEtcd('"msg":"failed to purge","error":"input/output error"', 'error');
@@ -133,7 +133,7 @@ test('errors without a name are counted, and each is shown', async () => {
   expect(await run([disk])).toMatchObject({ verdict: 'warning', summary: 'other error once' });
 });
 
-test('a client that hangs up was not refused', async () => {
+test('a client disconnect is not a rejection', async () => {
   const error = 'read tcp 127.0.0.1:2379->127.0.0.1:45176: read: connection reset by peer';
   const line = ofEtcd(`"msg":"rejected connection on client endpoint","error":"${error}"`, 'warn');
   expect(await run([line])).toMatchObject({ verdict: 'ok' });
@@ -149,14 +149,14 @@ test('labels a full-keyspace read and gives the version-specific reason for an u
   expect(result?.notes.join()).toMatch(/for more than 300 ms\./);
 });
 
-describe('slow requests of the API server', () => {
+describe('slow API server requests', () => {
   const trace = (seconds: number, name: string, ms: number) =>
     `${ago(seconds)} stderr F I1222 07:19:19.631000 1 trace.go:236] Trace[7]: ${name} (22-Dec-2026 07:19:17.131) (total time: ${ms}ms):`;
   const list = '"List" url:/api/v1/pods,user-agent:shop-operator/v0.0.0 (linux/amd64) kubernetes/$Format,verb:LIST';
   const lines = [trace(80, list, 900), trace(70, '"List etcd3" key:/pods,limit:0', 2000), trace(70, list, 2500)];
   const apiServer = [{ verb: 'List', resource: 'pods', client: 'shop-operator', count: 2, longestSeconds: 2.5 }];
 
-  test('are read from a file that has no line of etcd', async () => {
+  test('are read from a file without etcd lines', async () => {
     expect(await run(lines)).toMatchObject({
       verdict: 'warning',
       summary: 'slow API server request 2 times, longest 2.5 s',
@@ -164,7 +164,7 @@ describe('slow requests of the API server', () => {
     });
   });
 
-  test('are found on the host, of the last day, and name the client', async () => {
+  test('are found on the host for the last day and identify the client', async () => {
     const log = join(root, '/var/log/pods/kube-system_kube-apiserver-cp-1_0b/kube-apiserver/0.log');
     write(log, `${[trace(48 * 3600, list, 9000), ...lines].join('\n')}\n`);
     expect(await run()).toMatchObject({ verdict: 'warning', data: { apiServer } });

@@ -13,7 +13,7 @@ test.each([
   [said(103, 'failed to send database snapshot', {}, 'warn'), /^snapshot transfer failed once/],
   [slow(400), /^slow read index 3 times/],
   [defrag(400), /^slow read index 3 times$/],
-])('a cause ranks above effects of the same time: %s', async (cause, summary) => {
+])('a cause ranks above its concurrent effects: %s', async (cause, summary) => {
   expect((await diagnosed(waits + cause)).summary).toMatch(summary);
 });
 

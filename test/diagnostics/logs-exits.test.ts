@@ -38,7 +38,7 @@ describe('systemd output', () => {
   });
 
   test.each(['etcd-backup', 'etcdoc', 'docker', 'backup-etcd', 'rke2-server'])(
-    'of %s is not about etcd',
+    'for %s is not attributed to etcd',
     async (name) => {
       const log = etcd(0) + unit(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);
       expect(await diagnosed(log)).toMatchObject({ verdict: 'ok', table: { rows: [] } });
@@ -50,18 +50,18 @@ describe('systemd output', () => {
     expect((await diagnosed(log)).verdict).toBe('ok');
   });
 
-  test('is read without anything around it', async () => {
+  test('is parsed without a log prefix', async () => {
     expect(await rows(`${quiet(0)}etcd.service: ${result('oom-kill')}\n`)).toEqual(['OOM killed 1']);
   });
 
-  test('of its restart counter is a warning when that is high', async () => {
+  test('raises a warning for a high restart counter', async () => {
     const counted = (count: number) =>
       diagnosed(etcd(0) + unit(1, [`Scheduled restart job, restart counter is at ${count}.`]));
     expect((await counted(1)).verdict).toBe('ok');
     expect(await counted(57)).toMatchObject({ verdict: 'warning', summary: "systemd's restart counter is at 57" });
   });
 
-  test('of lines that were dropped is added up', async () => {
+  test('has its dropped-line counts summed', async () => {
     const dropped = (count: number, name: string) =>
       by('systemd-journald[2]', 1, `Suppressed ${count} messages from ${name}.service`);
     expect(
@@ -87,7 +87,7 @@ describe('an exit counts once', () => {
     });
   });
 
-  test('when etcd takes its time to stop', async () => {
+  test('when etcd is slow to stop', async () => {
     expect(
       await rows(etcd(0, said(0, 'received signal; shutting down')) + unit(8, ['Deactivated successfully.'])),
     ).toEqual(['stopped 1']);
@@ -120,7 +120,7 @@ describe('a log that ends with etcd exiting', () => {
     expect((await diagnosed(stop(5) + start(9))).verdict).toBe('ok');
   });
 
-  test('is critical however long the other members go on', async () => {
+  test('is critical however long other members keep logging', async () => {
     const files = { 'etcd-1.log': said(0, 'gone', {}, 'fatal'), 'etcd-2.log': quiet(9000) };
     expect(await diagnosed(files)).toMatchObject({
       verdict: 'critical',
@@ -132,7 +132,7 @@ describe('a log that ends with etcd exiting', () => {
 describe('starts', () => {
   const day = 86_400;
 
-  test('are a finding where four come within half an hour, however long the log is', async () => {
+  test('are a finding if four occur within 30 minutes, regardless of log length', async () => {
     const log = [0, day, day + 300, day + 600, day + 900, 9 * day].map((seconds) => start(seconds)).join('');
     expect(await diagnosed(log)).toMatchObject({
       verdict: 'warning',
@@ -146,21 +146,21 @@ describe('starts', () => {
     ['their pods', five.map((one) => `[pod/etcd-${one}/etcd] ${start(one)}`).join('')],
     ['their names', five.map((one) => start(one, `m${one}`)).join('')],
     ['their files', Object.fromEntries(five.map((one) => [`etcd-${one}.log`, start(one)]))],
-  ])('of members that are told apart by %s are not', async (_, log) => {
+  ])('are not a finding across members distinguished by %s', async (_, log) => {
     expect((await diagnosed(log)).verdict).toBe('ok');
   });
 
   test.each([
     ['kubelet', (one: number) => `kube-system_etcd-cp-1_0a/etcd/${one}.log`],
     ['logrotate', (one: number) => `etcd.log.${one}`],
-  ])('in the files of %s are those of one member', async (_, name) => {
+  ])('in the files of %s are attributed to one member', async (_, name) => {
     const files = Object.fromEntries(five.map((one) => [name(one), start(one)]));
     expect((await diagnosed(files)).summary).toBe('etcd started 5 times within 4s');
   });
 });
 
-describe('a log of several members', () => {
-  test('says whose lines they are', async () => {
+describe('a multi-member log', () => {
+  test('attributes lines to members', async () => {
     const files = {
       'a.log': start(0, 'm1') + slow(1),
       'b.log': start(0, 'm2') + slow(1) + slow(2),
@@ -170,7 +170,7 @@ describe('a log of several members', () => {
     expect((await rows(files))?.slice(0, 3)).toEqual(['slow fdatasync 3', '  on m2 2', '  on m1 1']);
   });
 
-  test('does not guess where they are merged without names', async () => {
+  test('does not guess the member for merged lines without names', async () => {
     const log = Array.from({ length: 60 }, (_, index) => said(index, 'tick', { 'local-member-id': `a${index % 3}` }));
     const { summary, notes } = await diagnosed(log.join('') + slow(60));
     expect(summary).toBe('slow fdatasync once, longest 2 s');

@@ -29,7 +29,7 @@ describe('a bundle', () => {
     ['a directory', files],
     ['a tar', { 'etcd.tgz': compressWith('gzip', createArchive('tar', files)) }],
     ['a zip', { 'etcd.zip': createArchive('zip', files) }],
-  ])('as %s has the lines of etcd read, and the rest passed over', async (_, bundle) => {
+  ])('as %s yields the etcd lines and skips the rest', async (_, bundle) => {
     const { summary, notes } = await diagnosed(bundle);
     expect(summary).toBe('slow fdatasync 2 times, longest 2 s');
     expect(notes.slice(-3)).toEqual([
@@ -45,12 +45,12 @@ describe('a bundle', () => {
     expect(notes[0]).toMatch(/^system\.journal: it is a systemd journal file: .*journalctl --file /);
   });
 
-  test("has etcd's final output read, whatever the file name", async () => {
+  test("includes etcd's final output, regardless of file name", async () => {
     const files = { 'm1.log': quiet(0), 'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n' };
     expect((await diagnosed(files)).summary).toMatch(/^unknown flag --x once on m2\.log; /);
   });
 
-  test('has each file read once, by whatever links', async () => {
+  test('reads each file once, even through multiple links', async () => {
     const directory = directoryOf({ 'a.log': slow(0) });
     symlinkSync('a.log', join(directory, 'b.log'));
     symlinkSync('.', join(directory, 'again'));
@@ -73,7 +73,7 @@ test.each([
 describe.each([logsDiagnostic, clientsDiagnostic])('$id does not treat a lack of findings as healthy', (diagnostic) => {
   const cut = `${slow(1).slice(0, 50)}\n`;
 
-  test('where lines were not understood', async () => {
+  test('if some lines could not be parsed', async () => {
     const { verdict, notes, data } = await diagnosed(quiet(0) + cut + quiet(2) + cut + quiet(3), {}, diagnostic);
     expect(verdict).toBe('unknown');
     expect(notes[0]).toMatch(/^Not counted: 2 lines from etcd, starting at line 2 of a\.log, truncated: /);
@@ -83,7 +83,7 @@ describe.each([logsDiagnostic, clientsDiagnostic])('$id does not treat a lack of
     });
   });
 
-  test('where a file ends too early', async () => {
+  test('if a file is truncated', async () => {
     const files = { 'a.gz': compressWith('gzip', quiet(0).repeat(9)).subarray(0, -4) };
     expect(await diagnosed(files, {}, diagnostic)).toMatchObject({
       verdict: 'unknown',
@@ -97,7 +97,7 @@ describe.each([logsDiagnostic, clientsDiagnostic])('$id does not treat a lack of
   });
 });
 
-test('half a last line is harmless only while the file is being written', async () => {
+test('a partial last line is harmless only while the file is being written', async () => {
   const file = join(directoryOf({ 'a.log': quiet(0) + slow(1).slice(0, 50) }), 'a.log');
   expect((await run(file))?.verdict).toBe('ok');
   utimesSync(file, 1e9, 1e9);
@@ -115,7 +115,7 @@ describe('--since', () => {
     );
   });
 
-  test('says so when all lines are older than its moment', async () => {
+  test('reports when all lines are older than the cutoff', async () => {
     expect(await diagnosed(log, { since: { at: Date.parse(at(9001)) } })).toMatchObject({
       verdict: 'unknown',
       notes: expect.arrayContaining([expect.stringContaining('All 3 lines from etcd are older than that (')]),
@@ -156,9 +156,9 @@ describe('--since', () => {
     ['2026-12-01 10:05', { at: Date.UTC(2026, 11, 1, 10, 5) }],
     ['2026-12-01T10:05:07.5+0530', { at: Date.UTC(2026, 11, 1, 4, 35, 7, 500) }],
     ['@1795234404', { at: 1_795_234_404_000 }],
-  ])('takes %s', (text, meant) => expect(asSince('--since')(text)).toEqual(meant));
+  ])('accepts %s', (text, meant) => expect(asSince('--since')(text)).toEqual(meant));
 
-  test.each(['', '0', '-5', 'yesterday', '2026-02-30', '2026-13-01', '2026-12-01T25:00'])('refuses "%s"', (text) =>
+  test.each(['', '0', '-5', 'yesterday', '2026-02-30', '2026-13-01', '2026-12-01T25:00'])('rejects "%s"', (text) =>
     expect(() => asSince('--since')(text)).toThrow(/^--since: /),
   );
 

@@ -37,7 +37,7 @@ const run = async (log: LogSelection = {}, distribution?: DistributionId) => {
 };
 
 describe('the log of a pod', () => {
-  test('is found below the root of the host, and counted by kinds', async () => {
+  test('is found under the host root and counted by kind', async () => {
     write(`${pod}/0.log`, linesOf([fsync('1.3s'), '"msg":"something else"', fsync('2.5s'), fsync('1.1s')]));
     const result = await run({}, 'rke2');
     expect(result).toMatchObject({ verdict: 'warning', summary: 'slow fdatasync 3 times, longest 2.5 s' });
@@ -76,7 +76,7 @@ describe('the log of a pod', () => {
       expect((await run({}, 'rke2'))?.verdict).toBe('ok');
     });
 
-    test('has the compressed file at its limit read from the beginning', async () => {
+    test('reads the compressed file that crosses the limit from its start', async () => {
       write(`${pod}/0.log`, `${filler.slice(0, 64 * 1024 * 1024 - 20)}`);
       const old = write(`${pod}/0.log.1.gz`, gzipSync(linesOf([fsync('9s')])));
       utimesSync(old, Date.now() / 1000 - 60, Date.now() / 1000 - 60);
@@ -104,7 +104,7 @@ test('reports past problems as warnings at most', async () => {
   expect(await run({ files: [now] })).toMatchObject({ verdict: 'critical', summary: 'quota exceeded once' });
 });
 
-test('members are called by their names', async () => {
+test('refers to members by name', async () => {
   const view = healthyView();
   const [member] = view.members;
   const file = write(
@@ -178,17 +178,17 @@ test.each([
   ['lost-leader', readLine('raft2026/12/22 07:46:45 INFO: raft.node: 2e12 lost leader bdae at term 3'), undefined],
   ['data-lost', readLine('panic: tocommit(11) is out of range [lastIndex(9)]'), undefined],
   ['fatal', readLine('panic: runtime error: index out of range'), undefined],
-])('%s is known by its message', (id, line, seconds) => {
+])('recognizes %s by its message', (id, line, seconds) => {
   const pattern = line && matchLogPattern(line);
   expect(pattern?.id).toBe(id);
   expect(pattern && line && extractLoggedSeconds(pattern, line)).toBe(seconds);
 });
 
-test('no two patterns have one id', () => {
+test('pattern ids are unique', () => {
   expect(new Set(logPatterns.map(({ id }) => id)).size).toBe(logPatterns.length);
 });
 
-test('a panic that Go prints once more counts once', async () => {
+test('a panic that Go reprints counts once', async () => {
   const said = 'tocommit(11) is out of range [lastIndex(0)]';
   const file = write('a.log', `${linesOf([`"msg":"${said}"`]).replace('warn', 'panic')}panic: ${said}\n`);
   expect((await run({ files: [file] }))?.summary).toBe('data lost once; the log ends with etcd down');

@@ -79,7 +79,7 @@ describe('a database', () => {
     expect(await read(boltBytes({ ...usualBuckets, key: bumped }))).toMatchObject({ revision: 1_000_035, keys: 5 });
   });
 
-  test('keeps no value', async () => {
+  test('retains no stored values', async () => {
     const secret = boltBytes({ key: keyBucket([{ key: '/registry/secrets/a/b', value: 'geheim'.repeat(9) }]) });
     expect(JSON.stringify(await read(secret))).not.toContain('geheim');
   });
@@ -94,7 +94,7 @@ describe('a database', () => {
     });
   });
 
-  test('that holds an alarm of no member is not to be disarmed before its data is compared', async () => {
+  test('with an alarm that has no member id advises comparing data before disarming', async () => {
     const alarm = Buffer.from([16, 2]);
     const found = await read(boltBytes({ ...usualBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
     expect(found?.alarms).toEqual(['CORRUPT']);
@@ -116,7 +116,7 @@ describe('a snapshot', () => {
     expect(await levelOf(changed)).toBe('critical');
   });
 
-  test('is damaged when its end is missing', async () => {
+  test('is damaged if truncated', async () => {
     expect(await levelOf(snapshot.subarray(0, snapshot.length - 8192 - 32))).toBe('critical');
   });
 });
@@ -131,7 +131,7 @@ test('aggregates keys beyond a few thousand distinct prefixes', async () => {
 describe('the known keys', () => {
   const keys = Array.from({ length: 3000 }, (_, at) => Buffer.from(`/registry/pods/default/web-${at}`));
 
-  test('are told apart, however many there are', () => {
+  test('stay distinct, however many there are', () => {
     const known = createKeyHashTable();
     for (let round = 0; round < 3; round += 1) for (const key of keys) known.add(key);
     const counts = known.columns().revisions.filter((count) => count > 0);

@@ -25,7 +25,7 @@ const verdict = async (shape: Shape) => {
 };
 
 describe('a member that can start', () => {
-  test('has all that is committed', async () => {
+  test('has all committed entries', async () => {
     expect(await verdict({ applied: 20 })).toEqual([
       'ok',
       'This member can start: its database has every committed WAL entry, up to revision 20.',
@@ -38,7 +38,7 @@ describe('a member that can start', () => {
     );
   });
 
-  test('got a snapshot from its leader, which is further than its own entries', async () => {
+  test('has a snapshot from the leader that is ahead of its own entries', async () => {
     const files = [[...entries(1, 10), { snapshot: 50 }, { committed: 50 }]];
     expect((await verdict({ applied: 50, files, snapshots: [50] }))[0]).toBe('ok');
   });
@@ -77,7 +77,7 @@ describe('a WAL with a gap that a snapshot covers', () => {
     expect((await verdict({ ...shape, ...change }))[0]).toBe('ok');
   });
 
-  test('and a database from before that snapshot does not fit', async () => {
+  test('is inconsistent with a database older than that snapshot', async () => {
     const [level, , ...notes] = await verdict({ ...shape, applied: 9, storageVersion: '3.7.0' });
     expect(level).toBe('critical');
     expect(notes.join('\n')).toMatch(/too old: it ends at entry 9, and the WAL continues from 50/);
@@ -147,7 +147,7 @@ describe('a WAL', () => {
   };
   const withoutEnd = (bytes: Buffer) => bytes.subarray(0, bytes.length - 2048);
 
-  test('tells what was written, by whom, and where terms begin', async () => {
+  test('reports writes, their writers and term boundaries', async () => {
     const files = [
       [
         ...entries(1, 4),
@@ -204,7 +204,7 @@ describe('a WAL', () => {
     expect(found).toMatchObject({ level: 'critical', broken: { first: [{ kind: 'length' }] } });
   });
 
-  test('that ends early in an older file has lost entries', async () => {
+  test('has lost entries if an older file is truncated', async () => {
     const found = await changed(0, (bytes) => withoutEnd(bytes).subarray(0, -10));
     expect(found).toMatchObject({
       level: 'critical',
@@ -241,7 +241,7 @@ describe('several directories', () => {
     expect(positions.map(({ committed }) => committed)).toEqual([12, 11, 9]);
   });
 
-  test('one that is damaged is not recovered from', async () => {
+  test('a damaged one is not chosen for recovery', async () => {
     const { headline, positions } = await compared(upTo(9), { ...upTo(12), applied: 30 });
     expect(headline).toContain(`${positions[1]?.path} has the newest data`);
     expect(headline).toContain(`${positions[0]?.path} is newer, but damaged.`);
@@ -265,7 +265,7 @@ describe('several directories', () => {
     expect({ level, headline }).toEqual({ level: 'warning', headline: expect.stringContaining('no member in common') });
   });
 
-  test('of different clusters are not compared', async () => {
+  test('from different clusters are not compared', async () => {
     const { headline } = await compared(upTo(9), { ...upTo(12), cluster: 8 });
     expect(headline).toContain('different clusters');
   });

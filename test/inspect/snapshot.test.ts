@@ -74,7 +74,7 @@ describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
   });
 });
 
-test('whichever bytes of a compressed snapshot change, it is damaged or has its right checksum', async () => {
+test('a mutated compressed snapshot is either reported as damaged or has a valid checksum', async () => {
   const bytes = gzipSync(snapshot);
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 10, max: bytes.length - 1 }), fc.nat(255), async (at, byte) => {
@@ -123,7 +123,7 @@ describe('a snapshot too large to buffer', () => {
     expect(compareFiles(both)).toMatchObject({ level: 'unknown', headline: expect.stringContaining('is unknown') });
   });
 
-  test('is read no further after the signal', async () => {
+  test('stops being read when aborted', async () => {
     writeFileSync(path, gzipSync(large));
     const stop = new AbortController();
     const reading = readSnapshot(path, { signal: stop.signal, onProgress: () => stop.abort(new Error('stopped')) });
@@ -132,13 +132,13 @@ describe('a snapshot too large to buffer', () => {
 });
 
 describe('an archive', () => {
-  test('with several snapshots says which was looked at, and gives keys of none', async () => {
+  test('with several snapshots reports which was inspected and lists no keys', async () => {
     const { said } = await judged(createArchive('tar', { 'a.db': snapshot, 'b.db': snapshot }));
     expect(said).toBe('The archive has 2 snapshots. Only b.db was verified, not a.db.');
     await expect(find('/k/7')).rejects.toThrow('it contains several snapshots (b.db and a.db)');
   });
 
-  test('is not judged by an empty file beside its snapshot', async () => {
+  test('ignores an empty file next to its snapshot', async () => {
     expect((await judged(createArchive('tar', { 'a.db': snapshot, 'cache.db': '' }))).level).toBe('ok');
     expect((await judged(createArchive('tar', { 'a.db': '' }))).level).toBe('critical');
   });

@@ -16,7 +16,7 @@ const always: Source = { [Symbol.asyncIterator]: three };
 const forever = new AbortController().signal;
 
 describe('the loop', () => {
-  test('goes on when a step throws, and reports which one', async () => {
+  test('continues when a step throws and reports which one', async () => {
     const failures: string[] = [];
     let drawn = 0;
     await runLoop(always, {
@@ -31,7 +31,7 @@ describe('the loop', () => {
     expect(failures).toEqual(Array(3).fill('recording: disk full'));
   });
 
-  test('iterates a source again that failed', async () => {
+  test('restarts a failed source', async () => {
     let rounds = 0;
     const breaking: Source = {
       async *[Symbol.asyncIterator]() {
@@ -60,7 +60,7 @@ describe('the loop', () => {
     );
   });
 
-  test('ends between two samples when the signal fires', async () => {
+  test('stops between samples when aborted', async () => {
     const stop = new AbortController();
     let taken = 0;
     const steps = [
@@ -85,7 +85,7 @@ describe('a session', () => {
     close: () => steered.push('close'),
   });
 
-  test('records raw samples before it derives the view, with the marks of a person', async () => {
+  test('records raw samples with user marks before deriving the view', async () => {
     const written: ClusterSample[] = [];
     const monitor = createMonitor({ windowSeconds: 60 });
     const session = createSession({
@@ -103,7 +103,7 @@ describe('a session', () => {
     expect([heard, monitor.newest]).toEqual([4, 2]);
   });
 
-  test('goes on when the recording fails, and reports it', async () => {
+  test('continues when recording fails and reports the error', async () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const getRecorder = () => ({
       write: () => {
@@ -127,7 +127,7 @@ describe('a session', () => {
     expect(steered).toEqual(['interval 5', 'now', 'close']);
   });
 
-  test('that was stopped before its feed was open takes no sample', async () => {
+  test('takes no sample if stopped before its feed opens', async () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const steered: string[] = [];
     const session = createSession({ monitor, open: async () => feed(always, steered), getRecorder: () => undefined });

@@ -16,7 +16,7 @@ const feedOf = (interval: number, plan: (seconds: number) => Readonly<Record<str
   close: () => {},
 });
 
-test('members without a known uptime are measured for a minute before one may be taken down', async () => {
+test('observes members with unknown uptime for a minute before one is safe to stop', async () => {
   const member = { page: false } as const;
   const hidden = () => feedOf(5, () => ({ a: member, b: member, c: member }));
   const samples: number[] = [];
@@ -59,11 +59,11 @@ describe('a voter that sees no leader while others have one', () => {
   ])('is critical with a window of %s s too, after %s samples', async (windowSeconds, samples) => {
     expect(await checked(windowSeconds, blind)).toEqual({ samples, exitCode: 1, causes: ['partition'] });
   });
-  test('is watched no longer once it sees one: that was an election', async () => {
+  test('is treated as an election and no longer watched once it sees a leader', async () => {
     const brief = (seconds: number): Readonly<Record<string, MemberPlan>> => (seconds < 3 ? blind(seconds) : {});
     expect(await checked(1, brief)).toEqual({ samples: 4, exitCode: 0, causes: [] });
   });
-  test('takes no further sample when there is none', async () => {
+  test('causes no extra sample if there is no such voter', async () => {
     expect(await checked(1, () => ({}))).toEqual({ samples: 2, exitCode: 0, causes: [] });
   });
 });

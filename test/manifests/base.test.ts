@@ -75,7 +75,7 @@ test('one port everywhere: configuration, container, probes, service', () => {
   expect(port).toMatchObject({ name: 'http', targetPort: 'http', port: ports?.[0]?.containerPort });
 });
 
-test('the configuration is one that etcdoc accepts, where its argument says, and asks for metrics only', () => {
+test('the configuration is valid, metrics-only and mounted at the path in the arguments', () => {
   const settings = parseConfig(config, 'config.yaml');
   expect(settings.etcd).toEqual({ endpoints: [], metrics_urls: 'http://127.0.0.1:2381/metrics' });
   // In the pod's own namespace, and what a pod on the host's network asks for it too.
@@ -88,7 +88,7 @@ test('the configuration is one that etcdoc accepts, where its argument says, and
   expect(pod.volumes).toContainEqual({ name: 'config', configMap: { name: only(objects, 'ConfigMap').metadata.name } });
 });
 
-test('names this version of etcdoc', () => {
+test('references the current etcdoc version', () => {
   expect(container.image).toBe(`etcdoc:${version}`);
   const labels = only<DaemonSet>(objects, 'DaemonSet').spec?.template.metadata?.labels;
   expect(labels?.['app.kubernetes.io/version']).toBe(version);

@@ -24,7 +24,7 @@ test('the ConfigMap holds the dashboard', () => {
   expect(JSON.parse(data['etcdoc.json'] ?? '')).toEqual(board);
 });
 
-test('every metric of the registry has a panel with its title, its bounds and what it is', () => {
+test('every registry metric has a panel with its title, thresholds and description', () => {
   for (const id of metricIds) {
     const name = toExportedName(id);
     const found = panels.filter(({ targets }) => targets.some(({ expr }) => namesIn(expr).includes(name)));
@@ -36,18 +36,18 @@ test('every metric of the registry has a panel with its title, its bounds and wh
   }
 });
 
-test('promtool reads every query', async () => {
+test('promtool parses every query', async () => {
   const rules = queries.map(({ expr }, number) => ({ record: `q:${number}`, expr: filled(expr) }));
   expect(await checkRules({ groups: [{ name: 'queries', rules }] })).toBe('');
   expect(queries.length).toBeGreaterThan(metricIds.length);
 });
 
-test('every query asks for names and labels that a daemon exposes', async () => {
+test('every query uses only metrics and labels that the daemon exposes', async () => {
   const exposed = await exposedBy('slow-disk.ndjson.gz', 'member-killed.ndjson.gz', 'learner.ndjson.gz');
   for (const { title, expr } of queries) expect([title, ...unknownIn(expr, exposed)]).toEqual([title]);
 });
 
-test('every variable of a query is one of the dashboard', () => {
+test('every query variable is defined in the dashboard', () => {
   const names = new Set(board.templating.list.map(({ name }) => name));
   const used = [...text.matchAll(/\$(\w+)/g)].map(([, name = '']) => name).filter((name) => !name.startsWith('__'));
   expect([...new Set(used)].sort()).toEqual([...names].sort());

@@ -48,7 +48,7 @@ describe.each(distributions)('defrag-cronjob/%s', (distribution) => {
   });
 });
 
-test('what it runs makes a full cluster writable again', async () => {
+test('its command makes a full cluster writable again', async () => {
   const cluster = await startCluster({ members: 3, tls: 'mtls', quotaBytes: 16 * 2 ** 20 });
   try {
     const [member] = cluster.members;

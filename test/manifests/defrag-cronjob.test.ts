@@ -29,7 +29,7 @@ async function flagsIn(words: readonly string[]): Promise<DefragCommandFlags> {
 }
 
 describe('its arguments', () => {
-  test('are flags of the command: all members, and the end of the alarm', async () => {
+  test('are valid flags that select all members and disarm the alarm', async () => {
     expect(args[0]).toBe('defrag');
     const flags = await flagsIn(args);
     expect(flags).toMatchObject({ endpoints: 'https://127.0.0.1:2379' });
@@ -37,7 +37,7 @@ describe('its arguments', () => {
     await expect(flagsIn([...args, '--whole-cluster'])).rejects.toThrow('--whole-cluster');
   });
 
-  test('name the certificate where it is mounted', async () => {
+  test('point to the mounted certificate', async () => {
     const { cacert, cert, key } = await flagsIn(args);
     const mounted = container.volumeMounts?.map(({ name, mountPath }) => [name, mountPath]);
     expect(mounted).toEqual([
@@ -48,7 +48,7 @@ describe('its arguments', () => {
   });
 });
 
-test('the rule is true where the plan of the diagnostic advises a defragmentation that returns something', async () => {
+test('the rule matches when defrag-plan advises a defragmentation that reclaims space', async () => {
   const rule = parseDefragRule(readDefragSettings(await flagsIn(args), {}).defragRule);
   if (!('matches' in rule)) throw new Error(rule.message);
   const mebi = 2 ** 20;
@@ -66,25 +66,25 @@ test('the rule is true where the plan of the diagnostic advises a defragmentatio
   expect(new Set(judged.map(({ due }) => due))).toEqual(new Set([true, false]));
 });
 
-test('a run is not repeated, and never runs beside another one', () => {
+test('jobs are never retried or run concurrently', () => {
   expect(spec).toMatchObject({ concurrencyPolicy: 'Forbid', jobTemplate: { spec: { backoffLimit: 0 } } });
   expect(pod.restartPolicy).toBe('Never');
 });
 
-test('the pod lands where the DaemonSet does, but not on a node that is cordoned or not ready', () => {
+test("the pod schedules on the DaemonSet's nodes, except cordoned or NotReady ones", () => {
   expect(pod.affinity).toEqual(podOf(daemon).pod.affinity);
   const tolerated = pod.tolerations?.map(({ key, operator, effect }) => ({ key, operator, effect }));
   const taints = ['control-plane', 'master', 'etcd'].map((role) => `node-role.kubernetes.io/${role}`);
   expect(tolerated).toEqual([...taints, 'CriticalAddonsOnly'].map((key) => ({ key, operator: 'Exists' })));
 });
 
-test('the Service of the DaemonSet does not list the pod', () => {
+test("the DaemonSet's Service does not select the pod", () => {
   const { selector = {} } = only<Service>(daemon, 'Service').spec ?? {};
   const labels = spec?.jobTemplate.spec?.template.metadata?.labels;
   expect(Object.entries(selector).every(([name, value]) => labels?.[name] === value)).toBe(false);
 });
 
-test('names this version of etcdoc', () => {
+test('references the current etcdoc version', () => {
   const { version } = JSON.parse(readText('package.json')) as { version: string };
   expect(container.image).toBe(`etcdoc:${version}`);
   const labels = [only(objects, 'CronJob').metadata.labels, spec?.jobTemplate.spec?.template.metadata?.labels];

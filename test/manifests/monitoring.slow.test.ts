@@ -32,7 +32,7 @@ const ownRules = own.spec.groups.flatMap(({ rules }) => rules);
 describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
   const rendered = kustomize(`manifests/${directory}`).then(objectsIn);
 
-  test('holds a ServiceMonitor, rules and a dashboard, all of known fields', async () => {
+  test('contains a ServiceMonitor, rules and a dashboard, with no unknown fields', async () => {
     const objects = await rendered;
     expect(objects.map(({ kind }) => kind).sort()).toEqual(['ConfigMap', 'PrometheusRule', 'ServiceMonitor']);
     for (const kind of ['PrometheusRule', 'ServiceMonitor'] as const)
@@ -40,12 +40,12 @@ describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
     expect(await typeErrors([only<{ apiVersion: string; kind: string }>(objects, 'ConfigMap')])).toBe('');
   });
 
-  test('has the label by which the operator selects', async () => {
+  test("has the operator's selector label", async () => {
     const release = directory === 'monitoring' ? 'kube-prometheus-stack' : 'rancher-monitoring';
     for (const { metadata } of await rendered) expect(metadata.labels).toMatchObject({ release });
   });
 
-  test('lays the dashboard where the sidecar looks, small enough for kubectl apply', async () => {
+  test('makes the dashboard discoverable by the sidecar and small enough for kubectl apply', async () => {
     const { metadata } = only(await rendered, 'ConfigMap');
     expect(metadata.labels?.grafana_dashboard).toBe('1');
     expect(metadata.namespace).toBe(directory === 'monitoring' ? 'kube-system' : 'cattle-dashboards');
@@ -54,7 +54,7 @@ describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
   });
 });
 
-test.each(Object.keys(operatorKinds))('an unknown field of a %s is refused, and a wrong type', (kind) => {
+test.each(Object.keys(operatorKinds))('rejects unknown fields and wrong types in a %s', (kind) => {
   const schema = operatorKinds[kind as keyof typeof operatorKinds];
   const good = kind === 'ServiceMonitor' ? monitor() : structuredClone(own);
   expect(schema.safeParse(good).error).toBeUndefined();
@@ -108,7 +108,7 @@ describe.each([
   });
 });
 
-describe('the rules on what etcdoc exposes', () => {
+describe("the rules for etcdoc's metrics", () => {
   test('cover every paging check and etcdoc itself', () => {
     const queried = ownRules.flatMap(
       ({ expr }) => /etcdoc_alert_active\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
@@ -117,7 +117,7 @@ describe('the rules on what etcdoc exposes', () => {
     expect(new Set(ownRules.map(({ alert }) => alert)).size).toBe(ownRules.length);
   });
 
-  test('ask for names and labels that a daemon exposes', async () => {
+  test('use only metrics and labels that the daemon exposes', async () => {
     const exposed = await exposedBy('slow-disk.ndjson.gz', 'member-killed.ndjson.gz');
     for (const { alert, expr } of ownRules) expect([alert, ...unknownIn(String(expr), exposed)]).toEqual([alert]);
     expect(unknownIn('etcdoc_walfsync{node="n"}', exposed)).toEqual(['etcdoc_walfsync']);

@@ -45,12 +45,12 @@ test.each([
     true,
   ],
   ['k0s worker', {}, false],
-] as const)('%s: %o, lands there: %s', (_, labels, lands) => {
+] as const)('%s: %o, schedulable: %s', (_, labels, lands) => {
   const all: Record<string, string> = { ...linux, ...labels };
   expect(terms.some(({ matchExpressions = [] }) => matchExpressions.every((one) => holds(one, all)))).toBe(lands);
 });
 
-test('whatever taint a node has, the pod tolerates it', () => {
+test('the pod tolerates every taint', () => {
   expect(pod.tolerations).toEqual([{ operator: 'Exists' }]);
 });
 

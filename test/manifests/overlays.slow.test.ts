@@ -50,7 +50,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     expect(await typeErrors(await rendered)).toBe('');
   });
 
-  test('mounts one certificate, its key and the certificate of the CA, each by itself and read-only', async () => {
+  test('mounts one certificate, its key and the CA certificate as separate read-only files', async () => {
     const { pod, container } = podOf(await rendered);
     const hostPaths = new Map(pod.volumes?.flatMap(({ name, hostPath }) => (hostPath ? [[name, hostPath]] : [])));
     expect([...hostPaths.values()]).toEqual([ca, cert, key].map((path) => ({ path, type: 'File' })));
@@ -67,7 +67,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     expect(mounted.size).toBe(4);
   });
 
-  test('names no key of a CA, and no directory that holds one', async () => {
+  test('references no CA key or directory that contains one', async () => {
     const text = JSON.stringify(await rendered);
     expect(text).not.toMatch(/ca\.key|ca-key/);
     expect(podOf(await rendered).pod.volumes?.filter(({ hostPath }) => hostPath && hostPath.type !== 'File')).toEqual(

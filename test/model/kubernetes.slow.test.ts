@@ -11,7 +11,7 @@ import { clock, type Looker, type Seen, saidAboveInfo, watch } from './watch-rec
 
 const file = join(import.meta.dirname, '../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 
-/** ★ What was done to a real Kubernetes, and what is true to say of its etcd then: verdict, first cause, checks above info. */
+/** What was done to a real Kubernetes, and what is true to say of its etcd then: verdict, first cause, checks above info. */
 const moments: readonly (readonly [
   utc: string,
   what: string,
@@ -51,7 +51,7 @@ const moments: readonly (readonly [
   ['07:55:00', 'idle', 'healthy', undefined, []],
 ];
 
-/** ★ What was done then, and how it is told by what it writes. */
+/** What was done then, and how it is told by what it writes. */
 const doings: readonly (readonly [utc: string, said: RegExp])[] = [
   ['06:43:20', /^Drain of w-01: no impact\. Writes at \d+\/s /],
   ['06:43:40', /^Drain of w-01 and w-02: no impact\. Writes at \d+\/s /],
@@ -107,7 +107,7 @@ async function readBetween(from: string, to: string): Promise<readonly ClusterSa
 const isQuiet = (at: number) => quiet.some(([from, to]) => clock(at) >= from && clock(at) < to);
 
 describe.each(['screen', 'check', 'daemon'] as const)(
-  'an hour of maintenance on a real Kubernetes, for the %s',
+  'an hour of maintenance on a real Kubernetes cluster, for the %s',
   (who) => {
     let seen: Seen;
     beforeAll(async () => {
@@ -130,7 +130,7 @@ describe.each(['screen', 'check', 'daemon'] as const)(
       expect(view?.causes[0]?.headline).toMatch(said);
     });
 
-    test('nothing above info while nothing is wrong: no finding, no cause, no event, no line', () => {
+    test('no finding, cause, event or line exceeds info while the cluster is healthy', () => {
       expect(saidAboveInfo(seen, isQuiet)).toEqual([]);
     });
 
@@ -176,7 +176,7 @@ describe('the timeline', () => {
     ['07:25', '07:27', ['all 3 members restarted at once: down 24s']],
     ['07:27:30', '07:28', ['w-01, w-02 and w-03 drained']],
     ['07:28', '07:56', ['w-06 drained']],
-  ])('of an hour on a real Kubernetes, %s to %s, has the entries %j', (from, to, texts) => {
+  ])('of a real Kubernetes recording from %s to %s has the entries %j', (from, to, texts) => {
     const then = told(seen.monitor.latest).filter(({ at }) => clock(at) >= from && clock(at) < to);
     expect(then.map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
   });

@@ -40,7 +40,7 @@ describe('a monitor', () => {
     expect(monitor.numberAt(beginning + 21_000)).toBe(10);
   });
 
-  test('takes another window at once', () => {
+  test('applies a new window immediately', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     for (let i = 0; i < 50; i++) monitor.push(threeAt(i * 2));
     expect(monitor.latest).toMatchObject({ windowSeconds: 60, historySeconds: 60 });
@@ -50,7 +50,7 @@ describe('a monitor', () => {
     expect(monitor.viewAt(20)?.windowSeconds).toBe(10);
   });
 
-  test('follows members that come and go', () => {
+  test('tracks added and removed members', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     monitor.push(threeAt(0));
     const labels = (over: Parameters<typeof threeAt>[1], seconds: number) =>

@@ -50,7 +50,7 @@ describe.each([...fixturePages])('etcd %s', (name, text) => {
     expect(value).toBeLessThanOrEqual(bucket?.[1] ?? Number.NaN);
   });
 
-  test('fills its view without a spike, a negative or a wrong level', () => {
+  test('produces a view with no spikes, negative values or wrong levels', () => {
     for (const id of metricIds) {
       const { value, level, unknown } = member?.readings[id] ?? {};
       if (value === undefined) expect([id, level, unknown?.reason]).toEqual([id, 'unknown', expect.any(String)]);

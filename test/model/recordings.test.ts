@@ -92,7 +92,7 @@ describe('a real cluster', () => {
   });
 
   test.each(['member-killed', 'rolling-upgrade-3.4-3.5', 'quorum-lost-and-regained'])(
-    'gives no spike and no negative when it restarts: %s',
+    'shows no spike or negative value on restart: %s',
     async (name) => {
       const rates = (await viewsOf(name)).flatMap(({ members }) =>
         members.flatMap(({ readings }) => [

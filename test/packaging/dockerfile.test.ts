@@ -8,7 +8,7 @@ const ignored = readFileSync('.dockerignore', 'utf8')
   .split('\n')
   .filter((line) => line !== '' && !line.startsWith('#'));
 
-test('both bases are arguments with a full name, so that a digest or a mirror can be given', () => {
+test('both base images are fully qualified build args, to allow a digest or mirror', () => {
   const given = instructions.filter(({ name }) => name === 'ARG').slice(0, 2);
   expect(given.map(({ text }) => text)).toEqual([
     expect.stringMatching(/^NODE_IMAGE=docker\.io\/library\/node:24-\S+$/),
@@ -18,7 +18,7 @@ test('both bases are arguments with a full name, so that a digest or a mirror ca
   expect(final?.from.words).toEqual(['$RUNTIME_IMAGE']);
 });
 
-test('the final stage runs nothing, and the program in it is not root', () => {
+test('the final stage has no RUN step and uses a non-root user', () => {
   const names = final?.body.map(({ name }) => name);
   expect(names).not.toContain('RUN');
   const of = (name: string) => final?.body.filter((one) => one.name === name).map(({ text }) => text);
@@ -27,7 +27,7 @@ test('the final stage runs nothing, and the program in it is not root', () => {
   expect(of('COPY')).toEqual(['--from=build /image/ /']);
 });
 
-test('the context is what the build copies, and nothing else of the checkout', () => {
+test('the build context contains only the files that the build copies', () => {
   const [all, ...kept] = ignored;
   expect(all).toBe('*');
   expect(kept.every((line) => /^![\w.-]+$/.test(line))).toBe(true);

@@ -12,7 +12,7 @@ const files = readdirSync('test/released', { recursive: true, encoding: 'utf8' }
   .map((path) => ({ path, text: () => readFileSync(join('test/released', path), 'utf8') }));
 
 test.each(files.filter(({ path }) => path.endsWith('systemd/config.yaml')))(
-  '$path is still a valid file, with every key that it explains',
+  '$path is still valid, including every key it documents',
   ({ path, text }) => {
     const config = parseConfig(text().replace(/^#(?=\w| {2})/gm, ''), path);
     expect(config.thresholds?.metrics?.walFsyncP99).toEqual({ warning: 0.01, critical: 0.5 });
@@ -31,7 +31,7 @@ test('the configuration in every earlier ConfigMap is still valid', () => {
   for (const { path, text } of configs) expect(() => parseConfig(text, path), path).not.toThrow();
 });
 
-test('serve has every flag that earlier units and drop-ins give it', async () => {
+test('serve accepts every flag used by earlier units and drop-ins', async () => {
   const help = (await runProgram(['serve', '--help'])).stdout + (await runProgram(['help', 'connection'])).stdout;
   const started = files
     .filter(({ path }) => /\.(service|conf)$/.test(path))

@@ -3,13 +3,13 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { programFile } from '../cli/program.ts';
 
-test('the executable is linked with the C library alone', async () => {
+test('the executable links only against libc', async () => {
   const needed = execFileSync('ldd', [await programFile()], { encoding: 'utf8' });
   const libraries = [...needed.matchAll(/^\s*(lib[^ ]+) =>/gm)].map(([, name]) => name);
   expect(libraries.toSorted()).toEqual(['libc.so.6', 'libdl.so.2', 'libm.so.6', 'libpthread.so.0']);
 });
 
-test('the C library of 2012 is new enough for it', async () => {
+test('the executable needs no libc newer than 2012', async () => {
   const file = openSync(await programFile(), 'r');
   // An ELF file begins with the names of what it is linked with.
   const names = Buffer.alloc(2 ** 17);

@@ -27,7 +27,7 @@ function install(file: string): string {
   return stderr;
 }
 
-test('npm installs the packed file over an earlier one, and has nothing to warn of', async () => {
+test('npm installs the tarball over an earlier release without warnings', async () => {
   mkdirSync(inDirectory('earlier/dist'), { recursive: true });
   writeFileSync(inDirectory('earlier/dist/etcdoc.js'), '#!/bin/sh\necho 0.1.0\n');
   writeFileSync(inDirectory('earlier/dist/gone.js'), '');

@@ -18,7 +18,7 @@ async function startApart(namespaces: readonly string[], args: readonly string[]
 test.each([
   ['SIGTERM', 143],
   ['SIGINT', 130],
-] as const)('a check that is the first process of a container ends on %s', async (signal, code) => {
+] as const)('check exits on %s when it is PID 1 in a container', async (signal, code) => {
   let asked = 0;
   const silent = await listen(createServer(() => (asked += 1)));
   const args = ['check', '--endpoints', silent.url, '--command-timeout', '60s'];

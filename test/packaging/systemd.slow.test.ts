@@ -36,7 +36,7 @@ describe('the units', () => {
     'test/released/bc3dece/systemd/without-tls.conf',
     'test/released/0e779bd/systemd/without-tls.conf',
     'test/released/0e779bd/systemd/before-systemd-247.conf',
-  ])('are understood with the drop-in %s', (file) => {
+  ])('are valid with the drop-in %s', (file) => {
     mkdirSync(join(directory, 'etcdoc.service.d'));
     // Earlier ones name the program by its path: any program that is here does.
     const text = readFileSync(file, 'utf8').replace(/^ExecStart=\S+etcdoc /gm, `ExecStart=${process.execPath} `);
@@ -44,7 +44,7 @@ describe('the units', () => {
     expect(verify()).toEqual({ status: 0, complaints: [] });
   });
 
-  test('would not pass with a misspelt setting', () => {
+  test('fail validation with a misspelled setting', () => {
     place(
       'etcdoc.service',
       readFileSync('systemd/etcdoc.service', 'utf8').replace('NoNewPrivileges', 'NoNewPriviliges'),
@@ -58,12 +58,12 @@ describe('the units', () => {
     expect(analyze('security', '--no-pager', '--offline=true', '--threshold=5', unit).status).not.toBe(0);
   });
 
-  test('let the JavaScript engine compile', () => {
+  test('allow JIT compilation', () => {
     expect(readFileSync('systemd/etcdoc.service', 'utf8')).not.toMatch(/^MemoryDenyWriteExecute/m);
   });
 });
 
-test('the certificates that are watched are the ones that are handed to the daemon', () => {
+test('the watched certificates match those passed to the daemon', () => {
   const values = (unit: string, pattern: RegExp) =>
     [...readFileSync(join('systemd', unit), 'utf8').matchAll(pattern)].map(([, path]) => path).toSorted();
   const handed = values('etcdoc.service', /^LoadCredential=[\w.-]+:(\S+)$/gm);

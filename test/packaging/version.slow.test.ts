@@ -24,13 +24,13 @@ function run(...words: readonly string[]) {
 }
 const npm = (...words: readonly string[]) => run('npm', '--silent', ...words);
 
-test('what ships has the same hashes in another folder', async () => {
+test('release artifacts have the same hashes when built in another directory', async () => {
   const print =
     "console.log(JSON.stringify(await (await import('./scripts/release/shipped-hashes.ts')).hashShippedParts()))";
   expect(JSON.parse(run('node', '--input-type=module', '--eval', print).stdout)).toEqual(await hashShippedParts());
 });
 
-test('an edit builds as a development version, and only packaging refuses the released number', () => {
+test('a modified tree builds as a dev version; only packaging rejects the released version', () => {
   const buildAndGetVersion = () => {
     expect(npm('run', 'build')).toEqual({ status: 0, stdout: '', stderr: '' });
     return run('dist/etcdoc.js', '--version').stdout;

@@ -92,7 +92,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     });
   });
 
-  test('compressed ones are read, too', async () => {
+  test('reads compressed snapshots', async () => {
     const bytes = readFileSync(snapshots[0] ?? '');
     writeFileSync(join(backups, 'etcd-snapshot-cp-1.zip'), createArchive('zip', { 'etcd-snapshot-cp-1': bytes }));
     writeFileSync(
@@ -138,7 +138,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     expect((await diagnose()).summary).toMatch(/^the newest intact snapshot is from another cluster/);
   });
 
-  test('the command that takes one works as it is printed', async () => {
+  test('the suggested snapshot command works as printed', async () => {
     const { code, notes } = await diagnose();
     expect(code).toBe(1);
     const step = notes.find((note: string) => note.startsWith('Take one now: ')) ?? '';

@@ -31,7 +31,7 @@ test.for(['before', 'after'])('reports a CPU-throttled member when monitoring si
 const inPod = ['--pid', '--fork', '--mount-proc', '--kill-child'];
 
 test.skipIf(spawnSync('unshare', [...inPod, 'true']).status !== 0)(
-  'where the processes of the host are hidden, the host is known and the process is not',
+  'reports host stats but no process stats when host processes are hidden',
   async () => {
     const cluster = await clusterOf({});
     const [{ dataDir } = expect.fail()] = cluster.members;

@@ -5,7 +5,7 @@ import { programOnCluster } from './program-on-cluster.ts';
 
 const here = programOnCluster();
 
-test('check and diagnose see a frozen member and still end', async () => {
+test('check and diagnose detect a frozen member without hanging', async () => {
   const { cluster, run } = here();
   const frozen = cluster.members[2];
   if (!frozen) throw new Error('the cluster has three members');

@@ -21,14 +21,14 @@ test('check finds all members from one endpoint and measures their disks', async
   }
 });
 
-test('top without a terminal has rates in its one block, and names every member', async () => {
+test('top without a terminal prints one block with rates and every member', async () => {
   const { cluster, run } = here();
   const { stdout } = await run('top', '-d', '1');
   for (const { name } of cluster.members) expect(stdout).toContain(name);
   expect(stdout).toMatch(/\d ms/);
 });
 
-test('asks the members themselves, whatever proxy the environment names', async () => {
+test('connects directly to members, ignoring proxy variables', async () => {
   const { directory, env } = here();
   let asked = 0;
   const proxy = await listen(
@@ -57,7 +57,7 @@ test('exits silently when its reader closes', async () => {
   expect(ended).toMatchObject({ code: 0, stderr: '' });
 });
 
-test('a recording says what check said', async () => {
+test('a recording reproduces the check result', async () => {
   const { run } = here();
   expect((await run('record', 'r.ndjson', '-n', '3', '-d', '1')).code).toBe(0);
   const { code, stdout } = await run('check', '--replay', 'r.ndjson', '-o', 'json', '--window', '5');

@@ -67,7 +67,7 @@ describe('a server that speaks TLS 1.2 at most', () => {
   });
 });
 
-describe('between us and a real etcd', () => {
+describe('between etcdoc and a real etcd', () => {
   let cluster: LabCluster;
   beforeAll(async () => {
     cluster = await startCluster({ members: 1 });
@@ -169,7 +169,7 @@ describe('between us and a real etcd', () => {
     );
   });
 
-  test('an etcd that hangs is a timeout with its length, for Status and the page', async () => {
+  test('a hung etcd gives a timeout with its duration, for both Status and metrics', async () => {
     const [member] = cluster.members;
     if (member === undefined) throw new Error('the cluster has a member');
     const { scraper, client } = open();

@@ -30,7 +30,7 @@ test('selects the cluster in use even if an empty one is listed first', async ()
   });
 });
 
-test('a cluster that answers later than a stray one takes its place, and keeps it', async () => {
+test('a cluster that responds after a stray one replaces it permanently', async () => {
   const [real, stray] = await realAndStray(1);
   const [member = expect.fail('it has a member')] = real.members;
   pause(member);

@@ -63,7 +63,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
     }
   }
 
-  test('are watched with their values, also of a megabyte and more, until the signal comes', async () => {
+  test('are watched with their values, even of a megabyte or more, until aborted', async () => {
     const { seen, error } = await watchUntil(
       (writes) => writes.length >= 12,
       async () => {
@@ -81,7 +81,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
     expect(told.slice(6)).toEqual([0, 1, 2, 3, 4, 5].map((at) => ['delete', `/w/${at}`, 0]));
   });
 
-  test('are watched for the time that was asked', async () => {
+  test('are watched for the requested duration', async () => {
     const started = performance.now();
     await client.watch(all, () => undefined, { durationMs: 400, deadlineMs: 5_000 });
     expect(performance.now() - started).toBeGreaterThanOrEqual(399);

@@ -95,7 +95,7 @@ test('re-identifies the member on a new connection, and the error says what to d
   await writer(first.id).revokeLease(lease, 5_000);
 });
 
-test('another cluster behind the address gets no call, not even one that any member can answer', async () => {
+test('sends no call to a different cluster at the address, even one any member could serve', async () => {
   const [first] = cluster.members;
   if (!first) throw new Error('there are three members');
   const { writer } = await behindBalancer(first, []);
@@ -105,7 +105,7 @@ test('another cluster behind the address gets no call, not even one that any mem
   await expect(writer(first.id).defragment(5_000, keepAlive)).rejects.toThrow(refused);
 });
 
-test('a member that was added is known from a newer view, and the clients of the others stay', async () => {
+test('picks up an added member from a newer view and keeps the existing clients', async () => {
   const [first] = cluster.members;
   if (!first) throw new Error('there are three members');
   clients = createMemberClients(await look(), toLabConnection(cluster));

@@ -27,7 +27,7 @@ async function rangesIn(seconds: number, cluster: LabCluster, samples: ReturnTyp
   return (await readClientTraffic(cluster)).ranges - before.ranges;
 }
 
-test('an idle etcd without Kubernetes is asked once, and nodes that come later are found', async () => {
+test('queries an idle etcd without Kubernetes once, and finds nodes added later', async () => {
   const cluster = await clusterOf({ names });
   const samples = sampling(toLabConnection(cluster), seldom);
   expect(Object.keys((await samples.next()).members[0] ?? {}).join()).not.toContain('node');
@@ -59,7 +59,7 @@ test("does not query nodes on a member's host until that member is partitioned",
   await samples.until((sample) => nodeIn(sample, 'cp-2')?.ready === false);
 });
 
-test('the sample in which the leader is frozen has its cordon', async () => {
+test('the sample that shows a frozen leader includes its cordon', async () => {
   const cluster = await clusterOf({ members: 3, names });
   const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes();

@@ -9,7 +9,7 @@ import { pollingOfFile } from './collector-polling.ts';
 
 const { clusterOf } = pollingOfFile();
 
-test('the first sample has the nodes, and the one in which a member is gone has its cordon', async () => {
+test('the first sample includes nodes, and the one that shows a member down includes its cordon', async () => {
   const cluster = await clusterOf({ members: 3, names: ['cp-1', 'cp-2-1a2b3c4d', 'cp-3'] });
   const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes(['cp-1', 'cp-2', 'cp-3']);
@@ -43,7 +43,7 @@ test('the first sample has the nodes, and the one in which a member is gone has 
   expect(nodeIn(await sampling(toLabConnection(cluster)).next(), name)).toEqual(node);
 });
 
-test('an unchanged node stays, and a deleted one is said to be gone', async () => {
+test('keeps an unchanged node and reports a deleted one as gone', async () => {
   const cluster = await clusterOf({ names: ['cp-1'] });
   const kubernetes = createFakeKubernetes(cluster, '/kubernetes.io');
   await kubernetes.addNodes(['cp-1', 'w-1']);

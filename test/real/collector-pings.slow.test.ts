@@ -8,7 +8,7 @@ import { pause, resume } from '../lab/faults.ts';
 const keepAlive = { everyMs: 10_000, timeoutMs: 500 };
 const longestMs = 3_600_000;
 
-test('a member that freezes during a compaction is noticed by its pings, and a person can end the wait before', async () => {
+test('pings detect a member that freezes during compaction, and the user can cancel earlier', async () => {
   const cluster = await startCluster();
   const member = cluster.members[0] ?? expect.fail('it has a member');
   const context = {

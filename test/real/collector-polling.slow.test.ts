@@ -16,7 +16,7 @@ describe('a healthy cluster', () => {
   test.each([
     ['3.4', 'mtls'],
     ['3.5', 'none'],
-  ] as const)('of %s (%s) is followed from one endpoint', async (version, tls) => {
+  ] as const)('of %s (%s) is monitored from one endpoint', async (version, tls) => {
     const cluster = await clusterOf({ members: 3, version, tls });
     const one = polling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
     const sample = await one.until(
@@ -66,7 +66,7 @@ describe('a healthy cluster', () => {
     for (const member of cluster.members) expect(rowOf(sample, member.name)?.id).toBe(member.id);
   });
 
-  test('is polled gently: per tick one Status and one page a member, one member list in all, nothing in the raft log', async () => {
+  test('costs one Status and scrape per member per tick, one member list and no raft entries', async () => {
     const cluster = await clusterOf({ members: 3, version: '3.7' });
     const one = polling(toLabConnection(cluster), { intervalSeconds: 0.5, linearizableEverySeconds: 1 });
     const first = await one.until('all members', allFull(3));
@@ -99,7 +99,7 @@ describe('a healthy cluster', () => {
 });
 
 describe('failures', () => {
-  test('a frozen member is late, the others stay on time, and it is read again when it is back', async () => {
+  test('a frozen member does not delay the others, and is polled again after it recovers', async () => {
     const cluster = await clusterOf({ members: 3, tls: 'mtls' });
     const one = polling(toLabConnection(cluster));
     await one.until('all members', allFull(3));
@@ -125,7 +125,7 @@ describe('failures', () => {
     await one.until('all members again', allFull(3));
   });
 
-  test('a killed member is refused at once and found again after its restart', async () => {
+  test('a killed member fails immediately as refused, and is found again after its restart', async () => {
     const cluster = await clusterOf({ members: 3 });
     const one = polling(toLabConnection(cluster));
     await one.until('all members', allFull(3));
@@ -142,7 +142,7 @@ describe('failures', () => {
     await one.until('all members again', allFull(3));
   });
 
-  test('without quorum the survivor is read on, and the linearizable read says why it fails', async () => {
+  test('without quorum, keeps polling the survivor and reports why the linearizable read fails', async () => {
     const cluster = await clusterOf({ members: 3 });
     const one = polling(toLabConnection(cluster, { commandTimeoutMs: 1_000 }), {
       intervalSeconds: 0.5,
@@ -197,8 +197,8 @@ describe('shutdown', () => {
   });
 });
 
-describe('members that come and go', () => {
-  test('a cluster made anew where the old one was', async () => {
+describe('membership changes', () => {
+  test('a cluster recreated at the same addresses', async () => {
     const cluster = await clusterOf({ members: 1 });
     const one = polling(toLabConnection(cluster));
     const before = await one.until('the member', allFull(1));

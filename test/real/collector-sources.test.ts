@@ -23,7 +23,7 @@ describe('where the metrics come from', () => {
     }
   });
 
-  test('given URLs are matched by what their pages say, whatever their order', async () => {
+  test('matches explicit URLs to members by page content, in any order', async () => {
     const cluster = await clusterOf({ members: 3, version: '3.5', splitHttp: true });
     const metricsUrls = cluster.members.map(({ metricsUrl }) => metricsUrl).reverse();
     // What counts is that the first sample has all, however long this machine takes for it.
@@ -45,8 +45,8 @@ describe('where the metrics come from', () => {
   });
 });
 
-describe('other ways to a member', () => {
-  test('an IPv6 address, here of a forwarder before the member', async () => {
+describe('other ways to reach a member', () => {
+  test('an IPv6 address, through a port forwarder', async () => {
     const cluster = await clusterOf({ members: 1 });
     const target = new URL(cluster.endpoints[0] ?? '');
     const forwarder = createServer((socket) => {
@@ -62,7 +62,7 @@ describe('other ways to a member', () => {
     expect(sample.members[0]).toMatchObject({ endpoint, metrics: { from: `${endpoint}/metrics` } });
   });
 
-  test('a metrics page alone makes a row, which says that the API is not reached', async () => {
+  test('a metrics page alone yields a row that shows the API as unreachable', async () => {
     const cluster = await clusterOf({ members: 1, metricsUrls: true });
     const metricsUrls = [cluster.members[0]?.metricsUrl ?? ''];
     const one = polling(toLabConnection(cluster, { endpoints: ['http://127.0.0.1:9'], metricsUrls }));
@@ -75,7 +75,7 @@ describe('other ways to a member', () => {
 describe('user and password', () => {
   const password = 'a secret that is not to be seen';
 
-  test('a token is renewed when etcd has forgotten it', async () => {
+  test('renews a token that etcd no longer recognizes', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
     const one = polling(toLabConnection(cluster, { user: { name: 'root', password } }));
     await one.until('the member', allFull(1));
@@ -104,7 +104,7 @@ describe('user and password', () => {
     expect(sample.endpoints[0]?.error.text).not.toContain('the wrong member');
   });
 
-  test('without a user, a server that wants one says so', async () => {
+  test('reports that the server requires a user', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
     await addUser(cluster, 'nobody', 'x');
     const one = polling(toLabConnection(cluster));
@@ -118,7 +118,7 @@ describe('user and password', () => {
     }
   });
 
-  test('a user is no harm where authentication is off', async () => {
+  test('credentials are harmless when authentication is disabled', async () => {
     const cluster = await clusterOf({ members: 1 });
     const one = polling(toLabConnection(cluster, { user: { name: 'root', password } }));
     await one.until('the member', allFull(1));

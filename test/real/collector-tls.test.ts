@@ -80,12 +80,12 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     }
   };
 
-  test('the right files are accepted, by name and by IPv6 address spelled out', async () => {
+  test('accepts valid files, by host name and by IPv6 literal', async () => {
     expect(await failures(endpoint, good)).toEqual([undefined, undefined]);
     expect(await failures(endpoint.replace('127.0.0.1', 'localhost'), good)).toEqual([undefined, undefined]);
   });
 
-  test('a CA that did not sign the server, by file', async () => {
+  test('reports the CA file that did not sign the server certificate', async () => {
     const ca = writeAuthority(cluster.directory, await createAuthority('another CA'), 'wrong-ca');
     expectBoth(
       await failures(endpoint, { ...good, ca }),
@@ -120,7 +120,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     );
   });
 
-  test('an expired client certificate, by date', async () => {
+  test('reports an expired client certificate with its date', async () => {
     const pem = await issueClientCert(authority, expired(3));
     const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
     expectBoth(
@@ -135,7 +135,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     expect(page?.text).toMatch(/try https:/);
   });
 
-  test('a server certificate that is expired, or of another name; etcd reads it anew at each handshake', async () => {
+  test('an expired or wrong-name server certificate, which etcd reloads on each handshake', async () => {
     const [cert, key] = [readFileSync(serverFile('server.crt')), readFileSync(serverFile('server.key'))];
     try {
       writePem(join(cluster.directory, 'pki'), 'server', await issueServerCert(authority, expired(2)));
@@ -157,7 +157,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     }
   });
 
-  test('a certificate replaced while running: half-written pairs wait, a swapped link is taken', async () => {
+  test('certificate rotation skips half-written pairs and follows a swapped symlink', async () => {
     const generation = async (name: string, lasts: CertificateOptions = expiresSoon(3)) => {
       const directory = join(cluster.directory, name);
       mkdirSync(directory);
@@ -208,7 +208,7 @@ test('https:// to a plain port', async () => {
   }
 });
 
-test('files that cannot be used are named before anything is dialled', async () => {
+test('reports unusable files before dialing', async () => {
   const authority = await createAuthority();
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-tls-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));

@@ -19,7 +19,7 @@ afterAll(async () => {
 // The host of these runs has no etcd whose log could be read.
 const writers = () => ['diagnose', 'writers', '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? ''];
 
-test('without a terminal it is refused in one line that names --yes, and runs with it', async () => {
+test('without a terminal, fails with a one-line hint unless --yes is set', async () => {
   const { code, stdout, stderr } = await runProgram(writers());
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toMatch(
@@ -34,7 +34,7 @@ test('without a terminal it is refused in one line that names --yes, and runs wi
 test.each([
   ['y\r', 0, /OK writers: /],
   ['\r', 3, /writers: could not run: not confirmed/],
-])('on a terminal %j ends with %i', async (keys, code, says) => {
+])('on a terminal, typing %j exits with %i', async (keys, code, says) => {
   const env = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
   const terminal = await openProgram(writers(), { columns: 120, env });
   try {

@@ -26,7 +26,7 @@ test('without a terminal the demo prints three samples of a real cluster, exits 
   expect(processesWith(mark)).toEqual([]);
 });
 
-test('where no etcd can be had the demo says so in one line and replays the recording', async () => {
+test('without an etcd binary, the demo prints a one-line notice and replays the recording', async () => {
   const empty = mkdtempSync(join(tmpdir(), 'etcdoc-demo-test-'));
   try {
     const env = { ...inheritedBy('none'), PATH: empty, ETCDOC_LAB_CACHE: empty, ETCD_BIN: '' };
@@ -40,7 +40,7 @@ test('where no etcd can be had the demo says so in one line and replays the reco
   }
 });
 
-test('on a terminal the demo opens the screen; q and SIGTERM end everything it started', async () => {
+test('on a terminal the demo opens the UI; q and SIGTERM stop everything it started', async () => {
   for (const end of ['q', 'SIGTERM'] as const) {
     const mark = `${end}-${process.pid}`;
     const terminal = openTerminal(process.execPath, [...demo, '--window', '30s'], { env: inheritedBy(mark) });

@@ -55,7 +55,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-test('who deleted this key at 14:02?', async () => {
+test('finds who deleted a key at a given time', async () => {
   const { stdout, stderr, code } = await entries(
     '--prefix',
     'pods/shop',
@@ -74,7 +74,7 @@ test('who deleted this key at 14:02?', async () => {
   expect(notes).toContain('A delete has no field manager');
 });
 
-test('entries are chosen by writer and by index, and no value or password is in them', async () => {
+test('filters entries by writer and index, and omits values and passwords', async () => {
   expect(whatIn((await entries('--writer', 'kubectl-edit')).stdout)).toEqual([
     'put kubectl-edit /registry/pods/shop/web-1',
   ]);
@@ -90,7 +90,7 @@ test('entries are chosen by writer and by index, and no value or password is in 
   expect(indexes((await entries('--from-snapshot', '--limit', '1', '-o', 'json')).stdout)).toEqual([12]);
 });
 
-test('a key is found in a range, in a transaction that fails, and at the end of its lease', async () => {
+test('finds a key in a range, a failed transaction and a lease expiry', async () => {
   const [left, ended] = [await grant(), await grant()];
   await member.api.deleteRange('/locks/');
   await member.api.deleteRange('/locks/b');
@@ -108,27 +108,30 @@ test('a key is found in a range, in a transaction that fails, and at the end of 
   ]);
 });
 
-test.each(['entries', 'inspect'])('%s --follow finds the end of a lease from before it began', async (command) => {
-  const lease = await grant();
-  await etcdctl(['put', `/${command}/a`, 'x', '--lease', lease]);
-  let printed = '';
-  const stop = new AbortController();
-  const onStdout = (text: string) => {
-    printed = text;
-  };
-  const args = [command, member.dataDir, '--follow', '--prefix', `/${command}/`];
-  const followed = runProgram(args, { onStdout, signal: stop.signal });
-  try {
-    await eventually(async () => (await member.api.put(`/${command}/b`, 'x')) && printed.includes(`/${command}/b`));
-    await member.api.put('/elsewhere', 'x');
-    await etcdctl(['lease', 'revoke', lease]);
-    await eventually(() => printed.includes(`/${command}/a (lease ${lease} expired or was revoked)`));
-  } finally {
-    stop.abort();
-    await followed;
-  }
-  expect(printed).not.toMatch(/elsewhere|put .*\/a\n/);
-});
+test.each(['entries', 'inspect'])(
+  '%s --follow reports the end of a lease granted before it started',
+  async (command) => {
+    const lease = await grant();
+    await etcdctl(['put', `/${command}/a`, 'x', '--lease', lease]);
+    let printed = '';
+    const stop = new AbortController();
+    const onStdout = (text: string) => {
+      printed = text;
+    };
+    const args = [command, member.dataDir, '--follow', '--prefix', `/${command}/`];
+    const followed = runProgram(args, { onStdout, signal: stop.signal });
+    try {
+      await eventually(async () => (await member.api.put(`/${command}/b`, 'x')) && printed.includes(`/${command}/b`));
+      await member.api.put('/elsewhere', 'x');
+      await etcdctl(['lease', 'revoke', lease]);
+      await eventually(() => printed.includes(`/${command}/a (lease ${lease} expired or was revoked)`));
+    } finally {
+      stop.abort();
+      await followed;
+    }
+    expect(printed).not.toMatch(/elsewhere|put .*\/a\n/);
+  },
+);
 
 test('--follow with a start point prints past and new entries once each', async () => {
   const last = Number((await member.api.status()).raftIndex);

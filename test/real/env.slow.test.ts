@@ -70,7 +70,7 @@ test('a learner and a member that hangs are left out', async () => {
   await removeMember(cluster, learner);
 });
 
-test('on a terminal a last line says how to use them', async () => {
+test('on a terminal, ends with a usage hint', async () => {
   const [first] = cluster.members;
   if (first !== undefined) await moveLeader(cluster, first);
   const terminal = openTerminal('sh', ['-c', `etcdoc env ${flags}`], { columns: 600, env });
@@ -81,7 +81,7 @@ test('on a terminal a last line says how to use them', async () => {
   await terminal.close();
 });
 
-test('with a user the shell has the name, and etcdctl takes the password from where it was', async () => {
+test('exports the user name, and etcdctl gets the password from its original source', async () => {
   await enableAuth(cluster, 'secret');
   const secret = 'export ETCDCTL_PASSWORD=secret';
   const { stdout } = await run('sh', `${secret}; etcdoc env ${flags} --user root`);

@@ -43,7 +43,7 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
       return getReadableParts(inspected);
     };
 
-    test('can start in the middle of it', async () => {
+    test('can start mid-upgrade', async () => {
       const [first, second] = cluster.members;
       if (first === undefined || second === undefined) throw new Error('the cluster has three members');
       await write();

@@ -67,7 +67,7 @@ test('snapshot details match etcdctl and etcd', async () => {
   ]);
 });
 
-test('a database that etcd has open is said to be in use', async () => {
+test('reports a database that etcd has open as in use', async () => {
   const { judgement } = await inspected(join(member.dataDir, 'member/snap/db'));
   expect(judgement.notes[0].text).toContain(`Process ${member.pid} has it open`);
 });
@@ -88,7 +88,7 @@ test('the WAL has every counted write', async () => {
   expect([entriesOf('put'), entriesOf('delete'), entriesOf('compaction')]).toEqual([401, 1, 1]);
 });
 
-test('--follow prints a write when it comes, and no value', async () => {
+test('--follow prints writes as they arrive, without values', async () => {
   const stop = new AbortController();
   const followed = runProgram(['inspect', '--follow', member.dataDir], { signal: stop.signal, closeAfter: 150 });
   // It begins with what is written after it has started, which nobody is told.
@@ -99,7 +99,7 @@ test('--follow prints a write when it comes, and no value', async () => {
   expect(stdout).not.toContain('hidden');
 });
 
-test('of a snapshot and the member that went on, the member is the newer', async () => {
+test('reports a member that kept running as newer than its snapshot', async () => {
   const { stdout, code } = await runProgram(['inspect', snapshot, member.dataDir]);
   expect(code).toBe(0);
   expect(stdout.replace(/\s+/g, ' ')).toContain(`${member.dataDir} has the newest data`);

@@ -62,7 +62,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test.each(sources)('the list of %s is complete, and a bare word selects a resource', async (_, keys) => {
+test.each(sources)('lists all keys of %s, and a bare word selects a resource', async (_, keys) => {
   const all = await keys();
   expect([all.code, all.stderr]).toEqual([0, '']);
   expect(linesOf(all.stdout)).toEqual([
@@ -77,7 +77,7 @@ test.each(sources)('the list of %s is complete, and a bare word selects a resour
   expect(await keys('/none')).toEqual({ code: 0, stdout: '', stderr: 'No keys found with the prefix /none.\n' });
 });
 
-test.each(sources)('of %s the next page goes on after a key, in any order', async (_, keys) => {
+test.each(sources)('pagination of %s resumes after a key, in any sort order', async (_, keys) => {
   const page = await keys('pods', '--limit', '2', '--after', pods[9] ?? '');
   expect(linesOf(page.stdout)).toEqual(pods.slice(10, 12));
   expect(page.stderr).toBe(`To continue: --after ${pods[11]}\n`);
@@ -107,20 +107,20 @@ test('reports versions for a file and does not guess them for a cluster', async 
   ]);
 });
 
-test('buckets are listed, and of users only the names', async () => {
+test('lists buckets, and shows only names for users', async () => {
   expect((await ofFile('--buckets')).stdout).toMatch(/^ +1 +\d+B {2}authUsers$/m);
   expect((await ofFile('--bucket', 'authUsers')).stdout).toMatch(/^ SIZE {2}NAME\n +\d+B {2}reader\n$/);
   const { entries } = JSON.parse((await ofFile('--bucket', 'key', '--after', '58_3', '-o', 'json')).stdout);
   expect(entries).toEqual([{ name: '59_0t', size: 33, key: '/registry/deployments/shop/gone' }]);
 });
 
-test.each(sources)('the list of %s ends quietly when nobody reads it', async (name) => {
+test.each(sources)('listing %s exits silently when the reader closes', async (name) => {
   const source = name === 'a snapshot' ? ['--file', snapshot] : ['--endpoints', member.clientUrl];
   const { code, stderr } = await runProgram(['keys', 'pods', '-o', 'json', ...source], { closeAfter: 1 });
   expect([code, stderr]).toEqual([0, '']);
 });
 
-test('a list is of one revision, and fails when that is compacted', async () => {
+test('a listing uses a single revision, and fails if it is compacted', async () => {
   const connection = toLabConnection(cluster);
   const once = { windowSeconds: 0, samples: 1, timeoutMs: 20_000 };
   const view =
@@ -138,7 +138,7 @@ test('a list is of one revision, and fails when that is compacted', async () => 
   await expect(namesIn(other)).rejects.toThrow('revision 59 was compacted meanwhile');
 });
 
-test('a user gets the keys that the role allows, and is told of the others', async () => {
+test("lists the keys that the user's role allows, and notes that others are hidden", async () => {
   await member.api.roleAdd('deployments');
   await member.api.grantKeys('deployments', '/registry/deployments/');
   await member.api.grantRole('reader', 'deployments');

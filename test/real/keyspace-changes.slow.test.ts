@@ -109,7 +109,7 @@ test('in top the second count is compared with the first', async () => {
   }
 });
 
-test('nothing is compared with another cluster', async () => {
+test('does not compare counts from different clusters', async () => {
   const other = clusters[1]?.endpoints[0] ?? '';
   const { stdout } = await runProgram(['diagnose', 'keyspace', '--compare', file('before.json'), '--endpoints', other]);
   expect(stdout).toContain('- Not compared: the given file is from another cluster.');

@@ -9,7 +9,7 @@ import type { LabCluster } from '../lab/lab-cluster.ts';
 let cluster: LabCluster | undefined;
 afterEach(() => cluster?.stop());
 
-/** ★ What is written: resource, namespaces, and objects in each. */
+/** What is written: resource, namespaces, and objects in each. */
 const load = [
   { resource: 'pods', namespaces: 40, objects: 2000 },
   { resource: 'events', namespaces: 9, objects: 10_000 },

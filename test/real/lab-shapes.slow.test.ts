@@ -10,7 +10,7 @@ import { waitForLeader } from '../lab/leadership.ts';
 import { fetchMemberPage } from '../lab/scrape.ts';
 import { eventually } from '../lab/wait.ts';
 
-describe('clusters of other shapes', () => {
+describe('other cluster configurations', () => {
   test('a rolling upgrade from 3.4 to 3.5 passes through a mixed cluster', async () => {
     const cluster = await startCluster({ members: 3, version: '3.4', names: ['a', 'b', 'c'] });
     try {
@@ -30,7 +30,7 @@ describe('clusters of other shapes', () => {
     }
   });
 
-  test('HTTP split from gRPC, a server certificate for servers alone, and authentication', async () => {
+  test('separate HTTP and gRPC ports, a serverAuth-only certificate, and authentication', async () => {
     const cluster = await startCluster({
       members: 1,
       version: '3.5',
@@ -95,7 +95,7 @@ describe('clusters of other shapes', () => {
     }
   });
 
-  test.each(['SIGTERM', 'SIGKILL'] as const)('nothing outlives a process that ends by %s', async (signal) => {
+  test.each(['SIGTERM', 'SIGKILL'] as const)('nothing outlives a process that exits via %s', async (signal) => {
     const script = join(import.meta.dirname, '../lab/hold-cluster.ts');
     const holder = spawn(process.execPath, [script], { stdio: ['ignore', 'pipe', 'inherit'] });
     const [line] = await once(holder.stdout, 'data');

@@ -34,7 +34,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
     for (const pid of pids) expect(existsSync(`/proc/${pid}`)).toBe(false);
   });
 
-  test('is the version asked for, and all its members name one leader', async () => {
+  test('runs the requested version, and all members agree on the leader', async () => {
     const statuses = await Promise.all(cluster.members.map((member) => member.api.status()));
     for (const status of statuses) expect(status.version).toMatch(new RegExp(`^${version.replace('.', '\\.')}\\.`));
     const leader = await waitForLeader(cluster);
@@ -66,7 +66,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
     expect((await follower.api.status()).leader).toBe((await waitForLeader(cluster)).id);
   });
 
-  test('a frozen member accepts and does not answer until it wakes', async () => {
+  test('a frozen member accepts connections but does not respond until resumed', async () => {
     const follower = await pickFollower(cluster);
     pause(follower);
     await expect(follower.api.status(500)).rejects.toThrow(/within|timed out|deadline/i);
@@ -74,7 +74,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
     await waitUntilReady([follower]);
   });
 
-  test('a slow disk moves the histogram of fsyncs, and healing it stops that', async () => {
+  test('a slow disk shifts the fsync histogram until it is healed', async () => {
     const follower = await pickFollower(cluster);
     const slow = async () => {
       const page = await scrape(cluster, follower);
@@ -114,7 +114,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
     await eventually(async () => (await old.api.status(1_000)).term >= elected.term, { label: 'the new term' });
   });
 
-  test('a delay between two peers shows in the time of a write', async () => {
+  test('a delay between two peers increases write latency', async () => {
     const leader = await waitForLeader(cluster);
     for (const member of cluster.members) if (member !== leader) cluster.links?.link(leader, member).delay(150);
     const start = performance.now();
@@ -123,7 +123,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
     cluster.links?.healAll();
   });
 
-  test('leadership moves where it is told to', async () => {
+  test('transfers leadership to the requested member', async () => {
     const follower = await pickFollower(cluster);
     await moveLeader(cluster, follower);
     expect(await waitForLeader(cluster)).toBe(follower);

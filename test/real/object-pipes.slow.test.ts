@@ -43,7 +43,7 @@ async function typed(line: string): Promise<{ code: unknown; stdout: Buffer; tex
   );
 }
 
-test.each(['', '--print-value-only', '-w json'])('etcdctl get %s is read as it stands', async (flag) => {
+test.each(['', '--print-value-only', '-w json'])('reads the unmodified output of etcdctl get %s', async (flag) => {
   const one = await typed(`etcdctl get ${nodeKey} ${flag} | etcdoc diagnose object -`);
   expect(load(one.text)).toMatchObject({ kind: 'Node', metadata: { name: 'cp-1' }, bytes: objects[nodeKey]?.length });
   expect(one.text).not.toContain('nodeInfo');
@@ -61,19 +61,19 @@ test.each(['', '--print-value-only', '-w json'])('etcdctl get %s is read as it s
   expect(all.text).not.toContain(btoa(planted));
 });
 
-test.each(Object.entries(objects))('%s goes to YAML and back to its bytes', async (key, value) => {
+test.each(Object.entries(objects))('%s round-trips through YAML byte for byte', async (key, value) => {
   const line = `etcdctl get ${key} | etcdoc diagnose object - --show-value | etcdoc diagnose object - --encode`;
   expect(await typed(line)).toMatchObject({ code: 0, stderr: '', stdout: value });
 });
 
-test('a number of 64 bits keeps its digits in JSON', async () => {
+test('a 64-bit integer keeps its precision in JSON', async () => {
   const { text } = await typed(
     `etcdoc diagnose object - --file '${pathOf('from-go/widget.cbor')}' --show-value -o json`,
   );
   expect(text).toContain('"large": 9007199254740993');
 });
 
-test('what is printed of a Secret is not encoded', async () => {
+test('refuses to encode the printed summary of a Secret', async () => {
   const line = `etcdctl get ${secretKey} | etcdoc diagnose object - --show-value | etcdoc diagnose object - --encode`;
   const { code, text, stderr } = await typed(line);
   expect({ code, text }).toEqual({ code: 2, text: '' });
@@ -89,11 +89,11 @@ test.each([
     ['health', 'object', '-', '--encode'],
     '--encode: it takes one file and prints no report: use diagnose object FILE --encode',
   ],
-])('diagnose %j is one line', async (words, line) =>
+])('diagnose %j fails with a one-line error', async (words, line) =>
   expect(await runProgram(['diagnose', ...words])).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${line}\n` }),
 );
 
-test('the stored form never goes to a terminal', async () => {
+test('never writes the storage encoding to a terminal', async () => {
   const words = ['diagnose', 'object', pathOf('from-go/lease.yaml'), '--encode'];
   const terminal = await openProgram(words, { columns: 160 });
   try {

@@ -41,7 +41,7 @@ test('an object in etcd is shown with its revisions', async () => {
   });
 });
 
-test('a planted secret is in no output', async () => {
+test('a planted secret never appears in the output', async () => {
   for (const more of [[], ['--show-value'], ['--show-value', '-o', 'json']]) {
     const { code, stdout, stderr } = await show(secretKey, ...more);
     expect(code).toBe(0);
@@ -69,7 +69,7 @@ test('a value from standard input needs no etcd', async () => {
 });
 
 // The last one: it ends the member, so that its database is whole.
-test('from a database file the newest revision is shown, and nothing of a Secret either', async () => {
+test('shows the newest revision from a database file, and still hides Secrets', async () => {
   const [member] = cluster.members;
   if (member === undefined) throw new Error('no member');
   await member.api.put('/registry/pods/shop/gone', 'x');

@@ -28,7 +28,7 @@ function checkWith(config: string, env: Readonly<Record<string, string>> = {}) {
   return runProgram(['check', '--quick', '--endpoints', endpoints, '--daemon-port', '0', '--config', file], { env });
 }
 
-test.each(passwords)('etcd takes the password %s from the config file', async (password) => {
+test.each(passwords)('etcd accepts the password %s from the config file', async (password) => {
   const ended = await checkWith(`etcd:\n  user: 00${passwords.indexOf(password)}\n  password: ${password}\n`);
   expect(ended).toMatchObject({ code: 0, stderr: '', stdout: expect.not.stringContaining('authentication failed') });
 });
@@ -52,7 +52,7 @@ test('null is not a password, which is reported if no other is set', async () =>
   expect(await checkWith(config, { ETCDCTL_PASSWORD: '0123' })).toMatchObject({ code: 0 });
 });
 
-test('the variables of etcdctl 2 are named', async () =>
+test('reports etcdctl v2 variables', async () =>
   expect(await checkWith('user: 000:0123', { ETCDCTL_CA_FILE: '/a', ETCDCTL_KEY_FILE: '/b' })).toMatchObject({
     code: 0,
     stderr:

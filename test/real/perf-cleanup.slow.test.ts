@@ -65,7 +65,7 @@ test('runs and evaluates a load, leaving no keys', async () => {
   for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { label: 'no key' });
 });
 
-test('Ctrl-C half way removes the keys before the program ends', async () => {
+test('Ctrl-C midway removes the keys before exiting', async () => {
   const on = await start();
   const [member] = on.members as [LabMember];
   const interrupt = new AbortController();
@@ -76,7 +76,7 @@ test('Ctrl-C half way removes the keys before the program ends', async () => {
   for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { label: 'no key' });
 });
 
-test('a member that is killed half way ends the load, and no key is left', async () => {
+test('killing a member midway stops the load and leaves no keys', async () => {
   const on = await start();
   const [killed, member] = on.members as [LabMember, LabMember];
   const run = runPrepared(perfDiagnostic, await subjectOf(on, 60));

@@ -34,7 +34,7 @@ test('the flag, its variable and its key in the config file keep nodes out of th
   expect(await record('config.ndjson', ['--config', 'off.yaml'])).not.toContain('"node');
 });
 
-test.runIf(hasRelease)('a recording with nodes opens in the release before them', async () => {
+test.runIf(hasRelease)('a recording with nodes opens in the release that predates node support', async () => {
   const { directory } = started();
   const text = await record('new.ndjson');
   for (const field of ['"node"', '"nodeProblem"']) expect(text).toContain(field);

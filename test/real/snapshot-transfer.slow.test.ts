@@ -85,13 +85,13 @@ describe.each([
     expect(existsSync(join(directory, 'restored/member/snap/db'))).toBe(true);
   });
 
-  test('is not kept when it is stopped half way', async () => {
+  test('is discarded when canceled midway', async () => {
     const stopping = new AbortController();
     const onProgress = halfWay(() => stopping.abort());
     expect(await failure({ signal: stopping.signal, onProgress })).toBe('stopped');
   });
 
-  test('is not kept when the member hangs half way', async () => {
+  test('is discarded when the member hangs midway', async () => {
     const onProgress = halfWay(() => pause(member));
     try {
       expect(await failure({ silenceMs: 1_000, onProgress })).toMatch(
@@ -102,7 +102,7 @@ describe.each([
     }
   });
 
-  test('is not kept when the member is killed half way', async () => {
+  test('is discarded when the member is killed midway', async () => {
     const onProgress = halfWay(() => void kill9(member));
     expect(await failure({ onProgress })).toMatch(/^HOST closed the connection after \S+M of its \S+M snapshot$/);
     await restart(cluster, member);

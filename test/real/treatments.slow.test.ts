@@ -171,15 +171,12 @@ async function tryEach(told: Told) {
   await promises['member remove'](told);
 }
 
-test.each(['kubeadm', 'openshift'] as const)(
-  'the commands for %s reach etcdctl in the pod as they were meant',
-  async (id) => {
-    await tryEach(async (treatment, ...words) =>
-      paste(createCommands(id).etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words).command),
-    );
-    await wayByHand(id);
-  },
-);
+test.each(['kubeadm', 'openshift'] as const)('the commands for %s reach etcdctl in the pod intact', async (id) => {
+  await tryEach(async (treatment, ...words) =>
+    paste(createCommands(id).etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words).command),
+  );
+  await wayByHand(id);
+});
 
 test('the short commands do the same in a shell that has one endpoint', async () => {
   // One member is enough to find the others, and a follower alone could not hand over the leadership.
@@ -211,7 +208,7 @@ async function wayByHand(id: DistributionId | undefined, more: Readonly<Record<s
   expect(finished?.at(-1)).toContain(leader.clientUrl);
 }
 
-test('the etcdctl of 3.4 takes the same commands', async () => {
+test('etcdctl 3.4 accepts the same commands', async () => {
   const { etcdctl } = await resolveEtcdBinary('3.4');
   const older = { PATH: `${dirname(etcdctl)}${delimiter}${exported.PATH}` };
   const listed = createCommands(undefined, filesOf(cluster)).etcdctl(
@@ -222,7 +219,7 @@ test('the etcdctl of 3.4 takes the same commands', async () => {
   await wayByHand(undefined, older);
 });
 
-test('etcdoc itself is called on the same cluster', async () => {
+test('printed etcdoc commands target the same cluster', async () => {
   const members = cluster.members.map(viewOf);
   const { etcdoc } = createCommands(undefined, filesOf(cluster), { members });
   for (const diagnostic of ['defrag-plan', 'network']) {
@@ -259,7 +256,7 @@ test('the printed steps free a full database', async () => {
   for (const { api } of cluster.members) expect((await api.status()).errors).toEqual([]);
 });
 
-test('where a user is needed the shell asks for the password once, and none is printed', async () => {
+test('with authentication, the shell prompts for the password once and never prints it', async () => {
   await writeSomething();
   await enableAuth(cluster, 'secret');
   const [member] = cluster.members.map(viewOf);

@@ -14,7 +14,7 @@ import { memberOf, sampleOf } from '../model/samples.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-upgrade-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** ★ Flags that the advice before an upgrade names, and what etcd says of them instead of starting. */
+/** Flags that the advice before an upgrade names, and what etcd says of them instead of starting. */
 test.for<[EtcdVersion, string, RegExp]>([
   ['3.5', '--debug', /flag provided but not defined/],
   ['3.5', '--log-output=stderr', /flag provided but not defined/],

@@ -10,7 +10,7 @@ import { daemonsOfFile } from './serve/daemons.ts';
 /** Whom etcd tells its Status when it has users. */
 type Audience = 'all' | 'users' | 'root';
 
-/** ★ Who asks, what etcd takes him for, and the reason that is given where he gets no Status. */
+/** Who asks, what etcd takes him for, and the reason that is given where he gets no Status. */
 const askers: readonly { readonly who: string; readonly is: Audience | 'nobody'; readonly why: string }[] = [
   // A certificate without a name passes for a user whom nobody knows.
   { who: 'nobody', is: 'users', why: 'authentication is required, but no user was given' },

@@ -55,7 +55,7 @@ async function countFrom({ dataDir }: LabMember) {
 const by = (name: string) => [{ name, seconds: 1_766_000_000 }];
 const planted = 'planted-password-4711';
 
-/** ★ What is written, how often, and as what it has to be counted. */
+/** What is written, how often, and as what it has to be counted. */
 const writes: readonly (readonly [times: number, key: string, value: string | Uint8Array, as: string])[] = [
   [
     40,
@@ -102,7 +102,7 @@ describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (versio
     expect(JSON.stringify(log.samples)).not.toContain(planted);
   });
 
-  test('is counted once through a lost leader and a restart', async () => {
+  test('is not double-counted across leader loss and a restart', async () => {
     const lab = await cluster({ members: 3, version });
     const leader = await waitForLeader(lab);
     const [read, other] = lab.members.filter((member) => member !== leader) as [LabMember, LabMember];

@@ -10,7 +10,7 @@ export type Exception = {
   readonly why: string;
 };
 
-/** ★ One row for each decision. Who adds one breaks what somebody has built: first look for a way to keep both. */
+/** One row for each decision. Who adds one breaks what somebody has built: first look for a way to keep both. */
 export const exceptions: readonly Exception[] = [
   {
     releases: ['0e779bd', 'aae1fea'],

@@ -33,7 +33,7 @@ test('shell setup precedes the first command that needs it', async () => {
   expect(text).toMatch(/^do {4}Delete .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
 });
 
-test.each(Object.entries(scenarios))('%s has its sentence first and stays in view', (_, view) => {
+test.each(Object.entries(scenarios))('%s starts with the headline and fits on the screen', (_, view) => {
   const lines = linesOf(view);
   expect(lines[0]).toMatch(/^[A-Z]+( [A-Z]+)? {2}\S/);
   expect(lines.length).toBeLessThanOrEqual(23);

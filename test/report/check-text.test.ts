@@ -20,7 +20,7 @@ const answering = (metrics: boolean, status: boolean) =>
   lastView(() => ({ a: { ...(!status && { status }), page: metrics && { etcd_server_has_leader: 1 } } }));
 
 describe('the report', () => {
-  test('begins with the verdict and has what is worst first', () => {
+  test('starts with the verdict and lists the worst findings first', () => {
     const report = text(troubledView(), { from });
     expect(report).toMatch(/^UNHEALTHY: 1 critical, 2 warning, 0 info\n/);
     expect(sections(report)).toEqual(['MEMBERS', 'CAUSES', 'FINDINGS', 'ADDRESSES', 'NOT MEASURED']);
@@ -39,7 +39,7 @@ describe('the report', () => {
     expect(text(troubledView(), { from: found })).toContain('asked http://a:2379 (discovery: rke2,');
   });
 
-  test('does not bury a healthy cluster under what it cannot know', () => {
+  test('does not clutter a healthy report with unknowns', () => {
     const report = text(healthyView());
     expect(report.match(/^Not checked: /gm)).toHaveLength(1);
     expect(report.trimEnd().split('\n').length).toBeLessThanOrEqual(12);
@@ -67,7 +67,7 @@ describe('-v', () => {
     ['what is disabled', /^ {2}OFF {2}write-load; the rule set mixin has no such rule$/m],
   ])('shows %s', (_, line) => expect(report).toMatch(line));
 
-  test('shows how long certificates last, and clocks with their error', () => {
+  test('shows certificate expiry, and clock offsets with their uncertainty', () => {
     const seen = { page: { etcd_server_has_leader: 1 }, clock: { offsetSeconds: 0.2, errorSeconds: 0.5 } };
     const day = 86_400_000;
     const view = lastView(() => ({ a: { ...seen, servingCertNotAfter: beginning + 90 * day }, b: seen }));
@@ -76,7 +76,7 @@ describe('-v', () => {
     expect(report).toMatch(/clock-skew; clock skew a 200 ms offset from this host \(\+\/- 500 ms\), b 200 ms/);
   });
 
-  test('does not pass certificates where there is no TLS', () => {
+  test('does not mark certificate checks as passed without TLS', () => {
     const view = lastView(() => ({ a: { page: { etcd_server_has_leader: 1 } } }));
     const members = view.members.map((member) => ({
       ...member,
@@ -144,7 +144,7 @@ describe('secrets', () => {
     ['/etc/etcd/server.key', '/etc/etcd/server.key'],
   ])('%j is %j', (said, kept) => expect(redactUrls(said)).toBe(kept));
 
-  test('that a member advertises are in no report', () => {
+  test('advertised by a member never appear in a report', () => {
     const view = troubledView();
     const endpoint = 'https://root:hunter2@10.0.0.1:2379';
     const members = view.members.map((member) => ({ ...member, sample: { ...member.sample, endpoint } }));

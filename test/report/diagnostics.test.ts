@@ -26,7 +26,7 @@ const result = {
 };
 
 describe('a result', () => {
-  test('as text is verdict, evidence and notes, cleaned', () => {
+  test('as text has the sanitized verdict, evidence and notes', () => {
     expect(formatDiagnosticResult(result)).toBe(
       'CRIT health: m2\\x1b[2J: not healthy\nMEMBER  READ\nm1      4 ms\nm2\\x0d     -\n- a note\n',
     );
@@ -71,7 +71,7 @@ describe('the verdict', () => {
     [['unknown', 'critical'] as const, 'critical' as const, 1],
     [['unknown', 'unknown'] as const, 'critical' as const, 3],
     [['unknown', 'ok'] as const, 'warning' as const, 0],
-  ])('of diagnosticEntries %j, failing on %s, is %i', (levels, failOn, code) =>
+  ])('for diagnostic levels %j with --fail-on %s is %i', (levels, failOn, code) =>
     expect(levelsToExitCode(levels, failOn)).toBe(code),
   );
 });

@@ -33,7 +33,7 @@ describe.each(['table', 'text'])('%s', (id) => {
     await expect(print(id)(view)).toMatchFileSnapshot(`../goldens/report/${id}-${name}.txt`);
   });
 
-  test('keeps to 80 columns', () => {
+  test('fits in 80 columns', () => {
     const view = troubledView('a-very-long-member-name-of-more-than-forty-columns');
     const lines = print(id)(view).split('\n');
     expect(lines.filter((line) => measureWidth(line) > 80)).toEqual([]);
@@ -41,7 +41,7 @@ describe.each(['table', 'text'])('%s', (id) => {
   });
 });
 
-test('maintenance names the commands of the distribution', () => {
+test('maintenance uses distribution-specific commands', () => {
   const firstOf = (distribution?: DistributionId) => {
     const { maintenance } = JSON.parse(batchFormatters.json(healthyView(), { failOn: 'critical', distribution }));
     return maintenance.flatMap(({ first }: { first: readonly string[] }) => first).join('\n');
@@ -77,12 +77,12 @@ describe('csv', () => {
     for (const [number, id] of Object.entries({ ...released, ...added })) expect(header[Number(number) - 1]).toBe(id);
   });
 
-  test('the order of its columns is written down: npm run generate', () => {
+  test('the generated column order is up to date: npm run generate', () => {
     const written = readFileSync(new URL('../../src/report/csv-columns.ts', import.meta.url), 'utf8');
     expect(written).toBe(renderCsvColumnsFile(csvMetricColumns));
   });
 
-  test.each(['=cmd|A1', '+1', '-1', '@SUM(A1)'])('keeps a spreadsheet from running the name %s', (name) => {
+  test.each(['=cmd|A1', '+1', '-1', '@SUM(A1)'])('prevents spreadsheet formula injection by the name %s', (name) => {
     expect(print('csv')(troubledView(name))).toContain(`,'${name},`);
   });
 

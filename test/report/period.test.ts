@@ -30,7 +30,7 @@ const alone = (plans: readonly MemberPlan[]): ClusterSample[] =>
 const revisions = (...all: readonly bigint[]): ClusterSample[] =>
   alone(all.map((revision) => ({ status: { revision } })));
 
-describe('of real clusters', () => {
+describe('reports for real clusters', () => {
   test.each([
     ['kubernetes', 'node-maintenance'],
     ['recordings', 'quorum-lost-and-regained'],
@@ -41,7 +41,7 @@ describe('of real clusters', () => {
     await expect(text).toMatchFileSnapshot(`../goldens/period/${name}.txt`);
   });
 
-  test('the page has charts with the steps, and loads nothing', async () => {
+  test('the page has charts with the steps, and loads no external resources', async () => {
     const page = renderPeriodReport(await recorded('kubernetes/node-maintenance'), 'html', 'a test');
     expect(page.match(/<figure>/g)).toHaveLength(5);
     for (const step of ['cordoned', 'down', 'back', 'uncordoned'])
@@ -51,7 +51,7 @@ describe('of real clusters', () => {
 });
 
 describe('time', () => {
-  test('down runs from the first failed sample to the first successful one', async () => {
+  test('spent down runs from the first failed sample to the first successful one', async () => {
     const samples = [0, 2, 4, 6, 8].map((at) => threeAt(at, at === 2 || at === 4 ? { b: 'down' } : {}));
     expect(await said(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
     expect(await said(samples, beginning + 4000)).toContain('| b | at least 2s |');
@@ -92,7 +92,7 @@ describe('time', () => {
   });
 });
 
-describe('what was lost', () => {
+describe('losses', () => {
   test.each([
     ['rose from 100 to 120 and never decreased', revisions(100n, 110n, 120n)],
     ['at 14:00:02 the revision dropped from 100 to 50', revisions(100n, 50n, 51n, 200n)],

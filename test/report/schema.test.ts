@@ -45,7 +45,7 @@ describe('the published schema', () => {
     expect(publishedProblems({ ...report, ...fault }).join('\n')).toContain(path);
   });
 
-  test('allows what later releases add, which the tests do not', () => {
+  test('allows additions from later releases, unlike the strict test schema', () => {
     expect(publishedProblems({ ...report, added: 1 })).toEqual([]);
     expect(checkReportShape({ ...report, added: 1 })).not.toEqual([]);
     expect(checkReportShape({ ...report, findings: [{ ...report.findings[0], check: 'made-up' }] })).toEqual([

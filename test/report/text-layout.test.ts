@@ -15,7 +15,7 @@ test('a wrapped command is shell-equivalent to its one-line form', () => {
 });
 
 test.each(["/x/my pki/it's here", '/x/$HOME/`id`/a "b" c', '/x/b\\ c/(old)', '/x/schlüssel 鍵 für etcd'])(
-  'the files of a command that takes several lines can be in %s',
+  'a multi-line command handles files in %s',
   (directory) => {
     const [ca, cert, key] = ['ca.crt', 'client.crt', 'client.key'].map((name) => `${directory}/${name}`);
     const member = { label: 'm1', sample: { endpoint: 'https://10.0.0.11:2379' } } as MemberView;

@@ -20,7 +20,7 @@ const versions = [
   '3.7.4',
 ];
 
-/** ★ Clusters of which more or less is known. */
+/** Clusters of which more or less is known. */
 const clusters: Readonly<Record<string, { page: ReturnType<typeof pageAfter>; by?: DistributionId }>> = {
   'of which little is known': { page: pageAfter(0) },
   'with authentication and leases': {

@@ -16,7 +16,7 @@ test('the bundle is pure ASCII: one other character doubles the source in memory
   expect(foreign).toEqual([]);
 });
 
-test('nothing in the bundle asks fetch for its own bytes', () => {
+test('the bundle does not load embedded data with fetch', () => {
   expect(output?.text).not.toMatch(/fetch\([^)]*credentials:\s*"same-origin"/);
 });
 

@@ -9,11 +9,11 @@ test('passes unknown arguments to the program, in order', () => {
   });
 });
 
-test('a release of etcd can be named', () => {
+test('accepts an etcd version', () => {
   expect(parseDemoOptions(['--etcd', '3.7'])).toMatchObject({ etcd: '3.7', topArgs: [] });
 });
 
-test('its own flags are taken out, written with or without =', () => {
+test('strips its own flags, with or without =', () => {
   const options = {
     fault: expect.objectContaining({ name: 'crash' }),
     afterSeconds: 5,

@@ -26,7 +26,7 @@ test('a reported fault runs both in the gallery and as an incident', () => {
   expect(incidents).toEqual(expect.arrayContaining(reported));
 });
 
-test('no names select every candidate', () => {
+test('an empty name list selects every candidate', () => {
   expect(selectByName(incidents, [])).toEqual(incidents);
 });
 

@@ -31,14 +31,14 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('without the packages for development there is nothing to install', async () => {
+test('npm ci --omit=dev installs nothing', async () => {
   await run('npm', ['ci', '--omit=dev'], { cwd: sources, env });
   expect(existsSync(join(sources, 'node_modules/ink'))).toBe(false);
   expect((await run('git', ['status', '--short'], { cwd: sources })).stdout).toBe('');
 });
 
 // It fetches all packages for development, if only from npm's cache.
-test('npm installs the program from its repository, for every user', async () => {
+test('npm installs the program globally from its repository', async () => {
   const prefix = join(directory, 'global');
   const version = await resolveBuildVersion();
   await run('npm', ['install', '--global', '--prefix', prefix, `git+file://${sources}`], { cwd: directory, env });

@@ -14,7 +14,7 @@ const figure = (values: number[], more: Partial<Measurement> = {}): Measurement 
   ...more,
 });
 
-test('ranks are values that were measured', () => {
+test('quantiles are measured values, not interpolated', () => {
   const hundred = Array.from({ length: 100 }, (_, at) => 100 - at);
   expect([pickQuantile(hundred, 0.5), pickQuantile(hundred, 0.95), pickQuantile(hundred, 1)]).toEqual([50, 95, 100]);
   expect(pickQuantile([7], 0.95)).toBe(7);
@@ -28,7 +28,7 @@ test('a budget is met, missed by a stated amount, or not measured', () => {
   expect(formatBudgetVerdict(figure([1]))).toBe('');
 });
 
-test('the table has a line per figure with its numbers', () => {
+test('the table has one row per measurement', () => {
   const lines = renderMeasurements([figure([1.234, 5, 1000], { budget: 4, note: 'why' })]).split('\n');
   expect(lines[2]?.split('|').map((cell) => cell.trim())).toEqual([
     '',

@@ -30,14 +30,14 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('the installed package brings no other package, and runs', async () => {
+test('the installed package runs and has no dependencies', async () => {
   expect(readdirSync(installed).filter((name) => !name.startsWith('.'))).toEqual(['etcdoc']);
   const version = await resolveBuildVersion();
   const { stdout } = await run(join(installed, '.bin/etcdoc'), ['--version'], { cwd: directory, env });
   expect(stdout).toBe(`${version}\n`);
 });
 
-test('it runs without the debugger that SIGUSR1 would open, from the first moment on', async () => {
+test('SIGUSR1 never opens the debugger, even during startup', async () => {
   const child = spawn(join(installed, '.bin/etcdoc'), ['top', '-b', '--endpoints', 'http://127.0.0.1:1'], { env });
   const flags = () => readFileSync(`/proc/${child.pid}/cmdline`, 'utf8').split('\0');
   try {
@@ -50,7 +50,7 @@ test('it runs without the debugger that SIGUSR1 would open, from the first momen
   }
 });
 
-test('the installed package brings the licence of every package that is bundled', async () => {
+test('the installed package includes the license of every bundled package', async () => {
   const options = { ...programOptions, entryPoints: ['src/cli/main.ts'], outfile: 'unwritten.js' };
   const { metafile } = await build({ ...options, write: false, metafile: true });
   const notices = readFileSync(join(installed, 'etcdoc/dist/THIRD-PARTY-NOTICES'), 'utf8');

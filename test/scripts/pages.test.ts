@@ -19,7 +19,7 @@ test.each(regenerateVersionedFiles())(
   },
 );
 
-test('every table has its place on a page', () => {
+test('every generated table appears on a page', () => {
   const text = pages.map((page) => page.text).join('');
   for (const name of Object.keys(pageTables)) expect(text).toContain(`<!-- generated:${name} -->`);
 });

@@ -16,7 +16,7 @@ import { defaultViewSettings } from '../../src/model/view/view-options.ts';
 const { metafile } = await build({ ...bundleOptions, entryPoints: ['src/cli/main.ts'], write: false, metafile: true });
 const versions = await readRuntimeVersions();
 
-test('as it is installed, the example of the config file sets nothing', async () => {
+test('the example config sets nothing as installed', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-example-'));
   try {
     writeFileSync(join(directory, 'config.yaml'), configExample());
@@ -42,7 +42,7 @@ test('lists every component that Bun names, except those it only emulates', () =
   expect([...keys, ...imitated].sort()).toEqual(Object.keys(versions).sort());
 });
 
-test('the notices of the executable have Bun, the texts of its licences and every package', () => {
+test("the executable's notices cover Bun, its license texts and every package", () => {
   const notices = renderExecutableNotices(metafile, versions);
   for (const { name } of runtimeParts) expect(notices).toContain(`\n${name}`);
   for (const { name, version } of listBundledPackages(metafile)) expect(notices).toContain(`\n${name} ${version}, `);

@@ -39,7 +39,7 @@ test('an unfinished file leaves nothing behind', async () => {
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test('a name that is taken is refused before anything is written, and when it was taken meanwhile', async () => {
+test('rejects an existing file before writing, and one created during the write', async () => {
   const file = await create();
   writeFileSync(path, 'of another');
   await expect(create()).rejects.toMatchObject({ code: 'EEXIST' });

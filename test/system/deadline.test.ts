@@ -3,7 +3,7 @@ import { awaitWithTimeout, waitAtMost } from '../../src/system/deadline.ts';
 
 const never = new Promise<never>(() => {});
 
-test('a call that answers in time is passed on, its error too', async () => {
+test('passes through the result or error of a call that finishes in time', async () => {
   expect(await awaitWithTimeout(Promise.resolve(7), 1000)).toBe(7);
   await expect(awaitWithTimeout(Promise.reject(new Error('refused')), 1000)).rejects.toThrow('refused');
 });
@@ -12,7 +12,7 @@ test('a hung call does not block the caller', async () => {
   await expect(awaitWithTimeout(never, 10)).rejects.toThrow('no response within 10 ms');
 });
 
-test('a signal ends the wait, also one that fired before', async () => {
+test('an abort signal ends the wait, even if already aborted', async () => {
   const stopping = new AbortController();
   const call = awaitWithTimeout(never, 60_000, stopping.signal);
   stopping.abort();

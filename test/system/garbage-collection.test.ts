@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createGarbageCollection } from '../../src/system/garbage-collection.ts';
 
-test('garbage is collected now and then, not after each sample', () => {
+test('collects garbage periodically, not after each sample', () => {
   let now = 0;
   const collected: number[] = [];
   const collect = createGarbageCollection(

@@ -33,7 +33,7 @@ async function openSources(names: Readonly<Record<string, NameAnswer>>, hosts = 
 
 const minute = 60_000;
 
-test('names without an answer delay no other name, and the system is not asked for them', async () => {
+test('stalled lookups do not delay other names or fall back to the system resolver', async () => {
   const { sources, server } = await openSources({ 'a.lab': 'never', 'b.lab': 'never', 'c.lab': ['10.0.0.3'] });
   const silent = ['a.lab', 'b.lab'].map((name) => resolveHostName(name, 1000, sources));
   const ended = Promise.allSettled(silent);
@@ -44,7 +44,7 @@ test('names without an answer delay no other name, and the system is not asked f
   expect(system).not.toHaveBeenCalled();
 });
 
-test('the hosts file comes first, whatever the name servers do', async () => {
+test('the hosts file takes precedence over name servers', async () => {
   const hosts = '# 10.0.0.8 cp-1\n10.0.0.1\tcp-1.lab CP-1 # the first\n\nfd00::1 cp-1\n10.0.0.9 localhost\n';
   const { sources, server } = await openSources({ 'cp-1': 'never' }, hosts);
   const both = [
@@ -62,7 +62,7 @@ test.each([
   ['search one.lab two.lab\noptions ndots:5 timeout:1', 'etcd-0.etcd', ['etcd-0.etcd.one.lab', 'etcd-0.etcd.two.lab']],
   ['search one.lab two.lab', 'two', ['two.one.lab', 'two.two.lab', 'two']],
   ['search one.lab two.lab', 'etcd-0.etcd.', ['etcd-0.etcd']],
-])('with %j the name %s is asked for as %j', async (resolv, name, names) => {
+])('with %j, the name %s is queried as %j', async (resolv, name, names) => {
   const { sources, server } = await openSources({ 'etcd-0.etcd.two.lab': ['10.0.0.2'] }, '', resolv);
   await resolveHostName(name, minute, sources).catch(() => undefined);
   expect([...new Set(server.queriedNames)]).toEqual(names);
@@ -77,13 +77,13 @@ test.skipIf(onBun)('for a name that no server knows the system is asked, once', 
   await expect(resolveHostName('nobody', minute, sources)).rejects.toMatchObject({ code: 'ENOTFOUND' });
 });
 
-test('the host’s own name has its addresses also while no name server answers', async () => {
+test('resolves the local host name even when no name server responds', async () => {
   const own = hostname().toLowerCase();
   const { sources } = await openSources({ [own]: 'never' });
   expect((await resolveHostName(hostname(), 300, sources)).length).toBeGreaterThan(0);
 });
 
-test('a socket gets one address or all, of the family that it wants', async () => {
+test('a socket gets one or all addresses of the requested family', async () => {
   const { sources } = await openSources({}, '10.0.0.1 a\nfd00::1 a\n');
   const ask = (options: Parameters<ReturnType<typeof createDnsLookup>>[1]) =>
     new Promise((resolve) =>

@@ -46,7 +46,7 @@ test.each([
     '--tls-cert-file: cannot read PIPE: it is not a regular file',
   ],
   [['serve', '--token-file', 'PIPE'], '--token-file: cannot read PIPE: it is not a regular file'],
-])('%j is refused in one line', async (args, line) => {
+])('rejects %j with a one-line error', async (args, line) => {
   const given = args.map((word) => (word === 'PIPE' ? pipe : word));
   // Ended from here should it hang.
   const ended = await runProgram(given, { signal: AbortSignal.timeout(30_000) });

@@ -21,7 +21,7 @@ test('tasks that start at different times run together until they are stopped', 
   expect(runs).toEqual(['a1000', 'b1000', 'a2000']);
 });
 
-test('after a stall the task runs once and is told how late it is', () => {
+test('after a stall the task runs once and receives the delay', () => {
   const late: number[] = [];
   const stop = repeatEvery(1000, (lateMs) => late.push(lateMs));
   const now = performance.now.bind(performance);

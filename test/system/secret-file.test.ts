@@ -29,7 +29,7 @@ test.each<[Buffer | string, string]>([
   ['token: hidden', 'contains no token: it has several words'],
   ['-----BEGIN PRIVATE KEY-----\nhidden\n', 'contains no token: it is a certificate or a key'],
   [gzipSync('hidden'), 'is a gzip file: unpack it first: (umask 077; gzip -dc '],
-])('%j is refused with its cause, and not repeated', (content, cause) => {
+])('rejects %j with the reason, without echoing it', (content, cause) => {
   const given = file(content);
   expect(() => readDaemonToken(given)).toThrow(`--token-file: ${given.path} ${cause}`);
   expect(() => readDaemonToken(given)).not.toThrow('hidden');

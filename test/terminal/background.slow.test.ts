@@ -8,16 +8,19 @@ const orange = { dark: 215, light: 130 };
 test.each([
   ['#ffffff', orange.light],
   ['#002b36', orange.dark],
-])('a terminal that reports the background %s gets its theme, and the reply is no key', async (background, color) => {
-  const top = await openReplay(undefined, [], {
-    background,
-    env: { COLORFGBG: color === orange.dark ? '0;15' : undefined },
-  });
-  await top.until((screen) => cellAt(top, '▲ cp-2')?.foreground === color && showsFrame(screen), 'the theme');
-  expect(top.screen()).toMatch(/MEMBER[\s\S]*\[1\] Alerts/);
-});
+])(
+  'the reported background %s selects the theme, and the reply is not read as a key press',
+  async (background, color) => {
+    const top = await openReplay(undefined, [], {
+      background,
+      env: { COLORFGBG: color === orange.dark ? '0;15' : undefined },
+    });
+    await top.until((screen) => cellAt(top, '▲ cp-2')?.foreground === color && showsFrame(screen), 'the theme');
+    expect(top.screen()).toMatch(/MEMBER[\s\S]*\[1\] Alerts/);
+  },
+);
 
-test('a terminal that does not answer gets the dark theme, and a late reply still switches it', async () => {
+test('defaults to the dark theme without a terminal reply, and switches on a late one', async () => {
   const top = await openReplay(undefined, [], { env: { COLORFGBG: undefined } });
   expect(cellAt(top, '▲ cp-2')?.foreground).toBe(orange.dark);
   top.send('\x1b]11;rgb:ffff/ffff/ffff\x07');
@@ -27,7 +30,7 @@ test('a terminal that does not answer gets the dark theme, and a late reply stil
   );
 });
 
-test('a run that ends at once leaves no reply for the shell', async () => {
+test("an immediate exit does not leak the terminal's reply to the shell", async () => {
   const command = `$ETCDOC_TOP ${quickly(fixture('slow-disk')).join(' ')} -n 1; echo ready; read -r line; echo "read <$line>"`;
   const shell = await openShell('bash', ['-c', command], { background: '#ffffff' });
   await shell.until((screen) => screen.includes('ready'), 'the shell');

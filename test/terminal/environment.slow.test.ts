@@ -21,7 +21,7 @@ const isAscii = (text: string) => [...text].every((character) => character < '\x
 
 const wide = { columns: 120, rows: 40 };
 
-test('on a UTF-8 terminal with 256 colours the charts are bars and lines, and the colours repeat what words say', async () => {
+test('a 256-color UTF-8 terminal gets bar and line charts, and colors only repeat the text', async () => {
   const terminal = await openReplay(fixture('slow-disk'), [], wide);
   expect(terminal.screen()).toMatch(/[▁▂▃▄▅▆▇█]/);
   expect(terminal.screen()).toContain('───');
@@ -32,7 +32,7 @@ test.each([
   ['NO_COLOR=1', { NO_COLOR: '1' }, []],
   ['--color never', {}, ['--color', 'never']],
   ['TERM=vt100', { TERM: 'vt100' }, []],
-] as const)('%s: no colour at all, and the same words', async (_, env, args) => {
+] as const)('%s: the same text without color', async (_, env, args) => {
   const colored = await openReplay(fixture('slow-disk'), ['--glyphs', 'ascii'], wide);
   const terminal = await openReplay(fixture('slow-disk'), ['--glyphs', 'ascii', ...args], { ...wide, env });
   await terminal.until(
@@ -77,7 +77,7 @@ test.each([
   ['--glyphs block in a locale of C', ['--glyphs', 'block'], { LANG: 'C' }, /[▁▂▃▄▅▆▇█]/],
   ['--glyphs braille', ['--glyphs', 'braille'], {}, /[▁▂▃▄▅▆▇█]/],
   ['--glyphs ascii', ['--glyphs', 'ascii'], {}, /cp-2 +follower +_+:+ +\d/],
-] as const)('%s draws charts with them', async (_, args, env, expected) => {
+] as const)('%s draws charts with those glyphs', async (_, args, env, expected) => {
   const terminal = await openReplay(fixture('slow-disk'), args, { ...wide, env });
   expect(terminal.screen()).toMatch(expected);
 });

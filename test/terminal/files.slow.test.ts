@@ -18,7 +18,7 @@ function temporaryDirectory(): string {
   return directory;
 }
 
-test('o writes the sample and the screen, readable by the owner alone, and says where', async () => {
+test('o saves the sample and screen with owner-only permissions, and shows the path', async () => {
   const cwd = temporaryDirectory();
   const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, cwd });
   const shown = terminal.lines();
@@ -72,7 +72,7 @@ test.each([
   },
 );
 
-test('where no file can be written y copies all the same, and o says why it cannot', async () => {
+test('if no file can be written, y still copies and o reports the error', async () => {
   const cwd = temporaryDirectory();
   copyFileSync(fixture('slow-disk'), join(cwd, 'r.gz'));
   const words = [...(await copyProgram(join(cwd, 'etcdoc'))), 'top', ...quickly('r.gz')];
@@ -93,7 +93,7 @@ test('where no file can be written y copies all the same, and o says why it cann
   await pressAll(terminal, [['o', (screen) => /cannot write/.test(screen) && !/copied/.test(screen)]]);
 });
 
-test('keys of a live session act while the endpoint refuses', async () => {
+test('live session keys work while the endpoint refuses connections', async () => {
   const cwd = temporaryDirectory();
   const terminal = await openTop(['--endpoints', await pickRefusedUrl()], { ...wide, cwd });
   await terminal.until((screen) => /REFUSED|refused/.test(screen), 'that it is refused');
@@ -121,7 +121,7 @@ test('keys of a live session act while the endpoint refuses', async () => {
   expect(await terminal.exited).toMatchObject({ code: 0 });
 });
 
-test('keys answer and q leaves while an endpoint accepts and never answers', async () => {
+test('keys work and q quits while an endpoint accepts connections but never responds', async () => {
   const silent = await startSilentTcp();
   onTestFinished(() => silent.close());
   const terminal = await openTop(['--endpoints', silent.url], wide);

@@ -8,7 +8,7 @@ const frames = (output: string) => output.split('\u001b[?2026l').length - 1;
 test.each([
   [80, 24],
   [200, 50],
-] as const)('no refresh erases the screen at %dx%d: what changed is written over what was', async (columns, rows) => {
+] as const)('refreshes at %dx%d overwrite changes without clearing the screen', async (columns, rows) => {
   const recording = fixture('slow-disk');
   const terminal = await openTop(['--replay', recording, '--speed', '10'], { columns, rows });
   await terminal.until(showsSample, 'the first sample');

@@ -39,7 +39,7 @@ const whole = /MEMBER[\s\S]*Events/;
 const paced = /: not available in replay/;
 const playedOut = /: the recording has ended/;
 
-/** ★ What each key does on a recording that has come to its end; the screen is the same again after each list. */
+/** What each key does on a recording that has come to its end; the screen is the same again after each list. */
 export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
   'help, header, density': [
     ['?', showsHelp],

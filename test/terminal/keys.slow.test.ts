@@ -14,7 +14,7 @@ test.each(Object.entries(keyScripts))('keys on a recording: %s', async (_, press
   expect(await terminal.exited).toMatchObject({ code: 0 });
 });
 
-test('every key of the keymap is pressed here', () => {
+test('these tests cover every key in the keymap', () => {
   const pressed = new Set([
     ...Object.values(keyScripts).flatMap((presses) => presses.map(([key]) => key)),
     ...keysElsewhere,
@@ -34,7 +34,7 @@ test('n and N go through the matches of a filter', async () => {
   await terminal.until((screen) => events(screen) === first, 'the first match again');
 });
 
-test('the bottom of a long page is one key from the line above it', async () => {
+test('one key press scrolls up from the bottom of a long page', async () => {
   const terminal = await openReplay(keyRecording);
   terminal.send('?');
   const top = await terminal.until(showsHelp, 'help');
@@ -48,14 +48,14 @@ test('the bottom of a long page is one key from the line above it', async () => 
   await terminal.until((screen) => screen === top, 'the start');
 });
 
-test('Ctrl-L paints everything again over whatever else has written there', async () => {
+test('Ctrl-L repaints the screen over output from other programs', async () => {
   const terminal = await openReplay(keyRecording, [], wide);
   const before = terminal.screen();
   await repaint(terminal);
   await terminal.until((screen) => screen === before, 'the same screen');
 });
 
-test('a burst of keys in one write is as many keys', async () => {
+test('handles every key of a burst sent in one write', async () => {
   const terminal = await openReplay(keyRecording, [], wide);
   terminal.send('jjjk');
   await terminal.until(() => selectedMember(terminal) === 'cp-2', 'the second member');
@@ -80,7 +80,7 @@ const meaningless = [
   '\x1b',
 ];
 
-test('keys that mean nothing change nothing; Esc never quits', async () => {
+test('ignores unbound keys, and Esc never quits', async () => {
   const terminal = await openReplay(keyRecording, [], wide);
   const before = terminal.screen();
   for (const [index, keys] of meaningless.entries()) {
@@ -94,7 +94,7 @@ test('keys that mean nothing change nothing; Esc never quits', async () => {
   await terminal.until(showsHelp, 'help');
 });
 
-test('+ and - change the pace of a recording that still plays', async () => {
+test('+ and - change the speed of a running replay', async () => {
   const terminal = await openTop(['--replay', keyRecording], wide);
   await terminal.until(showsSample, 'the first sample');
   await pressAll(terminal, [

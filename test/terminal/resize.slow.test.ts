@@ -27,7 +27,7 @@ const showsWhat = (terminal: Terminal, other: Terminal) =>
     { timeout: 30_000, interval: 50 },
   );
 
-test('after each of 60x20, 200x50, 20x5, 3x2 and 80x24 the screen is that of a program started at that size', async () => {
+test('resizing to 60x20, 200x50, 20x5, 3x2 and 80x24 matches a fresh start at each size', async () => {
   const terminal = await openReplay(fixture('slow-disk'), [], { columns: 120, rows: 40 });
   for (const size of named) {
     const other = await programAt(size);

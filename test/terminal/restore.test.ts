@@ -43,7 +43,7 @@ async function restored(terminal: Terminal): Promise<string> {
 test.each([
   ['q', 'q'],
   ['Ctrl-C', '\x03'],
-])('%s leaves the screen with exit code 0 and the terminal as it was', async (_, keys) => {
+])('%s exits with code 0 and restores the terminal', async (_, keys) => {
   const terminal = await started(topCommand);
   terminal.send(keys);
   expect(await restored(terminal)).toMatch(/^code=0$/m);
@@ -54,7 +54,7 @@ test.each([
   ['SIGTERM', 143],
   ['SIGHUP', 129],
   ['SIGQUIT', 131],
-] as const)('%s leaves the screen with exit code %d and the terminal as it was', async (signal, code) => {
+] as const)('%s exits with code %d and restores the terminal', async (signal, code) => {
   const terminal = await started(topCommand);
   process.kill(await programUnder(terminal.pid), signal);
   expect(await restored(terminal)).toMatch(new RegExp(`^code=${code}$`, 'm'));
@@ -86,7 +86,7 @@ test('a failing pane shows the error in its own area, and keys still work', asyn
   expect(await restored(terminal)).toMatch(/^code=0$/m);
 });
 
-test('a terminal that goes away ends the program', async () => {
+test('exits when the terminal closes', async () => {
   const terminal = await started(topCommand);
   const pid = await programUnder(terminal.pid);
   terminal.kill('SIGKILL');

@@ -7,7 +7,7 @@ const replay = `$ETCDOC_TOP --replay ${recording} --speed 100000`;
 const sh = (command: string) =>
   openShell('/bin/bash', ['--norc', '--noprofile', '-c', command], { columns: 120, rows: 40 });
 
-test('without a terminal for keys the screen is shown, and Ctrl-C ends it', async () => {
+test('renders when stdin is not a terminal, and exits on Ctrl-C', async () => {
   const terminal = await sh(`trap : INT; ${replay} </dev/null; echo "code=$?"; stty -a`);
   await terminal.until((screen) => showsEnd(screen) && showsHealthy(screen), 'the end of the replay');
   expect(terminal.alternateScreen).toBe(true);
@@ -22,7 +22,7 @@ test('without a terminal for keys the screen is shown, and Ctrl-C ends it', asyn
   expect(terminal.autowrap).toBe(true);
 });
 
-test('SIGTERM ends the screen without keys', async () => {
+test('exits on SIGTERM when there is no keyboard input', async () => {
   const terminal = await sh(`${replay} </dev/null; echo "code=$?"`);
   await terminal.until(showsHealthy, 'the replay');
   process.kill(await programUnder(terminal.pid), 'SIGTERM');
@@ -30,7 +30,7 @@ test('SIGTERM ends the screen without keys', async () => {
   expect(terminal.alternateScreen).toBe(false);
 });
 
-test('an output that is no terminal gets one block of plain text and no escape byte', async () => {
+test('non-terminal output is one block of plain text without escape sequences', async () => {
   const terminal = await sh(`${replay} | cat -v; echo "code=\${PIPESTATUS[0]}"`);
   const screen = await terminal.until((seen) => seen.includes('code='), 'the end');
   expect(screen).toContain('code=0');
@@ -42,14 +42,14 @@ test.each([
   ['head -1', `${replay} -b | head -1`],
   ['head -c 1', `${replay} -b -o ndjson | head -c 1`],
   ['a reader that never reads', `${replay} -b -o json | true`],
-])('an output closed early, by %s, is no error', async (_, command) => {
+])('output closed early by %s is not an error', async (_, command) => {
   const terminal = await sh(`${command}; code=\${PIPESTATUS[0]}; echo; echo "code=$code"`);
   const screen = await terminal.until((seen) => seen.includes('code='), 'the end');
   expect(screen).toContain('code=0');
   expect(screen).not.toMatch(/EPIPE|Error|\bat .*:\d+:\d+/);
 });
 
-test('errors of usage leave the terminal alone: one line, exit code 2', async () => {
+test('usage errors print one line, exit with code 2 and leave the terminal untouched', async () => {
   // A short path: the line must fit the terminal, wherever the checkout lies.
   const terminal = await sh('cd / && $ETCDOC_TOP --replay no.recording; echo "code=$?"');
   const screen = await terminal.until((seen) => seen.includes('code='), 'the end');

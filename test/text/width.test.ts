@@ -15,7 +15,7 @@ test.each([
   expect(measureWidth(text)).toBe(columns);
 });
 
-test('a text is cut at a whole character and says that it was cut', () => {
+test('truncates at a character boundary and adds a marker', () => {
   expect(fitText('control-plane-1', 8)).toBe('control~');
   expect(fitText('日本語', 4)).toBe('日~ ');
   expect(fitText('cp', 4, 'right')).toBe('  cp');
@@ -23,7 +23,7 @@ test('a text is cut at a whole character and says that it was cut', () => {
   expect(fitText('cp-1', 3, 'left', '')).toBe('cp-');
 });
 
-test('fit fills exactly its columns with any cleaned text', () => {
+test('any sanitized text is fitted to the exact width', () => {
   fc.assert(
     fc.property(
       fc.string({ unit: 'binary' }),

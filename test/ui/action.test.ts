@@ -62,7 +62,7 @@ describe('an action on the cluster', () => {
     });
   });
 
-  test('is chosen from a list, shows its plan, and runs when the word was typed, and only then', async () => {
+  test('is chosen from a list, shows its plan and runs only after typed confirmation', async () => {
     const { press, asked } = acting();
     press('X');
     expect(press('down').overlay).toEqual({ kind: 'actions', cursor: 1 });
@@ -102,7 +102,7 @@ describe('an action on the cluster', () => {
     expect(asked).toEqual(['defrag', 'declined']);
   });
 
-  test('ends after its step when the screen is closed', async () => {
+  test('stops after the current step when the UI closes', async () => {
     const { press, go, screen } = acting();
     press('X', 'down', 'enter');
     await settled();

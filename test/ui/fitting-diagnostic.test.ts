@@ -53,20 +53,20 @@ describe('D', () => {
     expect(started).toEqual([]);
   });
 
-  test('opens on the first one while all is well', async () => {
+  test('opens on the first diagnostic when the cluster is healthy', async () => {
     expect((await live('healthy-3', 19)).seenAfter('D')).toMatch(/^> h {2}health /m);
   });
 });
 
 describe('Enter on a breach', () => {
-  test('runs the diagnostic that the footer names, which says whose host it looks at', async () => {
+  test('runs the diagnostic shown in the footer, which states the host it inspects', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
     expect(seenAfter('7')).toContain('Enter diagnose disk');
     expect(seenAfter('enter')).toContain('If cp-2 runs elsewhere, run it there: etcdoc diagnose disk');
     expect(started).toEqual(['disk']);
   });
 
-  test('shows what a costly one costs, and runs it at the next Enter', async () => {
+  test('shows the cost of an expensive diagnostic, and runs it on the next Enter', async () => {
     const { seenAfter, started } = await live('nospace', 14);
     expect(seenAfter('7', 'enter')).toMatch(/^> s {2}keyspace .*\n +Counts keys/m);
     expect(started).toEqual([]);
@@ -74,7 +74,7 @@ describe('Enter on a breach', () => {
     expect(started).toEqual(['keyspace']);
   });
 
-  test('leaves its events to l', async () => {
+  test('keeps its events available with the l key', async () => {
     const { seenAfter } = await live('slow-disk', 34);
     expect(seenAfter('7', 'l', 'enter')).toMatch(/^ +[\d:]+ {2}cp-2 WAL fsync/m);
     expect(seenAfter('D')).toMatch(/^> d {2}disk /m);
@@ -97,7 +97,7 @@ describe('D and a letter', () => {
     expect(started).toEqual(['network']);
   });
 
-  test('shows the cost of a costly one first', async () => {
+  test('shows the cost of an expensive diagnostic first', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
     expect(seenAfter('D', 'v')).toMatch(/^> v {2}hashkv[\s\S]*press the letter again/m);
     expect(started).toEqual([]);
@@ -105,7 +105,7 @@ describe('D and a letter', () => {
     expect(started).toEqual(['hashkv']);
   });
 
-  test('exists for every diagnostic, and takes no key that moves or quits', () => {
+  test('exists for every diagnostic, and does not conflict with navigation or quit keys', () => {
     const letters = diagnostics.map(({ id }) => diagnosticLetters.get(id));
     expect(letters.join('')).toMatch(new RegExp(`^[^jkgqy]{${diagnostics.length}}$`));
     expect(new Set(letters).size).toBe(diagnostics.length);

@@ -49,7 +49,7 @@ function checkScreens(monitor: Monitor): void {
 }
 
 describe.each(recordings)('%s', (recording) => {
-  test('has the four panes, the table on its line and the first step in each state', async () => {
+  test('shows four panes, the table at a fixed line and the first step in every state', async () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const states = new Set<string>();
     for await (const sample of readSamples(fixture(recording))) {

@@ -119,7 +119,7 @@ describe('before any member is known', () => {
   });
 });
 
-test('a replay shows one progress line on its way to --at', () => {
+test('a replay shows one progress line while seeking to --at', () => {
   const replay = { speed: 1, ended: false, seek: { targetAt: at + 60_000, fraction: 0.5, hasPreview: false } };
   const text = seen(healthy, { host: { mode: 'replay', replay } });
   expect(text).toMatch(/^etcdoc top {2}seeking to 14:03:11, now at 14:02:11\n/);

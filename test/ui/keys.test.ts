@@ -47,7 +47,7 @@ describe('input becomes key names', () => {
     expect(parseKeyNames(input, { ...noKey, ...key })).toEqual(names);
   });
 
-  test('only characters type', () => {
+  test('only printable characters are typed as text', () => {
     expect([
       toTypedCharacter('a'),
       toTypedCharacter('space'),
@@ -59,7 +59,7 @@ describe('input becomes key names', () => {
 });
 
 describe('the keymap', () => {
-  test('gives no key two meanings', () => {
+  test('has no conflicting bindings', () => {
     const keys = keymap.flatMap((row) => row.keys);
     expect(keys.length).toBe(new Set(keys).size);
   });

@@ -31,7 +31,7 @@ test.each([
   );
 });
 
-test('WAIT is there at every size, and both sparklines wherever the table is', () => {
+test('shows WAIT at every size, and both sparklines whenever the table is visible', () => {
   for (let columns = 36; columns <= 220; columns += 23)
     for (const rows of [1, 5, 9, 12, 24, 50]) {
       const text = renderScreenText(rebooting(columns, rows));
@@ -40,11 +40,11 @@ test('WAIT is there at every size, and both sparklines wherever the table is', (
     }
 });
 
-test('line 1 stays a whole sentence where the other reboot has no room', () => {
+test('line 1 stays a complete sentence when the other reboot does not fit', () => {
   expect(renderScreenText(rebooting(72, 24))).toMatch(/^ MAINTENANCE +c is rebooting as planned, down for 40s( |$)/m);
 });
 
-test('a member whose node was not found says so, without a cut', () => {
+test("shows the untruncated message when a member's node is not found", () => {
   const nodeProblem = "no node has this member's name, and it has no unique address to search for";
   const samples = hourUntil(60).map((sample) => ({
     ...sample,
@@ -53,7 +53,7 @@ test('a member whose node was not found says so, without a cut', () => {
   expect(renderScreenText(framesOf(samples)(80, 24))).toMatch(/^● c +follower +node unknown /m);
 });
 
-test('GO ends when no samples come any more', () => {
+test('GO clears when samples stop arriving', () => {
   expect(renderScreenText(framesOf(hourUntil(180))(80, 24))).toMatch(/^ GO +c is next/m);
   expect(renderScreenText(framesOf(hourUntil(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
 });

@@ -156,7 +156,7 @@ describe('order', () => {
     expect(names({ column, inverted })).toBe(expected);
   });
 
-  test('is by any column that is shown, from left to right', () => {
+  test('cycles through the visible columns from left to right', () => {
     const view = clusterView(members);
     const keys = fitTableShape(view, 200, {}, look).columns.map(({ key }) => key);
     expect(keys).toEqual(expect.arrayContaining(['version']));

@@ -10,7 +10,7 @@ import { programOptions } from '../../scripts/program-options.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-test('a thousand refreshes of the whole screen leave nothing on the heap', async () => {
+test('a thousand full refreshes do not leak memory', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-refreshes-'));
   try {
     const outfile = join(directory, 'refreshes.mjs');

@@ -22,7 +22,7 @@ describe('overlays and prompts', () => {
     expect(tools).toEqual([]);
   });
 
-  test('columns are switched off, on and back to their width', () => {
+  test('columns cycle through off, on and automatic', () => {
     const { press } = screenOf();
     const key = optionalColumns[1]?.key ?? '';
     expect(press('f', 'j', 'space').columns).toEqual({ [key]: false });
@@ -137,7 +137,7 @@ describe('diagnostics', () => {
     expect(press('enter').overlay).toMatchObject({ running: true, events: [{ text: 'writing' }] });
   });
 
-  test('that fail say so', async () => {
+  test('report a failure', async () => {
     const { press } = screenOf({
       diagnostics: [entry],
       // biome-ignore lint/correctness/useYield: it fails before it has anything to say
@@ -152,7 +152,7 @@ describe('diagnostics', () => {
 });
 
 describe('exports', () => {
-  test('y, o and R answer in the status line', async () => {
+  test('y, o and R report their result in the status line', async () => {
     const { press, screen } = screenOf();
     const said = async (key: string) => {
       press(key);

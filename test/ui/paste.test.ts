@@ -11,7 +11,7 @@ function watch() {
   };
 }
 
-test('text that nobody can have typed is a paste, and so is what follows without a pause', () => {
+test('treats untypable text as a paste, along with input that immediately follows', () => {
   const after = watch();
   expect(after(0, 'jjjjjjjj')).toBe(false);
   expect(after(1, 'o'.repeat(4000))).toBe(true);
@@ -20,7 +20,7 @@ test('text that nobody can have typed is a paste, and so is what follows without
   expect(after(210, 'q')).toBe(false);
 });
 
-test('a paste that comes in small pieces is one too', () => {
+test('detects a paste that arrives in small chunks', () => {
   const after = watch();
   const pieces = (text: string) => Array.from({ length: 20 }, () => after(30, text));
   expect(pieces('o y '.repeat(10))).not.toContain(false);
@@ -28,7 +28,7 @@ test('a paste that comes in small pieces is one too', () => {
   expect(pieces('o y o y ').lastIndexOf(false)).toBe(2);
 });
 
-test('keys that are pressed fast, or held down, are no paste', () => {
+test('does not treat fast typing or key repeat as a paste', () => {
   const after = watch();
   expect([...'the quick brown fox jumps over the lazy dog'].map((key) => after(40, key))).not.toContain(true);
   expect(Array.from({ length: 100 }, () => after(5, 'j'))).not.toContain(true);
@@ -40,4 +40,4 @@ test.each([
   ['a\r\nb\tc\n\n', 'a b c'],
   ['\x1b[31mred\x07 \u202ex', '[31mred x'],
   ['x'.repeat(5000), 'x'.repeat(1000)],
-])('a prompt takes %j as %j', (text, line) => expect(sanitizePaste(text)).toBe(line));
+])('a prompt receives %j as %j', (text, line) => expect(sanitizePaste(text)).toBe(line));

@@ -19,7 +19,7 @@ test.each([60, 80, 120])('a user denied Status sees why, and no member is shown 
   }
 });
 
-test('before any member is known the missing user is named, and the flag', () => {
+test('reports the missing user and its flag before any member is known', () => {
   const error = { kind: 'auth', code: 'user-required', text: 'etcdserver: user name is empty' } as const;
   const endpoint = 'http://10.0.0.1:2379';
   const sample = { ...sampleOf({ seconds: 0, members: {} }), clusterId: undefined, endpoints: [{ endpoint, error }] };

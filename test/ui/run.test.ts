@@ -78,7 +78,7 @@ describe('restores the terminal', () => {
 });
 
 describe('on a terminal', () => {
-  test('keys act at once', async () => {
+  test('keys take effect immediately', async () => {
     const shown = await open();
     shown.send('jjj');
     await shown.until(() => selectedMember(shown) === 'cp-3', 'the third row selected');
@@ -116,7 +116,7 @@ describe('on a terminal', () => {
     return shown;
   };
 
-  test('Ctrl-Z gives the shell back, fg the screen', async () => {
+  test('Ctrl-Z suspends to the shell, and fg restores the screen', async () => {
     const shown = await openInShell();
     shown.send('\u001a');
     await shown.until((screen) => screen.includes('Stopped') && !showsSample(screen), 'the shell');
@@ -129,7 +129,7 @@ describe('on a terminal', () => {
     await shown.until((screen) => screen.includes('left: quit'), 'the end');
   });
 
-  test('a stop that comes as a signal gives the terminal back as the key does', async () => {
+  test('a stop signal restores the terminal like Ctrl-Z', async () => {
     const shown = await openInShell();
     for (const round of ['once', 'again']) {
       process.kill(Number(readFileSync(`/proc/${shown.pid}/task/${shown.pid}/children`, 'utf8')), 'SIGTSTP');
@@ -144,7 +144,7 @@ describe('on a terminal', () => {
     await shown.until((screen) => screen.includes('left: quit'), 'the end');
   });
 
-  test('without a terminal on standard input it shows, and Ctrl-C leaves', async () => {
+  test('renders when stdin is not a terminal, and exits on Ctrl-C', async () => {
     terminal = openTerminal('sh', ['-c', `exec ${process.execPath} ${program} </dev/null`]);
     const shown = terminal;
     await shown.until(showsSample, 'the first frame');
@@ -159,7 +159,7 @@ describe('on a terminal', () => {
     expect(shown.alternateScreen).toBe(true);
   });
 
-  test('NO_COLOR sends no colour, words stay', async () => {
+  test('NO_COLOR disables color and keeps the text', async () => {
     const shown = await open({ env: { NO_COLOR: '1' } });
     expect(shown.screen()).toContain('DEGRADED');
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours are control sequences
@@ -173,7 +173,7 @@ describe('on a terminal', () => {
     expect(shown.screen()).not.toContain('MEMBER');
   });
 
-  test('a pane that fails says so and leaves the others alone', async () => {
+  test('a failing pane shows its error without affecting the others', async () => {
     const shown = await open({}, ['broken-pane']);
     await shown.until((screen) => screen.includes('cannot be shown: no trend today'), 'the failure in its pane');
     expect(showsFrame(shown.screen())).toBe(true);

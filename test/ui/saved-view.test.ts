@@ -59,7 +59,7 @@ test('a view saved in the config file is restored at startup', () => {
 describe('the lines for the config file', () => {
   const host = { intervalSeconds: 2 };
 
-  test('hold what was changed and nothing else', () => {
+  test('contain only the changed settings', () => {
     const changed: UiState = {
       ...initialState,
       hidden: ['leaders'],
@@ -89,7 +89,7 @@ describe('the lines for the config file', () => {
 });
 
 describe('the names in the config file', () => {
-  test('are those of the panes', () => expect(panes.map(({ id }) => id)).toEqual(paneIds));
-  test('are those of the columns', () => expect(optionalColumns.map(({ key }) => key)).toEqual(columnIds));
+  test('match the panes', () => expect(panes.map(({ id }) => id)).toEqual(paneIds));
+  test('match the columns', () => expect(optionalColumns.map(({ key }) => key)).toEqual(columnIds));
   test('leave an unconfigured screen unchanged', () => expect(restoreView({})).toEqual(initialState));
 });

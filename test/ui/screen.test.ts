@@ -43,11 +43,11 @@ describe('time', () => {
     ['-90', at - 90_000],
     ['25:00', undefined],
     ['', undefined],
-  ])('%s means a moment', (text, expected) => {
+  ])('parses the jump time %s', (text, expected) => {
     expect(parseJumpTime(text, at)).toBe(expected);
   });
 
-  test('the interval goes through its steps and can be typed', () => {
+  test('the interval can be stepped through presets or typed', () => {
     const { press, asked } = screenOf();
     press('+', '-', 'd', '0', '.', '7', 'enter', 'd', '0', '.', '1', 'enter');
     expect(asked).toEqual(['interval 5', 'interval 1', 'interval 0.7']);
@@ -84,7 +84,7 @@ describe('time', () => {
   });
 });
 
-describe('moving', () => {
+describe('navigation', () => {
   test('handles every key in a burst', () => {
     const { press } = screenOf();
     const quiet = { ctrl: false, meta: false, shift: false } as Parameters<typeof parseKeyNames>[1];
@@ -104,7 +104,7 @@ describe('moving', () => {
     expect(press().selectedId).toBe(before);
   });
 
-  test('Tab goes round, digits focus and hide, e zooms, Esc leaves and never quits', () => {
+  test('Tab cycles, digits focus and hide, e zooms, Esc goes back and never quits', () => {
     const { press, tools } = screenOf();
     expect(press().focus).toBe('members');
     expect(press('tab', 'tab').focus).toBe('chart');
@@ -120,15 +120,15 @@ describe('moving', () => {
     expect(tools).toEqual(['quit']);
   });
 
-  test('a pane without room is shown alone', () => {
+  test('a pane that does not fit is shown alone', () => {
     const { press } = screenOf({ columns: 80, rows: 24 });
     expect(press('4')).toMatchObject({ focus: 'chart-2', zoomed: true });
     expect(press().message?.text).toContain('second chart zoomed');
   });
 });
 
-describe('keys go to what is on the screen', () => {
-  test.each(['0', '9'])('after %s has shown a pane alone and Esc has taken it away', (digit) => {
+describe('keys go to a visible pane', () => {
+  test.each(['0', '9'])('after %s zooms a pane and Esc closes it', (digit) => {
     const { press } = screenOf({ rows: 16 });
     const alone = press(digit);
     expect(alone).toMatchObject({ zoomed: true });
@@ -136,7 +136,7 @@ describe('keys go to what is on the screen', () => {
     expect(press('down').selectedId).toBeDefined();
   });
 
-  test('also when the terminal has become too small for the pane', () => {
+  test('even when the terminal becomes too small for the focused pane', () => {
     const { press, screen } = screenOf();
     expect(press('right', 'right').focus).not.toBe('members');
     screen.resize(80, 8);

@@ -28,12 +28,12 @@ test('spare rows add only whole sentences', () => {
   expect(below(5)).toBe('Reads and writes work. If another member fails, every write waits for this disk.');
 });
 
-test('the past and a replay are never taken for the present', () => {
+test('past and replayed data never appear live', () => {
   expect(status(39, 5, { paused: 30 })).toMatch(/^ \d+s AGO {2}[A-Z]+ /);
   expect(status(20, 1, {}, { mode: 'replay' })).toMatch(/\breplay$/);
 });
 
-test('from 40x6 on, overlays still open', () => {
+test('overlays still open at 40x6 and larger', () => {
   expect(status(40, 6)).toMatch(/\n\? help {3}q quit/);
   expect(status(40, 6, { overlay: { kind: 'log' } })).toMatch(/^ DEGRADED .*\nEvent log/);
 });

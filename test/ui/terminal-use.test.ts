@@ -8,7 +8,7 @@ function use(env: TerminalFacts['env'], facts: Partial<TerminalFacts> = {}): str
   return `${mode} ${display.glyphs} ${display.colors} ${readsKeys ? 'keys' : 'no keys'}`;
 }
 
-describe('how a terminal is used', () => {
+describe('terminal mode selection', () => {
   test.each<[string, TerminalFacts['env'], Partial<TerminalFacts>, string]>([
     ['a usual terminal', utf8, {}, 'screen block 256 keys'],
     ['a terminal that names no 256 colours', { ...utf8, TERM: 'xterm' }, {}, 'screen block 16 keys'],
@@ -43,7 +43,7 @@ test.each<[TerminalFacts['env'], string, boolean]>([
   [{ TERM: 'tmux-256color', COLORFGBG: '15;default;0' }, 'dark', true],
   [{ TERM: 'linux' }, 'dark', false],
   [{ ...utf8, NO_COLOR: '1' }, 'dark', false],
-])('with %j the background is taken for %s, and queried: %s', (env, background, queriesBackground) => {
+])('with %j the background is assumed to be %s, and queried: %s', (env, background, queriesBackground) => {
   const use = detectTerminal({ env, stdoutIsTerminal: true, stdinIsTerminal: true });
   expect(use).toMatchObject({ display: { background }, queriesBackground });
 });

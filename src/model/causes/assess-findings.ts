@@ -101,7 +101,7 @@ function evaluateCauses(context: CauseContext): Cause[] {
   const candidates = causeDefinitions.flatMap((definition, rank) =>
     toList(definition.find(context)).map((cause) => {
       const consequences = findConsequences(context, cause);
-      return { row: definition, rank, cause, consequences, severity: deriveSeverity(cause, consequences) };
+      return { definition, rank, cause, consequences, severity: deriveSeverity(cause, consequences) };
     }),
   );
   candidates.sort(
@@ -112,7 +112,7 @@ function evaluateCauses(context: CauseContext): Cause[] {
   );
   const explained = new Set<Finding>();
   const isUnexplained = (finding: Finding) => !explained.has(finding);
-  const accepted = candidates.flatMap(({ row: definition, cause, consequences }) => {
+  const accepted = candidates.flatMap(({ definition, cause, consequences }) => {
     if (cause.support.length > 0 && !cause.support.some(isUnexplained)) return [];
     // Findings that a worse cause explains do not raise the severity of this one.
     const severity = deriveSeverity(cause, consequences.filter(isUnexplained));

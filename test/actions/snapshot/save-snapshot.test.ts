@@ -117,7 +117,7 @@ describe('leaves no file and prints a one-line error when', () => {
     );
   });
 
-  test('the name was taken meanwhile', async () => {
+  test('another file takes its name during the download', async () => {
     const before = (sent: number) => sent === content.length && writeFileSync(path, 'of another');
     await expect(save({ before })).rejects.toThrow(
       `cannot write ${path}: the file already exists and will not be overwritten`,

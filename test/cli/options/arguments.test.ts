@@ -33,7 +33,7 @@ describe('the command', () => {
     expect(chooseCommand(words, onTerminal)).toEqual(chosen);
   });
 
-  test('does not take any interval beside --once', () => {
+  test('validates the interval even with --once', () => {
     expect(() => chooseCommand(['--once', '-interval', 'often'], true)).toThrow('invalid duration "often"');
     expect(() => chooseCommand(['--once', '-interval'], true)).toThrow('--interval: it needs a number of seconds');
   });
@@ -49,9 +49,9 @@ describe('the command', () => {
   });
 });
 
-describe('a moment in the past', () => {
+describe('a past time argument', () => {
   const since = asTimeOrAge('--since');
-  test('is a time, seconds since 1970, or an age', () => {
+  test('accepts a time, a Unix timestamp or an age', () => {
     expect(since('2026-11-21T14:02:11Z')).toBe(Date.UTC(2026, 10, 21, 14, 2, 11));
     expect(since('1795269731')).toBe(1_795_269_731_000);
     const before = Date.now();
@@ -81,7 +81,7 @@ describe('durations', () => {
     ['60', 60],
     ['.5', 0.5],
     ['1m', 60],
-  ])('%s is seconds too', (text, value) => expect(parseSeconds(text)).toBe(value));
+  ])('%s is also parsed as seconds', (text, value) => expect(parseSeconds(text)).toBe(value));
   test('rejects values that would overflow a timer and fire immediately', () => {
     expect(asSeconds(0.5)('--window')('288h')).toBe(1_036_800);
     expect(() => asSeconds(0.5)('--window')('99999999')).toThrow('99999999 is too long');
@@ -91,7 +91,7 @@ describe('durations', () => {
 describe('SRV records', () => {
   const domain = { value: 'example.org', from: '--discovery-srv', rank: 4 as const };
 
-  test('of both services become endpoints', async () => {
+  test('become endpoints for both services', async () => {
     const asked: string[] = [];
     const urls = await lookUpSrvEndpoints(domain, 'prod', 1000, async (service) => {
       asked.push(service);
@@ -101,7 +101,7 @@ describe('SRV records', () => {
     expect(asked).toEqual(['_etcd-client-ssl-prod._tcp.example.org', '_etcd-client-prod._tcp.example.org']);
   });
 
-  test('without TLS are never used with --insecure-discovery=false, also where there are no others', () => {
+  test('without TLS are ignored with --insecure-discovery=false, even if there are no others', () => {
     expect(keepTlsEndpoints({ endpoints: ['https://a:2379', 'http://b:2379'] }).endpoints).toEqual(['https://a:2379']);
     expect(() => keepTlsEndpoints({ endpoints: ['http://b:2379'] })).toThrow('the domain has no SRV record with TLS');
   });

@@ -18,7 +18,7 @@ describe('a config file', () => {
     ['', 'empty'],
     ['# nothing yet\n', 'a comment'],
     ['etcd:\n', 'an empty group'],
-  ])('may hold %j (%s)', (text) => expect(lineOf(() => parseConfig(text, 'c.yaml'))).toBe('no error'));
+  ])('accepts %j (%s)', (text) => expect(lineOf(() => parseConfig(text, 'c.yaml'))).toBe('no error'));
 
   test.each([
     ['an unknown group', 'etcdd:\n  endpoints: a\n', 'etcdoc: c.yaml line 1 (etcdd): unknown key: did you mean etcd?'],
@@ -80,7 +80,7 @@ describe('a config file', () => {
     ],
   ])('with %s', (_, text, line) => expect(lineOf(() => parseConfig(text, 'c.yaml'))).toBe(line));
 
-  test('with text in quotes, lists and anchors keeps its lines', () => {
+  test('tracks line numbers through quoted strings, lists and anchors', () => {
     const config = parseConfig('etcd:\n  endpoints:\n    - a\n    - "b"\n  "user": x\n', 'c.yaml');
     expect(config.locate('etcd.user')).toBe('c.yaml line 5 (etcd.user)');
   });

@@ -36,7 +36,7 @@ test.each([
   ['thresholds:\n  metrics:\n    watchers: { for: 5m }', /^line 3 .*: has no threshold: add warning or critical/],
   ['thresholds:\n  checks:\n    member-down: { for: soon }', /^line 3 .*invalid duration "soon"/],
   ['thresholds:\n  checks:\n    member-down: { warning: 1 }', /has no thresholds: set false .*or \{ for: 5m \}/],
-])('%j is refused in one line', (text, line) => {
+])('rejects %j with a one-line error', (text, line) => {
   expect(refusalOf(text)).toMatch(line);
 });
 

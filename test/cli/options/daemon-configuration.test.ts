@@ -90,7 +90,7 @@ describe('the daemon', () => {
       'etcdoc: --peers: invalid host name "http://etcdoc": use only the name, such as etcdoc.kube-system.svc',
     ],
     [{ tlsCertFile: 'a' }, 'etcdoc: --tls-cert-file: the certificate has no key: pass its key with --tls-key-file'],
-  ])('refuses %j', (flags, line) => expect(errorOf(flags)).toBe(line));
+  ])('rejects %j', (flags, line) => expect(errorOf(flags)).toBe(line));
 
   test('names the variable, key and line of an invalid setting', () => {
     expect(errorOf({}, { ETCDOC_INTERVAL: 'often' })).toBe(
@@ -110,13 +110,13 @@ describe('the daemon', () => {
   });
 });
 
-describe('the keys of the Go etcdoc', () => {
+describe('config keys from the Go etcdoc', () => {
   const yaml = [
     'observability:\n  enabled: false\n  metrics_port: 8081',
     'logging:\n  level: warn\n  format: text\n  diagnostic_interval: 6h\n',
   ].join('\n');
 
-  test('mean what their names promise', () => {
+  test('map to the settings their names imply', () => {
     expect(settings({}, {}, yaml)).toMatchObject({
       metrics: false,
       listen: { host: '0.0.0.0', port: 8081 },

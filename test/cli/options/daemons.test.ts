@@ -38,6 +38,6 @@ test.each([
   [{ daemonPort: 'http' }, 'invalid port "http"'],
   [{ daemonTokenFile: '/nonexistent/token' }, 'cannot read /nonexistent/token'],
   [{ daemonCacert: '/nonexistent/ca' }, 'cannot read /nonexistent/ca'],
-])('%j is refused', (flags, text) => {
+])('rejects %j', (flags, text) => {
   expect(() => daemons(flags)).toThrow(text);
 });

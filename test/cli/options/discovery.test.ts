@@ -152,7 +152,7 @@ describe('discovery has lower precedence than explicit settings', () => {
     [{ ETCDCTL_ENDPOINTS: 'a:1,b:1', ETCDCTL_COMMAND_TIMEOUT: '3s' }, {}, 0],
     [{ ETCDCTL_ENDPOINTS: 'a:1,b:1' }, { endpoints: 'a:1' }, 0],
     [{}, {}, 0],
-  ])('with %j and the flags %j etcdctl finds as many endpoints in the shell: %i', async (env, flags, endpoints) => {
+  ])('with env %j and flags %j, counts %i endpoints exported for etcdctl', async (env, flags, endpoints) => {
     expect((await plan(flags, env)).connection.exportedEndpoints).toBe(endpoints);
   });
 

@@ -34,7 +34,7 @@ test("queries peer daemons with the local daemon's settings unless flags overrid
   expect(await daemons({ daemonPort: '0' })).toBeUndefined();
 });
 
-test('commands in alerts name the user, because their reader does not have the environment of the daemon', async () => {
+test("commands in alerts include the user, since they run outside the daemon's environment", async () => {
   vi.stubEnv('ETCDCTL_USER', 'root:secret');
   const { plan } = await readDaemonConfig({ endpoints: '127.0.0.1:1' } as ServeFlags).finally(() => vi.unstubAllEnvs());
   expect(plan.connection.user).toBe('root');

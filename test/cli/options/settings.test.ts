@@ -60,7 +60,7 @@ describe('precedence', () => {
     expect(plan({ endpoints: 'flag:1' }, {}, none).endpoints).toEqual(['http://flag:1']);
   });
 
-  test('holds for every setting alike', () => {
+  test('applies to every setting', () => {
     for (const setting of connectionKeys) {
       const [own = '', etcdctl = ''] = listVariableNames(setting);
       const given = readSettings(connectionKeys, {}, { [own]: 'a', [etcdctl]: 'b' }, undefined);
@@ -72,7 +72,7 @@ describe('precedence', () => {
     }
   });
 
-  test('variables have the names of etcdctl', () => {
+  test("environment variables use etcdctl's names", () => {
     expect(connectionKeys.map((key) => listVariableNames(key)[1])).toEqual(
       expect.arrayContaining([
         'ETCDCTL_ENDPOINTS',
@@ -92,7 +92,7 @@ describe('precedence', () => {
 });
 
 describe('a connection', () => {
-  test('has the time-outs of etcdctl and its durations', () => {
+  test("uses etcdctl's timeouts and duration format", () => {
     expect(plan({})).toMatchObject({ dialTimeoutMs: 2000, commandTimeoutMs: 5000, expand: true });
     expect(plan({ dialTimeout: '1m30s', commandTimeout: '500ms', noExpand: true })).toMatchObject({
       dialTimeoutMs: 90_000,
@@ -116,7 +116,7 @@ describe('a connection', () => {
     expect(plan({ endpoints: text }).endpoints.join(',')).toBe(expected);
   });
 
-  test('without a scheme is https as soon as TLS files are given', () => {
+  test('defaults to https if TLS files are set', () => {
     expect(plan({ endpoints: 'a:1', cacert: ca }).endpoints).toEqual(['https://a:1']);
     expect(plan({ endpoints: 'http://a:1', cacert: ca }).endpoints).toEqual(['http://a:1']);
     expect(plan({ cacert: ca, cert, key })).toMatchObject({
@@ -125,7 +125,7 @@ describe('a connection', () => {
     });
   });
 
-  test('splits user and password only when no password is given apart', () => {
+  test('splits user:password only if no separate password is set', () => {
     expect(plan({}, { ETCDCTL_USER: 'root:a:b' }).user).toMatchObject({ name: 'root', password: 'a:b' });
     expect(plan({ user: 'ro:ot', password: 'pw' }).user).toMatchObject({ name: 'ro:ot', password: 'pw' });
     expect(plan({ user: 'root' }).user).toEqual({ name: 'root', from: '--user' });
@@ -147,7 +147,7 @@ describe('a connection', () => {
   });
 });
 
-describe('errors are one line that says what, where and what to do', () => {
+describe('one-line errors state the problem, location and fix', () => {
   chmodSync(file('locked'), 0o000);
   test.each<[string, () => unknown, string]>([
     [
@@ -213,7 +213,7 @@ describe('errors are one line that says what, where and what to do', () => {
     ['a password for nobody', () => plan({ password: 'pw' }), 'etcdoc: --password: no user was given: add --user NAME'],
   ])('%s', (_, run, line) => expect(lineOf(run)).toBe(line));
 
-  test('never repeat a password', () => {
+  test('never echo a password', () => {
     for (const run of [
       () => plan({ endpoints: 'https://root:hunter2@a:2379' }),
       () => plan({ endpoints: 'root:hunter2@a' }),

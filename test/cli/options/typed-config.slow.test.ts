@@ -32,8 +32,8 @@ function refusalOf(text: string): string {
   return 'no error';
 }
 
-describe('the files that were misread', () => {
-  test('a password of digits', () =>
+describe('previously misparsed files', () => {
+  test('a numeric password', () =>
     expect(planOf(fixture('08-password-of-digits')).user).toMatchObject({ name: 'pin', password: '0123' }));
 
   test('empty values', () =>
@@ -72,7 +72,7 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
     });
   });
 
-  test('any password that a program has written as YAML', () => {
+  test('any password serialized as YAML', () => {
     const passwords = fc.string({ minLength: 1, unit: 'grapheme-ascii' }).filter((text) => text !== '\r');
     fc.assert(
       fc.property(passwords, (password) => parse(dump({ etcd: { password } })).etcd?.password === password),
@@ -172,7 +172,7 @@ test.each<[string, string, unknown]>([
   ['an empty second document', '---\nview.header: no\n---\n', { view: { header: false } }],
 ])('a config file may have %s', (_, text, content) => expect(contentOf(text)).toEqual(content));
 
-test('the name of every flag is a key of its group', () => {
+test('every flag has a config key of the same name in its group', () => {
   for (const { flag, config } of Object.values<SettingDefinition>(allSettings)) {
     if (flag === undefined) continue;
     const text = `${config.split('.')[0]}:\n  ${flag.split(' ')[0]?.slice(2)}: /x`;
@@ -217,7 +217,7 @@ test.each([
   ['etcd:\n  user: {{ user }}', 'line 2: a key is not a string: fill in the template'],
   ['etcd: {}\n---\nview: {}', 'line 3: a second document starts here'],
   ['view: &a { panes: *a }', 'no anchor has that name'],
-])('%j is refused', (text, refusal) => expect(refusalOf(text)).toContain(refusal));
+])('rejects %j', (text, refusal) => expect(refusalOf(text)).toContain(refusal));
 
 describe('the file', () => {
   const read = (bytes: Buffer) => {

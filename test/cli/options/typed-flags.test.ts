@@ -17,7 +17,7 @@ function flagsOf(name: string, ...words: string[]): Record<string, unknown> {
 const planOf = (words: readonly string[], env: Environment = {}) =>
   planConnection(readSettings(connectionKeys, flagsOf('check', ...words), env, undefined));
 
-test('a list may be given in several flags', () => {
+test('a list flag can be repeated', () => {
   const words = ['--endpoints', 'a:1,', '--endpoints=b:2', '--endpoints', ''];
   expect(planOf([...words, '--metrics-urls', 'http://a:3', '--metrics-urls', 'http://b:4'])).toMatchObject({
     endpoints: ['http://a:1', 'http://b:2'],

@@ -59,13 +59,13 @@ describe('the file that settings are saved to', () => {
     expect(pickSettingsFile(undefined, other, await readConfigFile(undefined, env))).toBe(file);
   });
 
-  test('is one that holds comments alone', async () => {
+  test('can be a file with only comments', async () => {
     const { env, file } = homeWith('# nothing yet\n');
     expect(await readConfigFile(undefined, env)).toBeUndefined();
     expect(pickSettingsFile(undefined, env, undefined)).toBe(file);
   });
 
-  test('is the one that was named, also when it is not there yet', () => {
+  test('is the explicit path, even if it does not exist yet', () => {
     expect(pickSettingsFile('/nowhere/c.yaml', {}, undefined)).toBe('/nowhere/c.yaml');
     expect(pickSettingsFile(undefined, { ETCDOC_CONFIG: '/nowhere/d.yaml' }, undefined)).toBe('/nowhere/d.yaml');
   });

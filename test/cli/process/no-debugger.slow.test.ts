@@ -9,7 +9,7 @@ import { programFile } from '../program.ts';
 
 const nowhere = ['--endpoints', 'http://127.0.0.1:1'];
 
-/** ★ What runs the program, with the debugger on a free port, should there be one. */
+/** What runs the program, with the debugger on a free port, should there be one. */
 const runtimes = {
   'the executable': async () => [await programFile()],
   'Node.js': async () => [process.execPath, '--inspect-port=0', await programFile('bundle.mjs')],
@@ -54,7 +54,7 @@ describe.each(Object.entries(runtimes))('%s', (_, runtime) => {
     ['record', (file: string) => ['record', file, '-d', '0.5']],
     ['serve', (_: string) => ['serve', '--listen', '127.0.0.1:0', '--interval', '0.5', '--heartbeat', '1s']],
   ] as const)(
-    '%s opens no debugger at SIGUSR1, and closes one that was opened before it could prevent that',
+    '%s ignores SIGUSR1 debugger requests and closes a debugger opened during startup',
     async (_, argsFor) => {
       const directory = mkdtempSync(join(tmpdir(), 'etcdoc-signal-'));
       onTestFinished(() => rmSync(directory, { recursive: true, force: true }));

@@ -42,7 +42,7 @@ async function recordUntilTheTerminalCloses(before: string): Promise<number> {
   return samples();
 }
 
-test('a recording under nohup goes on when its terminal is closed', async () => {
+test('a recording under nohup continues when its terminal closes', async () => {
   const before = await recordUntilTheTerminalCloses('nohup');
   const failFast = () => {
     if (!isRunning()) throw new Error('the recording has ended');

@@ -35,7 +35,7 @@ async function inShell(rest: string, args: readonly string[], before = ''): Prom
 const lateReader = '| { head -c 1; sleep 1; cat; }; exit $PIPESTATUS';
 
 describe('a slow reader', () => {
-  test('gets the whole report of check, and the exit code is that of the verdict', async () => {
+  test("gets the full check report and the verdict's exit code", async () => {
     const path = join(directory, 'many.ndjson');
     const recorder = openRecorder(path);
     const members = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`m${index}`, {}]));

@@ -23,7 +23,7 @@ function journalctl(script: string): Readonly<Record<string, string>> {
   return { PATH: `${directory}:${process.env.PATH}` };
 }
 
-test('a log is read from standard input while no member answers', async () => {
+test('reads a log from stdin while no member responds', async () => {
   const [file, ...words] = await programCommand('diagnose', 'logs', '--log-file', '-', ...nobody);
   const child = spawn(file, words, { stdio: ['pipe', 'pipe', 'inherit'] });
   child.stdin.end(line);
@@ -127,7 +127,7 @@ test.each([
   expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toEqual({ code: 3, stdout: expect.stringContaining(told) });
 });
 
-test('Ctrl-C ends journalctl, too', async () => {
+test('Ctrl-C also stops journalctl', async () => {
   const env = journalctl(`echo $$ > ${directory}/pid.part; mv ${directory}/pid.part ${directory}/pid; exec sleep 600`);
   const interrupt = new AbortController();
   const ended = runProgram(['diagnose', 'logs', ...nobody], { env, signal: interrupt.signal });

@@ -128,7 +128,7 @@ describe('the report', () => {
     );
   });
 
-  test('is the same as JSON', async () => {
+  test('has the same content in JSON', async () => {
     const { stdout } = await inspect('-o', 'json', 'cp-1', 'cp-2');
     const report = JSON.parse(stdout);
     expect(report).toMatchObject({

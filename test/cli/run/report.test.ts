@@ -93,7 +93,7 @@ describe('top --report', () => {
     expect(statSync(join(cwd, 'end.html')).mode & 0o777).toBe(0o600);
   });
 
-  test.each(['SIGINT', 'SIGTERM'] as const)('writes when %s ends it', async (killSignal) => {
+  test.each(['SIGINT', 'SIGTERM'] as const)('writes the report when stopped by %s', async (killSignal) => {
     const stop = new AbortController();
     const options = { cwd, killSignal, signal: stop.signal, onStdout: () => stop.abort() };
     const { code } = await runProgram(['top', '-b', '--replay', nodes, '--report', `${killSignal}.txt`], options);

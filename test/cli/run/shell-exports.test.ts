@@ -20,8 +20,8 @@ function inShell(flags: FlagValues<ConnectionKey>, env: Variables = {}, endpoint
   return Object.fromEntries(variables.filter(([name]) => name?.startsWith('ETCDCTL_')));
 }
 
-describe('a shell that has read the exports has', () => {
-  test('exactly this connection, whatever it had before', () => {
+describe('sourcing the exports', () => {
+  test('sets exactly this connection, replacing any previous one', () => {
     const before = {
       ETCDCTL_CACERT: import.meta.filename,
       ETCDCTL_DISCOVERY_SRV: 'example.org',
@@ -47,11 +47,11 @@ describe('a shell that has read the exports has', () => {
     ['no other password', { user: 'root', password: 'y' }, { ETCDCTL_PASSWORD: 'x' }, { ETCDCTL_USER: 'root' }],
     ['what it had', {}, { ETCDCTL_USER: 'root:x' }, { ETCDCTL_USER: 'root:x' }],
     ['no user of another connection', { user: 'me:y' }, { ETCDCTL_USER: 'root:x' }, { ETCDCTL_USER: 'me' }],
-  ])('for the user %s', (_, flags, env, expected) => {
+  ])('sets credentials for the user %s', (_, flags, env, expected) => {
     expect(inShell(flags, env)).toEqual({ ETCDCTL_ENDPOINTS: secure, ...expected });
   });
 
-  test('every value verbatim, with nothing executed', () => {
+  test('sets every value verbatim and executes nothing', () => {
     const endpoint = "https://10.0.0.11:2379/';echo $(reboot) `reboot` \\";
     expect(inShell({}, {}, [endpoint])).toEqual({ ETCDCTL_ENDPOINTS: endpoint });
   });
@@ -71,7 +71,7 @@ test.each([
   ['sudo\n', '/usr/local/bin/fish', 'fish'],
   ['', '/bin/zsh', 'sh'],
   ['', undefined, 'sh'],
-])('called by %j where SHELL is %s it writes for %s', (parent, SHELL, wanted) => {
+])('with parent process %j and SHELL=%s, uses %s syntax', (parent, SHELL, wanted) => {
   expect(detectShell(parent, { SHELL })).toBe(wanted);
 });
 

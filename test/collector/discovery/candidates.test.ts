@@ -23,7 +23,7 @@ const lay = (tree: string, change: Partial<HostRow> = {}) => {
 };
 const outcomeOf = (distribution: string) => look().candidates.find((one) => one.distribution === distribution)?.outcome;
 
-test('RKE2 is found by its certificates where nothing else is mounted, and not on a server that runs no etcd', async () => {
+test('detects RKE2 from its certificates alone, but not on a server without etcd', async () => {
   await lay('rke2');
   const server = join(root, 'var/lib/rancher/rke2/server');
   rmSync(join(server, 'db'), { recursive: true });
@@ -65,7 +65,7 @@ describe('a candidate that exists but cannot be used', () => {
     },
   );
 
-  test('a certificate only for servers is not used, and the reason lists the files that were looked for', async () => {
+  test('skips a server-only certificate and lists the files it searched for', async () => {
     await lay('kubeadm', { clients: [], servers: ['/etc/kubernetes/pki/etcd/server'] });
     const outcome = outcomeOf('kubeadm');
     expect(outcome).toMatchObject({
@@ -75,7 +75,7 @@ describe('a candidate that exists but cannot be used', () => {
     expect(explainFailedDiscovery(look().candidates)).toContain('pass the endpoints and certificates explicitly');
   });
 
-  test('a CA file that is named but does not exist', async () => {
+  test('a configured CA file that does not exist', async () => {
     await lay('kubeadm', { ca: undefined });
     expect(outcomeOf('kubeadm')).toMatchObject({
       state: 'unusable',
@@ -107,7 +107,7 @@ describe('a process', () => {
     });
   });
 
-  test('in a container has its files there', async () => {
+  test('in a container has its paths resolved inside the container', async () => {
     await layOut(join(root, 'proc/900/root'), {
       tree: 'config-file',
       ca: '/pki/ca.crt',
@@ -127,7 +127,7 @@ describe('a process', () => {
     });
   });
 
-  test('in a container has its config file there, and what runs on the host itself comes first', async () => {
+  test("in a container uses the container's config file and ranks below host processes", async () => {
     await layOut(join(root, 'proc/900/root'), { tree: 'config-file' });
     etcd(['--config-file=/etc/etcd/etcd.conf.yml', '--listen-client-urls=http://127.0.0.1:1'], { ns: 'container' });
     expect(look().chosen?.found.endpoints).toEqual(['http://127.0.0.1:2379']);
@@ -135,14 +135,14 @@ describe('a process', () => {
     expect(look().chosen).toMatchObject({ path: '/proc/901/cmdline', found: { endpoints: ['http://127.0.0.1:5379'] } });
   });
 
-  test('of another name or without a name does not count', () => {
+  test('is ignored if it has another name or none', () => {
     layOutProcess(root, { pid: 5, words: ['etcdctl', '--listen-client-urls=http://127.0.0.1:1'] });
     layOutProcess(root, { pid: 6, words: [] });
     write(join(root, 'proc/7/comm'), 'etcd\n');
     expect(outcomeOf('running process')).toEqual({ state: 'absent', reason: 'no etcd process is running' });
   });
 
-  test('of an API server knows its etcd', async () => {
+  test('that is an API server reveals its etcd', async () => {
     await layOut(root, { tree: 'k3s-agent', ca: '/pki/ca.crt', clients: ['/pki/client'] });
     const flags = [
       '--etcd-servers=https://10.0.0.1:2379',
@@ -159,7 +159,7 @@ describe('a process', () => {
   });
 });
 
-describe('a process of another user', () => {
+describe("another user's process", () => {
   const [theirs, ours] = ['http://127.0.0.1:6666', 'http://127.0.0.1:2379'];
   const etcd = (pid: number, uid: number, url: string, more: readonly string[] = []) =>
     layOutProcess(root, { pid, uid, words: ['etcd', `--listen-client-urls=${url}`, ...more] });
@@ -180,7 +180,7 @@ describe('a process of another user', () => {
     expect(stdout).toMatch(/^ {2}run by +root \(uid 0\)$/m);
   });
 
-  test('does not count for a distribution either', async () => {
+  test("does not override a distribution's endpoints", async () => {
     const flags = ['--data-dir=/var/lib/k0s/etcd'];
     await lay('k0s');
     etcd(70, 1_234_567, theirs, flags);
@@ -205,7 +205,7 @@ describe('a process of another user', () => {
   });
 });
 
-test('keys are not read and nothing is written: a pipe instead of a key does not block', async () => {
+test('never reads keys or writes files, so a FIFO in place of a key does not block', async () => {
   await lay('rke2');
   const key = join(root, 'var/lib/rancher/rke2/server/tls/etcd/client.key');
   unlinkSync(key);
@@ -220,7 +220,7 @@ test('keys are not read and nothing is written: a pipe instead of a key does not
   expect({ code, tree: state() }).toEqual({ code: 0, tree: before });
 });
 
-test('secrets of the files that were read are not printed', async () => {
+test('never prints secrets from the files it reads', async () => {
   await lay('k3s-mysql');
   write(join(root, 'etc/rancher/rke2/config.yaml'), 'token: a-secret-token\n');
   for (const output of ['text', 'json']) {

@@ -16,7 +16,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 describe('a host mounted elsewhere', () => {
-  test('follows links within itself and never leaves', () => {
+  test('resolves symlinks without escaping its root', () => {
     write(join(root, 'real/file'), 'inside');
     symlinkSync('/real', join(root, 'absolute'));
     symlinkSync('real/file', join(root, 'relative'));
@@ -62,7 +62,7 @@ test.each([
   [['-', '--', '--1', 'x'], {}],
 ])('flags %j', (words, flags) => expect(readFlags(words)).toEqual(flags));
 
-test('quoted text in a command line is one word', () => {
+test('quoted text in a command line is one argument', () => {
   expect(splitCommandLine(`/bin/etcd  --a="b c" 'd e' f\\`)).toEqual(['/bin/etcd', '--a=b c', 'd e', 'f\\']);
 });
 
@@ -83,7 +83,7 @@ test('a loopback URL in another network namespace is not used', () => {
   ]);
 });
 
-test('endpoints as in the settings of etcdctl', () => {
+test("parses endpoints in etcdctl's format", () => {
   expect(parseClientEndpoints('a, b:1,http://c,https://[::1]:5/', true)).toEqual([
     'https://a:2379',
     'https://b:1',
@@ -93,7 +93,7 @@ test('endpoints as in the settings of etcdctl', () => {
   expect(parseClientEndpoints(undefined, false)).toEqual([]);
 });
 
-test('a pod maps its paths to those of the host, the innermost mount first', () => {
+test('maps pod paths to host paths, innermost mount first', () => {
   const [container] = parsePodContainers({
     spec: {
       containers: [

@@ -23,7 +23,7 @@ test('every fixture tree has a test case', () => {
   expect(hosts.map(({ tree }) => tree).sort()).toEqual(trees.sort());
 });
 
-describe.each(hosts)('a host of $tree', (row) => {
+describe.each(hosts)('the $tree host', (row) => {
   test('is reported by etcdoc discover', async () => {
     const root = await laidOut(row);
     const { code, stdout, stderr } = await runProgram(['discover', '-o', 'json', '--host-root', root]);

@@ -45,7 +45,7 @@ const pair = (stem: string) => ({ cert: `${stem}.crt`, key: `${stem}.key` });
 const kubeadmPki = '/etc/kubernetes/pki/etcd';
 const talosFlags = ['--listen-client-urls=https://10.0.0.5:2379', '--cert-file=/system/secrets/etcd/server.crt'];
 
-/** ★ One row per tree. */
+/** One row per tree. */
 export const hosts: readonly HostRow[] = [
   {
     tree: 'rke2',

@@ -87,7 +87,7 @@ test.each([
   expect(JSON.parse(json ?? '')).toMatchObject({ notices: [`${said}; its expiry is not monitored`] });
 });
 
-test('the environment of another user’s process cannot be read, its flags can', async () => {
+test("reads the flags of another user's process, but not its environment", async () => {
   const flags = ['etcd', '--listen-client-urls=http://127.0.0.1:4379'];
   const root = await laidOut('k3s-agent', [
     { pid: 70, words: ['etcd'], environment: ['ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1'] },

@@ -47,7 +47,7 @@ describe('trusts the owner of the etcd process', () => {
     });
   });
 
-  test('but not a setuid program under the name of etcd', () => {
+  test('but not a setuid program named etcd', () => {
     const args = ['./etcd', '-S', '--listen-client-urls=http://127.0.0.1:6666'];
     expect(readProcessOwner(hostWith({ uid: 0, program: '/usr/bin/sudo' }), { pid: 7, args }).trusted).toBe(false);
     expect(readProcessOwner(hostWith({ uid: 0, program: '/opt/etcd (deleted)' }), { pid: 7, args }).trusted).toBe(true);

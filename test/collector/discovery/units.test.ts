@@ -58,7 +58,7 @@ describe('files referenced by a unit', () => {
   });
 });
 
-describe('the files of a host', () => {
+describe('host files', () => {
   const secure =
     'ETCD_LISTEN_CLIENT_URLS=https://127.0.0.1:12379\nETCD_TRUSTED_CA_FILE=/pki/ca.crt\nETCD_CERT_FILE=/pki/server.crt\n';
 
@@ -73,14 +73,14 @@ describe('the files of a host', () => {
     });
   });
 
-  test('a client certificate that cannot be used is named with its cause', () => {
+  test('reports an unusable client certificate with the reason', () => {
     put('/etc/default/etcd', secure);
     certificates('/pki');
     put('/pki/client.crt', new X509Certificate(client.cert).raw);
     expect(advice()).toContain('but /pki/client.crt is a DER certificate');
   });
 
-  test('what the kernel writes is not decoded', () => {
+  test('reads /proc files verbatim', () => {
     layOutProcess(root, { pid: 7, words: ['etcd', '--data-dir=/a\rb', '--listen-client-urls=http://127.0.0.1:1'] });
     expect(found()?.dataDir).toBe(join(root, 'a\rb'));
   });
@@ -96,7 +96,7 @@ describe('a unit that runs a container', () => {
     '--volume=/data:/var/lib',
     '-v /other:/var -it --volume /data/etcd:/var/lib/etcd',
     '--mount type=bind,source=/data/etcd,target=/var/lib/etcd',
-  ])('has its data on the host: %s', (mount) => {
+  ])('maps its data directory to the host: %s', (mount) => {
     run(`--net=host ${mount}`, '--data-dir /var/lib/etcd');
     expect(found()?.dataDir).toBe(join(root, 'data/etcd'));
   });
@@ -110,7 +110,7 @@ describe('a unit that runs a container', () => {
     expect(found()?.dataDir).toBe(join(root, 'var/lib/docker/volumes/data/_data'));
   });
 
-  test('its config file and certificates are those of the mounts', () => {
+  test('resolves its config file and certificates through mounts', () => {
     certificates('/srv/etcd');
     const security = 'client-transport-security: { trusted-ca-file: /c/ca.crt, cert-file: /c/server.crt }';
     put('/srv/etcd/etcd.yml', `listen-client-urls: https://0.0.0.0:2379\n${security}\n`);
@@ -125,7 +125,7 @@ describe('a unit that runs a container', () => {
     ['-p 2380:2380 --publish=10.0.0.1:2379:2379/tcp', 'http://10.0.0.1:2379'],
     ['-p 12378-12380:2378-2380', 'http://127.0.0.1:12379'],
     ['-p 2380:2380', 'http://etcd.example:2379'],
-  ])('is reached where its port is published: %s', (ports, endpoint) => {
+  ])('is reached at its published port: %s', (ports, endpoint) => {
     run(ports, '--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd.example:2379');
     expect(found()?.endpoints).toEqual([endpoint]);
   });

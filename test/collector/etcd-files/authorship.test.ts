@@ -38,7 +38,7 @@ test('a write that left no time in managedFields is not credited to the previous
 test.each([
   [['kube-controller-manager', 'kubectl-create'], undefined],
   [['kubelet', 'kubelet'], 'kubelet'],
-])('of the managers %j in the same second, the writer is %s', (names, writer) => {
+])('with managers %j in the same second, the writer is %s', (names, writer) => {
   const key = '/registry/deployments/a/b';
   const value = encodeProtobufObject({
     kind: 'Deployment',

@@ -58,7 +58,7 @@ const buckets: Buckets = {
 };
 
 describe('an intact file', () => {
-  test.each([1024, 4096, 65_536])('gives all entries in order, with pages of %i bytes', (pageBytes) => {
+  test.each([1024, 4096, 65_536])('returns all entries in order, with %i-byte pages', (pageBytes) => {
     expect(read(boltBytes(buckets, { pageBytes }))).toEqual({
       found: buckets,
       faults: { count: 0, first: [] },
@@ -67,7 +67,7 @@ describe('an intact file', () => {
     });
   });
 
-  test('gives the last key of a bucket from a few pages', async () => {
+  test("finds a bucket's last key by reading only a few pages", async () => {
     const bytes = boltBytes(buckets);
     const last = { key: 'k1299', meta: 'k1001', alarm: undefined, lease: 'k1008', none: undefined };
     for (const [bucket, key] of Object.entries(last)) expect(await lastKey(bytes, bucket), bucket).toBe(key);
@@ -75,7 +75,7 @@ describe('an intact file', () => {
     expect(await lastKey(bytes.fill(0, 2 * 4096, 3 * 4096), 'key')).toBe('k1299');
   });
 
-  test('knows which pages are in use when others are free', () => {
+  test('distinguishes used pages from free ones', () => {
     const bytes = boltBytes(buckets, { free: [] });
     expect(read(bytes)?.faults.count).toBe(0);
     expect(read(bytes)?.usedBytes).toBe(bytes.length);
@@ -142,7 +142,7 @@ describe('a damaged file', () => {
     expect(read(broken)?.faults).toMatchObject({ first: [{ text: 'it is referenced twice' }] });
   });
 
-  test('names a free page that is in use', () => {
+  test('reports a free page that is in use', () => {
     expect(read(boltBytes(buckets, { free: [2] }))?.faults.first).toEqual([
       { page: 2, text: 'it is referenced twice' },
     ]);

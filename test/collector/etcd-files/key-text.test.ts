@@ -17,7 +17,7 @@ test('any key round-trips through printable text', () => {
   fc.assert(property, { numRuns: 500 });
 });
 
-test('plain text stays as it is', () => {
+test('plain text is unchanged', () => {
   for (const text of ['/registry/pods/a b', '/größe/鍵', 'C:\\data']) expect(escapeKey(Buffer.from(text))).toBe(text);
 });
 

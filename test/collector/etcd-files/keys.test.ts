@@ -11,7 +11,7 @@ test.each([
   ['/registry/cert-manager.io/certificates/web/tls', 'certificates.cert-manager.io', 'web'],
   ['/registry/apiregistration.k8s.io/apiservices/v1.apps', 'apiservices.apiregistration.k8s.io', undefined],
   ['/kubernetes.io/secrets/openshift/token', 'secrets', 'openshift'],
-])('%s is one of %s in %s', (key, resource, namespace) =>
+])('classifies %s as %s in %s', (key, resource, namespace) =>
   expect(parseKeyScope(key)).toEqual({ resource, namespace, kubernetes: true }),
 );
 
@@ -27,6 +27,6 @@ test.each([
   ['\u0001/\u0002', '(binary keys)'],
   ['/service/\ufffd', '/service/'],
   ['', ''],
-])('%j of another program belongs to %j', (key, resource) =>
+])('groups the non-Kubernetes key %j under %j', (key, resource) =>
   expect(parseKeyScope(key)).toEqual({ resource, kubernetes: false }),
 );

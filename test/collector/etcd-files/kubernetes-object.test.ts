@@ -18,14 +18,14 @@ describe.each([
   ['protobuf', encodeProtobufObject],
   ['JSON', (object: typeof pod) => Buffer.from(encodeJsonObject(object))],
 ])('an object stored as %s', (_, stored) => {
-  test('was changed last by the manager with the newest time, and belongs to its controller', () =>
+  test('yields its most recent manager and its controller', () =>
     expect(readAuthorship(stored(pod))).toEqual({
       manager: 'kubelet',
       owner: 'ReplicaSet web-5d9c7',
       changedAt: 1_766_000_050,
     }));
 
-  test('may have neither', () =>
+  test('may have no manager or controller', () =>
     expect(readAuthorship(stored({ ...pod, managers: [], owner: undefined as never }))).toEqual({}));
 });
 

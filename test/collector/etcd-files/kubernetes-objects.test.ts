@@ -20,7 +20,7 @@ test.each([
   ['cp-1-cordoned', true, true],
   ['cp-3-lost', false, false],
   ['cp-3-cordoned-lost', true, false],
-])('the node %s; the time of a taint is not that of the cordon', (name, cordoned, ready) =>
+])("the node %s; a taint's time is not used as the cordon time", (name, cordoned, ready) =>
   expect(parseNodeState(fixture(`node-${name}`))).toEqual({
     cordoned,
     ready,

@@ -57,7 +57,7 @@ test.each([
   ['Btrfs', '/data/etcd', ['sda3', 'sda'], 'sda'],
   ['the file of a loop device', '/with space/etcd', ['loop1', 'vg-root (dm-0)', 'sda3', 'sda'], 'sda'],
   ['the upper directory of a container', '/merged/var', ['nvme0n1p2', 'nvme0n1'], 'nvme0n1'],
-])('%s is followed to its disk', (_, path, layers, disk) => {
+])('resolves %s to its disk', (_, path, layers, disk) => {
   const mount = findMountForPath(mounts, path);
   const found = mount && findBlockDevice(host, mounts, mount);
   expect(found && listDeviceLayers(found).map(({ label }) => label)).toEqual(layers);

@@ -86,7 +86,7 @@ test('a tunneled member is not local, nor is a remote one with the same start ti
   expect(await hostWith(k3s).hostOf('a', started + 1, '127.0.0.1')).toMatchObject({ etcdTurns: 400 });
 });
 
-test('tells two processes with the same name and start time apart by their listening port', async () => {
+test('distinguishes processes with the same name and start time by listening port', async () => {
   await using server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
@@ -128,7 +128,7 @@ test("etcd's swap usage is zero if the host's is", async () => {
   expect(await hostOf('a', started)).toMatchObject({ swapUsedBytes: 0, etcdSwappedBytes: 0 });
 });
 
-test('whatever the files hold, the numbers can be recorded', () => {
+test('any file content yields recordable numbers', () => {
   const damage = fc.tuple(
     fc.nat(80),
     fc.nat(8),

@@ -20,7 +20,7 @@ function lineByLine(page: string): Map<string, number> {
   return found;
 }
 
-test('there is a leader and a follower of 3.4, 3.5, 3.6 and 3.7', () => {
+test('fixtures include a leader and a follower for 3.4, 3.5, 3.6 and 3.7', () => {
   expect([...fixturePages.keys()].map((name) => name.replace(/\.\d+-/, '-'))).toEqual(
     ['3.4', '3.5', '3.6', '3.7'].flatMap((version) => [`${version}-follower`, `${version}-leader`]),
   );
@@ -43,7 +43,7 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
       expect(set.shape.keys.filter((one) => one.startsWith(family))).toEqual([key]);
   });
 
-  test('keeps its shape when it comes again', () => {
+  test('reuses its shape when parsed again', () => {
     expect(parseMetrics(Buffer.from(page), collectedFamilies, set.shape).shape).toBe(set.shape);
   });
 

@@ -11,7 +11,7 @@ const wanted = new Set(['etcd_a', 'etcd_h', 'grpc_server_handled_total', 'proces
 const parse = (page: string, previous?: PageShape) => parseMetrics(Buffer.from(page), wanted, previous);
 const entries = (set: MetricSet) => set.shape.keys.map((key, index) => [key, set.values[index]] as const);
 
-describe('pages that are read', () => {
+describe('valid pages', () => {
   const cases: [name: string, page: string, expected: (readonly [string, number])[]][] = [
     ['plain', '# TYPE etcd_a gauge\netcd_a 1\n', [['etcd_a', 1]]],
     [
@@ -84,7 +84,7 @@ describe('pages that are read', () => {
     expect(entries(parse(page))).toEqual(expected);
   });
 
-  test('a histogram keeps its three parts and is read from them', () => {
+  test('parses a histogram from its buckets, sum and count', () => {
     const set = parse(
       '# TYPE etcd_h histogram\netcd_h_bucket{le="0.1"} 3\netcd_h_bucket{le="+Inf"} 4\netcd_h_sum 0.5\netcd_h_count 4\n',
     );
@@ -104,7 +104,7 @@ describe('pages that are read', () => {
   });
 });
 
-describe('pages that are refused', () => {
+describe('invalid pages', () => {
   const cases: [name: string, page: string, kind: string, words: RegExp][] = [
     ['nothing', '', 'parse', /empty/],
     ['only blanks', '\n \n', 'parse', /empty/],
@@ -132,7 +132,7 @@ describe('pages that are refused', () => {
     expect(() => parse(page)).toThrow(expect.objectContaining({ kind, message: expect.stringMatching(words) }));
   });
 
-  test('any input is read or refused with an EtcdError (property)', () => {
+  test('any input is parsed or rejected with an EtcdError (property)', () => {
     const piece = fc.constantFrom(
       'etcd_a',
       'etcd_h_bucket',
@@ -167,7 +167,7 @@ describe('pages that are refused', () => {
   });
 });
 
-describe('the next page of a member', () => {
+describe('successive pages from a member', () => {
   test('share one shape while the series are the same', () => {
     const first = parse('etcd_a{b="1"} 1\netcd_a{b="2"} 2\n');
     const second = parse('etcd_a{b="1"} 10\netcd_a{b="2"} 20\n', first.shape);
@@ -175,12 +175,12 @@ describe('the next page of a member', () => {
     expect([...second.values]).toEqual([10, 20]);
   });
 
-  test('is rejected when it has no values', () => {
+  test('are rejected if they have no values', () => {
     const first = parse('etcd_a 1\n');
     expect(() => parse('etcd_a NaN\n', first.shape)).toThrow('page has no values');
   });
 
-  test('share it whatever letters their labels have', () => {
+  test('share one shape regardless of the characters in their labels', () => {
     const first = parse('etcd_a{b="é"} 1\netcd_a{b="木"} 2\n');
     const second = parse('etcd_a{b="é"} 10\netcd_a{b="木"} 20\n', first.shape);
     expect(second.shape).toBe(first.shape);
@@ -270,12 +270,12 @@ describe('the gRPC counters that stay 0', () => {
 });
 
 describe('a page of long lines', () => {
-  test('is refused as fast as a short one', () => {
+  test('is rejected as quickly as a short one', () => {
     const page = `etcd_a ${'1'.repeat(60_000)}x\n`;
     expect(measureCpuSeconds(() => expect(() => parse(page)).toThrow('not a metrics line'))).toBeLessThan(0.5);
   });
 
-  test('has no series with long labels, and no number that etcd cannot have counted', () => {
+  test('yields no series with oversized labels or impossible values', () => {
     expect(() => parse(`etcd_a{b="${'x'.repeat(60_000)}"} 1\n`)).toThrow('labels are longer than 2000 bytes');
     expect(entries(parse('etcd_a 1e300\nprocess_x 1\n'))).toEqual([
       ['etcd_a', Number.NaN],

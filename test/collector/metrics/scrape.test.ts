@@ -61,7 +61,7 @@ const failure = (url: string, deadlineMs = 5_000) =>
   );
 
 describe('a page', () => {
-  test('is read over one connection that stays open, and its shape is shared', async () => {
+  test('is fetched over one keep-alive connection and reuses its shape', async () => {
     let connections = 0;
     const server = createServer((_, response) => response.end(page));
     server.on('connection', () => {
@@ -96,7 +96,7 @@ describe('a page', () => {
   });
 });
 
-describe('each failure is one error with a kind', () => {
+describe('each failure yields one typed error', () => {
   test.each([
     [301, 'http', /redirects \(HTTP 301\) to http:\/\/169\.254\.169\.254\/, which is not followed/],
     [401, 'auth', /returned HTTP 401$/],
@@ -146,12 +146,12 @@ describe('each failure is one error with a kind', () => {
     expect(await failure(url, 300)).toEqual({ kind: 'timeout', text: expect.stringContaining('within 300 ms') });
   });
 
-  test('headers that never come', async () => {
+  test('headers that never arrive', async () => {
     const url = await serveBytes(() => undefined);
     expect(await failure(url, 200)).toEqual({ kind: 'timeout', text: expect.stringContaining('within 200 ms') });
   });
 
-  test('a body cut short of its length', async () => {
+  test('a body shorter than its Content-Length', async () => {
     const url = await serve((_, response) => {
       response.writeHead(200, { 'content-length': page.length });
       response.write(page.slice(0, 1000), () => response.destroy());
@@ -159,22 +159,22 @@ describe('each failure is one error with a kind', () => {
     expect(await failure(url)).toMatchObject({ kind: 'reset' });
   });
 
-  test('a connection closed without an answer', async () => {
+  test('a connection closed without a response', async () => {
     const url = await serveBytes((socket) => socket.on('data', () => socket.destroy()));
     expect(await failure(url)).toEqual({ kind: 'reset', text: expect.stringContaining('try https://') });
   });
 
-  test('an answer in HTTP/2 frames, as of a port for gRPC only', async () => {
+  test('an HTTP/2 response, as from a gRPC-only port', async () => {
     const url = await serveBytes((socket) => socket.end(Buffer.from([0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 5, 0, 0, 64, 0])));
     expect(await failure(url)).toEqual({ kind: 'http', text: expect.stringContaining('speaks only') });
   });
 
-  test('headers of a megabyte', async () => {
+  test('a megabyte of headers', async () => {
     const url = await serveBytes((socket) => socket.write(`HTTP/1.1 200 OK\r\nx: ${'y'.repeat(1_000_000)}\r\n\r\n`));
     expect(await failure(url)).toMatchObject({ kind: 'too-large' });
   });
 
-  test('nobody listens', async () => {
+  test('connection refused', async () => {
     const url = await serve(() => undefined);
     for (const close of closers.splice(0)) close();
     expect(await failure(url)).toEqual({ kind: 'refused', text: expect.stringContaining('connection refused') });
@@ -187,7 +187,7 @@ describe('each failure is one error with a kind', () => {
     });
   });
 
-  test('a slow page does not spoil the next one', async () => {
+  test('a slow scrape does not affect the next one', async () => {
     let slow = true;
     const url = await serve((_, response) => {
       if (!slow) response.end(page);
@@ -198,21 +198,21 @@ describe('each failure is one error with a kind', () => {
   });
 });
 
-test('a handshake that never ends does not hold up the read beyond its deadline', async () => {
+test('a stalled handshake does not block the scrape past its deadline', async () => {
   const url = await serveBytes(() => undefined);
   scraper.drop();
   scraper = openScraper(3_600_000);
   expect(await failure(url.replace('http:', 'https:'), 100)).toMatchObject({ kind: 'timeout' });
 });
 
-describe('the Date of an answer', () => {
+describe('the Date response header', () => {
   const date = 'Sat, 21 Nov 2026 14:00:10 GMT';
   const at = Date.parse(date);
-  test('gives the offset of the clock, with the error from its whole seconds and the time of the request', () => {
+  test('yields the clock offset, with uncertainty from one-second resolution and latency', () => {
     expect(estimateClockOffset(date, at + 400, at + 500)).toEqual({ offsetSeconds: 0.05, errorSeconds: 0.55 });
     expect(estimateClockOffset(date, at - 5000, at - 4000)).toEqual({ offsetSeconds: 5, errorSeconds: 1 });
   });
-  test('gives nothing when it is missing or malformed, and when our clock was set back during the request', () => {
+  test('is ignored if missing or malformed, or if the local clock jumps back mid-request', () => {
     expect(estimateClockOffset(undefined, at, at)).toBeUndefined();
     expect(estimateClockOffset('soon', at, at)).toBeUndefined();
     expect(estimateClockOffset(date, at + 100, at)).toBeUndefined();

@@ -70,7 +70,7 @@ describe('the leases', () => {
     });
   });
 
-  test.each([-600_000, 600_000])('are judged by their renewals, when a clock is off by %i ms', async (off) => {
+  test.each([-600_000, 600_000])('are evaluated by their renewals when a clock is off by %i ms', async (off) => {
     const { hold, at } = kubernetes();
     const lives = async (seconds: number) => (await at(seconds)).controlPlane?.components[0]?.lives;
     hold('kube-scheduler', leader(beginning + off));
@@ -108,7 +108,7 @@ describe('nodes and members that do not match', () => {
     expect(await said(at(16))).toEqual([]);
   });
 
-  test('are members without a node, and those whose node has no role yet', async () => {
+  test('include members without a node or whose node has no role yet', async () => {
     const { nodes, at } = kubernetes('ab');
     nodes('a', 'master');
     nodes('b');
@@ -130,7 +130,7 @@ describe('nodes and members that do not match', () => {
     }
   });
 
-  test('are not judged before all nodes were read, a page at a time', async () => {
+  test('are not evaluated until every page of nodes is read', async () => {
     const { nodes, at } = kubernetes();
     nodes('abcz', 'control-plane');
     nodes(Array.from({ length: 130 }, (_, number) => `w-${number}`));

@@ -83,13 +83,13 @@ test('neither a lagging member nor the loss of all members reverts a cordon', as
   expect((await look({})).cordoned).toBe(true);
 });
 
-test.each([5n, 1_000_000n])('after a restore to revision %s the older node counts', async (revision) => {
+test.each([5n, 1_000_000n])('uses the older node object after a restore to revision %s', async (revision) => {
   const look = watching();
   await look({ a: cordoned });
   expect((await look({ a: { ...ready, revision, written: 5n, term: 1n } })).cordoned).toBe(false);
 });
 
-test('a member that freezes after its Status holds up no sample, and is not asked again', async () => {
+test('a member that freezes after Status does not block sampling and is not queried again', async () => {
   const look = watching();
   await look({ a: ready, b: ready });
   const a: Held = { ...cordoned, fault: 'hangs' };

@@ -40,7 +40,7 @@ function setUp() {
 const podAsJson = (metadata: object, phase = 'Running') =>
   Buffer.from(JSON.stringify({ kind: 'Pod', metadata, spec: { nodeName: 'cp-1' }, status: { phase } }));
 
-test('a pod that nobody writes, such as one that a disruption budget holds, stays counted until it is gone', async () => {
+test('counts an unchanged pod, such as one held by a disruption budget, until it is deleted', async () => {
   const etcd = setUp();
   for (const name of ['held', 'evicted']) etcd.put(name, encodePod(name, 'cp-1'));
   etcd.put('daemon', encodePod('daemon', 'cp-1', { owner: 'DaemonSet' }));
@@ -59,20 +59,20 @@ test('a pod that nobody writes, such as one that a disruption budget holds, stay
   expect(await etcd.sample(62, false)).toEqual({});
 });
 
-test('nothing is known if one pod is encrypted, and the scan is not repeated', async () => {
+test('one encrypted pod makes the result unknown, and the scan is not repeated', async () => {
   const etcd = setUp();
   etcd.put('secret', Buffer.from('k8s:enc:aescbc:v1:key1:xxxx'));
   expect([await etcd.sample(1), await etcd.sample(2), etcd.sent.requests]).toEqual([{}, {}, 1]);
 });
 
-test('a cluster with more than 5,000 pods costs one page', async () => {
+test('reads only one page in a cluster with over 5,000 pods', async () => {
   const etcd = setUp();
   const value = encodePod('other', 'cp-2');
   for (let index = 0; index <= 5000; index += 1) etcd.put(`other-${index}`, value);
   expect([await etcd.sample(1), etcd.sent.requests]).toEqual([{}, 1]);
 });
 
-test('a running upgrade job and a pod that was created after the cordon are not waited for', async () => {
+test('does not wait for a running upgrade job or a pod created after the cordon', async () => {
   const etcd = setUp();
   etcd.put('upgrade', podAsJson({ labels: { 'upgrade.cattle.io/plan': 'server-plan' } }));
   etcd.put('tolerant', podAsJson({ creationTimestamp: new Date(cordonedAt + 60_000).toISOString() }));

@@ -40,7 +40,7 @@ describe('the page', () => {
     expect(metrics).toMatchObject({ from: 'http://127.0.0.1:2381/metrics', mono: 15_005, bytes: 190_000 });
   });
 
-  test('shares the shape that the reader knows, and the one of its two samples', () => {
+  test("reuses the reader's cached shape, and shares one shape between its two samples", () => {
     const { samples } = readMemberPage(pageOf([daemonSample(0), daemonSample(15_000)]), {
       ...expected,
       shape: set.shape,
@@ -48,7 +48,7 @@ describe('the page', () => {
     expect(samples.map(({ member }) => member.metrics?.set.shape === set.shape)).toEqual([true, true]);
   });
 
-  test('has its age at the time of the request, and the daemon’s instance', () => {
+  test('includes its age at request time and the daemon instance', () => {
     const page = openMemberPage(() => 42_000);
     page.update(daemonSample(30_000), memberId);
     const { etcdoc, ageSeconds, mono, instance } = JSON.parse(page.text() ?? '');
@@ -64,7 +64,7 @@ describe('the page', () => {
     expect(page.text()).toBeUndefined();
   });
 
-  test('leaves out a sample before a break, and one without metrics', () => {
+  test('omits a sample that precedes a gap or has no metrics', () => {
     const monos = (...samples: ClusterSample[]) =>
       readMemberPage(pageOf(samples), expected).samples.map((one) => one.mono);
     expect(monos(daemonSample(0), daemonSample(15_000), daemonSample(30_000))).toEqual([15_000, 30_000]);
@@ -82,8 +82,8 @@ describe('the page', () => {
   });
 });
 
-describe('nothing secret is on the page', () => {
-  test('only the member on this host, only wanted families, and no note, path or certificate', () => {
+describe('the page exposes no secrets', () => {
+  test('has only the local member and requested families, and no notes, paths or certificates', () => {
     const text = pageOf([daemonSample(0)]);
     const page = JSON.parse(text);
     expect(page.samples[0].members.map(({ id }: { id: string }) => id)).toEqual([memberId]);
@@ -107,7 +107,7 @@ describe('nothing secret is on the page', () => {
     expect(page.samples[0].endpoints).toEqual([]);
   });
 
-  test('no user, password or token in an address, wherever it stands', () => {
+  test('strips users, passwords and tokens from every URL', () => {
     const secret = 'https://root:hunter2@10.0.0.11:2381/metrics?token=hunter2';
     const { metrics } = daemonSample(0).members[0] as MemberSample;
     const text = pageOf([
@@ -123,7 +123,7 @@ describe('nothing secret is on the page', () => {
   });
 });
 
-describe('a page that is malformed or about another member is one error with a kind', () => {
+describe('a malformed page or one for another member yields one typed error', () => {
   const wide = Array.from({ length: 20_001 }, (_, index) => `etcd_x{a="${index}"}`);
   test.each<[string, string, string, RegExp]>([
     ['of another member', pageOf([daemonSample(0)], 1e9, '2'), 'other', /monitors another member \(2\)/],
@@ -158,7 +158,7 @@ describe('a page that is malformed or about another member is one error with a k
     expect(failure(pageOf([alone]))).toBeUndefined();
   });
 
-  test('of another cluster', () => {
+  test('a page from another cluster', () => {
     expect(failure(pageOf([daemonSample(0)]), { clusterId: 'c2' })).toEqual({
       kind: 'cluster-mismatch',
       text: expect.stringContaining(`monitors another cluster (${clusterId})`),
@@ -166,7 +166,7 @@ describe('a page that is malformed or about another member is one error with a k
   });
 });
 
-test('the node of the member is not passed on', () => {
+test("omits the member's node", () => {
   const sample = daemonSample(0);
   const members = sample.members.map((member) => ({
     ...member,

@@ -12,7 +12,7 @@ import { clusterId, daemonSample, memberId } from './member-pages.ts';
 
 const url = 'http://10.0.0.11:8080/member';
 
-describe('the samples of a daemon', () => {
+describe('peer daemon samples', () => {
   beforeEach(() => vi.useFakeTimers({ toFake: ['performance', 'Date'] }));
   afterEach(() => vi.useRealTimers());
 
@@ -48,7 +48,7 @@ describe('the samples of a daemon', () => {
     };
   }
 
-  test('have times of our clock; a new reader gets both, so that the second gives rates', async () => {
+  test('use the local clock, and a new reader gets both so that it can compute rates', async () => {
     const { sample, read, state } = daemon();
     sample();
     const first = performance.now();
@@ -67,7 +67,7 @@ describe('the samples of a daemon', () => {
     expect(state.asked).toBe(1);
   });
 
-  test('are requested when the next one is due, until it is there', async () => {
+  test('are polled from when the next one is due until it arrives', async () => {
     const { sample, read, state } = daemon();
     sample();
     const one = await read();
@@ -85,7 +85,7 @@ describe('the samples of a daemon', () => {
     expect(two.set.shape).toBe(one.set.shape);
   });
 
-  test('keep the time between them when an answer comes late', async () => {
+  test('keep their spacing when a response is delayed', async () => {
     const { sample, read, state } = daemon();
     state.delay = 400;
     sample();
@@ -126,7 +126,7 @@ describe('the samples of a daemon', () => {
     expect(state.asked).toBe(2);
   });
 
-  test('are refused when they are old, because the daemon has stopped sampling', async () => {
+  test('are rejected as stale if the daemon has stopped sampling', async () => {
     const { sample, read } = daemon();
     sample();
     await read();
@@ -136,7 +136,7 @@ describe('the samples of a daemon', () => {
     });
   });
 
-  test('without metrics give the daemon’s own error', async () => {
+  test("report the daemon's error if they have no metrics", async () => {
     const { sample, read } = daemon();
     sample({ metrics: undefined, metricsError: { kind: 'refused', text: 'nothing is listening on 127.0.0.1:2381' } });
     await expect(read()).rejects.toMatchObject({
@@ -207,7 +207,7 @@ describe('peer daemon requests', () => {
     return { asked, port, at: new URL(`http://127.0.0.1:${port}/member`) };
   }
 
-  test('the token is read from its file each time, as it is renewed there', async () => {
+  test('reread the token file each time to pick up rotation', async () => {
     const { asked, port, at } = await served(200);
     const { pages } = open({ port, tokenFile: token });
     for (const text of ['first\n', 'second']) {

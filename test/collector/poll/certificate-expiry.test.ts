@@ -15,7 +15,7 @@ const file = (name: string, text: string) => {
 };
 const daysFromNow = ({ notAfter }: { notAfter: number }) => Math.round((notAfter - Date.now()) / day);
 
-test('in a chain the first certificate counts, in a CA bundle the one that expires last', async () => {
+test('uses the first certificate of a chain, and the last to expire in a CA bundle', async () => {
   const authority = await createAuthority();
   const [soon, over] = [await issueClientCert(authority, expiresSoon(3)), await issueClientCert(authority, expired(5))];
   const chain = file('chain.crt', soon.cert + authority.pem);
@@ -33,7 +33,7 @@ test('in a chain the first certificate counts, in a CA bundle the one that expir
   expect(ends.map(daysFromNow)).toEqual([3, 3650, -5]);
 });
 
-test('files without a certificate, missing files and directories are left out', async () => {
+test('skips missing files, directories and files without a certificate', async () => {
   const { key } = await issueClientCert(await createAuthority());
   const damaged = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
   const paths = [file('key.pem', key), file('damaged.crt', damaged), join(directory, 'none'), directory];
@@ -58,7 +58,7 @@ test('the files are read again after an hour, and after a change', async () => {
   expect(watchCertificates([]).getExpiries()).toBeUndefined();
 });
 
-test('there is one sentence for each file that could not be read the last time', () => {
+test('reports one message per file whose last read failed', () => {
   const path = join(directory, 'later.crt');
   const watch = watchCertificates([
     { what: 'peer certificate', path },

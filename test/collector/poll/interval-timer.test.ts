@@ -24,7 +24,7 @@ function run(durations: number[], seconds = 1) {
   return { timer, starts, reading };
 }
 
-test('the first run begins at once, the others at the start of each interval', async () => {
+test('runs immediately, then at the start of each interval', async () => {
   const { starts, timer, reading } = run([100]);
   await vi.advanceTimersByTimeAsync(3_500);
   expect(starts).toEqual([0, 1000, 2000, 3000]);
@@ -32,7 +32,7 @@ test('the first run begins at once, the others at the start of each interval', a
   await reading;
 });
 
-test('after a run that took too long the next one waits for the start of an interval; two never overlap', async () => {
+test('waits for the next interval after an overrun, so runs never overlap', async () => {
   const { starts, timer, reading } = run([100, 1300, 100]);
   await vi.advanceTimersByTimeAsync(5_500);
   expect(starts).toEqual([0, 1000, 3000, 4000, 5000]);
@@ -50,7 +50,7 @@ test('a manual run resets the schedule', async () => {
   await reading;
 });
 
-test('another interval counts from the last run', async () => {
+test('a changed interval is measured from the last run', async () => {
   const { starts, timer, reading } = run([10], 10);
   await vi.advanceTimersByTimeAsync(1_500);
   timer.setInterval(2);

@@ -31,13 +31,13 @@ function over(reads: Record<string, number | Error>) {
   return { asked, clock, run, reads };
 }
 
-test('the members read in turn, one every 30 seconds', async () => {
+test('reads from members round-robin, one every 30 seconds', async () => {
   const { asked, run } = over({ a: 0.001, b: 0.001 });
   await run(95);
   expect(asked).toEqual(['a', 'b', 'a', 'b']);
 });
 
-test('a member whose read failed or was slow reads again soon, until a read is fast', async () => {
+test('retries a failed or slow read early until one is fast', async () => {
   const { asked, run, reads, clock } = over({ a: new EtcdError('reset', 'gone'), b: 0.001 });
   await run(11);
   expect(asked).toEqual(['a', 'a', 'a']);
@@ -52,7 +52,7 @@ test('a member whose read failed or was slow reads again soon, until a read is f
   expect(asked.slice(5)).toEqual(['b']);
 });
 
-test('a read that is refused for lack of permission has gone through the leader, so it counts as successful', async () => {
+test('a permission-denied read counts as successful, since it went through the leader', async () => {
   const refused = (grpcCode: number, text: string, code?: ErrorCode) => new EtcdError('auth', text, { grpcCode, code });
   const { clock, run } = over({
     a: refused(3, 'etcdserver: user name is empty: no password is sent', 'password-withheld'),
@@ -65,7 +65,7 @@ test('a read that is refused for lack of permission has gone through the leader,
   expect(clock.getLast('c')?.error?.kind).toBe('auth');
 });
 
-test('a member that was down reads again as soon as it is back', async () => {
+test('reads from a member as soon as it recovers', async () => {
   const { asked, run, reads, clock } = over({ a: new EtcdError('reset', 'gone'), b: 0.001 });
   await run(1);
   await run(40, ['b']);

@@ -44,7 +44,7 @@ test.each([
   expect(await foundAt(places)).toBe(clusterId);
 });
 
-test('only a silent endpoint that no member list names is waited for', () => {
+test('waits for an unresponsive endpoint only if no member list includes it', () => {
   const cluster = createKnownCluster(['http://a:2379', 'http://b:2379'], true);
   cluster.recordResponse('http://a:2379', { clusterId: '7', memberId: 'a' });
   expect(cluster.hasPendingEndpoint()).toBe(true);

@@ -9,7 +9,7 @@ import { clusterId, memberId, set } from '../peer-daemons/member-pages.ts';
 
 const there = 'http://127.0.0.1:2381/metrics';
 
-test('a member that answered at its own address first still has its metrics on the loopback it was found by', async () => {
+test('scrapes the discovered loopback URL even if the advertised address responds first', async () => {
   const scraper: Scraper = {
     scrape: async (from) => {
       if (from !== there) throw new EtcdError('refused', 'nothing there');

@@ -5,7 +5,7 @@ import { createPoller } from '../../../src/collector/poll/poller.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { findFreePort } from '../../lab/ports.ts';
 
-test('without an endpoint only the given pages are asked; one that fails says why', async () => {
+test('without an endpoint, scrapes only the configured URLs and reports why one fails', async () => {
   const server = createServer((_, response) => response.end('etcd_server_id{server_id="a1"} 1\n'));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const page = `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
@@ -21,7 +21,7 @@ test('without an endpoint only the given pages are asked; one that fails says wh
   expect(failed.endpoints).toMatchObject([{ endpoint: page, error: { kind: 'refused' } }]);
 });
 
-test('a page that names no member gives no member', async () => {
+test('a page without a member id yields no member', async () => {
   const server = createServer((_, response) => response.end('up 1\n'));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const page = `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;

@@ -96,21 +96,21 @@ test('a page that stops working while the member is up is replaced by another', 
 describe("the member's peer daemon", () => {
   const late = new EtcdError('timeout', 'late');
 
-  test('is asked when no page of the member works, and then remembered', async () => {
+  test("is used and remembered when none of the member's metrics URLs work", async () => {
     const { asked, read } = over({ daemon: 'm' }, () => 0);
     expect((await read()).metrics).toMatchObject({ from: 'daemon', relay: { from: 'there' } });
     expect((await read()).metrics?.from).toBe('daemon');
     expect(asked).toEqual(['one', 'two', 'three', 'daemon', 'daemon']);
   });
 
-  test('is not asked while a page of the member works', async () => {
+  test("is not queried while one of the member's metrics URLs works", async () => {
     const { asked, read } = over({ three: 'm', daemon: 'm' }, () => 0);
     await read();
     await read();
     expect(asked).not.toContain('daemon');
   });
 
-  test('is in the error when it does not answer either, and is asked again after 30 seconds', async () => {
+  test('is listed in the error if it also fails, and is retried after 30 seconds', async () => {
     const { asked, read, pages } = over({}, () => 0);
     expect((await read()).metricsError?.text).toMatch(/^one: nothing there; .*; daemon: nothing there$/);
     await read();
@@ -120,13 +120,13 @@ describe("the member's peer daemon", () => {
     expect((await read()).metrics?.from).toBe('daemon');
   });
 
-  test('is used from the first poll when a firewall drops the requests for the page, and is remembered later', async () => {
+  test('is used from the first poll if a firewall drops scrapes, and is remembered later', async () => {
     const { asked, read } = over({ two: late, daemon: 'm' }, () => 0);
     for (let poll = 0; poll < 4; poll += 1) expect((await read()).metrics?.from).toBe('daemon');
     expect(asked).toEqual(['one', 'two', 'daemon', 'two', 'daemon', 'two', 'daemon', 'daemon']);
   });
 
-  test('is no longer asked when a page of the member works again', async () => {
+  test('is no longer queried once a metrics URL recovers', async () => {
     const { read, pages } = over({ daemon: 'm' }, () => 0);
     await read();
     pages.two = 'm';
@@ -135,7 +135,7 @@ describe("the member's peer daemon", () => {
     expect((await read()).metrics?.from).toBe('two');
   });
 
-  test('is no longer asked when the member has been down and answers again', async () => {
+  test('is no longer queried once the member recovers from an outage', async () => {
     const { read, pages } = over({ daemon: 'm' }, () => 0);
     await read();
     pages.two = 'm';
@@ -144,7 +144,7 @@ describe("the member's peer daemon", () => {
     expect((await read()).metrics?.from).toBe('two');
   });
 
-  test('does not make a dead member look alive: only samples from after its last answer count', async () => {
+  test('does not make a dead member look alive with samples from before its last response', async () => {
     let sampledAt = 0;
     const { read } = over({ daemon: 'm' }, () => sampledAt);
     await read();

@@ -62,7 +62,7 @@ async function sampleOf(endpoint: string, metricsUrls: readonly string[], said =
   throw new Error('no sample');
 }
 
-test('a notice says which given metrics URL is not used, and why', async () => {
+test('a notice reports which configured metrics URL is unused, and why', async () => {
   const [endpoint, own, second, foreign] = [
     await startMember(),
     await startPage('1'),

@@ -64,7 +64,7 @@ test("probes an unresponsive member's peer port once across samples, without a p
   expect(peer.asked).toEqual([`/members Host ${new URL(peer.url).host} Connection close`]);
 });
 
-test('a peer port that never answers holds no sample back', async () => {
+test('an unresponsive peer port does not delay sampling', async () => {
   const [client, peer] = [await silent(), await silent()];
   const add = peerPorts();
   for (let samples = 0; samples < 3; samples += 1)
@@ -88,7 +88,7 @@ test.each([
 test.each([
   ['http://a:2379', false],
   ['https://a:2379', true],
-])('where the others answer at %s, the hint at TLS stays: %s', async (others, stays) => {
+])('with other members responding at %s, keeps the TLS hint: %s', async (others, stays) => {
   const statusError = toSampleError(createClosedError({ url: new URL('http://c:2379'), tls: undefined }, undefined));
   const { members } = await peerPorts()(
     sampleWith({ statusError, endpoint: 'http://c:2379', clientUrls: ['http://c:2379'] }, others),

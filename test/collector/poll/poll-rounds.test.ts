@@ -31,7 +31,7 @@ function rounds() {
 
 const kinds = (samples: readonly MemberSample[]) => samples.map(({ statusError }) => statusError?.kind);
 
-test('a round waits for a member until the member times out; later rounds do not wait, and its poll goes on', async () => {
+test('after a member times out, later rounds stop waiting for it while its poll continues', async () => {
   const { take, answer, asked, takeReusedFlag } = rounds();
   const first = take();
   answer('timeout');
@@ -46,7 +46,7 @@ test('a round waits for a member until the member times out; later rounds do not
   expect(kinds(await fourth)).toEqual([undefined, undefined]);
 });
 
-test('a round waits again for a member that answered late', async () => {
+test('rounds resume waiting for a member after its delayed response', async () => {
   const { take, answer } = rounds();
   const first = take();
   answer('timeout');

@@ -6,7 +6,7 @@ import { createPoller } from '../../../src/collector/poll/poller.ts';
 import { createAuthority, issueClientCert, writeAuthority, writePem } from '../../lab/certificates.ts';
 import { findFreePort } from '../../lab/ports.ts';
 
-test('a notice says that changed TLS files cannot be used, also while the members are unknown', async () => {
+test('reports unusable changed TLS files even before members are known', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-poller-'));
   const authority = await createAuthority();
   const ca = writeAuthority(directory, authority);

@@ -73,7 +73,7 @@ test.each(pathsOf(whole, 'number'))('out-of-range %s is an error with file and l
     );
 });
 
-test('long texts of a recording are cut', async () => {
+test('truncates long strings in a recording', async () => {
   const paths = pathsOf(whole, 'string').filter((path) => !/kind|term|Index|revision/.test(path));
   expect(paths.length).toBeGreaterThan(10);
   for (const path of paths) {

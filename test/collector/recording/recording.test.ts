@@ -97,7 +97,7 @@ function record(...samples: ClusterSample[]): void {
 }
 
 describe('a recording', () => {
-  test('gives back what was recorded, 64-bit numbers and gaps included', async () => {
+  test('round-trips samples, including 64-bit numbers and gaps', async () => {
     const gappy = { ...set, values: set.values.map((value, index) => (index === 3 ? Number.NaN : value)) };
     const [first, second] = [sampleAt(0), sampleAt(1)];
     const odd = {
@@ -108,7 +108,7 @@ describe('a recording', () => {
     expect(await all(readSamples(path))).toEqual([first, odd]);
   });
 
-  test('has the keys once, not in every sample', async () => {
+  test('stores keys once, not in every sample', async () => {
     record(sampleAt(0), sampleAt(1), sampleAt(2));
     const lines = readFileSync(path, 'utf8').trim().split('\n');
     expect(lines.map((line) => Object.keys(JSON.parse(line))[0])).toEqual([
@@ -151,7 +151,7 @@ describe('a recording', () => {
   const secondsOf = async (file: string) => (await all(readSamples(file))).map(({ mono }) => (mono - 5000) / 1000);
   const range = (from: number, to: number) => Array.from({ length: to - from }, (_, index) => from + index);
 
-  test('of several files replays together or separately, compressed or not', async () => {
+  test('split across files replays together or separately, compressed or not', async () => {
     const said: string[] = [];
     const recorder = recorded(0, 10, { ...small, notify: (text) => said.push(text) });
     const names = readdirSync(directory).sort();
@@ -170,7 +170,7 @@ describe('a recording', () => {
     expect(await secondsOf(`${path}.gz`)).toEqual(range(0, 10));
   });
 
-  test('is found by a link, joined into one file, and says which of its files are missing', async () => {
+  test('can be symlinked or concatenated, and reports missing files', async () => {
     recorded(0, 10);
     const parts = readdirSync(directory).length - 1;
     const link = join(mkdtempSync(join(directory, 'elsewhere-')), 'link.ndjson');
@@ -266,18 +266,18 @@ describe('a replay', () => {
       /line 3: has 0 values for 1 series/,
     ],
     ['keys that are none', [header, { shape: 0, keys: ['a{'] }, ''], /line 2: not a metrics line/],
-  ])('%s is one clear error', async (_, lines, words) => {
+  ])('reports a clear error for %s', async (_, lines, words) => {
     write(...lines);
     await expect(all(readSamples(path))).rejects.toThrow(words);
   });
 
-  test('a file that is not there is one clear error', async () => {
+  test('reports a clear error for a missing file', async () => {
     await expect(all(readSamples(join(directory, 'none')))).rejects.toThrow(
       /cannot read the recording .*: no such file/,
     );
   });
 
-  test('follows the speed, and gives the samples before its start at once', async () => {
+  test('honors the speed and emits samples before its start time immediately', async () => {
     record(...[0, 1, 2, 3].map(sampleAt));
     const started = performance.now();
     const replay = createReplay(path, { at: sampleAt(2).at, speed: 20 });
@@ -286,7 +286,7 @@ describe('a replay', () => {
     expect(await all(createReplay(path, { speed: Number.POSITIVE_INFINITY }))).toHaveLength(4);
   });
 
-  test('pauses at speed 0, and goes on', async () => {
+  test('pauses at speed 0 and resumes', async () => {
     record(...[0, 1000, 2000].map(sampleAt));
     const replay = createReplay(path, { speed: 0 });
     const seen: number[] = [];

@@ -43,7 +43,7 @@ const part = (number: number, run = 7) =>
     .map((line) => `${JSON.stringify(line)}\n`)
     .join('');
 
-test.each(['tar', 'zip'] as const)('the files of a recording in a %s are played in their order', async (program) => {
+test.each(['tar', 'zip'] as const)('replays recording files in a %s in order', async (program) => {
   const files = { n: part(5), 'n.1': part(1), 'n.4.gz': compressWith('gzip', part(4)), 'n.2': part(2) };
   const samples = await samplesOf(createArchive(program, files));
   expect(samples.map(({ at, notices = [] }) => [at, ...notices])).toEqual([
@@ -60,7 +60,7 @@ test('earlier files are found however they were compressed', async () => {
   expect((await samplesOf(compressWith('xz', part(3)), 'long.xz')).map(({ at }) => at)).toEqual([1, 2, 3]);
 });
 
-test('the last sample of a compressed file that is cut off says so', async () => {
+test('the last sample of a truncated compressed file reports the truncation', async () => {
   const packed = compressWith('gzip', text);
   const samples = await samplesOf(packed.subarray(0, packed.length - 1000));
   expect(samples.slice(0, -1)).toEqual(original.slice(0, samples.length - 1));
@@ -83,4 +83,4 @@ test.each<[string, () => Buffer | string]>([
   ['but a log', () => '{"level":"info","msg":"starting an etcd server"}\n'],
   ['it is not text', () => Buffer.alloc(4096)],
   ['decrypt it first', () => 'age-encryption.org/v1\n'],
-])('a refusal says "%s"', (words, make) => expect(samplesOf(make())).rejects.toThrow(words));
+])('rejects bad input with "%s"', (words, make) => expect(samplesOf(make())).rejects.toThrow(words));

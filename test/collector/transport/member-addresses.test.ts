@@ -69,7 +69,7 @@ describe('the addresses of a member', () => {
     expect(listMemberAddresses(member(clientUrls), where)).toEqual(expected);
   });
 
-  test('IPv6 hosts keep their brackets, each address comes once', () => {
+  test('are deduplicated and keep IPv6 brackets', () => {
     const both = member(['https://[fd00::2]:2379'], ['https://[fd00::2]:2380']);
     expect(listMemberAddresses(both, known(['https://[fd00::1]:2379']))).toEqual(['https://[fd00::2]:2379']);
   });
@@ -95,7 +95,7 @@ describe('an endpoint', () => {
     ['http://', /not a URL/],
     ['http://host:99999', /not a URL/],
     ['', /not a URL/],
-  ])('%s is refused in one line', (text, words) => {
+  ])('rejects %s with a one-line error', (text, words) => {
     expect(() => parseEndpoint(text)).toThrow(words);
   });
 });

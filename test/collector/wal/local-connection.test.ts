@@ -38,7 +38,7 @@ describe('the etcd that listens at the endpoint', () => {
     expect(why).toContain(`/one holds the data of another cluster (${first}), not of the queried one (${second})`);
   });
 
-  test('is found by its data behind a proxy, when there is one alone', async () => {
+  test('is matched by its data behind a proxy if it is the only candidate', async () => {
     const reason = 'not known';
     expect(await behind({ found: [], others: [place('one'), place('two')], reason }, second)).toMatchObject({
       found: ['two'],

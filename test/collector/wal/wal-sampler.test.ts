@@ -56,7 +56,7 @@ test('counts a partially written record once, when complete', async () => {
   expect(puts(await read())).toEqual({ '/half/a/': 1, '/whole/a/': 1 });
 });
 
-test('goes on in the next file', async () => {
+test('continues into the next file', async () => {
   await read();
   etcd.put(1, '/a/a/1');
   etcd.rotate();
@@ -66,7 +66,7 @@ test('goes on in the next file', async () => {
   expect(puts(await read())).toEqual({ '/a/a/': 1, '/b/a/': 1, '/c/a/': 1 });
 });
 
-test('entries that a new leader writes again are counted once', async () => {
+test('counts entries rewritten by a new leader once', async () => {
   await read();
   etcd.put(5, '/a/a/1');
   etcd.put(6, '/a/a/2');
@@ -190,7 +190,7 @@ test.each([
   ['the next entry', 3, false],
   ['entries that a snapshot has replaced', 9, true],
   ['an entry that is written again', 2, true],
-])('tells listeners whether writes were missed: %s', async (_, index, expected) => {
+])('notifies listeners whether writes were missed: %s', async (_, index, expected) => {
   etcd.put(2, '/a/b/1');
   await read();
   etcd.put(index, '/a/b/2');

@@ -56,14 +56,14 @@ describe('a request that is not allowed', () => {
     expect(refused).toBe(status === 200 ? 0 : 1);
   });
 
-  test('is answered with the allowed methods', async () => {
+  test('gets a response listing the allowed methods', async () => {
     const { port } = await listenerFor(daemonStateOf(healthyView()));
     for (const request of [`PUT / HTTP/1.1\r\n${host}\r\n`, `CONNECT a:1 HTTP/1.1\r\n${host}\r\n`])
       expect(await exchange(port, request)).toContain('\r\nAllow: GET, HEAD\r\n');
   });
 });
 
-test('whatever bytes come, the next client is answered', async () => {
+test('still serves the next client after arbitrary bytes', async () => {
   const { port, traffic } = await listenerFor(daemonStateOf(healthyView()));
   const piece = fc.constantFrom(
     'GET ',
@@ -91,8 +91,8 @@ test('whatever bytes come, the next client is answered', async () => {
   expect(await alive(port)).toBe(200);
 });
 
-describe('clients that are slow', () => {
-  test('to send their headers lose their connection', async () => {
+describe('slow clients', () => {
+  test('are disconnected if they stall sending headers', async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { headersMs: 300 } });
     const silent = await Promise.all(Array.from({ length: 20 }, () => hold(port)));
     const dripping = await Promise.all(Array.from({ length: 20 }, () => hold(port, `GET / HTTP/1.1\r\n${host}X-`)));
@@ -109,7 +109,7 @@ describe('clients that are slow', () => {
     expect(await alive(port)).toBe(200);
   });
 
-  test('to send the headers of a later request lose their connection', async () => {
+  test("are disconnected if they stall sending a later request's headers", async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { headersMs: 300 } });
     const socket = await hold(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
     ended.push(socket);
@@ -129,7 +129,7 @@ describe('clients that are slow', () => {
     for (const reader of readers) reader.pause();
   }
 
-  test('to read an answer lose their connection', async () => {
+  test('are disconnected if they stall reading a response', async () => {
     const limits = { responseMs: 300 };
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { ...longPage, limits });
     await slowReaders(port, 3);
@@ -138,7 +138,7 @@ describe('clients that are slow', () => {
     expect(statusOf(await exchange(port, `HEAD /member HTTP/1.1\r\n${host}\r\n`))).toBe(200);
   });
 
-  test('to read large responses block only other large responses', async () => {
+  test('reading large responses block only other large responses', async () => {
     const limits = { responseMs: 120_000, inFlight: 3 };
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { ...longPage, limits });
     await slowReaders(port, 3);
@@ -149,7 +149,7 @@ describe('clients that are slow', () => {
     expect(await alive(port)).toBe(200);
   });
 
-  test('to ask again lose their connection', async () => {
+  test('are disconnected if they idle between requests', async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { keepAliveMs: 200 } });
     const idle = await hold(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
     ended.push(idle);
@@ -160,7 +160,7 @@ describe('clients that are slow', () => {
 });
 
 describe('clients that send too many requests', () => {
-  test('on one connection lose it', async () => {
+  test('on one connection are disconnected', async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { inFlight: 8 } });
     for (let round = 0; round < 5; round++) {
       const socket = await hold(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(500));
@@ -174,14 +174,14 @@ describe('clients that send too many requests', () => {
     expect(answers.match(/^HTTP\/1\.1 \d+/gm)).toEqual(Array(8).fill('HTTP/1.1 200'));
   });
 
-  test('may send a few requests without waiting, and are answered in order', async () => {
+  test('can pipeline a few requests and get responses in order', async () => {
     const { port } = await listenerFor(daemonStateOf(healthyView()));
     const requests = ['/livez', '/nothing', '/readyz'].map((path) => `GET ${path} HTTP/1.1\r\n${host}\r\n`).join('');
     const answers = await exchange(port, requests, 500);
     expect([...answers.matchAll(/HTTP\/1\.1 (\d+) /g)].map(([, status]) => status)).toEqual(['200', '404', '200']);
   });
 
-  test('with many connections leave some for others', async () => {
+  test('cannot use up all connections', async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), {
       limits: { connections: 8, connectionsPerAddress: 6 },
     });
@@ -195,7 +195,7 @@ describe('clients that send too many requests', () => {
     expect(await alive(port)).toBe(200);
   });
 
-  test('with many idle connections do not keep the probes out', async () => {
+  test('cannot block probes with idle connections', async () => {
     const { port } = await listenerFor(daemonStateOf(healthyView()));
     const idle = await Promise.all(
       Array.from({ length: 300 }, (_, index) => hold(port, '', `127.0.0.${2 + (index % 5)}`)),
@@ -210,7 +210,7 @@ describe('clients that send too many requests', () => {
       }
   });
 
-  test('with answers under way keep their connections when a new one comes', async () => {
+  test('keep connections with in-flight responses when a new one arrives', async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), {
       memberPage: () => 'x'.repeat(20_000_000),
       limits: { connections: 2 },

@@ -28,14 +28,14 @@ const fails = async (options: Partial<ListenerOptions>) => {
 };
 
 describe('an address that cannot be used', () => {
-  test('because it is taken', async () => {
+  test('because it is in use', async () => {
     const { port } = await listenerFor(daemonStateOf());
     expect(await fails({ listen: { host: '127.0.0.1', port } })).toMatch(
       new RegExp(`^cannot listen on 127\\.0\\.0\\.1:${port}: the port is in use; .* --listen$`),
     );
   });
 
-  test('because the host does not have it', async () => {
+  test('because it is not local', async () => {
     expect(await fails({ listen: { host: '192.0.2.1', port: 0 } })).toBe(
       'cannot listen on 192.0.2.1:0: this host has no such address',
     );
@@ -104,7 +104,7 @@ describe('a token', () => {
     expect((await fetch(`${url}/metrics`)).headers.get('www-authenticate')).toBe('Bearer');
   });
 
-  test('is read again when it changes, also behind links as in mounted secrets', async () => {
+  test('is reloaded on change, even behind symlinks as in mounted Secrets', async () => {
     for (const [version, token] of [
       ['v1', 'first'],
       ['v2', 'second'],
@@ -120,7 +120,7 @@ describe('a token', () => {
     expect(await status(url, '/health', 'Bearer second')).toBe(200);
   });
 
-  test('stays in force while its file is missing or empty, and that is a problem to report', async () => {
+  test('stays valid while its file is missing or empty, and the problem is reported', async () => {
     writeFileSync(file(), 'right');
     const { url, refresh, problems } = await listenerFor(daemonStateOf(healthyView()), { tokenFile: file() });
     for (const spoil of [() => writeFileSync(file(), '\n'), () => rmSync(file())]) {
@@ -139,7 +139,7 @@ describe('a token', () => {
     ['is missing', undefined, /^cannot read .*token: no such file$/],
     ['is empty', ' \n', /token contains no token: it is empty/],
     ['holds two lines', 'a\nb\n', /token contains no token: it has 2 lines/],
-  ])('whose file %s at the start is an error', async (_, content, message) => {
+  ])('fails startup if its file %s', async (_, content, message) => {
     if (content !== undefined) writeFileSync(file(), content);
     expect(await fails({ tokenFile: file() })).toMatch(message);
   });
@@ -160,7 +160,7 @@ describe('TLS', () => {
       }).on('error', reject);
     });
 
-  test('is served, and its files are read again when they change', async () => {
+  test('is served and reloads its files on change', async () => {
     const [one, other] = [await createAuthority('one'), await createAuthority('other')];
     const tls = write(await issueServerCert(one));
     const { url, port, traffic, refresh, problems } = await listenerFor(daemonStateOf(healthyView()), { tls });
@@ -182,7 +182,7 @@ describe('TLS', () => {
     await expect(ask(`${url}/health`, one)).rejects.toThrow();
   });
 
-  test('is refused in insecure versions', async () => {
+  test('rejects insecure versions', async () => {
     const tls = write(await issueServerCert(await createAuthority()));
     const { port } = await listenerFor(daemonStateOf(healthyView()), { tls });
     // A hello of TLS 1.1 in bytes: the clients of today's libraries do not speak it. The answer is the alert protocol_version.
@@ -194,7 +194,7 @@ describe('TLS', () => {
     expect(Buffer.from(answer, 'latin1').toString('hex')).toMatch(/^1503..00020246$/);
   });
 
-  test('survives a client that asks for a tunnel and breaks off', async () => {
+  test('survives an aborted CONNECT request', async () => {
     const authority = await createAuthority();
     const tls = write(await issueServerCert(authority));
     const { url, port, traffic } = await listenerFor(daemonStateOf(healthyView()), { tls });
@@ -212,7 +212,7 @@ describe('TLS', () => {
     expect(await ask(`${url}/livez`, authority)).toBe(200);
   });
 
-  test('that stalls in the handshake loses its connection', async () => {
+  test('closes a connection whose handshake stalls', async () => {
     const tls = write(await issueServerCert(await createAuthority()));
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { tls, limits: { headersMs: 200 } });
     await Promise.all(Array.from({ length: 5 }, () => hold(port, '\x16\x03\x01')));
@@ -220,7 +220,7 @@ describe('TLS', () => {
     expect(traffic.rejections.get('tls')).toBe(5);
   });
 
-  test('with a certificate and key that do not belong together is an error that names them', async () => {
+  test('reports a mismatched certificate and key by name', async () => {
     const authority = await createAuthority();
     const [one, two] = [write(await issueServerCert(authority), 'one'), write(await issueServerCert(authority), 'two')];
     expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt: /);

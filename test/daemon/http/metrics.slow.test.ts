@@ -37,7 +37,7 @@ async function scrape(view: ClusterView | undefined, daemonState = {}, accept?: 
 
 describe('promtool finds no error', () => {
   test.each(['healthy-3', 'slow-disk', 'member-killed', 'nospace', 'learner', 'rolling-upgrade-3.4-3.5'])(
-    'about a cluster of the recording %s',
+    'for the cluster in recording %s',
     async (name) => {
       for (const view of await recordedViews(name, 25)) {
         const { text } = await scrape(view);
@@ -54,7 +54,7 @@ describe('promtool finds no error', () => {
     ['what turns text around', '\u202egnp.exe\u200b\ud800'],
     ['a comment', '# TYPE etcdoc_up counter\n# EOF'],
     ['nothing but a backslash', '\\'],
-  ])('about a member whose name is %s', async (_, name) => {
+  ])('for a member named %s', async (_, name) => {
     const view = troubledView(name);
     const plain = await scrape(view);
     expect(await promtoolComplaints(plain.text)).toBe('');
@@ -69,15 +69,15 @@ describe('promtool finds no error', () => {
       expect(await promtoolComplaints(text)).toBe('');
   });
 
-  test('but does find errors in other texts', async () => {
+  test('but does reject invalid input', async () => {
     expect(await promtoolComplaints('# TYPE a counter\na 1\n')).toContain(
       'counter metrics should have "_total" suffix',
     );
   });
 });
 
-describe('the metrics of the daemon itself', () => {
-  test('have their own names, and those of the etcdoc written in Go', async () => {
+describe("the daemon's own metrics", () => {
+  test('are exposed under both current and Go etcdoc names', async () => {
     const view = troubledView('b');
     const { type, text } = await scrape(view);
     expect(type).toBe('text/plain; version=0.0.4; charset=utf-8');
@@ -133,7 +133,7 @@ describe('the metrics of the daemon itself', () => {
   });
 });
 
-describe('old values', () => {
+describe('stale values', () => {
   test('are not shown while the loop hangs', async () => {
     const names = [...seriesOf((await scrape(healthyView(), { secondsSinceSample: () => 99 })).text).keys()];
     expect(names.filter((key) => key.includes('member='))).toEqual(
@@ -170,7 +170,7 @@ describe('old values', () => {
   });
 });
 
-test('the page can be switched off', async () => {
+test('/metrics can be disabled', async () => {
   const { url } = await listenerFor(daemonStateOf(healthyView()), { metrics: false });
   expect((await fetch(`${url}/metrics`)).status).toBe(404);
   expect(await (await fetch(url)).text()).not.toContain('/metrics');

@@ -41,7 +41,7 @@ describe('/health', () => {
     expect(body.alerts.map(({ check }: { check: string }) => check)).toContain('member-down');
   });
 
-  test('stays healthy with a warning alone', async () => {
+  test('stays healthy with only a warning', async () => {
     const view = troubledView();
     const daemonState = daemonStateOf({
       ...view,
@@ -73,7 +73,7 @@ describe('/health', () => {
 });
 
 describe('the probes', () => {
-  test('of liveness depend on the loop only', async () => {
+  test('liveness depends only on the loop', async () => {
     const daemonState = daemonStateOf({ ...troubledView(), freshness: { state: 'stale' } }, { intervalSeconds: 15 });
     const { url } = await listenerFor(daemonState);
     expect(await get(`${url}/livez`)).toMatchObject({ status: 200, text: 'ok\n' });
@@ -83,7 +83,7 @@ describe('the probes', () => {
     expect((await get(`${url}/livez`)).status).toBe(503);
   });
 
-  test('of liveness give the id of the local member, and nothing else of it', async () => {
+  test('liveness exposes only the id of the local member', async () => {
     const memberOf = async (localId: string | undefined) => {
       const { url } = await listenerFor(daemonStateOf(healthyView(), { localId }));
       const { status, headers } = await fetch(`${url}/livez`);
@@ -95,7 +95,7 @@ describe('the probes', () => {
     expect(await memberOf('a\r\nX-Evil: 1')).toBeNull();
   });
 
-  test('of liveness tell when the daemon cannot write its log lines, so that another one reports the alerts', async () => {
+  test('liveness reports blocked logging, so that another daemon takes over alerts', async () => {
     const silent = async (linesStuckSeconds: number) => {
       const { url } = await listenerFor(daemonStateOf(healthyView(), { totals: { ...noTotals, linesStuckSeconds } }));
       const { status, headers } = await fetch(`${url}/livez`);
@@ -105,7 +105,7 @@ describe('the probes', () => {
     expect([await silent(0), await silent(9), await silent(11)]).toEqual([null, null, 'true']);
   });
 
-  test('of readiness need a first sample, whatever is in it', async () => {
+  test('readiness requires a first sample, regardless of its content', async () => {
     const daemonState = daemonStateOf();
     const { url } = await listenerFor(daemonState);
     expect(await get(`${url}/readyz`)).toMatchObject({ status: 503, text: 'no sample yet\n' });
@@ -123,7 +123,7 @@ describe('/member', () => {
     expect(await get(`${url}/member`)).toMatchObject({ status: 200, text: page });
   });
 
-  test('answers with one sentence, without the reason, when it fails', async () => {
+  test('returns a generic one-sentence error on failure', async () => {
     const { url, traffic } = await listenerFor(daemonStateOf(healthyView()), {
       memberPage: () => {
         throw new Error('secret');
@@ -135,7 +135,7 @@ describe('/member', () => {
 });
 
 describe('/', () => {
-  test('links to every page and names what is watched, without any script', async () => {
+  test('links to every page and shows the monitored target, without scripts', async () => {
     const { url } = await listenerFor(daemonStateOf(troubledView('<script>alert(1)</script>')));
     const { status, headers, text } = await get(`${url}/`);
     expect(status).toBe(200);
@@ -148,14 +148,14 @@ describe('/', () => {
     expect(text).toContain('&lt;script&gt;');
   });
 
-  test('says before the first sample that there is none', async () => {
+  test('shows that there is no sample yet', async () => {
     const { url } = await listenerFor(daemonStateOf());
     expect((await get(`${url}/`)).text).toContain('waiting for');
   });
 });
 
 describe('every page', () => {
-  test('answers HEAD like GET without the body', async () => {
+  test('handles HEAD like GET without a body', async () => {
     const { port } = await listenerFor(daemonStateOf(healthyView()), { memberPage: () => '{}' });
     for (const { path } of daemonPages) {
       const whole = await get(`http://127.0.0.1:${port}${path}`);

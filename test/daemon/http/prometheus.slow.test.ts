@@ -10,7 +10,7 @@ import { listenerFor } from './listeners.ts';
 import { startPrometheus } from './prometheus-server.ts';
 import { recordedViews } from './recorded.ts';
 
-test('a Prometheus server has the values of the model, and no series of a member that was removed', async () => {
+test("Prometheus scrapes the model's values and has no series for a removed member", async () => {
   const view = (await recordedViews('slow-disk')).at(-1);
   if (!view) throw new Error('a recording has a last view');
   const [kept, down, vanished] = view.members;

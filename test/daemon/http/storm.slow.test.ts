@@ -39,7 +39,7 @@ function storm(port: number, requests: number, connections: number): Promise<{ o
   });
 }
 
-test('many scrapes and slow clients at once do not delay the loop, and share one text of /metrics', async () => {
+test('concurrent scrapes and slow clients share one /metrics body and do not delay the loop', async () => {
   const view = troubledView();
   let made = 0;
   const daemonState = daemonStateOf(view);

@@ -38,7 +38,7 @@ describe('an alert line', () => {
     });
   });
 
-  test('takes the next step from the check when there is no cause, and has none when the alert is over', () => {
+  test("uses the check's next step if there is no cause, and omits it once resolved", () => {
     expect(JSON.parse(line({}))).toMatchObject({ level: 'warn', next: 'give etcd a faster disk' });
     const over = JSON.parse(line({ occasion: 'cleared' }));
     expect(over).toMatchObject({ level: 'info', state: 'resolved' });
@@ -102,7 +102,7 @@ describe('an alert line', () => {
   });
 });
 
-test('a heartbeat is a line of the same format', () => {
+test('a heartbeat uses the same line format', () => {
   const beat = { kind: 'heartbeat', at, status: 'healthy', firing: 0, summary: '9c1f2b71 3/3 OK' } as const;
   expect(JSON.parse(formatLogLine(toDaemonLogEntry(beat, 'n'), 'json'))).toEqual({
     ...{ time: '2026-11-21T14:02:11.000Z', level: 'info', msg: 'ETCD_HEARTBEAT' },

@@ -26,7 +26,7 @@ function pipe(room: number) {
 const gap = (count: number) => `${count} ignored\n`;
 
 describe('lines', () => {
-  test('are written at once while the stream takes them', () => {
+  test('are written immediately while the stream is writable', () => {
     const { sink, written } = pipe(100);
     const lines = createLineQueue(sink, gap);
     for (const text of ['a\n', 'b\n', 'c\n']) lines.write(text);
@@ -34,7 +34,7 @@ describe('lines', () => {
     expect(lines.dropped()).toBe(0);
   });
 
-  test('wait while the stream is full; repeats are left out first, and a line says how many were left out', async () => {
+  test('are queued under backpressure, dropping repeats first and logging the drop count', async () => {
     const { sink, written, read } = pipe(1);
     const lines = createLineQueue(sink, gap, 3);
     lines.write('first\n');
@@ -51,7 +51,7 @@ describe('lines', () => {
     expect(written.at(-1)).toBe('later\n');
   });
 
-  test('leave out the oldest when there is no repeat', () => {
+  test('are dropped oldest first if there are no repeats', () => {
     const { sink, written, read } = pipe(1);
     const lines = createLineQueue(sink, gap, 2);
     for (const text of ['a\n', 'b\n', 'c\n', 'd\n']) lines.write(text);

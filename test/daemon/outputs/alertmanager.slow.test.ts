@@ -71,7 +71,7 @@ describe('a real Alertmanager', () => {
     expect(output.getCounts()).toMatchObject({ failed: 0, dropped: 0 });
   });
 
-  test('has one alert when two daemons report the same about the cluster', async () => {
+  test('deduplicates a cluster alert sent by two daemons', async () => {
     const lost = noticeOf({ check: 'quorum-lost', subject: 'cluster', severity: 'critical' });
     const daemonState = () => [lost];
     const [one, two] = ['node-a', 'node-b'].map((node) => open({}, contextOf({ node }, daemonState)));
@@ -80,7 +80,7 @@ describe('a real Alertmanager', () => {
     expect(Object.keys(shown.labels).sort()).toEqual(['alertname', 'check', 'cluster', 'severity']);
   });
 
-  test('has an alert again after a restart, although it did not change', async () => {
+  test('receives an unchanged alert again after a restart', async () => {
     const firing = [noticeOf({ check: 'no-leader', subject: 'cluster', severity: 'critical' })];
     open(
       {},
@@ -92,7 +92,7 @@ describe('a real Alertmanager', () => {
     await theOne('EtcdNoLeader');
   });
 
-  test('has an alert of another severity instead of the old one', async () => {
+  test('replaces an alert when its severity changes', async () => {
     const firing = [noticeOf({ check: 'quota-used', severity: 'warning' })];
     const output = open(
       {},
@@ -108,7 +108,7 @@ describe('a real Alertmanager', () => {
     expect(worse.labels.member).toBe('cp-1');
   });
 
-  test('keeps an alert while an output is opened anew', async () => {
+  test('keeps an alert while an output is reopened', async () => {
     const firing = [noticeOf({ check: 'follower-lag' })];
     const context = contextOf({}, () => firing);
     await (async () => {
@@ -123,7 +123,7 @@ describe('a real Alertmanager', () => {
     expect(server.passed('EtcdFollowerLag').map(({ status }) => status)).toEqual(['firing']);
   });
 
-  test('ends an alert that no daemon sends again', async () => {
+  test('expires an alert that no daemon resends', async () => {
     const killed = open(
       {},
       contextOf({}, () => [noticeOf({ check: 'fd-usage' })]),
@@ -142,7 +142,7 @@ describe('a real Alertmanager', () => {
   });
 });
 
-test('a real Alertmanager behind TLS and a password, beside one that is down, has every alert', async () => {
+test('a real Alertmanager with TLS and a password gets every alert while another is down', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-alertmanager-tls-'));
   removeAtExit(directory);
   const authority = await createAuthority();

@@ -103,7 +103,7 @@ describe('a delivery', () => {
     await delivery.close(0);
   });
 
-  test('waits as long as it is asked to, within bounds', async () => {
+  test('honors the requested retry delay, within bounds', async () => {
     const asks: AttemptResult = { ...later, retryAfterMs: 3_600_000 };
     const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? asks : sent), { maxRetryAfterMs: 300 });
     const begun = performance.now();
@@ -122,7 +122,7 @@ describe('a delivery', () => {
     expect(delivery.getCounts().failed).toBe(16);
   });
 
-  test('goes on when a sender ignores its signal', async () => {
+  test('continues when a sender ignores its abort signal', async () => {
     const { delivery } = deliveryTo((attempt) => (attempt === 1 ? new Promise(() => undefined) : sent), {
       timeoutMs: 20,
     });
@@ -151,7 +151,7 @@ describe('closing', () => {
     expect(delivery.getCounts()).toEqual({ sent: 3, failed: 0, dropped: 0 });
   });
 
-  test('ends a pause, tries once more and counts what is left as failed', async () => {
+  test('interrupts backoff, retries once and counts the rest as failed', async () => {
     const { delivery, attempts } = deliveryTo(() => later, { minBackoffMs: 60_000, maxBackoffMs: 60_000 });
     delivery.enqueue([message('a')]);
     await eventually(() => delivery.problem() !== undefined);
@@ -160,7 +160,7 @@ describe('closing', () => {
     expect(delivery.getCounts().failed).toBe(1);
   });
 
-  test('ends the attempt that is under way at its deadline', async () => {
+  test('aborts the in-flight attempt at the deadline', async () => {
     let aborted = false;
     const { delivery } = deliveryTo(
       (_, signal) =>

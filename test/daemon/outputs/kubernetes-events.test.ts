@@ -36,7 +36,7 @@ function open(config: KubernetesEventsConfig = {}, environment: Readonly<Record<
 const pod = { POD_NAME: 'etcdoc-x7k2p', POD_NAMESPACE: 'monitoring', POD_UID: '6f6d2c60-0000-4000-8000-000000000000' };
 
 describe('events', () => {
-  test('on the node report an alert and its end', async () => {
+  test('on the node report an alert and its resolution', async () => {
     const output = open({}, { NODE_NAME: 'cp-1.example', ...pod });
     const at = Date.parse('2026-11-21T10:00:00.123Z');
     output.enqueue([noticeOf({ at, cause: slowDisk })]);
@@ -67,7 +67,7 @@ describe('events', () => {
     });
   });
 
-  test('are made again before the API server deletes them, but not for each repeat', async () => {
+  test('are recreated before they expire, but not on every repeat', async () => {
     const output = open();
     const at = Date.now();
     const sentAfter = { 0: 1, 5: 1, 29: 1, 31: 2, 60: 2, 62: 3 };
@@ -83,7 +83,7 @@ describe('events', () => {
     expect(said).toEqual([0, 31, 62, 70]);
   });
 
-  test('are made once, even when the answer was lost', async () => {
+  test('are created once, even if the response is lost', async () => {
     server.failAfterwards(1);
     const output = open();
     output.enqueue([noticeOf()]);
@@ -92,7 +92,7 @@ describe('events', () => {
     expect(server.events()).toHaveLength(1);
   });
 
-  test('are made with the newest token', async () => {
+  test('are created with the latest token', async () => {
     const output = open();
     output.enqueue([noticeOf()]);
     await eventually(() => output.getCounts().sent === 1);
@@ -113,7 +113,7 @@ describe('events', () => {
     expect(note).toMatch(/^warning wal-fsync-p99: \\x0a\\x07: \\x1b\[2J\\u202eü+\.\.\.$/);
   });
 
-  test('that the server refuses are counted, not sent again', async () => {
+  test('are counted and not retried if the server rejects them', async () => {
     const output = open();
     // Another account's token: as it is after the account was deleted.
     server.renewToken('second-token');
@@ -124,7 +124,7 @@ describe('events', () => {
     expect(output.problem()).toMatch(/returned 401: .*Unauthorized/);
   });
 
-  test('are not sent to a server whose certificate the CA of the cluster has not signed', async () => {
+  test('are not sent to a server whose certificate is not signed by the cluster CA', async () => {
     const other = await startKubernetes();
     const { serviceAccount } = other;
     const output = openKubernetesEvents(
@@ -139,13 +139,13 @@ describe('events', () => {
   });
 });
 
-test('an Event has the type of the API', () => {
+test('an Event matches the Kubernetes API type', () => {
   const regarding = { kind: 'Node', apiVersion: 'v1', name: 'a', uid: 'a' } as const;
   const typed: Event = toKubeEvent(noticeOf(), regarding, { node: 'a', instance: 'b' });
   expect(typed.kind).toBe('Event');
 });
 
-describe('outside a cluster, or without what is needed, the configuration is refused', () => {
+describe('rejects the configuration outside a cluster or with missing prerequisites', () => {
   test.each<[string, KubernetesEventsConfig, Readonly<Record<string, string>>, string]>([
     [
       'no API server',
@@ -159,7 +159,7 @@ describe('outside a cluster, or without what is needed, the configuration is ref
     expect(() => open(config, environment)).toThrow(message);
   });
 
-  test('no account', () => {
+  test('no service account', () => {
     const context = contextOf({ serviceAccountDir: '/nonexistent', environment: server.environment });
     expect(() => openKubernetesEvents({}, context)).toThrow(
       'serve.kubernetes_events.bearer_token_file: cannot read /nonexistent/token: no such file',

@@ -29,14 +29,14 @@ test('nothing is opened unless it is configured', () => {
   expect(open({ alertmanager: null, webhook: undefined, kubernetes_events: null })).toEqual([]);
 });
 
-test('each output has its config key for an id', () => {
+test('each output uses its config key as its id', () => {
   const url = 'http://127.0.0.1:1';
   const ids = open({ alertmanager: { urls: [url] }, webhook: { url } }).map(({ id }) => id);
   expect(ids).toEqual(['alertmanager', 'webhook']);
   expect(Object.keys(outputDefinitions)).toEqual(expect.arrayContaining(ids));
 });
 
-test('an output that cannot be opened leaves none open', async () => {
+test('closes all outputs if one fails to open', async () => {
   const url = await pickRefusedUrl();
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   try {
@@ -54,7 +54,7 @@ test('an output that cannot be opened leaves none open', async () => {
 describe('output configuration', () => {
   const { alertmanager, webhook, kubernetes_events } = outputDefinitions;
 
-  test('is understood', () => {
+  test('is parsed', () => {
     expect(alertmanager.schema.parse({ urls: 'https://am:9093/prefix' }).urls).toEqual(['https://am:9093/prefix']);
     expect(alertmanager.schema.parse({ urls: ['http://a:9093', 'http://b:9093'], resend_seconds: 30 })).toBeTruthy();
     expect(webhook.schema.parse({ url: 'https://hook/x', bearer_token_file: '/run/token' })).toBeTruthy();
@@ -75,7 +75,7 @@ describe('output configuration', () => {
     ['an unknown key', () => webhook.schema.parse({ url: 'http://h', method: 'PUT' })],
     ['an unknown object', () => kubernetes_events.schema.parse({ object: 'cluster' })],
     ['no time at all', () => webhook.schema.parse({ url: 'http://h', timeout_seconds: 0 })],
-  ])('%s is refused', (_, parse) => expect(parse).toThrow());
+  ])('rejects %s', (_, parse) => expect(parse).toThrow());
 
   test.each([
     ['alertmanager: { url: "http://a" }', 'line 2 (serve.alertmanager.url): unknown key: did you mean urls?'],
@@ -87,7 +87,7 @@ describe('output configuration', () => {
     expect(() => parseConfig(`serve:\n  ${text}\n`, 'etcdoc.yaml')).toThrow(message);
   });
 
-  test('an error about a URL does not repeat it', () => {
+  test('a URL error does not echo the URL', () => {
     const { error } = webhook.schema.safeParse({ url: 'https://user:secret@hook/x' });
     expect(error?.issues[0]?.message).toContain('contains a user name or password');
     expect(JSON.stringify(error?.issues)).not.toContain('secret');

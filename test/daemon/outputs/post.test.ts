@@ -21,8 +21,8 @@ async function hostile(kind: HostileKind) {
 const within = (ms: number) => AbortSignal.timeout(ms);
 const why = (outcome: AttemptResult) => (outcome.kind === 'sent' ? '' : outcome.reason);
 
-describe('one post', () => {
-  test('is JSON with its length', async () => {
+describe('a POST request', () => {
+  test('sends JSON with a Content-Length', async () => {
     let got: IncomingMessage | undefined;
     let body = '';
     const server = createServer((request, response) => {
@@ -68,7 +68,7 @@ describe('one post', () => {
     ['never-answers', 'retryable'],
     ['reset', 'retryable'],
     ['escape-status', 'retryable'],
-  ])('to one that is %s ends as %s', async (kind, expected) => {
+  ])('to a receiver that is %s results in %s', async (kind, expected) => {
     const url = await hostile(kind);
     // Only a server that never finishes its answer may need the timeout to end the post.
     const timeouts: Partial<Record<HostileKind, number>> = {
@@ -81,14 +81,14 @@ describe('one post', () => {
     expect(why(outcome)).toMatch(/^[\x20-\x7e]{0,300}$/);
   });
 
-  test('is not sent elsewhere by a redirect', async () => {
+  test('does not follow redirects', async () => {
     const server = await startHostileHttp('redirect');
     open.push(server);
     await postJsonOnce({ url: new URL(server.url), body: '{}' }, within(5_000));
     expect(server.requests()).toBe(1);
   });
 
-  test('ends in time where nobody answers or listens', async () => {
+  test('fails within its deadline if the receiver hangs or is not listening', async () => {
     const silent = await startSilentTcp();
     open.push(silent);
     expect(await postJsonOnce({ url: new URL(silent.url), body: '{}' }, within(100))).toEqual({
@@ -99,7 +99,7 @@ describe('one post', () => {
     expect(why(refused)).toContain('ECONNREFUSED');
   });
 
-  test('tells when it may be tried again', async () => {
+  test('returns the Retry-After delay', async () => {
     const server = createServer((_, response) => void response.writeHead(429, { 'retry-after': '7' }).end('slowly'));
     const listening = await listen(server);
     open.push(listening);
@@ -108,7 +108,7 @@ describe('one post', () => {
     expect(why(outcome)).toMatch(/returned 429: slowly$/);
   });
 
-  test('repeats neither tokens, nor its path, nor control characters of the answer', async () => {
+  test('never echoes tokens, its path or control characters from the response', async () => {
     const server = createServer((request, response) => {
       response.writeHead(400).end(`\u001b[2Jno ${request.headers.authorization} at ${request.url}\u202e`);
     });
@@ -122,7 +122,7 @@ describe('one post', () => {
     expect(why(outcome)).toBe(`${url.host}: returned 400: \\x1b[2Jno Bearer *** at ***\\u202e`);
   });
 
-  test('leaves no connection behind', async () => {
+  test('leaks no connections', async () => {
     const server = createServer((_, response) => void response.end('ok'));
     const listening = await listen(server);
     open.push(listening);

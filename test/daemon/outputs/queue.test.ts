@@ -54,7 +54,7 @@ describe('a full queue', () => {
   });
 });
 
-test('a repeat of a message that still waits is left out, and not counted as dropped', () => {
+test('skips a repeat of a queued message without counting it as dropped', () => {
   const queue = filled(9, ['a', 'raised'], ['a', 'repeated'], ['a', 'cleared'], ['a', 'repeated']);
   expect(queue.begin(9)).toEqual(['a raised', 'a cleared', 'a repeated']);
   expect(queue.dropped()).toBe(0);

@@ -68,7 +68,7 @@ describe('a webhook', () => {
     expect(headers[0]).not.toHaveProperty('authorization');
   });
 
-  test('gets the newest token of the file', async () => {
+  test('gets the latest token from the file', async () => {
     const bearer_token_file = join(directory, 'token');
     writeFileSync(bearer_token_file, 'first\n');
     const output = open({ bearer_token_file });
@@ -116,6 +116,6 @@ test.each<[string, Partial<WebhookConfig>, string]>([
     { username: 'a', password_file: '/dev/null' },
     'serve.webhook.password_file: /dev/null contains no password: it is empty',
   ],
-])('a file that is %s is an error of the configuration', (_, config, message) => {
+])('a file that is %s is a configuration error', (_, config, message) => {
   expect(() => open(config)).toThrow(message);
 });

@@ -12,24 +12,24 @@ function answering(...endpoints: string[]): ClusterSample {
   return { ...sample, members: sample.members.map((one, index) => ({ ...one, endpoint: endpoints[index] ?? '' })) };
 }
 
-describe('the member on this host', () => {
-  test('is the one that answered at a given endpoint', () =>
+describe('the local member', () => {
+  test('is the one that responded at a configured endpoint', () =>
     expect(findLocalMemberId(answering('https://10.0.0.12:2379', 'https://127.0.0.1:2379'), given, here)).toBe(
       idOf('b'),
     ));
 
-  test('may have answered at another address of this host', () =>
+  test('may have responded at another local address', () =>
     expect(findLocalMemberId(answering('https://10.0.0.12:2379', 'https://10.0.0.11:2379'), given, here)).toBe(
       idOf('b'),
     ));
 
-  test('is not known when another port or another host answered', () => {
+  test('is unknown if the response came from another port or host', () => {
     expect(findLocalMemberId(answering('https://10.0.0.11:2479'), given, here)).toBeUndefined();
     expect(findLocalMemberId(answering('https://10.0.0.12:2379'), given, here)).toBeUndefined();
     expect(findLocalMemberId(answering('https://10.0.0.12:2379'), ['https://10.0.0.12:2379'], here)).toBeUndefined();
   });
 
-  test('is that of the first given endpoint of this host that answers', () => {
+  test('is taken from the first configured local endpoint that responds', () => {
     const sample = answering('https://10.0.0.11:2379', 'https://10.0.0.12:2379', 'https://10.0.0.13:2379');
     const of = (...endpoints: string[]) => findLocalMemberId(sample, endpoints, here);
     expect(of('https://10.0.0.11:2379')).toBe(idOf('a'));
@@ -38,7 +38,7 @@ describe('the member on this host', () => {
   });
 });
 
-test('this host has loopback addresses, those of its interfaces, and its name', () => {
+test('local addresses include loopback, interface addresses and the hostname', () => {
   for (const host of ['127.0.0.1', '127.7.7.7', 'localhost', '[::1]', 'CP-1', '[fd00::11]'])
     expect(isLocalName(host, here)).toBe(true);
   for (const host of ['10.0.0.12', 'cp-10', '[::2]', '127.example.org']) expect(isLocalName(host, here)).toBe(false);

@@ -41,10 +41,10 @@ async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) 
 
 const well: RequestListener = (_, response) => void response.writeHead(200, { Server: 'etcdoc' }).end('ok\n');
 
-describe('the daemon on the host of another member', () => {
-  test('answers when its loop runs', () => askedOf(well, (known) => known(true)));
+describe('a peer daemon', () => {
+  test('is live while its loop runs', () => askedOf(well, (known) => known(true)));
 
-  test('counts as silent when its loop hangs, when it does not answer, and when another program answers', async () => {
+  test('counts as down if its loop hangs, it does not respond or another program responds', async () => {
     await askedOf(
       (_, response) => void response.writeHead(503, { Server: 'etcdoc' }).end(),
       (known) => known(false),
@@ -59,13 +59,13 @@ describe('the daemon on the host of another member', () => {
     );
   });
 
-  test('counts as silent when it cannot write its log lines', () =>
+  test('counts as down if it cannot write its log', () =>
     askedOf(
       (_, response) => void response.writeHead(200, { Server: 'etcdoc', 'Etcdoc-Silent': 'true' }).end('ok\n'),
       (known) => known(false),
     ));
 
-  test('that has answered counts as silent only after a second failure', async () => {
+  test('that has responded counts as down only after a second failure', async () => {
     let failures = 0;
     let down = false;
     const answer: RequestListener = (request, response) => {
@@ -83,7 +83,7 @@ describe('the daemon on the host of another member', () => {
     });
   });
 
-  test('cannot be on this host, where the port is our own', () => {
+  test('is never looked up on this host, where the port is our own', () => {
     const sample = threeAt(0);
     const members = sample.members.map((member) => ({ ...member, peerUrls: ['https://10.0.0.7:2380'] }));
     const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
@@ -135,7 +135,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
     }
   };
 
-  test('each gives the id of its member; it counts as silent after a second failure', async () => {
+  test('each reports its member id and counts as down after a second failure', async () => {
     let down = false;
     const alive = answering({ 'Etcdoc-Member': idOf('a') });
     const answer: RequestListener = (...of) => (down ? void of[1].writeHead(503).end() : alive(...of));
@@ -154,7 +154,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
     });
   });
 
-  test('a daemon that gives no member id is not used', () =>
+  test('ignores a daemon that reports no member id', () =>
     watching(
       answering({}),
       async () => ['127.0.0.1'],
@@ -164,7 +164,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
       },
     ));
 
-  test('known hosts stay in use while DNS fails; without any there is a problem to report', async () => {
+  test('keeps known hosts while DNS fails, and reports a problem if there are none', async () => {
     let broken = true;
     let lookups = 0;
     const addressesOf = async () => {

@@ -22,12 +22,12 @@ function spoken(over: Parameters<typeof threeAt>[1], answers: (id: string) => bo
 }
 
 describe('with a daemon on each of three member hosts', () => {
-  test('the one of the lowest id reports the cluster, and each its own member', () => {
+  test('the lowest-id daemon reports cluster alerts, and each reports its own member', () => {
     const all = spoken({}, () => true);
     expect(all).toEqual({ a: 'cluster a', b: 'b', c: 'c' });
   });
 
-  test('the one of the lowest id also reports members whose daemon cannot be asked', () => {
+  test('the lowest-id daemon also covers members whose daemon cannot be queried', () => {
     expect(spoken({})).toEqual({ a: 'cluster a b c', b: 'b', c: 'c' });
   });
 
@@ -37,23 +37,23 @@ describe('with a daemon on each of three member hosts', () => {
       expect(says(localId)(about('client certificate /etc/etcd/client.crt', 'file'))).toBe(true);
   });
 
-  test('only the one of the lowest id reports a member that has left', () => {
+  test('only the lowest-id daemon reports a removed member', () => {
     const says = createAlertFilter(view({ b: 'gone' }), { scope: 'local', localId: c, isDaemonAlive: () => true });
     expect(says(about(b))).toBe(false);
   });
 
-  test('the next one reports the cluster when the member of the lowest id does not answer', () => {
+  test('the next daemon takes over cluster alerts if the lowest-id member is unresponsive', () => {
     expect(spoken({ a: 'down' }).b).toBe('cluster a b c');
     expect(spoken({ a: 'down' }).c).toBe('c');
   });
 
-  test('and when the daemon of the lowest id does not answer', () => {
+  test('the next daemon takes over if the lowest-id daemon is unresponsive', () => {
     const silent = (id: string) => id !== a;
     expect(spoken({}, silent).b).toBe('cluster a b');
     expect(spoken({}, silent).c).toBe('c');
   });
 
-  test('one that reaches no other member reports everything', () => {
+  test('a daemon that reaches no other member reports all alerts', () => {
     expect(spoken({ a: 'down', b: 'down', c: 'down' })).toEqual({
       a: 'cluster a b c',
       b: 'cluster a b c',
@@ -62,14 +62,14 @@ describe('with a daemon on each of three member hosts', () => {
     expect(spoken({ a: 'down', b: 'down' }).b).toBe('b');
   });
 
-  test('one without a known local member, or of scope cluster, reports everything', () => {
+  test('a daemon with cluster scope or no known local member reports all alerts', () => {
     const one = { localId: undefined, isDaemonAlive: () => true };
     expect(createAlertFilter(view(), { ...one, scope: 'local' })(about('cluster'))).toBe(true);
     expect(createAlertFilter(view(), { ...one, localId: c, scope: 'cluster' })(about(b))).toBe(true);
   });
 });
 
-describe('a daemon that reads one metrics page alone', () => {
+describe('a daemon that scrapes only one metrics page', () => {
   const says = (localId: string, peers: Readonly<Record<string, number>>, answering: readonly string[]) => {
     const active = Object.entries(peers).map(([id, up]) => [
       `etcd_network_active_peers{Local="${localId}",Remote="${id}"}`,
@@ -82,7 +82,7 @@ describe('a daemon that reads one metrics page alone', () => {
     return createAlertFilter(alone, { scope: 'local', localId, isDaemonAlive })(about('cluster'));
   };
 
-  test('leaves the cluster to a lower id if the local member is connected to it and its daemon answers', () => {
+  test('leaves cluster alerts to a connected lower-id peer whose daemon responds', () => {
     expect(says(b, { [a]: 1, [c]: 1 }, [a, c])).toBe(false);
     expect(says(b, { [a]: 0, [c]: 1 }, [a, c])).toBe(true);
     expect(says(a, { [b]: 1, [c]: 1 }, [b, c])).toBe(true);
@@ -90,7 +90,7 @@ describe('a daemon that reads one metrics page alone', () => {
     expect(says('ff', { '100': 1 }, ['100'])).toBe(true);
   });
 
-  test('reports the cluster when the daemons of lower ids do not answer, or their hosts are not known', () => {
+  test('reports cluster alerts if lower-id daemons are unresponsive or their hosts unknown', () => {
     expect(says(b, { [a]: 1, [c]: 1 }, [c])).toBe(true);
     expect(says(c, { [a]: 1, [b]: 1 }, [])).toBe(true);
   });

@@ -50,12 +50,12 @@ const run = async (place: Partial<EtcdLocation> = {}, backups?: string) => {
   return { ...result, states: result.table?.rows.map(([, , state]) => state) };
 };
 
-describe('on a host of RKE2', () => {
+describe('on an RKE2 host', () => {
   const snapshots = 'var/lib/rancher/rke2/server/db/snapshots';
   const config = (text: string) => write('etc/rancher/rke2/config.yaml', text);
   const rke2 = { distribution: 'rke2' } as const;
 
-  test('the newest snapshot is read, and the schedule says how old it may be', async () => {
+  test('reads the newest snapshot and derives its maximum age from the schedule', async () => {
     config(
       'etcd-snapshot-schedule-cron: "0 */6 * * *"\netcd-s3: true\netcd-s3-bucket: safe\netcd-s3-secret-key: hidden\n',
     );
@@ -90,7 +90,7 @@ describe('on a host of RKE2', () => {
     expect((await run(rke2)).states).toEqual(['intact', 'damaged', 'damaged']);
   });
 
-  test('no snapshot is critical', async () => {
+  test('having no snapshot is critical', async () => {
     config('{}');
     const { verdict, summary, notes } = await run(rke2);
     expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: 'no snapshot was found on this host' });
@@ -98,8 +98,8 @@ describe('on a host of RKE2', () => {
   });
 });
 
-describe('elsewhere', () => {
-  test('the usual directories are searched, and other files there are left alone', async () => {
+describe('on other hosts', () => {
+  test('searches common directories and ignores unrelated files', async () => {
     write('var/backups/dpkg.status.1.gz', gzipSync('packages'));
     write('var/backups/notes.txt', 'buy milk');
     write('var/backups/etcd-2026-12-21/snapshot.db', whole);
@@ -108,21 +108,21 @@ describe('elsewhere', () => {
     expect({ states, verdict }).toEqual({ states: ['intact', 'intact'], verdict: 'ok' });
   });
 
-  test('folders by date and folders of etcd are searched, copies of whole hosts are not', async () => {
+  test('searches dated and etcd directories, but not full host backups', async () => {
     write('backup/2026/12/22/snapshot.db', whole);
     write('backup/etcd/daily/monday.gz', gzipSync(whole), 2);
     write('backup/web-1/var/lib/copied', whole, 3);
     expect((await run({ distribution: 'kubeadm' })).states).toEqual(['intact', 'intact']);
   });
 
-  test('a script or a program is no damaged snapshot', async () => {
+  test('does not report a script or executable as a damaged snapshot', async () => {
     write('opt/backup/etcd-backup', '#!/bin/sh\netcdctl snapshot save x\n');
     write('opt/backup/etcdctl', Buffer.alloc(9000, 0x7f));
     write('opt/backup/etcd.db', whole, 2);
     expect((await run({ distribution: 'kubeadm' })).states).toEqual(['intact']);
   });
 
-  test('the snapshot in an archive of k0s is found', async () => {
+  test('finds the snapshot in a k0s archive', async () => {
     write(
       'root/k0s_backup_2026-12-21T10_00_00_000Z.tar.gz',
       gzipSync(tarOf({ 'k0s.yaml': Buffer.from('a: 1'), 'etcd-snapshot.db': whole })),
@@ -169,14 +169,14 @@ describe('the newest intact snapshot is flagged', () => {
     expect(await named()).toMatchObject({ verdict: 'warning', summary: 'the newest intact snapshot is 1d01h old' });
   });
 
-  test('when it is of another cluster', async () => {
+  test('when it is from another cluster', async () => {
     write('mine/snapshot.db', snapshotOf(['abc', 'def']));
     expect((await named()).summary).toBe(
       'the newest intact snapshot is from another cluster: none of its members (of-abc, of-def) is in this one',
     );
   });
 
-  test('when it lies on the disk of etcd', async () => {
+  test("when it is on etcd's disk", async () => {
     write('mine/snapshot.db', whole);
     const { verdict, summary } = await run({ dataDir: directory }, join(root, 'mine'));
     expect({ verdict, summary }).toEqual({
@@ -227,7 +227,7 @@ describe('in an explicit directory', () => {
     expect((await named()).verdict).toBe('unknown');
   });
 
-  test('other files are named where there is no snapshot, and hide none', async () => {
+  test('other files are listed if there is no snapshot, and never mask one', async () => {
     write('mine/notes.txt', 'buy milk');
     write('mine/meta.db', boltBytes({ v1: [] }));
     const { verdict, summary, notes } = await named();
@@ -250,14 +250,14 @@ describe('in an explicit directory', () => {
     });
   });
 
-  test('the database that etcd runs on is no backup, a copy of it is', async () => {
+  test('the live database is not a backup, but a copy of it is', async () => {
     write('mine/etcd/member/snap/db', whole.subarray(0, -32));
     expect((await named({ dataDir: join(mine, 'etcd') })).states).toEqual([]);
     expect((await run({}, join(mine, 'etcd'))).states).toEqual([]);
     expect((await named({ dataDir: directory })).states).toEqual(['intact']);
   });
 
-  test('links make no loop', async () => {
+  test('does not loop on symlink cycles', async () => {
     write('mine/a/snapshot.db', whole);
     symlinkSync('..', join(mine, 'a/up'));
     symlinkSync('a', join(mine, 'latest'));

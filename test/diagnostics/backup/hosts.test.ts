@@ -13,7 +13,7 @@ import { runPrepared } from '../run-prepared.ts';
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-backup-hosts-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));
 
-/** ★ One of the directories that are searched on a host, and the verdict when nothing is there. */
+/** One of the directories that are searched on a host, and the verdict when nothing is there. */
 test.each([
   ['rke2', '/var/lib/rancher/rke2/server/db/snapshots', 'critical'],
   ['rke2-moved', '/srv/rke2/server/db/snapshots', 'critical'],
@@ -25,7 +25,7 @@ test.each([
   ['kops', undefined, 'unknown'],
   ['talos', undefined, 'unknown'],
   ['k8s-snap', '/backup', 'critical'],
-])('on a host of %s backups are searched in %s', async (tree, directory, verdict) => {
+])('on a %s host, searches for backups in %s', async (tree, directory, verdict) => {
   const root = join(base, tree);
   await layOut(root, hosts.find((row) => row.tree === tree) ?? expect.fail('a tree of the fixtures'));
   const { endpoints, dataDir } = discover({ hostRoot: root }).chosen?.found ?? expect.fail('etcd is found there');

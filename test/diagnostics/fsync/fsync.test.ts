@@ -47,7 +47,7 @@ test("the test file is next to etcd's data, stays within its size and is removed
   expect(readdirSync(root)).toEqual(['etcd']);
 });
 
-test('it is gone after an error, and a link in its place is not followed', async () => {
+test('removes the test file after an error and does not follow a symlink at its path', async () => {
   const other = join(root, 'other');
   writeFileSync(other, 'mine');
   symlinkSync(other, join(root, probeFileName));
@@ -127,7 +127,7 @@ test.each([
   [0.002, 'ok'],
   [0.02, 'warning'],
   [0.7, 'critical'],
-])('a p99 of %d s is %s, beside what etcd measures', (seconds, verdict) => {
+])("rates a p99 of %d s as %s and shows etcd's own measurement", (seconds, verdict) => {
   const member = memberView('a', { readings: readingsOf({ walFsyncP99: 0.004 }) });
   const result = concludeFsync(new Float64Array(1000).fill(seconds), { directory: '/var/lib', view, member });
   expect(result.verdict).toBe(verdict);

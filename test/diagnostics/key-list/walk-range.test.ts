@@ -38,7 +38,7 @@ async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, mor
   return { keys, found, ...cost };
 }
 
-test('every key comes once and in its order, whatever its bytes are', async () => {
+test('yields every key once and in order, for arbitrary key bytes', async () => {
   const key = fc.array(fc.constantFrom(0, 1, 47, 48, 97, 254, 255), { minLength: 1, maxLength: 6 });
   const keySets = fc.uniqueArray(key, { selector: String, maxLength: 400, size: 'max' });
   const property = fc.asyncProperty(

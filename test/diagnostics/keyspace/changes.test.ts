@@ -32,7 +32,7 @@ test('sorts by growth and also reports removals', () => {
   ]);
 });
 
-test('the sentence says how much, since when and how fast', () => {
+test('the summary reports the amount, period and rate of change', () => {
   const at = Date.parse('2026-12-22T10:00:00.000Z');
   expect(describeKeyChanges(165, diffKeyGroups(now, earlier), earlier, { at, databaseBytes: 1_500_000 })).toBe(
     '+5 keys and +488K on disk in the 2h00m since the earlier count; events grew most: +20K (9.8K per hour)',

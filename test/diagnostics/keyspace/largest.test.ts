@@ -3,7 +3,7 @@ import { assessLargest } from '../../../src/diagnostics/keyspace/keyspace.ts';
 
 const judged = (...mebi: number[]) => assessLargest(mebi.map((one) => ({ key: `/k${one}`, bytes: one * 1024 * 1024 })));
 
-test('an object near the limit of one request is a warning, the largest ConfigMap is none', () => {
+test('warns about an object near the request size limit, but not the largest ConfigMap', () => {
   expect(judged(0.1, 1.3).warning).toBe('/k1.3 1.3M is near the request size limit of 1.5 MiB');
   expect(judged(1.01).warning).toBeUndefined();
   expect(judged().notes.filter(Boolean)).toEqual([]);

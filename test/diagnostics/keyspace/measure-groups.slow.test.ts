@@ -19,7 +19,7 @@ function createRandom(seed: number) {
 }
 type Random = ReturnType<typeof createRandom>;
 
-/** ★ How names and sizes go together in a namespace. */
+/** How names and sizes go together in a namespace. */
 const kinds: Readonly<
   Record<string, (count: number, random: Random) => readonly (readonly [name: string, bytes: number])[]>
 > = {

@@ -53,12 +53,12 @@ test('preserves all bytes except line breaks', () =>
     runs,
   ));
 
-test('the first line of a text is not taken for a key, which would be printed', () =>
+test('does not mistake the first line of a text value for a key and print it', () =>
   expect(parseEtcdctlOutput(lines('hunter2', 'more'))).toEqual([
     { key: undefined, value: Buffer.from('hunter2\nmore') },
   ]));
 
-test('JSON of etcdctl that is cut short is no value', () =>
+test('does not treat truncated etcdctl JSON as a value', () =>
   expect(() => parseEtcdctlOutput(Buffer.from('{"header":{"cluster_id":1},"kvs":[{"value":"aHVu'))).toThrow(
     'truncated',
   ));

@@ -101,7 +101,7 @@ function fullObject(kind: string): Uint8Array {
   ]);
 }
 
-test('all metadata are there, without the lists of managed fields, and all that is printed is YAML', async () => {
+test('prints valid YAML with all metadata except managed field lists', async () => {
   const { text } = await printed(fullObject('ConfigMap'), false, '/registry/configmaps/shop/web');
   expect(text).toMatch(/^# OK object: ConfigMap shop\/web, /);
   expect(load(text)).toMatchObject({
@@ -140,7 +140,7 @@ test('all metadata are there, without the lists of managed fields, and all that 
   expect(text).not.toContain('replicas');
 });
 
-test('with --show-value the fields have their names, one that does not fit stands by number, and the applied configuration is there', async () => {
+test('--show-value shows named fields, mismatched ones by number, and the applied configuration', async () => {
   const { text, result } = await printed(fullObject('ConfigMap'), true);
   expect(result.data).toMatchObject({
     body: { data: { password: planted }, 'field 3': 'Opaque' },
@@ -151,7 +151,7 @@ test('with --show-value the fields have their names, one that does not fit stand
   expect(result.notes.join()).toContain('are shown by number.');
 });
 
-describe('a planted secret is in no output', () => {
+describe('a planted secret never appears in output', () => {
   const secretJson = {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -220,7 +220,7 @@ describe('a planted secret is in no output', () => {
     }
   });
 
-  test('and its harmless metadata are', async () => {
+  test('but its non-sensitive metadata does', async () => {
     const { text } = await printed(fullObject('Secret'), true);
     expect(text).toContain('# - The content is not shown: it is a Secret.');
     expect(text).toContain('kubernetes.io/service-account.name: builder');
@@ -228,13 +228,13 @@ describe('a planted secret is in no output', () => {
   });
 });
 
-test('of an encrypted object the provider is named', async () => {
+test('reports the provider of an encrypted object', async () => {
   const { text } = await printed(encodeEncryptedObject(40), true, '/registry/configmaps/a/b');
   expect(text).toMatch(/^# OK object: encrypted by the API server's aescbc provider/);
   expect(load(text)).toMatchObject({ encoding: 'encrypted', encryptedBy: { provider: 'aescbc', key: 'key1' } });
 });
 
-test('a value of another program is shown when it is asked for', async () => {
+test('shows a non-Kubernetes value on request', async () => {
   expect((await printed('three', false, '/service/size')).all).not.toContain('three');
   expect(load((await printed('three', true, '/service/size')).text)).toMatchObject({
     encoding: 'other',
@@ -251,7 +251,7 @@ test.each([
   expect(load((await printed(value, true, key)).text)).toMatchObject({ body });
 });
 
-test('a Secret that is only named is no reason to hide anything', async () => {
+test('does not redact an object that only references a Secret', async () => {
   const refs = [{ group: '', kind: 'Secret', name: 'tls' }];
   const annotations = { [applied]: `${JSON.stringify({ refs })}\n` };
   const object = { apiVersion: 'example.com/v1', kind: 'Gateway', metadata: { annotations }, spec: { refs } };
@@ -277,7 +277,7 @@ test.each(['k8s\0\xff\xff', '{"kind":', '', 'plain'])('describes a non-object wi
   expect(describeObject({ key: '/x', value }, false)).toMatchObject({ encoding: 'other', bytes: value.length });
 });
 
-test('an object that is nested too deeply gets a clear answer', async () => {
+test('gives a clear message for an object that is nested too deeply', async () => {
   const spec = `${'{"a":'.repeat(10_000)}1${'}'.repeat(10_000)}`;
   const { text } = await printed(`{"apiVersion":"x/v1","kind":"Foo","metadata":{"name":"a"},"spec":${spec}}`, true);
   expect(text).toContain('nested too deeply');

@@ -32,17 +32,17 @@ test.each<[string, Buffer | string]>([
   ['CRLF', printed.replaceAll('\n', '\r\n')],
   ['UTF-16', Buffer.from(`\ufeff${printed}`, 'utf16le')],
   ['JSON with sorted keys, in UTF-16', Buffer.from(`\ufeff${JSON.stringify(answer, null, 2)}`, 'utf16le')],
-])('what etcdctl printed, %s', async (_, saved) =>
+])('reads etcdctl output, %s', async (_, saved) =>
   expect(await read(saved)).toMatchObject([{ key, value: Buffer.from(json) }]),
 );
 
-test.each([lease, Buffer.from(json)])('a value as base64 is that value: %#', async (value) => {
+test.each([lease, Buffer.from(json)])('decodes a base64 value: %#', async (value) => {
   for (const text of [`${value.toString('base64')}\n`, `"${value.toString('base64')}"\n`])
     expect(await read(text)).toEqual([{ key: undefined, value }]);
 });
 
 test.each(['abcd', btoa('{"user":"x"}'), 'two\r\nlines'])(
-  'the value %j of another program stays as it is',
+  'leaves the non-Kubernetes value %j unchanged',
   async (text) => expect(await read(text)).toEqual([{ key: undefined, value: Buffer.from(text) }]),
 );
 
@@ -53,7 +53,7 @@ test.each<[string, Buffer | string]>([
   ['an etcdctl', 'Error: context deadline exceeded\n'],
   ['it is a database', fixture('files/07-snapshot.db.gz')],
   ['several files', createArchive('tar', { a: printed, b: printed })],
-])('a refusal says "%s"', (words, saved) => expect(read(saved)).rejects.toThrow(words));
+])('rejects bad input with "%s"', (words, saved) => expect(read(saved)).rejects.toThrow(words));
 
 test.each(Object.entries(textEncoders))('--encode reads %s', (_, save) => {
   const yaml = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  text: |\n    ä\n    b\n';

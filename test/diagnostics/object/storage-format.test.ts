@@ -48,17 +48,17 @@ describe.each([
   ['definition.pb', 'protobuf'],
   ['widget.json', undefined],
   ['widget.cbor', 'cbor'],
-] as const)('%s, as Kubernetes itself wrote it', (name, encoding) => {
+] as const)('%s, as written by Kubernetes', (name, encoding) => {
   const value = fixture(`from-go/${name}`);
   const yaml = fixture(`from-go/${name.replace(/\w+$/, 'yaml')}`).toString();
 
-  test('reads as the YAML that it was made from', () => {
+  test('decodes to its source YAML', () => {
     expect(shown(value).replace(/^(#.*|---)\n/gm, '')).toBe(yaml);
     expect(resultOf(value).notes).toEqual([]);
   });
-  test('is made from that YAML', () => expect(encoded(yaml, encoding)).toEqual(value));
-  test('is made again from all that is printed', () => expect(encoded(shown(value))).toEqual(value));
-  test('and from the object in the JSON', () => {
+  test('encodes from its source YAML', () => expect(encoded(yaml, encoding)).toEqual(value));
+  test('round-trips through the printed output', () => expect(encoded(shown(value))).toEqual(value));
+  test('round-trips through the JSON output', () => {
     const report = formatDiagnosticJson([resultOf(value)], 0, 0);
     const [, object = ''] = /^ {8}"object": (\{.*?^ {8}\})/ms.exec(report) ?? [];
     expect(encoded(object, encoding)).toEqual(value);
@@ -81,7 +81,7 @@ test('reports that bytes no API server wrote do not round-trip, but preserves th
   expect(load(shown(encoded(text)))).toEqual(load(text));
 });
 
-test('a change is stored, also in a field that the release of the object did not have', () => {
+test("encodes an edit, even to a field newer than the object's release", () => {
   const text = shown(fixture('objects/lease-cp-1.pb')).replace('leaseDurationSeconds: 40', 'strategy: Oldest');
   const { spec } = Object(load(shown(encoded(text))));
   expect(spec).toMatchObject({ strategy: 'Oldest' });
@@ -94,7 +94,7 @@ const pod = (spec: string, metadata = '{name: a}') =>
 test('the resourceVersion that kubectl shows is not stored', () =>
   expect(encoded(pod('{}', '{name: a, resourceVersion: "7"}'))).toEqual(encoded(pod('{}'))));
 
-test('a mode with a 0 in front is octal, and a quantity that is left out is 0, as for Kubernetes', () => {
+test('parses a leading-zero mode as octal and an omitted quantity as 0, like Kubernetes', () => {
   const text = pod(
     '{volumes: [{secret: {defaultMode: 0644}}], containers: [{env: [{valueFrom: {resourceFieldRef: {}}}]}]}',
   );
@@ -118,7 +118,7 @@ test('preserves newer Kubernetes fields by number, even in an inlined struct or 
   expect(() => encoded(shown(value), 'json')).toThrow('only protobuf can store');
 });
 
-test('of a kind without a definition the metadata have names', () => {
+test('decodes metadata field names for a kind without a schema', () => {
   const value = encoded('{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: a}, field 2: {field 1: b}}');
   expect(value.subarray(0, 4).toString()).toBe('k8s\0');
   expect(load(shown(value))).toMatchObject({ metadata: { name: 'a' }, 'field 2': { 'field 1': 'b' } });
@@ -145,7 +145,7 @@ test.each([
   [fixture('from-go/deployment.pb'), /remove --encode to read/],
 ])('rejects unencodable input with its location: %#', (text, error) => expect(() => encoded(text)).toThrow(error));
 
-test('every field of the definitions has a type that is known', () => {
+test('every schema field has a known type', () => {
   const plain = ['string', 'bytes', 'bool', 'int32', 'int64', 'double'];
   const isKnown = (type: string) =>
     isMessageType(type) ? type in definitions.messages || getMessageFields(type).length > 0 : plain.includes(type);

@@ -13,7 +13,7 @@ const threeWith = (third: Partial<MemberView> = {}, view: Partial<ClusterView> =
 const alarm = { memberId: '1', memberName: 'c', type: 'NOSPACE' } as const;
 const slow = memberView('c', readings({ walFsyncP99: 0.9 }));
 
-describe('a load is refused', () => {
+describe('refuses to run a load test', () => {
   test.each<[string, ClusterView, number, string | undefined]>([
     ['by nobody who is well', threeWith(), mebi, undefined],
     ['while an alarm is active', threeWith({ alarms: [alarm] }), mebi, 'alarm NOSPACE of c is active'],
@@ -43,7 +43,7 @@ describe('a load is refused', () => {
   });
 });
 
-describe('the limit was', () => {
+describe('the bottleneck is', () => {
   test.each<[string, Partial<Record<MetricId, number>>, number, string | undefined]>([
     ['the disk', { walFsyncP99: 0.05, backendCommitP99: 0.03 }, 0.1, 'the disk of c (p99 50 ms)'],
     ['the backend commits', { backendCommitP99: 0.2 }, 0.1, 'the backend commits of c (p99 200 ms)'],
@@ -56,7 +56,7 @@ describe('the limit was', () => {
   });
 });
 
-describe('the verdict is that of etcdctl check perf', () => {
+describe('the verdict matches etcdctl check perf', () => {
   const outcomeOf = (count: number, seconds: number, slowest = 0.004): LoadOutcome => ({
     seconds: 10,
     latencies: new Float64Array(count).fill(seconds).fill(slowest, count - 1),
@@ -87,7 +87,7 @@ describe('the verdict is that of etcdctl check perf', () => {
     if (verdict === 'critical') expect(notes).toContain('The bottleneck was the disk of c (p99 50 ms).');
   });
 
-  test('keys that are left are a warning', () => {
+  test('warns about leftover keys', () => {
     expect(conclude({ cleanupError: '3 keys are left' })).toMatchObject({
       verdict: 'warning',
       notes: expect.arrayContaining(['3 keys are left']),
@@ -95,7 +95,7 @@ describe('the verdict is that of etcdctl check perf', () => {
   });
 });
 
-test('a load never has more puts, nor more at a time, than it says', async () => {
+test('a load test never exceeds its stated put count or concurrency', async () => {
   let [waiting, most, all] = [0, 0, 0];
   const put = async () => {
     all += 1;

@@ -45,7 +45,7 @@ test.each([
   'Trace[482913]: ---"Writing http response done" count:4346 2400ms (07:19:19.631)',
   `${head}"SerializeObject" audit-id:7f,method:GET,url:/api/v1/pods (22-Dec-2026 07:19:17.131) (total time: 900ms):`,
   `${head}"Reflector ListAndWatch" name:a.go:1 (22-Dec-2026 07:19:17.131) (total time: 10001ms):`,
-])('%s is no request', (line) => expect(parseTrace(line)).toBeUndefined());
+])('%s is not a request', (line) => expect(parseTrace(line)).toBeUndefined());
 
 test('any trace yields a short result with valid numbers', () => {
   const damaged = fc
@@ -58,7 +58,7 @@ test('any trace yields a short result with valid numbers', () => {
   fc.assert(fc.property(damaged, isSound), { numRuns: 2000 });
 });
 
-test('the longest line of beginnings is read to its end', () => {
+test('handles a maximum-length line of repeated trace prefixes', () => {
   const beginning = 'Trace[1]: "List" (';
   expect(parseTrace(`${beginning.repeat(65_536 / beginning.length)} (total time: `)).toBeUndefined();
 });

@@ -41,7 +41,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
     expect(expected.filter((wanted) => !lines.some(({ id }) => id === wanted))).toEqual([]);
   });
 
-  test('tells how large a clock difference is', () => {
+  test('yields the size of a clock skew', () => {
     const seconds = lines.flatMap(({ id, text }) => {
       const line = readLine(text);
       const pattern = line && matchLogPattern(line);
@@ -52,7 +52,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
   });
 });
 
-describe('at level debug', () => {
+describe('at debug level', () => {
   const served = (spent: string) =>
     `{"level":"debug","ts":"2026-12-22T07:19:52.265Z","msg":"request stats","time spent":"${spent}","remote":"[::1]:55514"}`;
 

@@ -8,7 +8,7 @@ const requestOf = (text: string) => {
 };
 const zap = (fields: object) => JSON.stringify({ level: 'warn', ts: '2026-12-22T07:19:52.265Z', ...fields });
 
-test('a request that 3.5 counts as a whole has its client', () => {
+test('extracts the client from a 3.5 "request stats" line', () => {
   const fields = {
     msg: 'request stats',
     'start time': '2026-12-22T07:19:50.264849Z',
@@ -48,11 +48,11 @@ test.each([
     'Range',
     '2026-12-22 07:19:52.265000 W | etcdserver: read-only range request "key:\\"/registry/secrets/\\" range_end:\\"/registry/secrets0\\" " with result "range_response_count:12 size:685" took too long (1.25s) to execute',
   ],
-])('%s that was slow to apply is read in both forms', (method, text) => {
+])('parses a slow apply of %s in both log formats', (method, text) => {
   expect(requestOf(text)).toMatchObject({ method, resource: 'secrets', seconds: 1.25, count: 12, bytes: 685 });
 });
 
-test('writes are told apart', () => {
+test('distinguishes kinds of writes', () => {
   const apply = (request: string) =>
     requestOf(
       zap({ msg: 'apply request took too long', took: '1s', request: `header:<ID:1 > ${request}`, response: 'size:4' }),

@@ -10,7 +10,7 @@ const entry = (index: number, changedAt?: number, resource = 'pods', bytes = 100
   writes: [{ kind: 'put' as const, key: 'k', resource, bytes, writer: 'kubelet', changedAt }],
 });
 
-test('entries belong to the time of the objects in them, those without one to the time before', () => {
+test('dates entries by their objects, falling back to the previous timestamp', () => {
   const timeline = createWriteHistogram();
   timeline.add(entry(1));
   timeline.add(entry(2, start));

@@ -11,7 +11,7 @@ const full = toRuleVariables({ sizeBytes: 1800 * MiB, inUseBytes: 1700 * MiB, qu
 const sparse = toRuleVariables({ sizeBytes: 600 * MiB, inUseBytes: 200 * MiB, quotaBytes: 2048 * MiB });
 const small = toRuleVariables({ sizeBytes: 100 * MiB, inUseBytes: 60 * MiB, quotaBytes: 2048 * MiB });
 
-describe('the variables of a member', () => {
+describe('member variables', () => {
   test('are its sizes, free space and quota usage', () =>
     expect(toRuleVariables({ sizeBytes: 300, inUseBytes: 100, quotaBytes: 400 })).toEqual({
       dbSize: 300,
@@ -42,7 +42,7 @@ describe('a rule', () => {
   });
 });
 
-describe('the language is that of goval:', () => {
+describe('the syntax matches goval:', () => {
   test.each([
     'true',
     '!false',
@@ -87,7 +87,7 @@ describe('the language is that of goval:', () => {
     expect(ruleOf(text).matches(toRuleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 200 }))).toBe(true),
   );
 
-  test('a quota of zero is no error', () => {
+  test('a zero quota is not an error', () => {
     const variables: RuleVariables = toRuleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 0 });
     expect(ruleOf('dbQuotaUsage > 0.8').matches(variables)).toBe(true);
   });

@@ -131,7 +131,7 @@ describe('a defragmentation', () => {
     });
   });
 
-  test('that has failed says what to do before the next write', () => {
+  test('explains after a failure what to do before the next write', () => {
     const full = 'write /var/lib/etcd/member/snap/db.tmp.1: no space left on device';
     expect(adviseDefragCleanup('m2', '3.5.16', full)).toBe(
       'm2 runs 3.5.16 and will crash on the next write: free disk space, remove member/snap/db.tmp.* in its data directory and restart it',
@@ -142,7 +142,7 @@ describe('a defragmentation', () => {
     expect(adviseDefragCleanup('m2', '3.5.16', 'the connection was closed')).toMatch(/^check that m2 is running /);
   });
 
-  test('leaves out learners, and on request members that other hosts cannot reach', () => {
+  test('skips learners and, on request, members that other hosts cannot reach', () => {
     const local = { ...other, sample: { ...other.sample, clientUrls: ['https://127.0.0.1:2379'] } };
     const plan = defrag(clusterView([leader, follower, local, learner]), { excludeLocalhost: true });
     expect(order(plan.steps)).toEqual(['compact', 'm2', 'm1']);
@@ -221,7 +221,7 @@ describe('nothing is changed', () => {
       expect(plan(view)).toMatchObject({ kind, reason: expect.stringContaining(reason) });
     });
 
-  test('and a step that was planned before is stopped', () => {
+  test('and an already planned step is stopped', () => {
     const view = clusterView([leader, follower, downMember('m3')]);
     for (const step of defrag(healthy, { disarm: { maxUsedRatio: 0.9 } }).steps)
       expect(checkStep(step, view)).toEqual({ kind: 'stop', reason: 'm3 is unreachable' });
@@ -255,7 +255,7 @@ describe('the leader', () => {
     });
   });
 
-  test('is moved to a voter that all others would follow; to another one only when it is named', () => {
+  test('is moved to a voter that all others would follow, unless another is specified', () => {
     const five = [leader, follower, other, memberView('m4'), memberView('m5', { readings: sized(900, 300) })];
     const cut = (...pairs: readonly (readonly [MemberView, MemberView])[]): ClusterView => {
       return { ...clusterView(five), silentPairs: pairs.map(([from, to]) => ({ from: from.id, to: to.id })) };
@@ -299,7 +299,7 @@ describe('while another alarm is active', () => {
     planDisarm(view),
   ];
 
-  test.each(['CORRUPT', 'UNKNOWN'] as const)('%s of no member: nothing is changed', (type) => {
+  test.each(['CORRUPT', 'UNKNOWN'] as const)('%s without a member id: nothing is changed', (type) => {
     for (const plan of everyPlan(raised(type)))
       expect(plan).toMatchObject({ kind: 'refused', reason: expect.stringMatching(/alarm.* is active/) });
     for (const step of defrag(healthy).steps) expect(checkStep(step, raised(type))).toMatchObject({ kind: 'stop' });

@@ -48,7 +48,7 @@ describe('an alert', () => {
     expect(brief.latest?.alerts).toEqual([]);
   });
 
-  test('of a percentile waits in the daemon until a warning has outlasted the window, but not when it is critical', () => {
+  test('on a percentile waits out the window in the daemon, unless it is critical', () => {
     const pages = (slowIn: readonly number[], bound: string) => {
       const counts = { '0.008': 0, [bound]: 0 };
       return Array.from({ length: 15 }, (_, i) => {
@@ -121,7 +121,7 @@ describe('an alert', () => {
     expect(monitor.latest?.events.map(({ kind }) => kind)).toEqual(['CRIT', 'WARN', 'INFO']);
   });
 
-  test('does not end because its member does not answer', () => {
+  test('does not resolve when its member stops responding', () => {
     const monitor = createMonitor({ windowSeconds: 4 });
     for (let i = 0; i < 4; i++) monitor.push(threeAt(i * 2, { c: fsync(i * 2, i * 2) }));
     for (let i = 4; i < 20; i++) monitor.push(threeAt(i * 2, { c: 'down' }));
@@ -132,7 +132,7 @@ describe('an alert', () => {
     expect(alert()?.clearedAt).toBeDefined();
   });
 
-  test('does not end when no member answers, but when its member was removed', () => {
+  test('resolves when its member is removed, but not when all members stop responding', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const cleared = () =>
       monitor.latest?.alerts.find(({ check, subject }) => check === 'member-down' && subject === idOf('c'))?.clearedAt;
@@ -150,7 +150,7 @@ describe('an alert', () => {
     expect(monitor.latest?.events.length).toBeLessThanOrEqual(1000);
   });
 
-  test('active ones come first, worst first, then ended ones, newest first', () => {
+  test('lists active alerts by severity, then resolved ones newest first', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     monitor.push(threeAt(0, { b: 'down' }));
     monitor.push(threeAt(2));

@@ -25,7 +25,7 @@ test('a member goes down and recovers', () =>
     'OK fault tolerance restored after 4s',
   ]));
 
-test('a member that is removed while it is down is not called reachable', () =>
+test('a member removed while down is not reported as reachable', () =>
   expect(log([{}, { c: 'down' }, { c: 'gone' }]).filter((line) => / c /.test(line))).toEqual([
     'CRIT c unreachable: connect ECONNREFUSED 10.0.0.1:2379',
     'INFO c was removed from the cluster',
@@ -72,12 +72,12 @@ test('members added, started, promoted, renamed and removed', () => {
 
 test('marks', () => expect(log([{}, {}], { marks: [{ at: beginning, text: 'drain c' }] })).toEqual(['MARK drain c']));
 
-test('a tick without a member list removes nobody', () => {
+test('a sample without a member list removes no members', () => {
   const gone = { a: 'gone', b: 'gone', c: 'gone' } as const;
   expect(log([{}, gone, {}]).filter((line) => /added|removed/.test(line))).toEqual([]);
 });
 
-test('an alert line names its cause, with the name of another member, unless its text says it already', () => {
+test("an alert line adds its cause and the other member's name, unless already in its text", () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const seconds of [0, 2, 4, 6, 8, 10, 12, 14]) monitor.push(threeAt(seconds, seconds > 0 ? { c: 'down' } : {}));
   const events = monitor.latest?.events ?? [];

@@ -33,7 +33,7 @@ const withBacklog = (seconds: number, entries: number): MemberPlan => ({
   status: { appliedIndex: BigInt(1000 + seconds - entries) },
 });
 
-describe('an alert does not end', () => {
+describe('an alert does not resolve', () => {
   test('while no member is reachable', () => {
     const poll = startDaemon();
     expect(poll(0, { a: leaderless, b: 'down', c: 'down' }).reported).toContain('raised quorum-lost cluster');
@@ -91,7 +91,7 @@ describe('an alert is raised', () => {
     expect(reports).toEqual([['raised alarm-nospace cluster'], [], ['repeated alarm-nospace cluster'], []]);
   });
 
-  test('as worse when it turns critical again after a repeat as a warning', () => {
+  test('as worsened when it turns critical again after repeating as a warning', () => {
     const poll = startDaemon();
     const reports = [6000, 600, 6000].map((entries, index) =>
       poll(index * 300, { c: withBacklog(index * 300, entries) }),
@@ -117,7 +117,7 @@ describe('a configured hold time', () => {
   }
   const diskWaits = { 'wal-fsync-p99': 20, 'backend-commit-p99': 40 };
 
-  test('delays its own check, and the warnings that follow from it by the shortest such time', () => {
+  test('delays its check, and delays resulting warnings by the shortest hold time', () => {
     const times = { 'wal-fsync-p99 c': 30, 'backend-commit-p99 c': 50, 'apply-backlog c': 30 };
     expect(findRaiseTimes(diskWaits, 600)).toMatchObject(times);
   });

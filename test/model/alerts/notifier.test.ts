@@ -94,7 +94,7 @@ describe('alert notifications', () => {
     expect(notices.firing).toEqual([]);
   });
 
-  test('tell whether the finding can be measured now', () => {
+  test('indicate whether the finding is currently measurable', () => {
     const { step, notices } = watching();
     const margin = () => notices.firing.find(({ alert }) => alert.check === 'quorum-margin');
     step();
@@ -107,7 +107,7 @@ describe('alert notifications', () => {
     expect(margin()).toMatchObject({ isFindingGone: false });
   });
 
-  test('do not depend on a wall clock that jumps', () => {
+  test('are unaffected by wall clock jumps', () => {
     const { reported } = watching();
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     reported(full);
@@ -180,7 +180,7 @@ describe('several daemons', () => {
   const nobody = () => false;
   const nospace = (lines: readonly string[]) => lines.filter((line) => line.includes('alarm-nospace'));
 
-  test('one that does not report an alert still knows and counts it', () => {
+  test('one that does not report an alert still tracks and counts it', () => {
     const { step, notices } = watching();
     const told = step(full, nobody);
     expect(told.reported).toEqual([]);
@@ -210,7 +210,7 @@ describe('several daemons', () => {
   });
 });
 
-test('an alert of the daemon about itself is repeated too, and ends with the next sample', () => {
+test("the daemon's alert about itself also repeats, and resolves on the next sample", () => {
   const notices = createNotifier(60);
   const finding = {
     ...({
@@ -234,7 +234,7 @@ test('an alert of the daemon about itself is repeated too, and ends with the nex
   expect(next(62).reported).toEqual([]);
 });
 
-test('a heartbeat comes with the first sample, and then at its own interval', () => {
+test('sends a heartbeat on the first sample and then at its own interval', () => {
   const clock = createHeartbeatClock(60);
   const monitor = createMonitor({ windowSeconds: 60 });
   const beats: number[] = [];

@@ -4,7 +4,7 @@ import { idOf, type MemberPlan } from '../samples.ts';
 import { onLocalhost, onlyOneAnswers } from './troubles/address-unknown.ts';
 import { loud, viewAfter, viewOf } from './views.ts';
 
-test('members without a known address are unknown, with one warning that names the flag of each', () => {
+test('members without an address are unknown, with one warning listing the flag for each', () => {
   const view = viewOf(onlyOneAnswers(onLocalhost));
   expect(view.members.map(({ health }) => health)).toEqual(['ok', 'UNKNOWN', 'UNKNOWN']);
   expect(view.quorum).toMatchObject({ state: 'ok', healthy: 1, unknown: 2 });
@@ -30,7 +30,7 @@ test('members found anyway are info, and not a cause on K3s and RKE2', () => {
   );
 });
 
-test('voters that are asked in the middle of a leader move count for that one sample', () => {
+test('voters polled during a leader transfer count toward quorum for one sample', () => {
   const between: MemberPlan = { status: { leaderId: undefined, term: 3n, errors: ['etcdserver: no leader'] } };
   const margin = (seconds: number) =>
     viewAfter(seconds, (at) =>

@@ -19,7 +19,7 @@ const unseen = { etcdWaitSeconds: undefined, etcdTurns: undefined };
 describe('host stats', () => {
   const readingsOf = (view: ReturnType<typeof viewAfter>) => view.members.find(({ label }) => label === 'b')?.readings;
 
-  test('are taken over the window', () => {
+  test('are computed over the window', () => {
     const readings = readingsOf(viewWith(pageAfter, { ...starved, busySeconds: 1.5, stolenSeconds: 0.2 }));
     expect(readings?.hostCpuRatio).toMatchObject({ value: 0.75, level: 'ok', windowSeconds: 60 });
     expect(readings?.hostCpuStolenRatio.value).toBeCloseTo(0.1);
@@ -103,7 +103,7 @@ describe('a busy host', () => {
     expect(first((at) => slowPage(at, 2.048, 2.048), starved)).toEqual(['slow-disk']);
   });
 
-  test('is the first reason of a member that hangs in swap', () => {
+  test('is the first explanation for a member that hangs while swapping', () => {
     const host = (at: number) => hostAfter(at, { swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 });
     const [cause] = viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: host(at) } })).causes;
     expect([cause?.cause, cause?.why[0]]).toEqual(['member-hung', 'etcd is starved: the host is swapping']);
@@ -119,7 +119,7 @@ describe('a CPU limit', () => {
   };
   const headlines = ({ causes }: ClusterView) => causes.map(({ headline }) => headline);
 
-  test('is named within seconds, and once for all members', () => {
+  test('is reported within seconds, once for all members', () => {
     const view = viewAfter(
       66,
       all((at) => ({ host: limited(at, 60), status: { rttSeconds: at > 60 ? 0.4 : 0.002 } })),
@@ -180,7 +180,7 @@ describe('from another host', () => {
     expect(cause?.do.map(formatStep)[0]).toMatch(/^on b: grep .*nr_throttled/);
   });
 
-  test('without its metrics it may be the network as well', () => {
+  test('without its metrics, the network is also suspected', () => {
     const [cause] = causesWith(uneven, Number.POSITIVE_INFINITY, pageAfter);
     expect(cause?.headline).toBe('b responds slowly: CPU starvation or a bad network.');
   });

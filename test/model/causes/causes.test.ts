@@ -194,7 +194,7 @@ describe("an incident's cause comes first, with nothing else above info", () => 
     expect(new Set(loud(view).map(({ cause }) => cause)).size).toBe(1);
   });
 
-  test('certificates that are refused', () => {
+  test('rejected certificates', () => {
     const text = 'the certificate of the server expired on 2026-11-20';
     const view = viewAfter(
       20,
@@ -331,7 +331,7 @@ describe('causes', () => {
     }));
     expect(named(loud(view))).toEqual(['slow-disk c high', 'slow-disk a high', 'slow-disk b high']);
   });
-  test('name a follower that keeps up as the next leader when the disk of the leader is slow', () => {
+  test("suggest a caught-up follower as the next leader if the leader's disk is slow", () => {
     const nextWhenBehind = (...behind: string[]) => {
       const status = (name: string, at: number) => {
         const raftIndex = BigInt((behind.includes(name) ? 3000 : 9000) + at);
@@ -350,7 +350,7 @@ describe('causes', () => {
     expect(nextWhenBehind('b')).toBe(idOf('c'));
     expect(nextWhenBehind('b', 'c')).toBeUndefined();
   });
-  test('never send the leader to a disk that is slow too, and say that every write waits when a quorum needs a slow one', () => {
+  test('never move the leader to a slow disk, and warn that writes wait if quorum needs one', () => {
     const slow = (at: number) => ({ page: slowPage(at, 0.128, 0.256) });
     const [ofLeader] = viewAfter(20, (at) => ({ a: slow(at), b: slow(at), c: { page: pageAfter(at) } })).causes;
     expect(textsOf(ofLeader?.next).join()).toContain('etcdoc move-leader c (takes this disk out of the write path)');
@@ -364,7 +364,7 @@ describe('causes', () => {
     expect(view.findings.map(({ check }) => check)).toContain('linearizable-read');
     expect(getDiagnosis(view)).toMatchObject({ headline: 'c has a slow disk.', others: [] });
   });
-  test('say of a disk without metrics no more than is known', () => {
+  test('make no unsupported claims about a disk without metrics', () => {
     const upTo = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
     const view = viewAfter(20, (at) => ({
       a: { page: pageAfter(at), status: upTo(9000 + at) },
@@ -450,7 +450,7 @@ describe('causes', () => {
     const [cause] = viewAfter(70, (at) => ({ c: away(at) ? 'down' : { page: pageAfter(at, started(at)) } })).causes;
     expect(cause?.evidence).toEqual(['restarted 4s ago', 'before that it ran for 32s']);
   });
-  test('know that space is free again and only the alarm is left', () => {
+  test('detect that space was freed and only the alarm remains', () => {
     const [cause] = viewAfter(
       4,
       all((at) => ({ page: pageAfter(at), status: nospace })),
@@ -470,7 +470,7 @@ describe('causes', () => {
     expect(cause?.headline).toBe('The database has reached its quota.');
     expect(findSuggestedAction(cause?.do ?? [])).toEqual({ id: 'rescue' });
   });
-  test('know that no member is full without a quota', () => {
+  test('treat no member as full without a quota', () => {
     const without = { etcd_server_quota_backend_bytes: -1 };
     const [cause] = viewAfter(
       4,
@@ -478,7 +478,7 @@ describe('causes', () => {
     ).causes;
     expect(cause?.headline).toBe('The database has space again, but etcd still rejects writes.');
   });
-  test('free a full database by one command, and by hand with the leader last and the alarm at the end', () => {
+  test('fix a full database with one command, or manually with the leader last and then the alarm', () => {
     const full = { ...nospace, dbSizeBytes: 2_147_483_648, dbInUseBytes: 2_000_000_000 };
     const [cause] = viewAfter(
       4,
@@ -492,7 +492,7 @@ describe('causes', () => {
       'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm (disarms all alarms, so check that no other is active)',
     ]);
   });
-  test('name the commands of the distribution', () => {
+  test("use the distribution's commands", () => {
     const next = (distribution?: DistributionId) =>
       textsOf(
         viewAfter(40, (at) => (at < 10 ? {} : { c: 'down' }), undefined, { distribution }).causes[0]?.next,

@@ -30,7 +30,7 @@ function saidOf(
 const unstarted: MemberPlans = () => ({ d: { name: '', clientUrls: [], status: false, page: false, learner: true } });
 const empty: OtherCluster = { id: '5', voters: 1, revision: 1n };
 
-test('a member that was added and runs as a cluster of its own is one finding, with the steps that make it join', () => {
+test('an added member running its own cluster yields one finding with steps to join', () => {
   const { view, cause, steps, findings } = saidOf([foreign('d', empty)], unstarted);
   expect(findings).toEqual(['cluster-mismatch']);
   expect(view.findings[0]?.text).toMatch(
@@ -53,7 +53,7 @@ test("does not reuse another member's name", () => {
   expect(saidOf([foreign('d', { ...empty, name: 'a' })]).steps[2]).toContain(' member add OTHER_NAME --learner ');
 });
 
-test('the address that others cannot use is not printed as that of a new member', () => {
+test('never suggests an address that peers cannot use for a new member', () => {
   const local = foreign('d', { ...empty, peerUrls: ['http://localhost:2380'] });
   expect(saidOf([local]).steps[2]).toMatch(/ --peer-urls=PEER_URL$/);
 });
@@ -83,7 +83,7 @@ test('if the intended cluster is ambiguous, lists all with their contents and ad
   expect(all).not.toMatch(/empty|remove|data directory/);
 });
 
-test('a member that lost its data directory is one finding; it is removed only while the others have a quorum', () => {
+test('a lost data directory is one finding, and removal is advised only if the rest have quorum', () => {
   const lost: MemberPlans = (at) => (at < 10 ? {} : { c: { status: false, page: false, error: 'cluster-mismatch' } });
   const { view, steps, findings } = saidOf([foreign('c', empty)], lost);
   expect(named(view.causes)).toEqual(['cluster-mismatch c high']);

@@ -86,7 +86,7 @@ describe('growth', () => {
 });
 
 describe('differences between members', () => {
-  test('only the odd member is reported, as info', () => {
+  test('only the outlier is reported, as info', () => {
     const samples = samplesUntil(4, () => ({})).map((sample) => ({
       ...sample,
       members: sample.members.map((one) => ({
@@ -99,7 +99,7 @@ describe('differences between members', () => {
     ]);
   });
 
-  test('an unexplained symptom says so, and lists the outliers and a diagnostic', () => {
+  test('an unexplained symptom is labeled as such, with the outliers and a diagnostic', () => {
     const view = viewAfter(
       30,
       withPage('b', (at) => ({ [calls('Txn', 'Internal')]: at, process_cpu_seconds_total: at })),

@@ -99,7 +99,7 @@ const lateOn = (perSecond: HostStats, now: HostStats = {}): Incident =>
     a: { page: pageAfter(at, { etcd_server_slow_apply_total: at }), host: hostAfter(at, perSecond, now) },
   }));
 
-/** ★ How each cause comes about in three members, in as many ways as it has steps to print. */
+/** How each cause comes about in three members, in as many ways as it has steps to print. */
 export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   ...generalIncidents,
   'address-unknown': addressUnknown,

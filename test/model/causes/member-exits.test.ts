@@ -92,7 +92,7 @@ test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([
     (at) => (at < 10 || at > 22 ? startedAt(at < 10 ? -99 : 22, at) : [14, 16, 22].includes(at) ? 'hung' : 'down'),
   ],
   ['a way to it that breaks often', (at) => (at % 6 === 4 ? 'down' : {})],
-])('%s: it does not keep restarting', (_, plan) => {
+])('%s: no crash loop is reported', (_, plan) => {
   expect(story(samplesUntil(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(/keeps restarting|at each start/);
 });
 
@@ -147,7 +147,10 @@ test.each([
   [60, -4, /^c keeps restarting/],
   [60, -40, /^All 3/],
   [4, -4, /^All 3/],
-])('one that answers, was lost %i times in an hour and started at second %i: %s', (times, start, headline) => {
-  const view = viewAfter(4, (at) => ({ a: havingLost(at, 'c', times), c: startedAt(start, at) }));
-  expect(view.causes.find(({ cause }) => cause === 'member-down')?.headline ?? 'All 3').toMatch(headline);
-});
+])(
+  'a responding member that disconnected %i times in an hour and started at second %i: %s',
+  (times, start, headline) => {
+    const view = viewAfter(4, (at) => ({ a: havingLost(at, 'c', times), c: startedAt(start, at) }));
+    expect(view.causes.find(({ cause }) => cause === 'member-down')?.headline ?? 'All 3').toMatch(headline);
+  },
+);

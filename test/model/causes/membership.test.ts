@@ -35,7 +35,7 @@ describe('a member that loses its leader', () => {
     expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 4) })))).toMatch(healthy);
     expect(lineOf(viewAfter(160, (at) => ({ c: counted(at, 400) })))).toMatch(healthy);
   });
-  test('is not one that has run longer than the others, and has seen their elections', () => {
+  test('is not reported for elections it saw only because it has run longer than the others', () => {
     const status = { term: 5n };
     const rolled: MemberPlans = (at) => ({
       a: { ...counted(at, 1, startedAt(-30)), status },
@@ -44,20 +44,20 @@ describe('a member that loses its leader', () => {
     });
     expect(lineOf(viewAfter(10, rolled))).toMatch(healthy);
   });
-  test('is not one whose connections have ended as often', () => {
+  test('is not reported if it has as many disconnects as leader losses', () => {
     const cut: MemberPlans = (at) => ({
       c: counted(at, 1 + at / 2, { [`etcd_network_disconnected_peers_total{Remote="${idOf('a')}"}`]: at / 2 }),
     });
     expect(viewAfter(10, cut).findings.map(({ check }) => check)).not.toContain('leader-lost');
   });
-  test('stays the headline during a loss, also soon after a restart of the member', () => {
+  test('stays the headline during a loss, even soon after the member restarts', () => {
     const restarted: MemberPlans = (at) =>
       at < 10
         ? {}
         : { c: { ...counted(at, at / 2 - 4, startedAt(9)), status: at < 20 ? {} : { leaderId: undefined } } };
     expect(lineOf(viewAfter(20, restarted))).toBe(told.replace('DEGRADED', 'AT RISK'));
   });
-  test('is seen in the Status where there are no metrics, and the headline stays during a loss', () => {
+  test('is detected from Status without metrics, and stays the headline during a loss', () => {
     const view = viewAfter(30, (at) => ({ c: { page: false, status: at % 10 === 0 ? { leaderId: undefined } : {} } }));
     expect(lineOf(view)).toBe(told.replace('DEGRADED', 'AT RISK'));
   });
@@ -69,7 +69,7 @@ describe('a learner', () => {
     (at) => ({ d: { learner: true, status, page: pageAfter(at, startedAt(started)) } });
   const told = 'Learner d has caught up but is not promoted.';
 
-  test('that has caught up is a notice with the command, and after five minutes a warning, also at the first look', () => {
+  test('that caught up gets a notice with the command, and warns after 5 minutes even on first poll', () => {
     expect(lineOf(viewAfter(0, learner(-20)))).toBe(`NOTICE ${told}`);
     expect(stepsOf(viewAfter(0, learner(-20)))).toMatch(new RegExp(`member promote ${idOf('d')}$`));
     expect(lineOf(viewAfter(0, learner(-300)))).toBe(`DEGRADED ${told}`);
@@ -78,7 +78,7 @@ describe('a learner', () => {
     expect(lineOf(viewAfter(4, learner(0)))).toMatch(healthy);
     expect(lineOf(viewAfter(4, learner(-600, { raftIndex: 500n, appliedIndex: 500n })))).toMatch(healthy);
   });
-  test('is left to a distribution for a minute', () => {
+  test('is left for the distribution to promote for a minute', () => {
     const onK3s = (started: number) => viewAfter(0, learner(started), undefined, { distribution: 'k3s' });
     expect(lineOf(onK3s(-20))).toMatch(healthy);
     expect(getDiagnosis(onK3s(-70)).why.join()).toContain('the distribution promotes the learners it adds');
@@ -110,7 +110,7 @@ describe('a member that has never started', () => {
     );
     expect(stepsOf(view)).toContain(` member remove ${idOf('d')}`);
   });
-  test('accounts for the given endpoint on its host', () => {
+  test('accounts for the configured endpoint on its host', () => {
     const view = viewAfter(42, addedAt10(true), () => givenBeside('d'));
     expect(loud(view).map(({ cause }) => cause)).toEqual(['never-started']);
     expect(assessCluster(view).exitCode).toBe(1);

@@ -62,7 +62,7 @@ const failing = (endpoint: string, kind: SampleError['kind']): EndpointSample =>
   error: { kind, text: `it says ${kind}` },
 });
 
-test('one endpoint that fails says nothing of the other members', () => {
+test('one failing endpoint implies nothing about other members', () => {
   const [cause] = loud(unlisted(failing('https://127.0.0.1:2379', 'refused')));
   expect(cause?.headline).toBe('The endpoint is unreachable, and other members are unknown.');
   expect(textsOf(cause?.next)).toEqual([

@@ -39,7 +39,7 @@ test('a partitioned voter makes the cluster unhealthy only until the partition h
   }
 });
 
-test('two followers that are cut off from each other are named, though the leader sees both and etcd counts them as connected', async () => {
+test('reports two partitioned followers even if the leader sees both and etcd shows them connected', async () => {
   const views = await viewsOf('followers-apart');
   const named = views.filter((view) => partitionsIn(view).length > 0);
   expect(named.length).toBeGreaterThan(8);
@@ -94,7 +94,7 @@ describe('with five members and a as leader', () => {
   test('names no member when all traffic arrives', () => expect(told()).toEqual([]));
 });
 
-test('two followers whose connection to each other stays closed are named', () => {
+test('reports two followers that stay disconnected from each other', () => {
   const to = (peers: Readonly<Record<string, number>>, seconds: number): MemberPlan => ({
     page: pageAfter(
       seconds,
@@ -116,7 +116,7 @@ test('two followers whose connection to each other stays closed are named', () =
   ]);
 });
 
-test('members that are asked before a new leader is known are not cut off', () => {
+test('members polled before a new leader is known are not reported as partitioned', () => {
   const blind = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
   const view = viewAfter(30, (at) => (at < 30 ? { a: blind, b: blind, c: blind } : { a: blind, b: blind }));
   expect(partitionsIn(view)).toEqual([]);

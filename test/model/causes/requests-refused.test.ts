@@ -50,7 +50,7 @@ describe('rejected writes', () => {
     expect(assessCluster(view).exitCode).toBe(0);
   });
 
-  test('may lack a user only where the cluster has users, and have too many operations only in a transaction', () => {
+  test('suggest a missing user only if users exist, and too many operations only for a transaction', () => {
     const said = (revision: number) =>
       checked((at) => ({ ...callsPage('Put', 'InvalidArgument', 7 * at), ...users(revision) })).causes[0]?.headline;
     expect([said(1), said(5)]).toEqual([

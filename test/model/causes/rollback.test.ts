@@ -41,7 +41,7 @@ test('detects a rollback across an outage, and with new ids at the same addresse
   );
 });
 
-test('a forced cluster is seen also when its member list comes a sample after its first answer', () => {
+test('detects a forced new cluster even if its member list arrives one sample late', () => {
   const a = (at: number) => over(2, holding(at, 203, 171, 170));
   const samples = [
     ...well,
@@ -52,25 +52,25 @@ test('a forced cluster is seen also when its member list comes a sample after it
 });
 
 describe('no rollback is reported', () => {
-  test('where another cluster answers, of other hosts', () => {
+  test('when another cluster on different hosts responds', () => {
     const plan = holding(10, 4, 1, 0);
     const d = { ...plan, status: { ...plan.status, leaderId: idOf('d') } };
     expect(isTold([...well, sampleOf({ seconds: 10, clusterId: '5', members: { d } })])).toBe(false);
   });
-  test('where a follower that is behind answers alone', () => {
+  test('when only a lagging follower responds', () => {
     expect(isTold([...well, threeAt(10, { a: 'down', b: holding(10, 100, 71, 70), c: 'down' })])).toBe(false);
   });
-  test('where a leader has not applied all that it has', () => {
+  test('when the leader has unapplied entries', () => {
     const status = { raftIndex: 205n, appliedIndex: 150n, revision: 121n };
     expect(isTold([...well, threeAt(10, { a: { status }, b: 'down', c: 'down' })])).toBe(false);
   });
-  test('where a leader that was cut off is the only one that answers', () => {
+  test('when only a partitioned leader responds', () => {
     const ahead = holding(10, 300, 271, 270);
     const b = { ...ahead, status: { ...ahead.status, leaderId: idOf('b'), term: 99n } };
     const a = holding(10, 200, 171, 170);
     expect(isTold([...well, threeAt(10, { a, b, c: b }), threeAt(12, { a, b: 'down', c: 'down' })])).toBe(false);
   });
-  test('where two members are removed between two samples', () => {
+  test('when two members are removed between samples', () => {
     const before = samplesUntil(
       8,
       all((at) => over(1, holding(at, 200, 171, 170))),
@@ -79,7 +79,7 @@ describe('no rollback is reported', () => {
       false,
     );
   });
-  test('where a benchmark deletes what it has written', () => {
+  test('when a benchmark deletes its own keys', () => {
     const keys = (at: number) => (at > 4 && at < 12 ? 50_000 : 170);
     expect(
       isTold(

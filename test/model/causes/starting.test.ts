@@ -44,7 +44,7 @@ describe('an unresponsive member', () => {
     expect(said(samplesUntil(20, (at) => ({ c: neverLed(at) })))).toEqual(['c is waiting for its peers.']);
   });
 
-  test('is information in an ordinary start, and critical when that lasts', () => {
+  test('is info during a normal start, and critical if it persists', () => {
     expect(said(restarted(24, { c: waitingPort('c') }))).toEqual([]);
     expect(said(restarted(32, { c: waitingPort('c') }))).toEqual(['c is waiting for its peers.']);
   });
@@ -56,13 +56,13 @@ describe('an unresponsive member', () => {
 });
 
 describe('without a member list', () => {
-  test('the one that is back is named, and the others are to be started', () => {
+  test('names the member that is back and advises starting the others', () => {
     const diagnosis = getDiagnosis(viewOf(unlisted({ a: waitingPort('a'), b: 'refused', c: 'refused' })));
     expect(diagnosis).toMatchObject({ headline: 'a:2379 is waiting for its peers.', others: [] });
     expect(diagnosis.do[0]).toBe('Start etcd on b:2379 and c:2379 with their existing data directories');
   });
 
-  test('no response alone is ambiguous', () => {
+  test('a lack of response is ambiguous by itself', () => {
     expect(getDiagnosis(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
   });
 

@@ -31,7 +31,7 @@ const wordsOf = (view: ClusterView) =>
 
 describe('reverting to an earlier release', () => {
   const half = running(() => ['3.6.14/3.5.0', '3.5.16', '3.6.14/3.5.0']);
-  test('is called a downgrade, with no advice to upgrade', () => {
+  test('is reported as a downgrade, with no advice to upgrade', () => {
     const view = viewAfter(10, half);
     expect(toldOf(view)).toEqual({ findings: ['info version-skew'], causes: ['info downgrade-in-progress'] });
     expect(view.causes[0]?.headline).toBe('Downgrade in progress: a and c still run 3.6.14.');

@@ -88,7 +88,7 @@ test('names no writer when many write equally', () => {
   expect(causeWith('runaway-writer', many)[0]?.headline).toMatch(/^The write rate is \d+\/s, up from /);
 });
 
-test('writers of keys outside Kubernetes are not looked for with kubectl', () => {
+test('does not suggest kubectl to find writers of non-Kubernetes keys', () => {
   const [cause] = causeWith('runaway-writer', [{ resource: '/service/postgres/', writer: 'patroni', puts: 1600 }]);
   expect(cause?.do).toEqual(['Stop or throttle patroni']);
 });

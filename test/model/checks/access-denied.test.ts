@@ -55,7 +55,7 @@ describe('when etcd restricts Status to the root role', () => {
     expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
   });
 
-  test('a member that is down is still called down', () => {
+  test('a down member is still reported as down', () => {
     const view = viewAfter(30, () => ({ a: denied, b: denied, c: 'down' }));
     expect(severeOf(view)).toEqual(['member-down c', 'access-denied cluster']);
     expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'UNKNOWN' }, others: [{ headline: 'c is down.' }] });

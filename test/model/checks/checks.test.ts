@@ -90,7 +90,7 @@ describe('members', () => {
     const { members } = createMonitor({ windowSeconds: 60 }).push(alone);
     expect(members.map(({ health }) => health)).toEqual(['ok', 'ok', 'ok']);
   });
-  test('a learner that is down is a warning, one that never started is told apart', () => {
+  test('a down learner is a warning, distinct from one that never started', () => {
     expect(said('member-down', [threeAt(0, { d: { learner: true, status: false, page: false } })])).toMatchObject([
       { severity: 'warning' },
     ]);
@@ -98,7 +98,7 @@ describe('members', () => {
     expect(said('member-down', [threeAt(0, { d: fresh })])).toEqual([]);
     expect(said('member-unstarted', [threeAt(0, { d: fresh })])).toMatchObject([{ severity: 'warning' }]);
   });
-  test('restarted, for five minutes, with its versions', () => {
+  test('a restart is reported for five minutes, with its versions', () => {
     const restarted = (seconds: number) =>
       seconds < 10
         ? {}
@@ -117,7 +117,7 @@ describe('members', () => {
     ]);
     expect(said('member-restarted', run(170, restarted))).toEqual([]);
   });
-  test('without metrics: normal from the start, a warning when there were some', () => {
+  test('missing metrics are a warning only if they were available before', () => {
     const none = { c: { page: false } } as const;
     expect(
       said(
@@ -187,7 +187,7 @@ describe('progress', () => {
 });
 
 describe('the database', () => {
-  test('fragmentation needs size and share', () => {
+  test('fragmentation must exceed both a size and a ratio', () => {
     const at = (dbSizeBytes: number, dbInUseBytes: number, thresholds?: Thresholds) =>
       said('fragmentation', [threeAt(0, { c: { status: { dbSizeBytes, dbInUseBytes } } })], thresholds);
     expect(at(1e9, 3e8)).toMatchObject([

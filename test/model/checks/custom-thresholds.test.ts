@@ -53,7 +53,7 @@ describe('a metric threshold', () => {
     expect(events.map(({ text }) => text)).toContain('watchers is back to normal after at least 10s (max 120)');
   });
 
-  test('that cannot be measured has not passed', () => {
+  test('does not pass if it cannot be measured', () => {
     const { unmeasured = [] } = viewOf(
       onB(4, () => watchers(1)),
       limits('watchers: { warning: 50 }'),
@@ -88,7 +88,7 @@ describe('a configured threshold', () => {
     expect([usual?.severity, usual?.isCustomThreshold]).toEqual(['critical', undefined]);
   });
 
-  test('on writes does not say that etcd is not made for them', () => {
+  test("on writes does not claim that the load exceeds etcd's design limits", () => {
     const samples = every(2, 20, (at) => {
       const page = pageAfter(at, { etcd_server_proposals_committed_total: 1000 + 15 * at });
       return { a: { page }, b: { page }, c: { page } };
@@ -145,7 +145,7 @@ describe('for:', () => {
     expect((told?.at ?? 0) - (caused?.at ?? 0)).toBe(60_000);
   });
 
-  test('on member-down does not hold back a lost quorum', async () => {
+  test('on member-down does not delay a quorum loss alert', async () => {
     const samples = every(2, 60, (at) =>
       at < 20 ? {} : { a: 'down', c: 'down', b: { status: { leaderId: undefined }, page: false } },
     );
@@ -197,7 +197,7 @@ thresholds:
     expect(view.members.map(({ health, level }) => `${health} ${level}`)).toEqual(['ok ok', 'WARN critical', 'ok ok']);
   });
 
-  test('has the last columns of CSV', () => {
+  test('appears in the last CSV columns', () => {
     expect(formatCsv(view, { failOn: 'critical' }).split('\n')[0]).toMatch(/,streams,calls,missing,failed,pause$/);
   });
 });

@@ -50,7 +50,7 @@ test.each([
   ['3.2.10', 'warning', 'defragmentation can corrupt'],
   ['3.3.9', 'warning', 'defragmentation can corrupt'],
   ['3.3.27', 'warning', 'not recommended for production'],
-])('%s raises an alarm, and is not said to have had support until 2026', (version, severity, words) => {
+])('%s raises an alarm and is not reported as supported until 2026', (version, severity, words) => {
   const found = findAdvisories(version, [version]);
   expect(found[0]?.severity).toBe(severity);
   expect(found.map(({ text }) => text).join()).toContain(words);
@@ -89,7 +89,7 @@ test.each([
   expect(texts.some((one) => one.includes(text))).toBe(expected);
 });
 
-test('an alarm is raised for a condition only where it is known to be met', () => {
+test('a conditional bug raises an alarm only if its condition is known to hold', () => {
   const losesWrites = (version: string, single: boolean | undefined) =>
     findAdvisories(version, [version], () => ({ single })).some(({ text }) => text.includes('acknowledged writes'));
   for (const version of ['3.4.20', '3.5.4']) {
@@ -100,7 +100,7 @@ test('an alarm is raised for a condition only where it is known to be met', () =
   expect([losesWrites('3.4.21', true), losesWrites('3.5.5', true)]).toEqual([false, false]);
 });
 
-test('releases that distributions ship raise no alarm, whatever the cluster is', () => {
+test('releases that distributions ship raise no alarm on any cluster', () => {
   const all = Object.fromEntries(conditionNames.map((one) => [one, true])) as Record<ClusterCondition, boolean>;
   for (const version of everyRelease) {
     const isGood = compareVersions(version, version < '3.5' ? '3.4.22' : '3.5.6') >= 0;

@@ -40,7 +40,7 @@ test('a critical threshold can use a five-minute window, as in the Go etcdoc', (
   ]);
 });
 
-test('leadership that has settled is information, sooner after quick changes than after slow ones', () => {
+test('settled leadership drops to info, sooner after rapid changes than after slow ones', () => {
   expect(changes(110, [10, 20, 30, 40, 50])).toMatchObject([
     { severity: 'info', text: '5 leader changes in 15 min, none for 1m00s' },
   ]);

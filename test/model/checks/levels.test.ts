@@ -81,7 +81,7 @@ describe('gRPC', () => {
     }));
   const put = (code: string) => `grpc_code="${code}",grpc_method="Put",grpc_type="unary"`;
   const watch = (code: string) => `grpc_code="${code}",grpc_method="Watch",grpc_type="bidi_stream"`;
-  test('one percent that fails, five percent', () => {
+  test('failure rates of one and five percent', () => {
     expect(findingsBy('grpc-failed', calls({ [put('OK')]: 20, [put('Unavailable')]: 0.5 }))).toMatchObject([
       { severity: 'warning', text: 'gRPC failed 2% > 1%' },
     ]);
@@ -90,13 +90,13 @@ describe('gRPC', () => {
     ]);
     expect(findingsBy('grpc-failed', calls({ [put('OK')]: 20, [put('InvalidArgument')]: 5 }))).toEqual([]);
   });
-  test('watches that end are no failures, whatever their code', () =>
+  test('closed watches are not failures, regardless of status code', () =>
     expect(
       findingsBy('grpc-failed', calls({ [put('OK')]: 1, [watch('Canceled')]: 9, [watch('Unavailable')]: 9 })),
     ).toEqual([]));
   test('ignores a few failures at low call volume', () =>
     expect(findingsBy('grpc-failed', calls({ [put('OK')]: 0.1, [put('Unavailable')]: 0.05 }))).toEqual([]));
-  test('slow calls, where the server shows them', () => {
+  test('slow calls, if the server exposes them', () => {
     const slow = (method: string) =>
       every(2, 60, (at) => ({
         c: {

@@ -6,7 +6,7 @@ const more = (names: string): Record<string, MemberPlan> =>
   Object.fromEntries([...names].map((name) => [name, { page: pageAfter(0) }]));
 
 describe('the number of voters', () => {
-  test('even is information, as every change of a member passes through it; two is a warning', () => {
+  test('an even count is info, since every membership change passes through it; two is a warning', () => {
     expect(findingsBy('even-members', [threeAt(0, more('d'))])).toMatchObject([
       { severity: 'info', text: '4 voters tolerate no more failures than 3' },
     ]);
@@ -37,7 +37,7 @@ describe('client URLs without TLS', () => {
     const members = sample.members.map((member) => ({ ...member, endpoint: member.clientUrls[0] ?? '' }));
     return findingsBy('client-url-without-tls', [{ ...sample, members }]);
   };
-  test('are a finding where other members have it', () => {
+  test('are a finding if other members use TLS', () => {
     expect(advertised([tls], [plain], [tls])).toMatchObject([
       { severity: 'warning', subjectName: 'b', text: expect.stringContaining(`advertises ${plain} although the`) },
     ]);
@@ -68,7 +68,7 @@ describe('split-view', () => {
         every(5, 5, () => ({ b: sees(undefined, 7n) })),
       ),
     ).toMatchObject([{ severity: 'warning', text: 'a, c see leader a at term 2; b see no leader' }]));
-  test('an election that members see a moment apart is silent', () => {
+  test('ignores an election that members observe at slightly different times', () => {
     const election = (at: number) =>
       at < 6 ? {} : at === 6 ? { b: sees('b', 3n) } : { a: sees('b', 3n), b: sees('b', 3n), c: sees('b', 3n) };
     for (const end of [4, 6, 8, 10, 12]) expect(findingsBy('split-view', every(2, end, election))).toEqual([]);
@@ -80,7 +80,7 @@ describe('split-view', () => {
         every(2, 8, (at) => ({ c: sees(undefined, BigInt(at + 3)) })),
       ),
     ).toHaveLength(1));
-  test('members that know different members', () => {
+  test('members with different member lists', () => {
     const known = (count: number) => ({
       page: pageAfter(
         0,
@@ -94,7 +94,7 @@ describe('split-view', () => {
       ),
     ).toMatchObject([{ severity: 'warning', text: 'a, b know 3 members; c know 4 members' }]);
   });
-  test('says that it needs two members and two samples', () => {
+  test('reports that it needs two members and two samples', () => {
     expect(unmeasuredBy('split-view', [threeAt(0)])).toMatchObject([{ text: 'needs a second sample' }]);
     expect(
       unmeasuredBy(
@@ -156,7 +156,7 @@ describe('learners', () => {
       ),
     ).toMatchObject([{ text: 'needs 10s more history' }]);
   });
-  test('one that catches up is only information, and so is one that has, unless nobody promotes it for minutes', () => {
+  test('catching up or caught up is info, unless left unpromoted for minutes', () => {
     const severityOf = (seconds: number, index: (seconds: number) => number) => {
       expect(findingsBy('learner-stuck', every(10, seconds, at(index)))).toEqual([]);
       return findingsBy('learner', every(10, seconds, at(index))).map(({ severity }) => severity);

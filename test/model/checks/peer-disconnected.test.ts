@@ -11,7 +11,7 @@ const failures = (to: string, count: number): Page => ({
 });
 
 describe('peer-disconnected', () => {
-  test('a listed member that answers us but not its peer', () =>
+  test('a listed member that responds to etcdoc but not to its peer', () =>
     expect(
       findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 0, c: 1 })) } })]),
     ).toMatchObject([{ severity: 'warning', subjectName: 'a', text: 'no connection to b' }]));
@@ -19,7 +19,7 @@ describe('peer-disconnected', () => {
     expect(
       findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 1, c: 0 })) }, c: 'down' })]),
     ).toMatchObject([{ severity: 'info', text: 'no connection to c, which etcdoc cannot reach either' }]));
-  test('a member that is back has some seconds to connect', () => {
+  test('a recovered member gets a few seconds to reconnect', () => {
     const back = (at: number) => ({
       a: { page: pageAfter(at, active({ b: at < 10 ? 1 : 0, c: 1 })) },
       b: at >= 10 && at < 20 ? ('down' as const) : { page: pageAfter(at, active({ a: at < 10 ? 1 : 0, c: 1 })) },
@@ -31,11 +31,11 @@ describe('peer-disconnected', () => {
       { severity: 'warning', subjectName: 'b', text: 'no connection to a' },
     ]);
   });
-  test('the series that a removed member left behind is silent', () =>
+  test("ignores a removed member's stale series", () =>
     expect(
       findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 1, c: 1, z: 0 })) } })]),
     ).toEqual([]));
-  test('sends that fail, again and again', () => {
+  test('repeated send failures', () => {
     const failing = (rate: number) => (at: number) => ({
       a: { page: pageAfter(at, { ...active({ b: 1, c: 1 }), ...failures('b', Math.floor(at * rate)) }) },
     });
@@ -50,7 +50,7 @@ describe('peer-disconnected', () => {
     // Two in a minute are lost messages, not a broken link.
     expect(findingsBy('peer-disconnected', every(2, 60, failing(0.035)))).toEqual([]);
   });
-  test('the failures that a restart of the peer leaves behind are silent', () => {
+  test('ignores failures caused by a peer restart', () => {
     const restart = (at: number) => ({
       a: { page: pageAfter(at, { ...active({ b: 1, c: 1 }), ...failures('b', at < 20 ? 0 : 40) }) },
       ...(at >= 20 && at < 30 ? { b: 'down' as const } : {}),

@@ -187,7 +187,7 @@ describe('known real-world false positives do not fire', () => {
     expect(findings(started).map(({ check }) => check)).toContain('no-leader');
     expect(findings(started, 2)).toEqual([]);
   });
-  test('a member that hung and answers again has failed its calls of that time', () => {
+  test('calls that failed while a now-recovered member was hung', () => {
     const calls = (failed: number) => ({
       'grpc_server_handled_total{grpc_code="OK",grpc_type="unary"}': 1000 + failed,
       'grpc_server_handled_total{grpc_code="Unavailable",grpc_type="unary"}': failed,

@@ -31,7 +31,7 @@ test('API-only checks do not pass when only metrics are available', () => {
   expect(blindWith({ page: false })).toEqual([]);
 });
 
-test('a check whose manual names one metric alone shows its values', () => {
+test("a check documented with a single metric shows that metric's values", () => {
   const alone = checks.filter(({ inputs }) => Object.hasOwn(metricRegistry, inputs));
   expect(alone.length).toBeGreaterThan(10);
   for (const { metric, inputs } of alone) expect(metric).toBe(inputs);

@@ -10,7 +10,7 @@ describe('growth-forecast', () => {
     c: { status: { dbSizeBytes: bytes(at), dbInUseBytes: bytes(at) }, page: pageAfter(at) },
   });
   const growing = (perSecond: number, from = 600 * mib) => holding((at) => from + perSecond * at);
-  test('full in hours, with the range that the slope leaves', () => {
+  test("forecasts hours until full, with a range from the slope's uncertainty", () => {
     const [finding] = findingsBy('growth-forecast', every(10, 1200, growing(mib / 8)));
     expect(finding).toMatchObject({ severity: 'warning', subjectName: 'c' });
     expect(finding?.text).toMatch(/^database full in 2h53m \(2h\d\dm to 2h5\dm\) at 7\.5M\/min; quota 2\.0G$/);
@@ -35,7 +35,7 @@ describe('growth-forecast', () => {
     });
     expect(findingsBy('growth-forecast', every(10, 700, free))).toEqual([]);
   });
-  test('a burst that is over is no trend, however much it tilts the line', () => {
+  test('a finished burst is not a trend, however much it skews the fit', () => {
     const burst = (at: number) => (600 + 3 * Math.min(180, Math.max(0, at - 300))) * mib;
     expect(findingsBy('growth-forecast', every(10, 1200, holding(burst)))).toEqual([]);
   });
@@ -84,17 +84,17 @@ describe('compaction-stalled', () => {
       };
       return { a: member, b: member, c: member };
     };
-  test('compacted once, and not for longer than a quarter of an hour', () => {
+  test('last compacted over 15 minutes ago', () => {
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200)))).toMatchObject([
       { severity: 'warning', subject: 'cluster', text: 'no compaction for 20m10s, 50k revisions retained' },
     ]);
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(400)))).toEqual([]);
   });
-  test('never since the start an hour ago, while writes come in', () =>
+  test('never compacted in an hour of uptime with writes', () =>
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(-1)))).toMatchObject([
       { text: 'no compaction since startup 1h00m ago, 100k revisions retained' },
     ]));
-  test('never, by a 3.4 that knows no time of it', () => {
+  test('never compacted on 3.4, which reports no compaction time', () => {
     const old = (at: number) => {
       const status = { revision: BigInt(100_000 + at * 10) };
       const member: MemberPlan = { status, page: pageAfter(at, { etcd_debugging_mvcc_compact_revision: -1 }) };
@@ -104,7 +104,7 @@ describe('compaction-stalled', () => {
       { text: 'no compaction since startup 1h00m ago, 100k revisions retained' },
     ]);
   });
-  test('critical where the configuration says so', () => {
+  test('is critical if configured', () => {
     const bounds = { checks: { 'compaction-stalled': { critical: 1000 } } };
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200)), bounds)).toMatchObject([
       { severity: 'critical', threshold: 1000 },
@@ -149,7 +149,7 @@ describe('certificates', () => {
       { severity: 'critical', text: 'serving certificate expired 2d00h ago (2026-11-19)' },
     ]);
   });
-  test('files: the client pair and what discovery found', () =>
+  test('checks the client key pair and discovered files', () =>
     expect(
       findingsBy('cert-expiry', [
         threeAt(0, {}, { certificates: [{ what: 'client certificate /pki/c.crt', notAfter: beginning + 5 * day }] }),
@@ -163,7 +163,7 @@ describe('clock-skew', () => {
     const clock = (offset: number) => ({ page: pageAfter(at), clock: { offsetSeconds: offset, errorSeconds: error } });
     return { a: clock(0.1), b: clock(-0.1), c: clock(c) };
   };
-  test('a clock that is surely more than a second off, and only that one', () => {
+  test('reports only a clock that is definitely more than a second off', () => {
     expect(findingsBy('clock-skew', [threeAt(0, clocks(5, 0.55)(0))])).toMatchObject([
       {
         severity: 'warning',
@@ -216,7 +216,7 @@ describe('version-advisory', () => {
     for (const good of ['3.4.22', '3.4.23', '3.5.6', '3.5.16', '3.6.0', '3.7.1'])
       expect(findingsBy('version-advisory', runs(good, good, good))).toEqual([]);
   });
-  test('3.5 before 3.5.26 is bad only beside 3.6', () => {
+  test('3.5 before 3.5.26 is flagged only when mixed with 3.6', () => {
     expect(findAdvisories('3.5.25', ['3.5.25'])).toEqual([]);
     expect(findAdvisories('3.5.25', ['3.5.25', '3.6.1'])).toHaveLength(1);
     expect(findAdvisories('3.5.19', ['3.5.19', '3.6.1'])).toHaveLength(2);

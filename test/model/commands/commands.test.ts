@@ -41,7 +41,7 @@ describe('a command', () => {
     expect(etcdoc('diagnose network').command).toBe(`${at} ${files} ETCDCTL_USER=root etcdoc diagnose network`);
   });
 
-  test('of etcdoc finds again what discovery found', () => {
+  test('for etcdoc reproduces the discovery result', () => {
     expect(createCommands('rke2', pki).etcdoc('diagnose network')).toMatchObject({
       command: 'etcdoc diagnose network',
     });
@@ -64,7 +64,7 @@ describe('a command', () => {
     expect(createCommands('rke2').moveLeader(hostile).command).toBe("etcdoc move-leader 'x; reboot'");
   });
 
-  test('never takes a metrics page for an endpoint: etcdctl is called on the host of the page', () => {
+  test("never uses a metrics URL as an endpoint, and runs etcdctl on that URL's host", () => {
     const page = member('8e9e05c5', 'http://10.0.0.11:2381/metrics');
     const textOf = (of: MemberView, members: readonly MemberView[] = []) =>
       formatStep(createCommands(undefined, {}, { members }).etcdctl(of, 'alarm disarm'));
@@ -107,7 +107,7 @@ describe('manual steps', () => {
     );
   });
 
-  test('the directories are those that discovery has read', () => {
+  test('use the discovered directories', () => {
     const minikube = createCommands('minikube', { ca: '/var/lib/minikube/certs/etcd/ca.crt' }).etcdctl(
       one,
       'member list',
@@ -134,7 +134,7 @@ describe('the exports for short commands', () => {
     for (const id of ['kubeadm', 'openshift', 'talos'] as const) expect(createCommands(id).exports).toBeUndefined();
   });
 
-  test('find the cluster by another member when the one that was given is down', () => {
+  test('use another member if the configured one is down', () => {
     const [first, ...others] = voters;
     if (first === undefined) throw new Error('no voter');
     const down = { ...first, access: 'down' } as MemberView;

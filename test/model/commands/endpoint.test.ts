@@ -10,7 +10,7 @@ test.each([
   ['http://[fd00::2]', '2379'],
   ['https://cp-1', '2379'],
   [undefined, '2379'],
-])('a command names the port of %s', (url, port) => {
+])('a command uses the port of %s', (url, port) => {
   expect(parseUrlPort(url, 2379)).toBe(port);
 });
 
@@ -18,7 +18,7 @@ test.each([
   ['https://10.0.0.11:2380', '10.0.0.11'],
   ['https://[fd00::2]:2380', 'fd00::2'],
   ['https://cp-1', 'cp-1'],
-])('a command names the host of %s as ping takes it', (url, host) => {
+])('a command formats the host of %s for ping', (url, host) => {
   const [member] = viewOf([threeAt(0)]).members.filter(({ label }) => label === 'c');
   if (!member) throw new Error('no member c');
   expect(getPeerHost({ ...member, sample: { ...member.sample, peerUrls: [url] } })).toBe(host);
@@ -27,7 +27,7 @@ test.each([
 test.each([
   ['http://10.0.0.13:2381/metrics', '10.0.0.13'],
   ['', 'HOST'],
-])('without a peer URL the host is that of %j, and never the name or the id', (endpoint, host) => {
+])('without a peer URL, takes the host from %j, never from the member name or id', (endpoint, host) => {
   const [member = expect.fail()] = viewOf([threeAt(0)]).members;
   const sample = { ...member.sample, endpoint, peerUrls: [], clientUrls: [] };
   expect(getPeerHost({ ...member, label: '333cde09', sample })).toBe(host);

@@ -14,7 +14,7 @@ const podLogs = '/var/log/pods/kube-system_etcd-';
 const staticPods = { paths: `/etc/kubernetes/ ${podLogs}` };
 const service = { programs: 'etcdctl', units: 'etcd' };
 
-/** ★ What the hosts of etcd have, by the documentation and the source of each distribution, beside what every Linux has. */
+/** What the hosts of etcd have, by the documentation and the source of each distribution, beside what every Linux has. */
 const nodes: Readonly<Record<DistributionId, Node>> = {
   rke2: {
     programs: 'rke2 rke2-killall.sh kubectl',
@@ -85,7 +85,7 @@ const isCommand = (step: Step): step is CommandStep => typeof step === 'object';
 const commandsOn = (id: DistributionId | undefined) =>
   (printed.get(id) ?? []).flatMap(({ steps }) => steps.filter(isCommand));
 
-test('every step of every cause, for every distribution, can be read in a table', async () => {
+test('every step for every cause and distribution is listed in a table', async () => {
   const table = causeIds.flatMap((id) => {
     const places = new Map<string, string[]>();
     for (const [distribution = 'unknown', causes] of printed)
@@ -97,7 +97,7 @@ test('every step of every cause, for every distribution, can be read in a table'
   await expect(table.join('\n')).toMatchFileSnapshot('../../goldens/steps.txt');
 });
 
-test.each(ids)('no command for %s names a program, a unit or a path that its hosts do not have', (id) => {
+test.each(ids)('commands for %s use only programs, units and paths that exist on its hosts', (id) => {
   const { programs: own, units = '', paths = '' } = nodes[id];
   const isKnown = (program: string) =>
     own.split(' ').includes(program) || (programs[program] !== undefined && !belongsToDistribution.has(program));

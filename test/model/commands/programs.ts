@@ -4,7 +4,7 @@ type Followed = 'run' | 'run where it is installed' | { readonly onlyRead: strin
 const noHost = { onlyRead: 'shows what no test machine has: etcd as a service, a slow disk, another host' };
 const noKubernetes = { onlyRead: 'needs a Kubernetes of this distribution' };
 
-/** ★ Every program that a step can call. test/real/printed-commands.slow.test.ts goes by it. */
+/** Every program that a step can call. test/real/printed-commands.slow.test.ts goes by it. */
 export const programs: Readonly<Record<string, Followed>> = {
   chronyc: noHost,
   crictl: noHost,

@@ -82,13 +82,13 @@ table('formatPerSecond', formatPerSecond, [
   [0, '0/s'],
 ]);
 
-test('integers are grouped whatever their size', () => {
+test('groups the digits of integers of any size', () => {
   expect(formatInteger(8_412_771n)).toBe('8,412,771');
   expect(formatInteger(18_446_744_073_709_551_615n)).toBe('18,446,744,073,709,551,615');
   expect(formatInteger(12)).toBe('12');
 });
 
-test('a value is written in its unit', () => {
+test('formats a value with its unit', () => {
   expect(formatValue(0.031, 'cores')).toBe('0.03');
   expect(formatValue(1024 * 1024, 'bytesPerSecond')).toBe('1.0M/s');
   expect(formatValue(212, 'entries')).toBe('212');

@@ -21,7 +21,7 @@ describe('a version change implies a restart', () => {
   });
   test('for a downgrade too', () =>
     expect(runs([told('3.6.1', young), told('3.5.16', young)])).toEqual(['0 3.6.1', '1 3.5.16']));
-  test('counts once, also where the page that shows the restart comes a sample later', () => {
+  test('counts once, even if the metrics show the restart a sample later', () => {
     const before = pageAfter(100);
     const after = pageAfter(1, { process_start_time_seconds: beginning / 1000 + 1 });
     expect(runs([told('3.5.16', before), told('3.6.1', after), told('3.6.1', after)])).toHaveLength(2);

@@ -11,7 +11,7 @@ describe('history', () => {
     expect(history.sampleNumberAt(beginning)).toBe(-1);
   });
 
-  test('numbers samples as they come and keeps numbers when the oldest go', () => {
+  test('numbers samples in order and keeps the numbers after eviction', () => {
     const history = createHistory(30);
     for (let i = 0; i < 2000; i++) expect(history.push(threeAt(i * 2)).sampleNumber).toBe(i);
     expect([history.oldest, history.newest]).toEqual([1990, 1999]);
@@ -21,7 +21,7 @@ describe('history', () => {
     expect(history.sampleNumberAt(beginning)).toBe(1990);
   });
 
-  test('holds an hour of seven members at two seconds, and no more', () => {
+  test('retains at most an hour of seven members at a two-second interval', () => {
     const names = [...'abcdefg'].map((name) => [name, {}] as const);
     const seven = sampleOf({ seconds: 0, members: Object.fromEntries(names) });
     const history = createHistory();
@@ -29,7 +29,7 @@ describe('history', () => {
     expect(history.newest - history.oldest + 1).toBe(1_800);
   });
 
-  test('keeps the newest sample even when it alone is beyond the bound', () => {
+  test('keeps the newest sample even if it alone exceeds the limit', () => {
     const history = createHistory(1);
     for (let i = 0; i < 5; i++) history.push(threeAt(i * 2));
     expect([history.oldest, history.newest]).toEqual([4, 4]);
@@ -53,7 +53,7 @@ describe('history', () => {
     expect(held).toBeLessThanOrEqual(20);
   });
 
-  test('counts pages whose series change each time with their series', () => {
+  test('includes series in the size of pages whose series keep changing', () => {
     const history = createHistory(undefined, 1_000_000);
     for (let i = 0; i < 100; i++) {
       const page = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`etcd_a{b="${i}-${index}"}`, 1]));
@@ -71,7 +71,7 @@ describe('history', () => {
     expect(history.sampleNumberAt(beginning + 1e9)).toBe(9);
   });
 
-  test('finds times on both sides of a clock set back', () => {
+  test('finds times before and after a backward clock jump', () => {
     const history = createHistory();
     for (let i = 0; i < 5; i++) history.push(threeAt(i * 2));
     for (let i = 5; i < 10; i++) history.push(threeAt(i * 2, {}, { wallOff: -3600 }));
@@ -91,7 +91,7 @@ describe('history', () => {
   });
 });
 
-describe('breaksBetween', () => {
+describe('isGapBetween', () => {
   const after = (seconds: number, wallOff = 0, interval = 2) =>
     isGapBetween(threeAt(100, {}, { interval }), threeAt(100 + seconds, {}, { wallOff, interval }));
 

@@ -7,8 +7,8 @@ const pair = (from: Page, to: Page, restarted = false) => ({ from: setOf(from), 
 
 describe('computeIncrease', () => {
   test('is the difference', () => expect(computeIncrease(pair({ x: 5 }, { x: 12 }), 'x')).toBe(7));
-  test('is the new value after a fall', () => expect(computeIncrease(pair({ x: 500 }, { x: 12 }), 'x')).toBe(12));
-  test('is the new value after a restart, though it outgrew the old', () =>
+  test('is the new value after a decrease', () => expect(computeIncrease(pair({ x: 500 }, { x: 12 }), 'x')).toBe(12));
+  test('is the new value after a restart, even if it exceeds the old one', () =>
     expect(computeIncrease(pair({ x: 5 }, { x: 12 }, true), 'x')).toBe(12));
   test('is undefined without the family on either page', () => {
     expect(computeIncrease(pair({ y: 1 }, { x: 12 }), 'x')).toBeUndefined();
@@ -18,7 +18,7 @@ describe('computeIncrease', () => {
     expect(computeIncrease(pair({ 'x{m="a"}': 5 }, { 'x{m="a"}': 6, 'x{m="b"}': 3 }), 'x')).toBe(4);
     expect(computeIncrease(pair({ 'x{m="a"}': 5, 'x{m="b"}': 3 }, { 'x{m="a"}': 6 }), 'x')).toBe(1);
   });
-  test('adds up only what matches, 0 where the family has no such series', () => {
+  test('sums only matching series, and is 0 if none match', () => {
     const both = pair({ 'x{c="OK"}': 5, 'x{c="Bad"}': 1 }, { 'x{c="OK"}': 9, 'x{c="Bad"}': 2 });
     expect(computeIncrease(both, 'x', { c: ['Bad', 'Worse'] })).toBe(1);
     expect(computeIncrease(both, 'x', { c: { not: ['Bad'] } })).toBe(4);
@@ -27,7 +27,7 @@ describe('computeIncrease', () => {
   test('is unknown for a non-numeric value', () =>
     expect(computeIncrease(pair({ x: 5 }, { x: Number.NaN }), 'x')).toBeUndefined());
 
-  test('is never negative and never more than what truly happened, whatever resets', () => {
+  test('is never negative and never exceeds the true increase across resets', () => {
     const steps = fc.array(fc.record({ grows: fc.nat(1000), resets: fc.boolean() }), { minLength: 1, maxLength: 20 });
     fc.assert(
       fc.property(fc.nat(1e6), steps, (start, moves) => {
@@ -48,7 +48,7 @@ describe('computeIncrease', () => {
     );
   });
 
-  test('unannounced resets are undercounted at most, never overcounted', () => {
+  test('may undercount undetected resets, but never overcounts', () => {
     fc.assert(
       fc.property(fc.nat(1e6), fc.nat(1e6), (before, grows) => {
         const grown = computeIncrease(pair({ x: before }, { x: grows }), 'x') ?? Number.NaN;
@@ -58,7 +58,7 @@ describe('computeIncrease', () => {
   });
 });
 
-describe('bucketIncreaseOf', () => {
+describe('computeBucketIncrease', () => {
   const page = (h: Buckets): Page => ({ h });
 
   test('is the observations per bucket', () =>
@@ -81,7 +81,7 @@ describe('bucketIncreaseOf', () => {
     expect(computeBucketIncrease(pair({ x: 1 }, page({ 1: 7, Infinity: 1 })), 'h')).toBeUndefined();
   });
 
-  test('counts one with labels from 0 when it is new, as round trips to a peer are', () => {
+  test('counts a new labeled histogram from 0, such as round trips to a peer', () => {
     const born = pair({ x: 1 }, { 'h{To="x"}': { 1: 3, Infinity: 1 } });
     expect(computeBucketIncrease(born, 'h', { To: 'x' })?.counts).toEqual([3, 1]);
   });

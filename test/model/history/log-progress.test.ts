@@ -52,7 +52,7 @@ describe('a commit stall on the leader', () => {
       ]),
     ).toEqual([no, no, no, no, no, no]);
   });
-  test('lasts until something is committed, also when the clients have given up or the leader is silent', () => {
+  test('lasts until the next commit, even if clients give up or the leader is unresponsive', () => {
     expect(watched([[7, 1], [7, 1], [7, 1], [7, 1], [7, 0], 'down', [7, 0], [8, 0]])).toEqual([
       no,
       no,

@@ -35,13 +35,13 @@ describe('earlier history', () => {
     expect([at(3).earlier(2)?.sampleNumber, last.oldest.sampleNumber]).toEqual([2, 0]);
   });
 
-  test('ends where the oldest were dropped', () => {
+  test('ends at the oldest retained sample', () => {
     const { at, last } = momentsAt([0, 2, 4, 6, 8], 3);
     expect([last.oldest.sampleNumber, last.earlier(1), at(2).previous]).toEqual([2, undefined, undefined]);
     expect(numbersOf(last.past(60))).toEqual([2, 3, 4]);
   });
 
-  test('is found by seconds, both ends included', () => {
+  test('is selected by an inclusive range in seconds', () => {
     const { last } = momentsAt([0, 2, 4, 6, 8]);
     expect([0, 1.9, 2, 5, 8, 60].map((seconds) => last.since(seconds).sampleNumber)).toEqual([4, 4, 3, 2, 0, 0]);
     expect(last.findLast(({ sampleNumber }) => sampleNumber < 3)?.sampleNumber).toBe(2);

@@ -26,7 +26,7 @@ test('an unpacked sample is kept while it is in use, and released afterwards', (
   expect(first.sample).toBeUndefined();
 });
 
-test('a calm cluster reads only a few old samples per poll, however long the history is', () => {
+test('a stable cluster reads only a few old samples per poll, regardless of history length', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const { read } = SampleStore.prototype;
   const touched = new Set();

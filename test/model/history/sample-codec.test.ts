@@ -31,7 +31,7 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-test('any value is unpacked as it was packed, whatever the base', () => {
+test('any value round-trips against any base', () => {
   fc.assert(
     fc.property(value, fc.array(value), (base, values) => {
       const block = packBlock(base, values);

@@ -45,7 +45,7 @@ describe('whether a member is safe to stop', () => {
     expect(assessDrains(fresh).map(({ answer }) => answer)).toEqual(['wait', 'wait', 'yes']);
     expect(reasonsOf(fresh, 'b')).toBe('c started 24s ago (needs 1m00s uptime)');
   });
-  test('shortly after all came back: not yet, and no false count of voters', () => {
+  test('not yet just after all members return, without misreporting the voter count', () => {
     const young = (at: number, seconds: number) => ({
       page: pageAfter(at, { process_start_time_seconds: beginning / 1000 - seconds }),
     });

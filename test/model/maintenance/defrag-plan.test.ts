@@ -26,7 +26,7 @@ describe('the plan', () => {
     ['half in use', sizes(400, 200)],
     ['little in use', sizes(400, 99)],
     ['almost full of data, below the quota', sizes(1600, 1500)],
-  ])('leaves out what is not worth it: %s', (_, member) => {
+  ])('skips members that are not worth defragmenting: %s', (_, member) => {
     const { steps, skipped } = plan({ a: sizes(10, 9), b: member, c: sizes(10, 9) });
     expect(steps).toEqual([]);
     expect(skipped.map(({ because }) => because)).toEqual(Array(3).fill('too little space is unused'));
@@ -41,7 +41,7 @@ describe('the plan', () => {
     expect(warnings).toEqual(['b would free almost nothing. Compact or delete keys first.']);
   });
 
-  test('skips learners and members that do not answer, and warns', () => {
+  test('skips learners and unresponsive members with a warning', () => {
     const { steps, skipped, warnings } = plan({
       a: sizes(500, 120),
       b: sizes(500, 120),
@@ -61,5 +61,5 @@ describe('the plan', () => {
     expect(warnings[0]).toBe('The cluster has no quorum. Do not defragment now.');
   });
 
-  test('of no members is empty', () => expect(plan({})).toMatchObject({ steps: [], skipped: [] }));
+  test('is empty without members', () => expect(plan({})).toMatchObject({ steps: [], skipped: [] }));
 });

@@ -17,7 +17,7 @@ import {
 const findDrain = (view: ClusterView, name: string) =>
   assessDrains(view).find(({ memberId }) => memberId === idOf(name));
 
-describe('the answer for a healthy follower of three, and whether waiting helps', () => {
+describe('the verdict for a healthy follower in a cluster of three, and whether waiting helps', () => {
   test.each<[MemberState, string, boolean]>([
     ['healthy', 'yes', true],
     ['cordoned', 'wait', true],
@@ -96,16 +96,16 @@ test.each<[string, Cluster, string, string]>([
     'd',
     'unknown',
   ],
-])('the answer for %s', (_, cluster, name, answer) => {
+])('the verdict for %s', (_, cluster, name, answer) => {
   expect(findDrain(buildView(cluster), name)?.answer).toBe(answer);
 });
 
-test('there is no yes from stale samples', () => {
+test('does not approve a drain based on stale samples', () => {
   const view = buildView({});
   expect(listDrainable({ ...view, freshness: { ...view.freshness, state: 'stale' } })).toEqual([]);
 });
 
-test('there is no yes until the node of every other voter has been read', () => {
+test("does not approve a drain until every other voter's node has been read", () => {
   const samples = buildSamples({}).map((sample) => ({
     ...sample,
     members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodePending: true } : one)),
@@ -128,7 +128,7 @@ test('the lock outlasts a restart until the member has rejoined and caught up', 
   expect(answerAfterRestart({ appliedIndex: 1n })).toBe('no');
 });
 
-test('the exit code is that of the worst answer', () => {
+test('the exit code reflects the worst verdict', () => {
   const exitCode = (cluster: Cluster) => getDrainExitCode(assessDrains(buildView(cluster)), true);
   expect(exitCode({ c: 'slow' })).toBe(1);
   expect(exitCode({ c: 'noAddress', d: 'learner' })).toBe(3);

@@ -5,7 +5,7 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { watch } from '../watch-recording.ts';
 import { type Course, hourUntil } from './hour.ts';
 
-test('in any order of steps, GO and yes come only while the other voters are up and not cordoned', async () => {
+test('in any step order, GO and drain approval require all other voters up and uncordoned', async () => {
   const second = fc.integer({ min: 4, max: 150 });
   const course = fc.tuple(second, second, second, second).map(
     ([cordoned, down, away, length]): Course => ({

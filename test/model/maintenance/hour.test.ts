@@ -47,7 +47,7 @@ describe('three nodes in turn', () => {
     [1602, calm],
   ])('second %i: %s', (seconds, wanted) => expect(said(views[seconds / 2] ?? expect.fail())).toContain(wanted));
 
-  test.each([false, true])('no alert fires, whether a host refuses or is silent (%s)', async (hangs) => {
+  test.each([false, true])('no alert fires, whether a host refuses connections or times out (%s)', async (hangs) => {
     const { lines } = await watch(hourUntil(760, { ...wholeHour, c: { ...wholeHour.c, hangs } }), 'daemon');
     expect(lines).toEqual([]);
   });
@@ -78,7 +78,7 @@ test('with five members the next is safe to stop at the uncordon, as announced d
   expect(saidAt(140, five)).toContain('GO c is next.');
 });
 
-test('the reboot of the only member gets no GO, and is one line', () => {
+test('rebooting the only member never shows GO and produces one line', () => {
   const alone = (last: number) =>
     viewOf(
       hourUntil(last, { a: { cordoned: 10, down: 20, back: 50, uncordoned: 60 } }).map((sample) => ({
@@ -171,7 +171,7 @@ describe('a first sample at second 50,000', () => {
   ])('%s', (_, hour, wanted) => expect(look(hour)).toMatch(wanted));
 });
 
-test('line 2 does not offer the member that is just back', () => {
+test('line 2 does not suggest the member that just returned', () => {
   const after = (seconds: number) =>
     summarizeSafeToStop(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } }))).text;
   expect(after(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
@@ -207,7 +207,7 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
   expect(lines.filter(({ at }) => clock(at) < '19:08:50')).toEqual([]);
 });
 
-test('there is no yes before the nodes were read; where they cannot be, the yes says so', () => {
+test('drain approval waits until nodes are read, or notes that they are unreadable', () => {
   const answer = (nodePending: boolean) => {
     const unread = { node: undefined, nodeProblem: 'no answer', nodePending };
     const samples = hourUntil(10).map((sample) => ({
@@ -226,7 +226,7 @@ test('there is no yes before the nodes were read; where they cannot be, the yes 
 test.each<[string, Partial<MemberSample>]>([
   ['its node can no longer be read', { node: undefined, nodeProblem: 'no answer' }],
   ['it comes back with a wrong certificate', { statusError: { kind: 'tls', text: 'certificate has expired' } }],
-])('a reboot is no longer as planned, and not done, when %s', (_, change) => {
+])('a reboot counts as neither planned nor complete when %s', (_, change) => {
   const changed = (at: number, one: MemberSample) =>
     at >= wallAt(50) && one.name === 'b' ? { ...one, ...change } : one;
   const view = viewOf(
@@ -245,7 +245,7 @@ test('the leader is not moved to a node that is cordoned', () => {
   expect(pickSuccessor(viewOf(hourUntil(20)))?.label).toBe('c');
 });
 
-test('the first samples say that they are still checking, not that the cluster is idle', () => {
+test('the first samples report a check in progress, not an idle cluster', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const answers = [0, 2, 4, 6].map((seconds) => {
     const idle = { status: { raftIndex: 100n, appliedIndex: 100n, revision: 50n }, page: pageAfter(0) };

@@ -33,7 +33,7 @@ test.each([
   ],
   [legacy, /restarted \(for 20m00s at most\)$/, 'etcdoc drain-ready b --release'],
   [{ ...defrag, isPermanent: true }, /etcdoc\/reservation never expires/, 'etcdctl del etcdoc/reservation'],
-])('a lock is described with its holder, its end and how to release it: %#', (lock, reason, release) => {
+])("describes a lock's holder, expiry and how to release it: %#", (lock, reason, release) => {
   const described = describeLock(lock, view);
   expect(described.reason).toMatch(reason);
   expect(formatStep(described.release)).toContain(release);
@@ -48,14 +48,14 @@ test('a lock blocks every member except the one that it is for', () => {
 test.each([
   ['denied', false],
   ['unreadable', true],
-] as const)('there is no yes while the lock is %s', (lockProblem, isTransient) => {
+] as const)('does not approve a drain while the lock is %s', (lockProblem, isTransient) => {
   expect(assessDrains({ ...view, lockProblem })).toMatchObject(
     view.members.map(() => ({ answer: 'unknown', isTransient })),
   );
 });
 
-describe('a lock is spent', () => {
-  test.each([0, 600, -600])('only by a restart after the yes, with a clock offset of %i s', (offset) => {
+describe('a lock becomes obsolete', () => {
+  test.each([0, 600, -600])('only through a restart after the approval, with a clock offset of %i s', (offset) => {
     const before = viewWithStart(4, offset);
     for (const lock of [legacy, prepare(before)]) {
       expect(isLockObsolete(lock, before)).toBe(false);

@@ -39,7 +39,7 @@ const muteChecks = (ids: readonly CheckId[]): Partial<MonitorOptions> => ({
   thresholds: { checks: Object.fromEntries(ids.map((id) => [id, false])) },
 });
 
-test('a yes for a voter leaves a quorum of healthy voters', () => {
+test('an approved drain of a voter leaves a quorum of healthy voters', () => {
   let yeses = 0;
   const property = fc.property(randomCluster(allStates), (cluster) => {
     const voters = Object.keys(cluster).filter((name) => cluster[name] !== 'learner');
@@ -53,7 +53,7 @@ test('a yes for a voter leaves a quorum of healthy voters', () => {
   expect(yeses).toBeGreaterThan(0);
 });
 
-test('the answers do not depend on --rules, muted checks or thresholds', () => {
+test('drain verdicts do not depend on --rules, muted checks or thresholds', () => {
   const limit = fc.constantFrom(1e-9, 1e9);
   const levels = fc.record({ warning: limit, critical: limit });
   const settings: fc.Arbitrary<Partial<MonitorOptions>> = fc.oneof(
@@ -83,7 +83,7 @@ test('all advice names the successor that pickSuccessor picks', () => {
   fc.assert(property, { numRuns: 40, examples: [[{ a: 'slow', b: 'cordoned', c: 'healthy' }]] });
 });
 
-test('the headline does not say that a failure is tolerated while every member is refused', () => {
+test('the headline does not claim fault tolerance while no member is safe to stop', () => {
   const property = fc.property(randomCluster(allStates), (cluster) => {
     const view = buildView(cluster, muteChecks(checks.map(({ id }) => id)));
     if (assessDrains(view).every(({ answer }) => answer === 'no'))

@@ -15,13 +15,13 @@ const replayToEnd = async (name: string, thresholds?: Thresholds) =>
   (await replay(`drain-gate/${name}`, thresholds)).at(-1) ?? expect.fail('no samples');
 
 describe('the drain gate', () => {
-  test('says no during a snapshot transfer even if that check is muted, and the headline says why', async () => {
+  test('refuses during a snapshot transfer even if that check is muted; the headline says why', async () => {
     const view = await replayToEnd('snapshot-in-flight', { checks: { 'snapshot-in-flight': false } });
     expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'no']);
     expect(getDiagnosis(view).headline).toContain('snapshot');
   });
 
-  test('says yes once leadership has been stable after a series of elections', async () => {
+  test('approves once leadership is stable after a series of elections', async () => {
     const view = await replayToEnd('elections-then-calm');
     expect(getDiagnosis(view).badge.label).toBe('HEALTHY');
     expect(listDrainable(view)).toHaveLength(3);
@@ -42,7 +42,7 @@ describe('maintenance on Kubernetes', () => {
   const findViewAt = (views: readonly ClusterView[], time: string) =>
     views.findLast(({ at }) => clock(at) <= time) ?? expect.fail(`no sample before ${time}`);
 
-  test('a drain that a disruption budget blocks gets no GO, and the own node goes last', async () => {
+  test('a drain blocked by a disruption budget gets no GO, and the local node goes last', async () => {
     const views = await replay('kubernetes/blocked-drain');
     const whileCordoned = views.filter(({ at }) => clock(at) >= '13:52:34' && clock(at) < '13:53:47').map(getDiagnosis);
     expect(new Set(whileCordoned.map(({ goOn }) => goOn?.word))).toEqual(new Set(['WAIT']));

@@ -73,7 +73,7 @@ test.each<[string, string, string | undefined, Changes]>([
   ['tmpfs', 'yes', undefined, all(data('memory'))],
   ["etcdoc's own overlay", 'yes', undefined, all(data('root-overlay'))],
   ['--force-new-cluster', 'unknown', 'force-new-cluster', { b: { flags: { forcesNewCluster: true } } }],
-])('%s: the gate says %s, and the warning is %s', (_, answer, check, changes) => {
+])('%s: the gate returns %s, and the warning is %s', (_, answer, check, changes) => {
   const { view, drain } = judge(changes);
   const alarming = view.findings.flatMap((one) => (one.severity === 'info' ? [] : `${one.severity} ${one.check}`));
   expect(drain?.answer).toBe(answer);
@@ -86,11 +86,11 @@ test('disabling the check does not open the gate', () => {
   );
 });
 
-test('a restart that can be the cure is allowed', () => {
+test('allows a restart that may fix the problem', () => {
   expect(judge({ b: ca({ change: 'extended' }), c: ofNewCa }).drain?.answer).toBe('yes');
   expect(judge({ b: ca({ change: 'replaced' }) }, { b: 'leaderless' }).drain?.answer).toBe('yes');
 });
 
-test('a yes says what was not verified', () => {
+test('an approval lists what was not verified', () => {
   expect(judge(all(probe('unreachable'))).drain?.reasons.join()).toContain('not verified');
 });

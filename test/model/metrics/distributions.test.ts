@@ -22,7 +22,7 @@ function countsOf(samples: ReturnType<typeof samplesOf>, seconds: number, number
 }
 
 describe('the window of a histogram', () => {
-  test('holds what was observed in it, per bucket', () => {
+  test('holds its observations per bucket', () => {
     const samples = samplesOf(page(5, 5), page(8, 5), page(10, 6));
     expect(countsOf(samples, 60)).toEqual([5, 1, 0, '4s']);
     expect(countsOf(samples, 2)).toEqual([2, 1, 0, '2s']);
@@ -35,7 +35,7 @@ describe('the window of a histogram', () => {
   test('bridges a failed poll', () =>
     expect(countsOf(samplesOf(page(1, 0), false, page(4, 0)), 60)).toEqual([3, 0, 0, '4s']));
 
-  test('is unknown without a page now, or without one before', () => {
+  test('is unknown without both a current and an earlier page', () => {
     expect(countsOf(samplesOf(page(1, 0), false), 60)).toBeUndefined();
     expect(countsOf(samplesOf(page(1, 0)), 60)).toBeUndefined();
     expect(readHistogramWindow(samplesOf(page(1, 0), page(2, 0)), 'nobody', family, 60, 1)).toBeUndefined();

@@ -23,11 +23,11 @@ describe('round trips are stale for 90 seconds', () => {
   const blind = { leaderId: undefined, errors: ['etcdserver: no leader'] };
   const cutOff = (from: number, to: number) => (at: number) =>
     at >= from && at < to ? { c: { page: pageAfter(at), status: blind } } : {};
-  test('to a member that did not answer', () => {
+  test('to a member that was unresponsive', () => {
     const hung = every(2, 60, (at) => (at >= 10 && at < 30 ? { c: 'hung' } : {}));
     expect(oldNews(hung)).toEqual(['a>c', 'b>c']);
   });
-  test('to and from one that saw no leader, for longer than an election, while others had one', () => {
+  test('to and from a member that was leaderless longer than an election while others were not', () => {
     expect(oldNews(every(2, 60, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
     expect(oldNews(every(2, 112, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
     expect(oldNews(every(2, 120, cutOff(10, 30)))).toEqual([]);

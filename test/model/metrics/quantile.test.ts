@@ -5,7 +5,7 @@ import { addBuckets, computeQuantile, countAbove } from '../../../src/model/metr
 const bounds = [0.001, 0.002, 0.004, 0.008, 0.016, Number.POSITIVE_INFINITY];
 const anyCounts = fc.array(fc.nat(1000), { minLength: bounds.length, maxLength: bounds.length });
 
-describe('quantileOf', () => {
+describe('computeQuantile', () => {
   test('interpolates within the bucket as Prometheus does', () => {
     // histogram_quantile(0.99, {0.001: 0, 0.002: 90, 0.004: 100}): rank 99 of 100, 9 of 10 into (0.002, 0.004].
     expect(computeQuantile({ bounds, counts: [0, 90, 10, 0, 0, 0] }, 0.99)).toEqual({
@@ -27,7 +27,7 @@ describe('quantileOf', () => {
   test('is undefined without observations', () =>
     expect(computeQuantile({ bounds, counts: [0, 0, 0, 0, 0, 0] }, 0.99)).toBeUndefined());
 
-  test('lies in its bucket, grows with q, and its bucket holds observations', () => {
+  test('falls within a non-empty bucket and is monotonic in q', () => {
     fc.assert(
       fc.property(
         anyCounts,
@@ -49,13 +49,13 @@ describe('quantileOf', () => {
   });
 });
 
-describe('surelyAbove', () => {
+describe('countAbove', () => {
   test('counts the buckets above a bound, and not the one that holds it', () => {
     expect(countAbove({ bounds, counts: [5, 5, 5, 0, 8, 2] }, 0.012)).toBe(2);
     expect(countAbove({ bounds, counts: [5, 5, 5, 0, 8, 2] }, 0.008)).toBe(10);
   });
 
-  test('is all at 0 and never more than all', () => {
+  test('equals the total at 0 and never exceeds it', () => {
     fc.assert(
       fc.property(anyCounts, fc.double({ min: 0, max: 0.02, noNaN: true }), (counts, bound) => {
         const all = counts.reduce((sum, count) => sum + count, 0);
@@ -66,7 +66,7 @@ describe('surelyAbove', () => {
   });
 });
 
-test('spans of different buckets are not added', () => {
+test('does not add histograms with different bucket bounds', () => {
   const one = { bounds: [1, 2], counts: [1, 2] };
   expect(addBuckets(one, { bounds: [1, 2], counts: [3, 4] })).toEqual({ bounds: [1, 2], counts: [4, 6] });
   expect(addBuckets(one, { bounds: [1, 3], counts: [3, 4] })).toBeUndefined();

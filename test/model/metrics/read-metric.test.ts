@@ -25,39 +25,40 @@ const every2 = (count: number, page: (seconds: number) => Page, plan: (seconds: 
     sampleOf({ seconds: i * 2, members: { a: { page: page(i * 2), ...plan(i * 2) } } }),
   );
 
-describe('unknown', () => {
+describe('an unknown reading', () => {
   const reason = (metric: MetricId, sample: ClusterSample, name = 'a') =>
     readings([sample], name)[metric].unknown?.reason;
 
-  test('names why: down', () => {
+  test('gives the reason: down', () => {
     expect(reason('walFsyncP99', threeAt(0, { b: 'down' }), 'b')).toBe('down');
     expect(reason('dbSizeBytes', threeAt(0, { b: 'down' }), 'b')).toBe('down');
     expect(reason('raftIndexLag', threeAt(0, { b: 'down' }), 'b')).toBe('down');
   });
-  test('names why: no metrics', () => {
+  test('gives the reason: no metrics', () => {
     const sample = threeAt(0, { b: { page: false } });
     expect(reason('walFsyncP99', sample, 'b')).toBe('no-metrics');
     expect(reason('quotaUsedRatio', sample, 'b')).toBe('no-metrics');
     expect(readings([sample], 'b').dbSizeBytes).toMatchObject({ value: 20_000_000, level: 'ok' });
   });
-  test('names why: not exposed', () => {
+  test('gives the reason: not exposed', () => {
     expect(reason('secondsSinceCompaction', threeAt(0))).toBe('not-exposed');
     expect(reason('peerRttP99', threeAt(0))).toBe('no-observations');
     const justStarted = { page: pageAfter(0, { process_start_time_seconds: beginning / 1000 - 5 }) };
     expect(reason('peerRttP99', threeAt(0, { a: justStarted, b: justStarted }))).toBe('collecting');
   });
-  test('names why: a single member has no peers', () =>
+  test('gives the reason: a single member has no peers', () =>
     expect(reason('peerRttP99', sampleOf({ seconds: 0, members: { a: { page: pageAfter(0) } } }))).toBe('no-peers'));
-  test('names why: a second sample is needed', () =>
+  test('gives the reason: a second sample is needed', () =>
     expect(readings([threeAt(0)]).walFsyncP99).toEqual({
       level: 'unknown',
       unknown: { reason: 'collecting', secondsLeft: 2 },
     }));
-  test('names why: nothing observed', () =>
+  test('gives the reason: no observations', () =>
     expect(readings([threeAt(0), threeAt(2, { a: { page: pageAfter(0) } })]).walFsyncP99.unknown).toEqual({
       reason: 'no-observations',
     }));
-  test('names why: not asked', () => expect(reason('linearizableReadSeconds', threeAt(0))).toBe('not-asked'));
+  test('gives the reason: not requested', () =>
+    expect(reason('linearizableReadSeconds', threeAt(0))).toBe('not-asked'));
   test('is never a number', () => {
     const { readings: all } = viewOf([threeAt(0, { b: 'down' })]).members[1] ?? {};
     for (const reading of Object.values(all ?? {}))
@@ -67,7 +68,7 @@ describe('unknown', () => {
 });
 
 describe('windows', () => {
-  test('say how much history they cover while they fill', () => {
+  test('report how much history they cover while filling', () => {
     expect(readings([threeAt(0), threeAt(2), threeAt(4)]).walFsyncP99).toMatchObject({
       windowSeconds: 4,
       observations: 400,
@@ -76,7 +77,7 @@ describe('windows', () => {
     });
     expect(readings([threeAt(0), threeAt(2)]).leaderChanges).toMatchObject({ value: 0, windowSeconds: 2 });
   });
-  test('cover what they should once full', () => {
+  test('cover their whole duration once full', () => {
     const samples = Array.from({ length: 100 }, (_, i) => threeAt(i * 2));
     expect(readings(samples).walFsyncP99).toMatchObject({ windowSeconds: 60, observations: 6000 });
     expect(readings(samples, 'a', 10).walFsyncP99).toMatchObject({ windowSeconds: 10, observations: 1000 });
@@ -88,7 +89,7 @@ describe('windows', () => {
 });
 
 describe('clocks', () => {
-  test('a clock set forward or back fakes no rate and no spike', () => {
+  test('a clock jump in either direction causes no false rate or spike', () => {
     for (const wallOff of [3600, -3600]) {
       const samples = [0, 2, 4].map((seconds) => threeAt(seconds));
       const jumped = threeAt(6, {}, { wallOff });
@@ -99,12 +100,12 @@ describe('clocks', () => {
       });
     }
   });
-  test('a suspended machine averages nothing over its sleep', () => {
+  test('does not average across a system suspend', () => {
     const samples = [0, 2, 4, 3604, 3606].map((seconds) => threeAt(seconds));
     expect(readings(samples).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 2 });
     expect(readings(samples.slice(0, 4)).putsPerSecond.value).toBeUndefined();
   });
-  test('rates follow the time of the page, not of the sample', () => {
+  test('rates use the scrape time, not the sample time', () => {
     const late = threeAt(2, { a: { page: pageAfter(2.5), mono: 1_002_500 } });
     expect(readings([threeAt(0), late]).putsPerSecond.value).toBeCloseTo(10, 6);
   });
@@ -124,7 +125,7 @@ describe('a restart', () => {
   });
   const run = every2(30, (seconds) => (seconds < 20 ? before(seconds) : after(seconds)));
 
-  test('gives neither a negative nor a spike', () => {
+  test('causes no negative value or spike', () => {
     for (let count = 2; count <= run.length; count++) {
       const { putsPerSecond, walFsyncP99, cpuCores, proposalsCommittedPerSecond } = readings(run.slice(0, count));
       expect(putsPerSecond.value).toBeGreaterThanOrEqual(0);
@@ -136,7 +137,7 @@ describe('a restart', () => {
     }
   });
 
-  test('is no restart when only the start time jitters or the clock of its host is set', () => {
+  test('is not inferred from start time jitter or a host clock change', () => {
     const wobble = every2(10, (seconds) => ({
       ...pageAfter(seconds),
       process_start_time_seconds: start - 3600 + (seconds % 4) * 0.2,
@@ -224,7 +225,7 @@ describe('levels', () => {
     expect(level(0, 1)).toBe('unknown');
     expect(level(3, 0)).toBe('ok');
   });
-  test('critical needs its own share, else it is a warning', () => {
+  test('are critical only if enough observations exceed the critical threshold', () => {
     const page = (counts: number[]): Page => ({
       etcd_disk_wal_fsync_duration_seconds: {
         0.008: counts[0] ?? 0,
@@ -285,7 +286,7 @@ describe('levels', () => {
       expect(new Set(levels.slice(12))).toEqual(new Set(['warning']));
     });
   });
-  test('are replaced by the configuration', () => {
+  test('can be overridden in the config', () => {
     const monitor = createMonitor({
       windowSeconds: 60,
       thresholds: { metrics: { dbSizeBytes: { warning: 1 }, walFsyncP99: { warning: undefined } } },
@@ -299,7 +300,7 @@ describe('levels', () => {
 describe('numbers', () => {
   const one = (plan: MemberPlan) => readings([sampleOf({ seconds: 0, members: { a: plan } })]);
 
-  test('the quota of the page wins over a Status that says 0, and 0 is not known', () => {
+  test('the quota metric overrides a Status quota of 0, which means unknown', () => {
     expect(
       one({ page: { etcd_server_quota_backend_bytes: 100e6 }, status: { quotaBytes: 0 } }).quotaUsedRatio.value,
     ).toBe(0.2);
@@ -329,7 +330,7 @@ describe('numbers', () => {
     expect(readings([at(0, 0), at(2, 400)], 'b').raftIndexLag.value).toBe(400);
     expect(readings([at(0, 4)], 'b').raftIndexLag.value).toBe(4);
   });
-  test('uptime and compaction count from the time the page gives; 0 is no time', () => {
+  test('uptime and compaction age use the timestamps in the metrics; 0 means unset', () => {
     const page = { process_start_time_seconds: beginning / 1000 - 90, etcd_debugging_mvcc_db_compaction_last: 0 };
     const { uptimeSeconds, secondsSinceCompaction } = one({ page });
     expect(uptimeSeconds.value).toBe(90);
@@ -369,7 +370,7 @@ describe('numbers', () => {
     expect(enough.dbGrowthBytesPerSecond.value).toBeCloseTo(10_000, 3);
     expect(enough.secondsToQuota.value).toBeCloseTo(44e6 / 10_000, 0);
   });
-  test('no time to quota while it does not grow, nor further away than 24 times the history', () => {
+  test('omits time to quota without growth, or beyond 24 times the history length', () => {
     const run = (grows: number) =>
       readings(
         Array.from({ length: 301 }, (_, i) =>

@@ -22,7 +22,7 @@ describe('the registry', () => {
     }
   });
 
-  test('asks a page for histograms by their base name, and for who the member is', () => {
+  test("requests histograms by base name, plus the member's identity metrics", () => {
     for (const family of [
       'etcd_disk_wal_fsync_duration_seconds',
       'etcd_network_peer_round_trip_time_seconds',
@@ -45,7 +45,7 @@ describe('the checks', () => {
     for (const id of ids) expect(checkIds).toContain(id);
   });
 
-  test('are those that the screen needs', () => {
+  test('include all that the UI needs', () => {
     const needed =
       'member-down quorum-lost quorum-margin no-leader leader-changes wal-fsync-p99 backend-commit-p99 peer-rtt-p99 apply-backlog follower-lag alarm-nospace alarm-corrupt quota-used fragmentation defrag-in-flight learner version-skew member-restarted metrics-unavailable cluster-mismatch';
     expect(checks.map(({ id }) => id)).toEqual(expect.arrayContaining(needed.split(' ')));

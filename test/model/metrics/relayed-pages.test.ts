@@ -23,7 +23,7 @@ function monitored(seconds: number, windowSeconds = 60, pageOf?: (seconds: numbe
 }
 
 describe('a page repeated across samples', () => {
-  test('gives the rate between two pages, at every sample, and never one of 0', () => {
+  test('gives the rate between two distinct pages at every sample, never 0', () => {
     const { views, reading } = monitored(120);
     const rates = views.map((_, at) => reading('putsPerSecond', at)?.value);
     const first = rates.findIndex((rate) => rate !== undefined);
@@ -32,13 +32,13 @@ describe('a page repeated across samples', () => {
     expect(reading('walFsyncP99')?.value).toBeGreaterThan(0);
   });
 
-  test('is compared with the page before it where the window is shorter than the interval of the daemon', () => {
+  test("is compared with the previous page if the window is shorter than the daemon's interval", () => {
     const { views, reading } = monitored(120, 5);
     const rates = views.map((_, at) => reading('putsPerSecond', at)?.value);
     expect(new Set(rates.slice(rates.findIndex((rate) => rate !== undefined)))).toEqual(new Set([10]));
   });
 
-  test('is no gap in a trend whose columns are shorter than the interval of the daemon', () => {
+  test("leaves no gap in a trend whose columns are shorter than the daemon's interval", () => {
     const { monitor } = monitored(120);
     const request = { memberId: idOf('b'), columns: 30, secondsPerColumn: 2 };
     const { values } = monitor.trend({ metric: 'putsPerSecond', ...request });
@@ -47,7 +47,7 @@ describe('a page repeated across samples', () => {
     expect(fsyncs.every((value) => value !== undefined)).toBe(true);
   });
 
-  test('counts once in the buckets of the detail', () => {
+  test("counts once in the detail view's buckets", () => {
     const { monitor } = monitored(120);
     const family = 'etcd_disk_wal_fsync_duration_seconds';
     const found = readHistogramWindow(monitor, idOf('b'), family, 60, monitor.newest);

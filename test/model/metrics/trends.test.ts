@@ -35,7 +35,7 @@ describe('a trend', () => {
     expect(closed().values).toEqual([undefined, undefined, 10, 10, 10]);
   });
 
-  test('does not move while its column lasts', () => {
+  test('does not shift until the current column closes', () => {
     const monitor = monitorOf(steady(11));
     const starts = [11, 12, 13, 14, 15].map((seconds) => {
       monitor.push(threeAt(seconds, {}, { interval: 1 }));
@@ -44,12 +44,12 @@ describe('a trend', () => {
     expect(starts).toEqual([-10_000, -10_000, -10_000, -10_000, -5_000]);
   });
 
-  test('has no more columns than were asked for, whatever the clock says', () => {
+  test('never has more columns than requested, regardless of the clock', () => {
     const sample = { ...threeAt(0), at: 1e300 };
     expect(monitorOf([sample]).trend({ ...ask, metric: 'putsPerSecond' }).values).toHaveLength(5);
   });
 
-  test('a quantile is of its column alone', () => {
+  test('computes a quantile per column', () => {
     let slow = 0;
     const samples = Array.from({ length: 20 }, (_, i) => {
       if (i > 5 && i <= 10) slow += 50;
@@ -69,7 +69,7 @@ describe('a trend', () => {
     expect(values.map((value) => (value ?? 0) > 0.05)).toEqual([false, true, true, false]);
   });
 
-  test('a gauge shows its highest', () => {
+  test('shows the maximum of a gauge', () => {
     const samples = Array.from({ length: 10 }, (_, i) =>
       threeAt(i, { a: { status: { dbSizeBytes: i === 3 ? 9e9 : 1e9 } } }, { interval: 1 }),
     );
@@ -82,7 +82,7 @@ describe('a trend', () => {
     expect(monitorOf(samples).trend({ ...ask, metric: 'putsPerSecond' }).failed).not.toContain(true);
   });
 
-  test('a gap is a gap and a failed poll is marked', () => {
+  test('leaves gaps empty and marks failed polls', () => {
     const samples = Array.from({ length: 20 }, (_, i) =>
       threeAt(i, i >= 5 && i < 12 ? { a: 'down' } : {}, { interval: 1 }),
     );
@@ -91,7 +91,7 @@ describe('a trend', () => {
     expect(trend.failed).toEqual([false, true, true, false]);
   });
 
-  test('draws nothing over a sleep or a jump of the clock', () => {
+  test('draws nothing across a suspend or clock jump', () => {
     const slept = [0, 1, 2, 3, 4, 18, 19].map((seconds) => threeAt(seconds, {}, { interval: 1 }));
     expect(monitorOf(slept).trend({ ...ask, columns: 4, metric: 'putsPerSecond' }).values).toEqual([
       10,
@@ -109,7 +109,7 @@ describe('a trend', () => {
     ]);
   });
 
-  test('of a past moment is as it was, whatever was drawn before or after', () => {
+  test('for a past moment does not depend on render order', () => {
     const samples = Array.from({ length: 60 }, (_, i) =>
       threeAt(i, { a: { page: pageAfter(i, { etcd_mvcc_put_total: i * i }) } }, { interval: 1 }),
     );
@@ -133,7 +133,7 @@ describe('a trend', () => {
     expect(createMonitor({ windowSeconds: 60 }).trend({ ...ask, metric: 'walFsyncP99' }).values).toHaveLength(5));
 });
 
-test('a column that cannot change any more is computed once, also when the oldest samples are dropped', () => {
+test('a closed column is computed once, even when old samples are evicted', () => {
   const history = createHistory(60);
   const asked = vi.spyOn(Moment.prototype, 'member');
   onTestFinished(() => asked.mockRestore());
@@ -149,7 +149,7 @@ test('a column that cannot change any more is computed once, also when the oldes
   expect(Math.max(...costs.slice(100))).toBe(Math.max(...costs.slice(10, 18)));
 });
 
-test('the past columns of all trends of a screen are kept, however many members it has', () => {
+test('caches past columns of all visible trends for any number of members', () => {
   const ids = [...'abcdefghijklmno'];
   const members = Object.fromEntries(ids.map((id) => [id, {}]));
   const history = createHistory();

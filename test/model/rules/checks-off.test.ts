@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { listDisabledChecks } from '../../../src/model/rules/rule-sets.ts';
 
-test('a check is off when the configuration says so', () => {
+test('a check can be disabled in the config', () => {
   expect(listDisabledChecks(undefined, 'etcdoc').size).toBe(0);
   const off = listDisabledChecks({ checks: { 'write-load': false, 'clock-skew': { warning: 2 } } }, 'etcdoc');
   expect([...off]).toEqual([['write-load', 'disabled in the config file']]);

@@ -13,7 +13,7 @@ const fires = (alert: string, ...series: readonly Series[]) => firing(mixinRules
 
 /** The cases by which the mixin itself is tested, in our words. */
 describe('the mixin', () => {
-  test('three members that went down in turn: down at 24 min, once one has been for 20', () => {
+  test('three members go down in turn: fires at 24 min, once one has been down for 20', () => {
     const down = (from: number) => (minute: number) => (minute < from ? 1 : 0);
     const seen = fires('etcdMembersDown', at('up', 'a', down(2)), at('up', 'b', down(3)), at('up', 'c', down(4)));
     expect(seen).toContain(24);
@@ -27,7 +27,7 @@ describe('the mixin', () => {
     expect(fires('etcdInsufficientMembers', ...two, at('up', 'c', down(6)))[0]).toBe(11);
     expect(fires('etcdInsufficientMembers', ...two, at('up', 'c', up))).toEqual([]);
   });
-  test('four leader changes: at 10 min, also where the series begins with the first', () => {
+  test('four leader changes: fires at 10 min, even if the series starts with the first', () => {
     const changes = [0, 0, 1, 2, 3, 4];
     const grown = (minute: number) => changes[minute] ?? 4;
     const seen = fires('etcdHighNumberOfLeaderChanges', at('etcd_server_leader_changes_seen_total', 'a', grown));
@@ -35,7 +35,7 @@ describe('the mixin', () => {
     const one = (minute: number) => (minute < 5 ? 0 : 1);
     expect(fires('etcdHighNumberOfLeaderChanges', at('etcd_server_leader_changes_seen_total', 'a', one))).toEqual([]);
   });
-  test('8 KiB a minute against 512 KiB of quota: full within four hours, said at 11 min', () => {
+  test('8 KiB/min against a 512 KiB quota: full within four hours, fires at 11 min', () => {
     const seen = fires(
       'etcdExcessiveDatabaseGrowth',
       at('etcd_mvcc_db_total_size_in_bytes', 'a', (minute) => 8192 * minute),
@@ -59,11 +59,11 @@ describe('over time', () => {
     const leader = (minute: number) => (minute >= 3 && minute !== 5 && minute < 9 ? 0 : 1);
     expect(fires('etcdNoLeader', at('etcd_server_has_leader', 'a', leader))).toEqual([4, 7, 8]);
   });
-  test('a series that ends takes its alert with it', () => {
+  test('an alert resolves when its series ends', () => {
     const leader = (minute: number) => (minute < 10 ? gone(2, 30)(minute) : undefined);
     expect(fires('etcdNoLeader', at('etcd_server_has_leader', 'a', leader))).toEqual([3, 4, 5, 6, 7, 8, 9]);
   });
-  test('a restart sets counters back and is no failure', () => {
+  test('a counter reset on restart does not count as a failure', () => {
     const failed = (minute: number) => (minute < 12 ? 100_000 + minute : minute - 12);
     expect(fires('etcdHighNumberOfFailedProposals', at('etcd_server_proposals_failed_total', 'a', failed))).toEqual([]);
   });

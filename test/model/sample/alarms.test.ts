@@ -35,7 +35,7 @@ describe('alarms parsed from text', () => {
     );
   });
 
-  test('name the member for people, if there is one', () => {
+  test('include a readable member name, if there is one', () => {
     const members = [{ id: '5', label: 'cp-2' }];
     expect(formatStatusError('memberID:5 alarm:NOSPACE ', members)).toBe('alarm NOSPACE of cp-2');
     expect(formatStatusError('alarm:CORRUPT', members)).toBe('alarm CORRUPT');
@@ -45,12 +45,12 @@ describe('alarms parsed from text', () => {
 
 const withAlarms = (...errors: string[]): MemberPlan => ({ page: pageAfter(100), status: { errors } });
 
-describe('while an alarm is on', () => {
+describe('while an alarm is active', () => {
   test.each([
     ['alarm:CORRUPT ', 'NO WRITES', /^Writes and deletes fail\. Reads work, but results can differ between members\.$/],
     ['alarm:NOSPACE', 'NO WRITES', /^No writes\. Reads and deletes still work\.$/],
     ['alarm:3 ', 'AT RISK', /^Whether writes work is unknown\.$/],
-  ])('%s: nothing says that writes work', (error, badge, effect) => {
+  ])('%s: no message claims that writes work', (error, badge, effect) => {
     const told = withAlarms(error);
     const view = viewOf([threeAt(0, { a: told, b: told, c: told })]);
     expect(getDiagnosis(view)).toMatchObject({
@@ -66,7 +66,7 @@ describe('while an alarm is on', () => {
     expect(formatStatusLine(view)).toMatch(/ (NO-WRITES (CORRUPT|NOSPACE)|ALARM-3) /);
   });
 
-  test('a member that is down does not make it "Reads and writes work"', () => {
+  test('a down member does not change the message to "Reads and writes work"', () => {
     const view = viewOf([threeAt(0, { a: withAlarms('alarm:CORRUPT'), c: 'down' })]);
     expect(JSON.stringify(buildCheckReport(view, { failOn: 'critical' }))).not.toMatch(/reads and writes work/i);
   });
@@ -88,7 +88,7 @@ describe('without Status', () => {
   const ended = 'etcd_debugging_server_alarms{alarm_type="CORRUPT",server_id="0"}';
   const page = pageAfter(100, { [raised]: 1, [ended]: 0 });
 
-  test('the alarms of the metrics count', () => {
+  test('uses the alarms from the metrics', () => {
     const sample = sampleOf({
       seconds: 0,
       members: { a: { status: false, error: 'auth', page }, b: { status: false } },

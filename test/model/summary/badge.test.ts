@@ -47,7 +47,7 @@ describe('shows the worst state', () => {
     ],
   ])('%s', (_, view, badge) => expect(told(view)).toBe(badge));
 
-  test('all answer and none sees a leader, before it counts as a lost quorum', () => {
+  test('all members respond without a leader, before it counts as quorum loss', () => {
     const status = { leaderId: undefined, errors: ['etcdserver: no leader'] };
     const members = { a: { status }, b: { status }, c: { status } };
     const view = createMonitor({ windowSeconds: 60 }).push(sampleOf({ seconds: 0, members }));
@@ -74,7 +74,7 @@ test('never claims that writes work while less than a quorum responds', async ()
   expect([headline, effect]).toEqual(['Only 1 of 3 voters is healthy, 2 needed.', 'Whether writes work is unknown.']);
 });
 
-test('several members that do not answer are named in one sentence, and not once more', () => {
+test('lists unresponsive members once, in a single sentence', () => {
   const all = ['a', 'b', 'c', 'd', 'e'];
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 60; at += 2)

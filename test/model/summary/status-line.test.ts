@@ -36,7 +36,7 @@ test('reports a lack of responses', () => {
   expect(formatStatusLine(stale)).toContain('1/3 LOST STALE no-leader');
 });
 
-test('the likeliest cause is named with its subject, unless the line tells it anyway', () => {
+test('shows the likeliest cause and its subject unless the line already covers it', () => {
   const view = scenarios['slow-disk'] ?? clusterView([]);
   const [cause] = view.causes;
   if (!cause) throw new Error('the scenario has a cause');

@@ -44,11 +44,11 @@ describe('node maintenance', () => {
       }),
     );
 
-  test('without a reboot says so', () => {
+  test('notes when there was no reboot', () => {
     expect(linesAfter(30, { cordoned: [10, 20] })).toEqual(['info: b cordoned: uncordoned without a reboot']);
   });
 
-  test('goes on until the uncordon', () => {
+  test('lasts until the uncordon', () => {
     expect(linesAfter(50, { cordoned: [10, 60], down: [20, 40] })).toEqual([
       'info, still: b rebooted as planned: down 20s, writes continued; still cordoned',
     ]);
@@ -81,7 +81,7 @@ describe('node maintenance', () => {
     ]);
   });
 
-  test('of a member that had failed before is no planned reboot', () => {
+  test('of an already failed member is not a planned reboot', () => {
     expect(linesAfter(90, { cordoned: [40, 80], down: [10, 70] })).toEqual([
       'critical: b was down: lasted 1m00s, writes continued',
       'info: b cordoned: it had already failed, uncordoned',

@@ -15,7 +15,7 @@ test('a new leader whose term arrives a sample later is one change', () => {
   expect(changesOf(['a', 2n], ['b', 2n], ['b', 3n])).toBe(1);
 });
 
-test('a leader that is elected again is a change of its own', () => {
+test('re-electing the same leader counts as a separate change', () => {
   expect(changesOf(['a', 2n], ['b', 3n], ['b', 4n])).toBe(2);
   expect(changesOf(['a', 2n], ['b', 2n], ['b', 3n], ['b', 4n])).toBe(2);
 });

@@ -50,7 +50,7 @@ describe('divergence', () => {
     expect(view.causes[0]).toMatchObject({ cause: 'data-differs', subjectName: 'c', severity: 'critical' });
   });
 
-  test('a single mismatch raises no alarm, but withholds the yes', () => {
+  test('a single mismatch raises no alarm, but blocks drain approval', () => {
     const view = buildView(withStatus((seconds) => (seconds === 8 ? { revision: 899n } : {})));
     expect([findState(view), listDrainable(view)]).toEqual([{ kind: 'up' }, []]);
   });
@@ -66,7 +66,7 @@ describe('divergence', () => {
   });
 });
 
-test('voters that were not asked count towards the quorum, and make the answer unknown', () => {
+test('unqueried voters count toward the quorum and make the verdict unknown', () => {
   const unasked = ['d', 'e'].map((name) => ({ id: idOf(name), name, learner: false }));
   const view = viewOf(buildSamples({}).map((sample) => ({ ...sample, unasked })));
   expect(view.quorum).toMatchObject({ voters: 5, needed: 3, healthy: 3 });

@@ -46,7 +46,7 @@ describe('health', () => {
     ],
   ])('%s', (_, plan, health, level) => expect(memberC(plan)).toMatchObject({ health, level }));
 
-  test('slow by its own disk', () => {
+  test("is slow when the member's own disk is slow", () => {
     const slow = (seconds: number) => ({
       etcd_disk_wal_fsync_duration_seconds: { 0.016: 0, 0.064: seconds * 50, Infinity: 0 },
     });
@@ -73,7 +73,7 @@ describe('the problem text', () => {
     expect(access).toBe('api-only');
     expect(problem).toMatch(/no metrics \(connect ECONNREFUSED .*--listen-metrics-urls.*etcd-expose-metrics: true/);
   });
-  test('is absent where all is well', () => expect(memberC({}).problem).toBeUndefined());
+  test('is absent for a healthy member', () => expect(memberC({}).problem).toBeUndefined());
 });
 
 test.each<[ErrorKind, string]>([
@@ -82,29 +82,29 @@ test.each<[ErrorKind, string]>([
   ['dns', 'DOWN'],
   ['tls', 'DOWN'],
   ['timeout', 'HUNG'],
-])('a Status that fails by %s is %s', (error, health) =>
+])('a Status call that fails with %s is %s', (error, health) =>
   expect(memberC({ status: false, page: false, error }).health).toBe(health),
 );
 
 describe('roles', () => {
   const roles = (over: Parameters<typeof threeAt>[1]) => viewOf([threeAt(0, over)]).members.map(({ role }) => role);
-  test('are told apart', () =>
+  test('are distinguished', () =>
     expect(
       roles({ c: 'down', d: { learner: true }, e: { name: '', clientUrls: [], status: false, page: false } }),
     ).toEqual(['leader', 'follower', 'unknown', 'learner', 'unstarted']));
   test("follow the member's self-reported learner status", () =>
     expect(roles({ c: { learner: true, status: { learner: false } } })).toEqual(['leader', 'follower', 'follower']));
-  test('an unnamed member is called by its id', () =>
+  test('an unnamed member is shown by its id', () =>
     expect(viewOf([threeAt(0, { c: { name: '' } })]).members[2]?.label).toBe('8e9e05c5'));
 });
 
 describe('age', () => {
   const down = { c: 'down' } as const;
-  test('grows from the last answer', () => {
+  test('counts from the last response', () => {
     const view = viewOf([threeAt(0), threeAt(2), threeAt(4, down), threeAt(6, down)]);
     expect(view.members.map(({ ageSeconds }) => ageSeconds)).toEqual([0, 0, 4]);
   });
-  test('is unknown for one that never answered', () =>
+  test('is unknown for a member that never responded', () =>
     expect(viewOf([threeAt(0, down), threeAt(2, down)]).members[2]?.ageSeconds).toBeUndefined());
 });
 
@@ -159,7 +159,7 @@ describe('alarms', () => {
     expect(namesOf(told)).toEqual(namesOf(told.toReversed()));
     expect(namesOf(told)).toEqual(['c cp-9 cp-10', expect.stringContaining('raised by c, cp-9, cp-10:')]);
   });
-  test('of a removed member stay with the cluster and with no row', () => {
+  test('of a removed member belong to the cluster, not to a row', () => {
     const view = viewOf([threeAt(0, { a: { status: { errors: ['memberID:99 alarm:CORRUPT '] } } })]);
     expect(view.alarms).toHaveLength(1);
     expect(view.members.flatMap(({ alarms }) => alarms)).toEqual([]);
@@ -201,14 +201,14 @@ describe('the cluster', () => {
     expect(
       viewOf([threeAt(0, { a: { status: { version: '3.10.1' } }, b: { status: { version: '3.9.2' } } })]).versions,
     ).toEqual(['3.5.16', '3.9.2', '3.10.1']));
-  test('has never been compacted at -1', () => {
+  test('treats a compact revision of -1 as never compacted', () => {
     const at = (revision: number) =>
       viewOf([threeAt(0, { a: paged({ etcd_debugging_mvcc_compact_revision: revision }) })]).compactRevision;
     expect([at(-1), at(8)]).toEqual([undefined, 8]);
   });
 });
 
-test('a member known by its page alone is down when the page is gone, for the reason that the page gives', () => {
+test('a metrics-only member is down when its scrape fails, with the scrape error as the reason', () => {
   const alone = (page: boolean) => {
     const sample = sampleOf({ seconds: page ? 0 : 15, members: { x: { name: '', clientUrls: [], status: false } } });
     const members = sample.members.map((member) => ({

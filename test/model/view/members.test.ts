@@ -13,7 +13,7 @@ test('sorts members in natural order, unnamed ones last', () => {
   expect(sortMembers(members).map(({ label }) => label)).toEqual(['cp-1', 'cp-2', 'cp-10', '8e9e05c5']);
 });
 
-test('the view has them in that order, whatever the order of the member list', () => {
+test('the view sorts members regardless of the member list order', () => {
   const sample = sampleOf({ seconds: 0, members: {} });
   const members = ['m10', 'm2', 'm1'].map((name, at) => memberOf('a', { id: `${at + 1}`, name }, sample.mono));
   const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
@@ -21,7 +21,7 @@ test('the view has them in that order, whatever the order of the member list', (
   expect(view.members.map(({ label }) => label)).toEqual(['m1', 'm2', 'm10']);
 });
 
-test('the leader comes last, and members that cannot be defragmented do not come at all', () => {
+test('puts the leader last and omits members that cannot be defragmented', () => {
   const rows = [
     ['cp-1', { role: 'leader' }],
     ['cp-2', { role: 'follower' }],

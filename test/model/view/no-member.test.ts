@@ -14,6 +14,6 @@ test('an endpoint that rejects the password counts as reached', () => {
   expect(whyWith('refused')).toBe('all members are unreachable: a: refused');
 });
 
-test('without a sample the endpoints are named', () => {
+test('lists the endpoints when there is no sample', () => {
   expect(explainNoMember(undefined, ['a', 'b'])).toBe('all members are unreachable: a, b');
 });

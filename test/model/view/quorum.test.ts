@@ -69,11 +69,11 @@ describe('quorum messages', () => {
     expect(worst).toMatchObject({ check: 'quorum-lost', severity: 'critical', value: 1, threshold: 2 });
     expect(worst?.text).toBe('quorum lost: 1 of 3 voters respond, 2 needed');
   });
-  test('lost as far as we can see', () =>
+  test('apparently lost', () =>
     expect(last(over(0, { a: noLeader, b: 'hung', c: 'hung' })).findings[0]?.text).toMatch(
       /a quorum that etcdoc cannot reach$/,
     ));
-  test('an election is no loss of quorum', () => {
+  test('an election is not quorum loss', () => {
     const said = checksOf(over(2, { a: noLeader, b: noLeader, c: noLeader }));
     expect(said).toContain('no-leader');
     expect(said).not.toContain('quorum-lost');
@@ -142,7 +142,7 @@ describe('the leader', () => {
     expect(view.term).toBe(9n);
     expect(view.members.map(({ role }) => role)).toEqual(['follower', 'leader', 'follower']);
   });
-  test('is known from the others when it does not answer', () => {
+  test('is identified by the other members when it is unresponsive', () => {
     const view = last([threeAt(0, { a: 'down' })]);
     expect(view.members[0]).toMatchObject({ role: 'leader', health: 'DOWN' });
   });
@@ -163,12 +163,12 @@ describe('the leader', () => {
     const lines = view.events.filter(({ text }) => text.startsWith('leader changed')).map(({ text }) => text);
     expect(lines).toEqual(['leader changed: a -> b after 2s without a leader, term 3']);
   });
-  test('elected again counts', () => {
+  test('counts a re-election as a change', () => {
     const view = last([led(0, 'a', 2n), led(2, 'a', 4n)]);
     expect(view.leader.changes).toBe(1);
     expect(view.events[0]?.text).toBe('leader changed: a re-elected, term 4');
   });
-  test('leaves a hole in the timeline while nobody can be asked', () => {
+  test('leaves a gap in the timeline while no member is reachable', () => {
     const view = last([led(0, 'a', 2n), threeAt(2, { a: 'down', b: 'down', c: 'down' }), led(4, 'a', 2n)]);
     expect(view.leader.spans.map(({ name }) => name)).toEqual(['a', 'a']);
     expect(view.leader).toMatchObject({ changes: 0 });

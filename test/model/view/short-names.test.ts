@@ -32,7 +32,7 @@ describe('short names', () => {
     ['no word of their own', ['kubernetesmaster01', 'kubernetesmaster02'], ['~smaster01', '~smaster02']],
   ])('%s', (_, names, short) => expect(shortOf(names)).toEqual(short));
 
-  test('are different where names are, and at most ten columns wide', () => {
+  test('stay distinct and are at most ten columns wide', () => {
     const word = fc.constantFrom(
       'a',
       'b',

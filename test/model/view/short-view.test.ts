@@ -13,7 +13,7 @@ test.each([
   [`https://${node}:2379 ${node}:2380 etcd-${node} ${node}.example.com ${node}0x`, undefined],
 ])('%s', (text, expected = text) => expect(shortenNamesInText(text, view)).toBe(expected));
 
-test('a step names the member briefly and keeps its command', () => {
+test('a step uses the short member name and keeps its command', () => {
   const [cause] = troubled.causes;
   if (!cause) throw new Error('the view has a cause');
   const next = [{ where: `on ${node}`, command: `ping -c 20 ${node}` }, `bring ${node} back first`];
@@ -22,7 +22,7 @@ test('a step names the member briefly and keeps its command', () => {
   expect(short?.do).toEqual(short?.next);
 });
 
-test('a cause goes on to explain the findings of the view', () => {
+test("a cause still explains the view's findings", () => {
   const { findings, causes } = shortenViewNames({ ...troubled, members: view.members });
   expect(findings).not.toBe(troubled.findings);
   const explained = causes.flatMap(({ explains }) => explains);

@@ -22,7 +22,7 @@ const row = (namespace: string, more: Partial<WriterSample> = {}) => ({
   ...more,
 });
 
-test('the objects of one sample are added up over the namespaces, and not over time', () => {
+test('sums objects across namespaces within a sample, not over time', () => {
   const writes = writesOf([row('a'), row('b')]);
   expect(writesAfter([{ writes }, { writes }])?.writers[0]?.objects).toBe(8);
 });
@@ -55,7 +55,7 @@ test('writes that etcd rejects after logging them count only as attempts', () =>
 
 describe('the WAL of a member that is down', () => {
   const at = (reached: number, index: number) => ({ reached, writes: writesOf([], { index }) });
-  test('stands still while the cluster goes on', () =>
+  test('stops advancing while the cluster continues', () =>
     expect(writesAfter([at(50, 50), at(52, 50), at(54, 50)])?.problem).toMatch(/its member is down or cut off$/));
   test('is immediately reported as stale', () => {
     const ofMember = (reached: number, index: number, isDown: boolean) => ({
@@ -70,5 +70,5 @@ describe('the WAL of a member that is down', () => {
     ['a moment behind', [at(50, 50), at(50, 50), at(52, 50)]],
     ['always somewhat behind', [at(50, 50), at(52, 50), at(54, 52)]],
     ['not written to', [at(50, 50), at(50, 50), at(50, 50)]],
-  ])('is not one that is %s', (_, samples) => expect(writesAfter(samples)?.problem).toBeUndefined());
+  ])('is not confused with a WAL that is %s', (_, samples) => expect(writesAfter(samples)?.problem).toBeUndefined());
 });

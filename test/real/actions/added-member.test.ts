@@ -15,7 +15,7 @@ const plan: ActionPlan = {
   cautions: [],
 };
 
-test('a step can use a member that was added after the first one, and leads by now', async () => {
+test('a step can use a member that joined after the first step and is now the leader', async () => {
   const cluster = await startCluster({ members: 3 });
   try {
     const { api } = await waitForLeader(cluster);

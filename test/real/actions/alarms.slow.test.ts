@@ -51,7 +51,7 @@ describe('alarms without a member, and no quota', () => {
   test.each([
     ['nospace', 'alarm:CORRUPT'],
     ['corrupt', 'alarm:NOSPACE'],
-  ])('with both alarms on, no write is taken after disarm %s', async (named, other) => {
+  ])('with both alarms active, writes are still rejected after disarm %s', async (named, other) => {
     const { api } = await waitForLeader(cluster);
     for (const type of ['NOSPACE', 'CORRUPT'] as const) await api.raiseAlarm(noMember, type);
     const { code } = await program.run(['disarm', named, '--yes']);

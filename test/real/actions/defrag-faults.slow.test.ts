@@ -103,7 +103,7 @@ test('when a member dies half way the others are left alone', async () => {
   await restart(cluster, second);
 });
 
-test('a member that freezes half way is noticed by its pings', async () => {
+test('pings detect a member that freezes midway', async () => {
   const [first] = await inTurn();
   if (!first) throw new Error('there are five members');
   const { code, stdout } = await during(first, async () => pause(first)).finally(() => resume(first));

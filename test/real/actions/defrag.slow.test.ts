@@ -26,7 +26,7 @@ test('a dry run shows the plan and changes nothing, not even the raft index', as
   expect([...(await program.told()).values()].map(({ raftIndex }) => raftIndex)).toEqual(before);
 });
 
-test('a connection that is slow to be made has the time that --dial-timeout gives it', async () => {
+test('a slow connection gets the full --dial-timeout', async () => {
   const slow = await startTcpProxy(cluster.endpoints[0] ?? '', 2000);
   onTestFinished(slow.close);
   const flags = ['--endpoints', `https://127.0.0.1:${slow.port}`, '--dial-timeout', '20s', '--max-recv-bytes', '1'];
@@ -36,7 +36,7 @@ test('a connection that is slow to be made has the time that --dial-timeout give
   expect(stdout).toMatch(/^Plan: defragment 3 members/);
 });
 
-test('without a terminal the command is enough: it compacts, makes every file smaller, and the leader comes last, while clients write', async () => {
+test('without a terminal, compacts and shrinks every database under load, leader last', async () => {
   await leaveUnusedSpace(cluster, 12);
   const before = await sizes();
   const leader = await waitForLeader(cluster);
@@ -105,7 +105,7 @@ test('etcd-defrag variables work too, and the result is available as JSON', asyn
   }
 });
 
-test('a learner is left out, and refused when it is the only one', async () => {
+test('a learner is skipped, or rejected if it is the only target', async () => {
   const learner = await addLearner(cluster, 'late');
   try {
     const all = await program.run(['defrag', '--cluster']);

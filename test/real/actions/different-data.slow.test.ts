@@ -6,7 +6,7 @@ import { addMember, removeMember } from '../../lab/membership.ts';
 import { patiently } from '../check/cluster.ts';
 import { actingOn } from './acting-on.ts';
 
-test('the alarm CORRUPT stays while a member holds other data, and ends when that one is replaced', async () => {
+test('the CORRUPT alarm stays until the diverged member is replaced', async () => {
   const cluster = await startCluster({ version: '3.5', members: 3 });
   onTestFinished(() => cluster.stop());
   const leader = await waitForLeader(cluster);

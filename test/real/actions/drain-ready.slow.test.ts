@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-test('low uptime alone is not a return, and a restart before the wait counts only with --since', async () => {
+test('low uptime alone does not end the wait; an earlier restart counts only with --since', async () => {
   const name = cluster.members[0]?.name ?? '';
   const early = await program.run(['drain-ready', name, '--wait', '--timeout', '4s']);
   expect({ code: early.code, stdout: early.stdout }).toMatchObject({
@@ -31,7 +31,7 @@ test('low uptime alone is not a return, and a restart before the wait counts onl
 });
 
 // This file runs the released timings, so the test waits a real minute for the uptime of the other voters.
-test('a member is prepared to be taken down, and its return is waited for', async () => {
+test('prepares a member for shutdown and waits for it to return', async () => {
   const leader = await waitForLeader(cluster);
   const ready = await program.run(['drain-ready', leader.name, '--yes']);
   expect(ready.code, ready.stdout).toBe(0);

@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-test('a rescue that is undone by a writer has failed: it says who writes, and to stop that first', async () => {
+test('a rescue fails if a writer refills the database, and advises stopping that writer first', async () => {
   const value = new Uint8Array(64 * 1024).fill(120);
   const writing = new AbortController();
   // Clients try again for as long as they are refused.

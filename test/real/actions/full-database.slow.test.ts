@@ -29,7 +29,7 @@ async function fillWithRevisions(): Promise<void> {
         .catch(() => undefined);
 }
 
-test('a full database is cleared in one command: the alarm ends and clients write again', async () => {
+test('one command recovers a full database: the alarm clears and writes resume', async () => {
   await fillWithRevisions();
   const refused = await program.run(['disarm', '--yes']);
   expect(refused.code).toBe(1);
@@ -50,7 +50,7 @@ test('a full database is cleared in one command: the alarm ends and clients writ
   expect((await program.run(['rescue', 'nospace', '--yes'])).stdout).toMatch(/^OK rescue: nothing to do: /);
 });
 
-test('etcd-defrag --auto-disalarm does so, too, and without it the alarm stays until it is ended', async () => {
+test('etcd-defrag clears the alarm with --auto-disalarm, and leaves it active otherwise', async () => {
   await fillWithRevisions();
   const alone = await program.run(['defrag', '--cluster']);
   expect(alone.code).toBe(0);
@@ -66,7 +66,7 @@ test('etcd-defrag --auto-disalarm does so, too, and without it the alarm stays u
   expect(await alarms()).toBe('');
 });
 
-test('when the data itself is too much, it says so and leaves the files alone', async () => {
+test('reports when the live data is too large, and leaves the files unchanged', async () => {
   await fillQuota(cluster);
   // With half of the quota the data alone is more than the members may hold.
   for (const member of cluster.members) {

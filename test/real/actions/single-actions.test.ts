@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-describe('consent', () => {
+describe('confirmation', () => {
   test('without a terminal shows the plan and requires --yes', async () => {
     const leader = await waitForLeader(cluster);
     const { code, stdout, stderr } = await program.run(['move-leader']);
@@ -29,7 +29,7 @@ describe('consent', () => {
     expect(await waitForLeader(cluster)).toBe(leader);
   });
 
-  test('on a terminal the name of the member has to be typed, and nothing else will do', async () => {
+  test("on a terminal accepts only the member's name", async () => {
     const target = await pickFollower(cluster);
     const typed = async (word: string) => {
       const env = {
@@ -73,7 +73,7 @@ test('a compaction removes old revisions, once', async () => {
   expect((await program.run(['compact', '--yes'])).stdout).toMatch(/^OK compact: nothing to do/);
 });
 
-test('members that share one name are told apart by the first digits of their ids', async () => {
+test('members with the same name are distinguished by id prefix', async () => {
   const [first, second] = cluster.members;
   if (!first || !second) throw new Error('there are three members');
   for (const member of [first, second]) {

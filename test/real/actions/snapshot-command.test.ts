@@ -35,7 +35,7 @@ test('a snapshot comes from a follower, is owner-only and is accepted by etcdctl
   expect(readdirSync(directory)).toEqual(['one.db']);
 });
 
-test('a name that is taken and a folder that is missing are refused before etcd is asked, also for a plan', async () => {
+test('rejects an existing file or missing directory before contacting etcd, even for a plan', async () => {
   const file = join(directory, 'taken.db');
   writeFileSync(file, 'another');
   const nobody = { env: { ETCDCTL_ENDPOINTS: 'http://127.0.0.1:1' } };

@@ -46,7 +46,7 @@ test('streams an intact snapshot to a pipe, with all text on stderr', async () =
   expect(stderr.replaceAll(/\s+/g, ' ')).toContain(`sha256 ${sha256}`);
 });
 
-test('with -o json stderr is the report', async () => {
+test('-o json writes the report to stderr', async () => {
   const { codes, stderr } = await shell('snapshot "$@" -o json > plain.db');
   expect(codes).toBe('0');
   expect(JSON.parse(stderr)).toMatchObject({ action: 'snapshot', result: 'done', exitCode: 0 });
@@ -64,7 +64,7 @@ test('reports a closed pipe and a full disk as failures', async () => {
   expect(full.stderr).toContain('no space left on device');
 });
 
-test('a terminal is refused', async () => {
+test('refuses to write to a terminal', async () => {
   const env = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', ...program.env };
   const terminal = await openProgram(['snapshot', '-'], { columns: 160, env });
   try {

@@ -54,7 +54,7 @@ test('the second drain proceeds once the first member is back, and writes never 
   await restart(cluster, second);
 });
 
-test('a member that stays up after all can be released', async () => {
+test('the lock can be released for a member that was never stopped', async () => {
   const [one, other] = followers;
   const prepared = await drain(one);
   expect(prepared.code, prepared.stdout).toBe(0);
@@ -64,7 +64,7 @@ test('a member that stays up after all can be released', async () => {
   expect((await waiting).code).toBe(0);
 });
 
-test('the leader stays where it is when the others do not reach each other', async () => {
+test('leadership is not transferred if the other members cannot reach each other', async () => {
   const split = await startCluster({ members: 3, version: '3.7', proxyPeers: true, inMemory: true });
   try {
     const [leader, ...others] = split.members;

@@ -20,7 +20,7 @@ afterAll(() => cluster?.stop());
 
 const ask = (name: string, ...more: string[]) => checkedJson(...connectionFlags(cluster), '--can-drain', name, ...more);
 
-test('in a quiet cluster the answer is not known, and with a write test it is yes', async () => {
+test('an idle cluster gives unknown, or yes with a write probe', async () => {
   const isYes = async () => {
     const report = await ask((await pickFollower(cluster)).name, '--write-test');
     expect(report).toMatchObject({ exitCode: 0, maintenance: [{ answer: 'yes' }] });
@@ -34,7 +34,7 @@ test('in a quiet cluster the answer is not known, and with a write test it is ye
   });
 });
 
-test('beside a voter whose disk hangs the answer is no, and check says which disk', async () => {
+test("refuses while another voter's disk hangs, and check identifies the disk", async () => {
   const [one, other] = othersOf(cluster, await waitForLeader(cluster));
   if (one === undefined || other === undefined) throw new Error('the cluster has two followers');
   const heal = await slowDownDisk(other, 600_000);

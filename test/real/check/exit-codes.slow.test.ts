@@ -52,7 +52,7 @@ describe('0: healthy', () => {
       }
     }));
 
-  test('-v has a line for each check, with what it read', async () =>
+  test('-v prints each check with its measured value', async () =>
     patiently(async () => {
       const { stdout } = await checkedText('-v', ...reach);
       expect(stdout).toMatch(/^ {2}PASS wal-fsync-p99; .* m1 [\d.]+ m?s, m2 [\d.]+ m?s, m3/m);
@@ -60,7 +60,7 @@ describe('0: healthy', () => {
       expect(stdout).toMatch(/^ {2}\? {4}growth-forecast; /m);
     }));
 
-  test.each(['--once', '-once'])('%s of the Go tool is the same command', async (once) =>
+  test.each(['--once', '-once'])('%s from the Go tool is an alias', async (once) =>
     patiently(async () => {
       const { code, stdout } = await runProgram([once, ...reach]);
       expect(code).toBe(0);
@@ -136,7 +136,7 @@ describe('2: wrong usage or configuration', () => {
 });
 
 describe('3: nothing could be measured', () => {
-  test('nobody listens', async () => {
+  test('nothing is listening', async () => {
     const url = await pickRefusedUrl();
     const { code, stdout } = await checkedText('--endpoints', url, '--window', '0.5');
     expect(code).toBe(3);
@@ -145,7 +145,7 @@ describe('3: nothing could be measured', () => {
     expect(await checkedJson('--endpoints', url, '--window', '0.5')).toMatchObject({ verdict: 'unknown', exitCode: 3 });
   });
 
-  test('no sample comes in time', async () => {
+  test('no sample arrives before the timeout', async () => {
     const silent = await startSilentTcp();
     try {
       const args = ['--endpoints', silent.url, '--window', '0.5', '--command-timeout', '500ms'];

@@ -40,7 +40,7 @@ describe('check does not hang', () => {
       }
     }));
 
-  test('when the first endpoint accepts and never answers', async () =>
+  test('when the first endpoint accepts connections but never responds', async () =>
     patiently(async () => {
       const silent = await startSilentTcp();
       try {
@@ -73,7 +73,7 @@ describe('check does not hang', () => {
       }),
   );
 
-  test('when all are frozen: nothing is known, and that is 3', async () =>
+  test('when all members are frozen, and exits with code 3', async () =>
     patiently(async () => {
       for (const member of cluster.members) pause(member);
       try {

@@ -22,7 +22,7 @@ afterAll(async () => {
 /** The end of the report on a terminal. */
 const lastLine = 'Run etcdoc check -v for details.';
 
-test('on a terminal the wait is counted down on one line, which is gone when the report comes', async () => {
+test('on a terminal, shows a one-line countdown and clears it before the report', async () => {
   const args = ['check', '--window', '3', '--endpoints', cluster.endpoints[0] ?? ''];
   const terminal = await openProgram(args, { env: bare, rows: 60 });
   try {
@@ -74,7 +74,7 @@ test.each([
   }
 });
 
-test('a dumb terminal gets no line that is written over', async () => {
+test('does not overwrite lines on a dumb terminal', async () => {
   const args = ['check', '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? ''];
   const terminal = await openProgram(args, { env: { ...bare, TERM: 'dumb' }, rows: 60 });
   try {

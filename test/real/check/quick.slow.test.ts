@@ -36,7 +36,7 @@ test('prints a line per member and does not call unmeasured values healthy', asy
   );
 });
 
-test('as JSON: no rate and no latency has a value, and their checks have not passed', async () =>
+test('as JSON: rates and latencies have no value, and their checks do not pass', async () =>
   patiently(async () => {
     const report = await checkedJson(...reach);
     expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0, windowSeconds: 0, from: { samples: 1 } });
@@ -59,7 +59,7 @@ test('top --quick prints the same probe in one line, with unmeasured values unkn
     expect(code).toBe(0);
   }));
 
-test('with authentication on it logs in', async () => {
+test('logs in when authentication is enabled', async () => {
   await enableAuth(cluster, 'secret');
   try {
     await patiently(async () => {
@@ -71,7 +71,7 @@ test('with authentication on it logs in', async () => {
   }
 });
 
-test('a certificate of another authority is named, and nothing is said of the cluster', async () => {
+test('reports a certificate from another CA and makes no claim about the cluster', async () => {
   const stranger = writePem(cluster.directory, 'stranger', await issueClientCert(await createAuthority('another CA')));
   const others = ['--cert', join(stranger.cert), '--key', join(stranger.key)];
   const { code, stdout } = await runProgram(['check', ...reach.slice(0, 5), ...others]);
@@ -79,7 +79,7 @@ test('a certificate of another authority is named, and nothing is said of the cl
   expect(stdout).toMatch(/certificate/);
 });
 
-test('where no etcd is it says so, with the exit code of check', async () => {
+test('reports a missing etcd with the same exit code as check', async () => {
   const { code, stdout } = await checkedText('--quick', '--endpoints', await pickRefusedUrl());
   expect({ code, first: stdout.split(':')[0] }).toEqual({ code: 3, first: 'UNKNOWN' });
   expect(stdout).toContain('connection refused');
@@ -102,13 +102,13 @@ test.each([
   ['-n', '2'],
   ['-d', '1'],
   ['--record', 'night.ndjson'],
-])('top --quick %s %s is refused in one line', async (...flag) => {
+])('rejects top --quick %s %s with a one-line error', async (...flag) => {
   const { code, stderr } = await runProgram(['top', '--quick', ...flag]);
   expect({ code, lines: stderr.trimEnd().split('\n').length }).toEqual({ code: 2, lines: 1 });
   expect(stderr).toContain('--quick');
 });
 
-test('a frozen member is named with how long was waited, which is less than the command timeout', async () => {
+test('reports a frozen member and the time waited, which is below the command timeout', async () => {
   const frozen = await pickFollower(cluster);
   pause(frozen);
   try {
@@ -125,7 +125,7 @@ test('a frozen member is named with how long was waited, which is less than the 
   }
 });
 
-test('a learner has its role', async () => {
+test('shows the learner role', async () => {
   const learner = await addLearner(cluster, 'm4');
   await patiently(async () => {
     const report = await checkedJson(...reach);
@@ -144,7 +144,7 @@ test('an alarm makes it unhealthy', async () => {
   });
 });
 
-test('a member that is down, and then a quorum that is lost', async () => {
+test('reports a down member, then quorum loss', async () => {
   const first = await pickFollower(cluster);
   await kill9(first);
   await patiently(async () => {

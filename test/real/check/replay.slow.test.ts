@@ -38,7 +38,7 @@ const diagnosis = (report: any) => ({
   cause: [report.causes[0]?.cause, report.causes[0]?.subject],
 });
 
-test('a recording gets the diagnosis that the live cluster got; --at the one of that moment', async () => {
+test('a recording gets the same diagnosis as the live cluster, and --at selects the time', async () => {
   const flags = ['--config', roomyConfig(directory), '--window', '2'];
   const reach = ['--endpoints', cluster.endpoints.join(',')];
   const recorder = new AbortController();

@@ -23,7 +23,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 /** What a member with this setting tells: numbers, or why there is none. */
 type Told = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-/** ★ What people set on their etcd. On each the cluster is well, is called so, and nothing is measured wrong. */
+/** What people set on their etcd. On each the cluster is well, is called so, and nothing is measured wrong. */
 const settings: readonly {
   readonly what: string;
   readonly version: EtcdVersion;

@@ -15,7 +15,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-describe('only a metrics URL: a node whose certificates one cannot read', () => {
+describe('only a metrics URL, as on a node with unreadable certificates', () => {
   let cluster: LabCluster;
   let load: Load;
   let page: string;
@@ -53,7 +53,7 @@ describe('only a metrics URL: a node whose certificates one cannot read', () => 
     expect(seen).toMatch(/Pass a member with --endpoints, and --cacert, --cert and --key/);
   });
 
-  test('a finding of the page alone fails the check', async () => {
+  test('a finding from metrics alone fails the check', async () => {
     const bounds = roomyConfig(directory, { dbSizeBytes: { critical: 1 } });
     const asked = ['--metrics-urls', page, '--endpoints', await pickRefusedUrl(), '--window', '1', '--config', bounds];
     await patiently(async () =>

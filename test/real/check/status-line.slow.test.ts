@@ -10,7 +10,7 @@ import { patiently } from './cluster.ts';
 // The line that tmux asks for every few seconds is the only thing that some people look at.
 
 // These releases tell their quota on the metrics page alone.
-describe.each(['3.4', '3.5'] as const)('a single line of etcd %s', (version) => {
+describe.each(['3.4', '3.5'] as const)('the status line for etcd %s', (version) => {
   let cluster: LabCluster;
   beforeAll(async () => {
     cluster = await startCluster({ version, quotaBytes: 32 * 1024 * 1024 });
@@ -20,7 +20,7 @@ describe.each(['3.4', '3.5'] as const)('a single line of etcd %s', (version) => 
   const line = (words: readonly string[] = ['-n', '1'], options?: RunOptions): Promise<Ended> =>
     runProgram(['top', '-b', '-o', 'line', '--endpoints', cluster.endpoints[0] ?? '', ...words], options);
 
-  test('warns of a slow disk, also where little is written', async () => {
+  test('warns of a slow disk even with few writes', async () => {
     const load = startLoad(cluster, { putsPerSecond: 3, seconds: 600 });
     const heal = await slowDownDisk(cluster.members[0] ?? expect.fail('it has a member'), 600);
     try {

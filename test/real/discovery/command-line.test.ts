@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 
-test('an etcd that only runs is found by its command line', async () => {
+test('discovers a running etcd from its command line alone', async () => {
   const cluster = await startCluster({ members: 1, tls: 'mtls', metricsUrls: true, names: ['alone'] });
   onTestFinished(() => cluster.stop());
   const [member] = cluster.members;

@@ -60,8 +60,8 @@ function copyPki({ directory, tls }: LabCluster, root: string, files: Readonly<R
 describe.each([
   ['RKE2', '/var/lib/rancher/rke2'],
   ['K3s', '/var/lib/rancher/k3s'],
-])('a server of %s, started by its config file', (name, data) => {
-  test('is found with all members; metrics are those of this host alone', async () => {
+])('a %s server started from its config file', (name, data) => {
+  test('is discovered with all members, with metrics only for the local one', async () => {
     const { hostRoot, names } = keep(await startFromConfigFiles(data));
     const members = await check(hostRoot);
     expect(members.map((member) => [member.name, member.source])).toEqual([
@@ -103,7 +103,7 @@ describe('while the local member does not respond', () => {
   });
 });
 
-test('a control plane of kubeadm is found by the flags of its static pod', async () => {
+test('discovers a kubeadm control plane from its static pod flags', async () => {
   const cluster = keep(
     await startCluster({ members: 3, tls: 'mtls', metricsUrls: true, names: ['cp-1', 'cp-2', 'cp-3'] }),
   );
@@ -151,7 +151,7 @@ test('a control plane of kubeadm is found by the flags of its static pod', async
   );
 });
 
-test('a controller of k0s, whose members all advertise loopback, is found with all of them', async () => {
+test('discovers all members from a k0s controller, although they advertise loopback', async () => {
   const names = ['k0s-a', 'k0s-b', 'k0s-c'];
   const cluster = keep(await startCluster({ members: 3, tls: 'mtls', advertise: 'loopback', names }));
   const root = emptyRoot();
@@ -170,7 +170,7 @@ test('a controller of k0s, whose members all advertise loopback, is found with a
   expect(new Set(members.map(({ endpoint }) => endpoint)).size).toBe(3);
 });
 
-test('where nobody answers, the error says that discovery chose the endpoint, and by which file', async () => {
+test('if nothing responds, the error names the file in which discovery found the endpoint', async () => {
   const root = emptyRoot();
   write(join(root, 'etc/default/etcd'), 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:9\n');
   const { code, stdout } = await runProgram(['check', '-w', '0.5', '--host-root', root]);

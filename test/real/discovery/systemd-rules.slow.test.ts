@@ -18,7 +18,7 @@ for word; do printf '%s\\001' "$word"; done
 printf 'A=%s\\001B=%s\\001' "\${A-unset}" "\${B-unset}"
 `;
 
-test.skipIf(isolationRefused !== undefined)('systemd reads units as we do', async () => {
+test.skipIf(isolationRefused !== undefined)('etcdoc parses units the same way as systemd', async () => {
   const tree = mkdtempSync(join(tmpdir(), 'etcdoc-units-'));
   removeAtExit(tree);
   mkdirSync(join(tree, 'run'), { recursive: true });

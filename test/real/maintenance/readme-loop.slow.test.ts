@@ -17,7 +17,7 @@ runWithShortTimings();
 /** Stands for kubectl and ssh: it says how it was called, and waits until the test has done that. */
 const askTheTest = 'echo "called $(basename "$0") $*"; read done';
 
-test('the loop of the README reboots three nodes as it is written', async (context) => {
+test('the README loop reboots three nodes as written', async (context) => {
   const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
   const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('docs/maintenance.md', 'utf8')) ?? [];
   const path = await programsInPath(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });

@@ -55,7 +55,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     expect(await run([], '--version')).toEqual({ code: 0, stdout: `${await resolveBuildVersion()}\n`, stderr: '' });
   });
 
-  test('has the program in it, its licence and those of what is bundled, and nothing of the build', async () => {
+  test('contains the program and all licenses, but no build files', async () => {
     const { stdout } = await podman('diff', '--format', 'json', image.name, 'localhost/runtime-base');
     const files = Object.values(JSON.parse(stdout) as Record<string, string[]>).flat();
     expect(files.filter((path) => !files.some((other) => other.startsWith(`${path}/`))).toSorted()).toEqual([
@@ -72,7 +72,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     expect(readFileSync(copy).equals(readFileSync(await programFile()))).toBe(true);
   });
 
-  describe('beside a real cluster with mutual TLS', () => {
+  describe('against a real cluster with mutual TLS', () => {
     let cluster: LabCluster;
     let connection: readonly string[];
     let mounted: readonly string[];
@@ -92,13 +92,13 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     });
     afterAll(() => cluster?.stop());
 
-    test('checks it once as root, which the key belongs to', async () => {
+    test('runs check as root, which owns the key', async () => {
       const { code, stdout, stderr } = await run([...mounted, '--user=0:0'], '--once', '--window', '1', ...connection);
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
       expect(stdout).toContain('1/1 member up');
     });
 
-    test('says in one line that its own user may not read the key', async () => {
+    test('prints a one-line error when the default user cannot read the key', async () => {
       const { code, stdout, stderr } = await run(mounted, '--once', ...connection);
       expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
       expect(stderr).toMatch(/^etcdoc: .*permission denied.*\n$/);
@@ -139,7 +139,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       }
     });
 
-    test('serves, can be asked from inside, and ends on SIGTERM', async () => {
+    test('serves, responds inside the container and exits on SIGTERM', async () => {
       const port = await findFreePort();
       const name = `etcdoc-${port}`;
       const serving = run(

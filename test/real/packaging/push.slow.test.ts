@@ -79,7 +79,7 @@ afterAll(async () => {
   removeDirectory(directory);
 });
 
-test('the image of a release has the executable of each architecture, as it lies in dist/, under one name', async () => {
+test("the multi-arch release image contains each architecture's executable from dist/", async () => {
   const checkout = join(directory, 'checkout');
   for (const path of ['scripts/push-image.sh', 'Dockerfile', '.dockerignore', 'LICENSE'])
     cpSync(path, join(checkout, path));

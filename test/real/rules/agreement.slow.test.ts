@@ -24,7 +24,7 @@ describe.each(sets)('$name', ({ name, rules }) => {
     expect((await promtoolObjects(file, scene, playOnce(scene))).slice(0, 4000)).toBe('');
   });
 
-  test('fires each of its alerts in some scene', () => {
+  test('fires each of its alerts in at least one scenario', () => {
     const fired = new Set(
       all.flatMap((scene) =>
         playOnce(scene).flatMap((alerts) =>
@@ -37,7 +37,7 @@ describe.each(sets)('$name', ({ name, rules }) => {
     expect([...fired].sort()).toEqual([...new Set(rules.map(({ alert, severity }) => `${alert} ${severity}`))].sort());
   });
 
-  test('is contradicted when it claims an alert a step too late', async () => {
+  test('fails the comparison when an alert is one step late', async () => {
     const scene = scenes[0];
     if (!scene) throw new Error('no scene');
     const claimed = playOnce(scene);

@@ -60,7 +60,7 @@ describe.each(
     await watched.untilView('all well', (view) => isWell(view, 3));
   });
 
-  test('an expired peer certificate and a replaced CA are named before any restart', async () => {
+  test('reports an expired peer certificate and a replaced CA before any restart', async () => {
     const cluster = await lab.cluster(options);
     const { authority, client, server } = pkiOf(cluster);
     const pki = join(cluster.directory, 'pki');

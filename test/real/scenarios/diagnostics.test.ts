@@ -20,7 +20,7 @@ describe.each(
   const diagnose = (...args: string[]) =>
     runProgram(['diagnose', ...args, '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? '']);
 
-  test('find a healthy cluster healthy', () =>
+  test('pass on a healthy cluster', () =>
     patiently(async () => {
       const { code, stdout, stderr } = await diagnose('health', 'hashkv', 'network', 'defrag-plan', '-o', 'json');
       expect(stderr).toBe('');

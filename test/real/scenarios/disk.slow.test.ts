@@ -16,7 +16,7 @@ describe.each(
     { members: 5, version: '3.6', tls: 'none' },
   ]),
 )('a cluster of $members ($version, $tls)', (options) => {
-  test('says SLOW of the one member whose disk is slow', async () => {
+  test('reports only the member with the slow disk as SLOW', async () => {
     const cluster = await lab.cluster(options);
     lab.keep(startLoad(cluster, { putsPerSecond: 20, seconds: 120 }));
     const watched = await lab.watch(cluster, { windowSeconds: 6 });
@@ -48,7 +48,7 @@ describe.each(
     });
   });
 
-  test('says NOSPACE of the members that raised the alarm, until it is disarmed', async () => {
+  test('reports NOSPACE for the members that raised the alarm until it is disarmed', async () => {
     const cluster = await lab.cluster({ ...options, quotaBytes: 16 * 1024 * 1024 });
     const watched = await lab.watch(cluster);
     await fillQuota(cluster);

@@ -7,7 +7,7 @@ import { watch } from './watch.ts';
 
 const lab = labOfFile();
 
-test('two endpoints that are the same member are one row, and one endpoint finds all members', async () => {
+test('two endpoints of one member share a row, and one endpoint discovers all members', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const [url = ''] = cluster.endpoints;
   const endpoints = [url, url.replace('127.0.0.1', 'localhost')];
@@ -32,7 +32,7 @@ test('an endpoint of another cluster is reported and adds no member', async () =
   });
 });
 
-test('the members go on being seen when the only endpoint given is down', async () => {
+test('keeps monitoring members when the only configured endpoint is down', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'none' });
   // Without their leader the others would be NOLEADER for a moment.
   const member = await pickFollower(cluster);

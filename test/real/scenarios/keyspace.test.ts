@@ -11,7 +11,7 @@ const numbered = (prefix: string, count: number, first = 0): Key[] =>
   Array.from({ length: count }, (_, at) => `${prefix}${first + at}`);
 const binary = (...bytes: readonly number[]): Key => Uint8Array.from(bytes);
 
-/** ★ What is written, by the resource as which it has to be counted. */
+/** What is written, by the resource as which it has to be counted. */
 const written: Readonly<Record<string, readonly Key[]>> = {
   pods: [...numbered('/registry/pods/shop/web-', 300), ...numbered('/registry/pods/kube-system/dns-', 60)],
   nodes: numbered('/registry/minions/w-', 7),

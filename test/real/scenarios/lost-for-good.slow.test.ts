@@ -14,7 +14,7 @@ import { clustersHere, labOfFile, othersOf } from './lab.ts';
 const lab = labOfFile();
 
 test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
-  'when two of three members are gone with their disks, the steps that are printed keep every key ($version)',
+  'the printed steps keep every key after two of three members lose their disks ($version)',
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
     const left = await pickFollower(cluster);

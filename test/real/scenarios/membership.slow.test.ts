@@ -15,7 +15,7 @@ describe.each(
     { members: 5, version: '3.4', tls: 'mtls' },
   ]),
 )('a cluster of $members ($version, $tls)', (options) => {
-  test('shows a learner that comes and its promotion', async () => {
+  test('shows a new learner and its promotion', async () => {
     const cluster = await lab.cluster(options);
     const watched = await lab.watch(cluster);
     const learner = await addLearner(cluster, 'late');
@@ -37,7 +37,7 @@ describe.each(
     });
   });
 
-  test('follows a member that is removed and another that is added', async () => {
+  test('tracks the removal of one member and the addition of another', async () => {
     const cluster = await lab.cluster(options);
     const watched = await lab.watch(cluster);
     const leaving = await pickFollower(cluster);

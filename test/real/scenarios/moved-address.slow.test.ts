@@ -13,7 +13,7 @@ import { isWell, rowOf } from './view-words.ts';
 
 const lab = labOfFile();
 
-test('a member that listens for its peers elsewhere is reached again by the command that is printed', async () => {
+test('the printed command reconnects a member whose peer address changed', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.6' });
   const watched = await lab.watch(cluster);
   const moved = await pickFollower(cluster);

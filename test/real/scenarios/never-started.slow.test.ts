@@ -11,7 +11,7 @@ import { rowOf } from './view-words.ts';
 const lab = labOfFile();
 
 test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
-  'a learner that was never started is removed by the command that is printed, and others can join again ($version)',
+  'the printed command removes an unstarted learner so that others can join ($version)',
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
     const watched = await lab.watch(cluster);

@@ -49,7 +49,7 @@ test.each(versions)(
   },
 );
 
-test.each(versions)('of two clusters in use none is called the wrong one ($version)', async ({ version }) => {
+test.each(versions)('neither of two active clusters is reported as the wrong one ($version)', async ({ version }) => {
   const [one, other] = await Promise.all([lab.cluster({ version }), lab.cluster({ version })]);
   for (const { members } of [one, other]) await members[0]?.api.put('a', '1');
   const watched = watchGiven(one, [...one.endpoints, ...other.endpoints]);
@@ -61,7 +61,7 @@ test.each(versions)('of two clusters in use none is called the wrong one ($versi
 });
 
 test.each(versions)(
-  'an etcd that was added and started as a cluster of its own joins by the steps that are printed ($version)',
+  'the printed steps join an added member that bootstrapped its own cluster ($version)',
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
     await cluster.members[0]?.api.put('a', '1');
@@ -83,7 +83,7 @@ test.each(versions)(
 );
 
 test.each(versions)(
-  'a member that lost its data directory is removed and added again as printed ($version)',
+  'the printed steps remove and re-add a member that lost its data directory ($version)',
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
     await cluster.members[0]?.api.put('a', '1');
@@ -115,7 +115,7 @@ test.each(versions)(
 );
 
 test.each(versions)(
-  'given endpoints that refuse and that a cluster has forgotten are named ($version)',
+  'reports configured endpoints that are down and no longer in the member list ($version)',
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
     await cluster.members[0]?.api.put('a', '1');

@@ -11,7 +11,7 @@ test.each(
     { members: 5, version: '3.5', tls: 'mtls', cutOff: 'follower' },
   ]),
 )(
-  'a $cutOff of $members ($version, $tls) that its peers cannot reach is NOLEADER while we still see all',
+  'a partitioned $cutOff of $members ($version, $tls) is NOLEADER while etcdoc reaches all',
   async ({ cutOff, ...options }) => {
     const cluster = await lab.cluster({ ...options, proxyPeers: true });
     const watched = await lab.watch(cluster);

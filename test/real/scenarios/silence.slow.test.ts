@@ -48,7 +48,7 @@ describe.each(
     expect(rowOf(well, leader.name).health).toBe('ok');
   });
 
-  test('reports a lost quorum while a minority still answers, and its return', async () => {
+  test('reports quorum loss while a minority still responds, then the recovery', async () => {
     const cluster = await lab.cluster(options);
     const watched = await lab.watch(cluster);
     const survivors = othersOf(cluster, await waitForLeader(cluster)).slice(0, (options.members - 1) / 2);

@@ -21,7 +21,7 @@ const clusters = clustersHere([
 ]);
 
 test.each(clusters)(
-  'a voter whose disk does not finish an fdatasync counts for no quorum after a few entries ($version)',
+  'a voter stuck in fdatasync stops counting toward quorum after a few entries ($version)',
   async (options) => {
     const cluster = await lab.cluster(options);
     lab.keep(startLoad(cluster, load));
@@ -38,31 +38,31 @@ test.each(clusters)(
   },
 );
 
-test.each(clusters)('a voter that only small packets reach is STALLED, and well again ($version)', async (options) => {
-  const cluster = await lab.cluster({ ...options, proxyPeers: true });
-  lab.keep(startLoad(cluster, load));
-  const watched = await lab.watch(cluster);
-  const far = await pickFollower(cluster);
-  cluster.links?.dropLargePackets([far]);
-  await watched.expectView((view) => {
-    expect(findStalledCause(view, far)?.why.join()).toContain('MTU');
-    expect(healthWords(view)[far.name]).toBe('STALLED');
-    expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
-  });
-  cluster.links?.healAll();
-  await watched.untilView('all well', (view) => isWell(view, options.members));
-});
-
 test.each(clusters)(
-  'when no follower gets a large packet nothing is committed: NO WRITES ($version)',
+  'a voter that receives only small packets is STALLED, then recovers ($version)',
   async (options) => {
     const cluster = await lab.cluster({ ...options, proxyPeers: true });
     lab.keep(startLoad(cluster, load));
     const watched = await lab.watch(cluster);
-    cluster.links?.dropLargePackets(othersOf(cluster, await waitForLeader(cluster)));
-    const stuck = await watched.untilView('nothing committed', (view) => view.commitsStalledSince !== undefined);
-    expect(foundIn(stuck)).toContain('nothing-committed cluster');
+    const far = await pickFollower(cluster);
+    cluster.links?.dropLargePackets([far]);
+    await watched.expectView((view) => {
+      expect(findStalledCause(view, far)?.why.join()).toContain('MTU');
+      expect(healthWords(view)[far.name]).toBe('STALLED');
+      expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
+    });
     cluster.links?.healAll();
-    await watched.untilView('commits', (view) => view.commitsStalledSince === undefined);
+    await watched.untilView('all well', (view) => isWell(view, options.members));
   },
 );
+
+test.each(clusters)('reports NO WRITES when large packets reach no follower ($version)', async (options) => {
+  const cluster = await lab.cluster({ ...options, proxyPeers: true });
+  lab.keep(startLoad(cluster, load));
+  const watched = await lab.watch(cluster);
+  cluster.links?.dropLargePackets(othersOf(cluster, await waitForLeader(cluster)));
+  const stuck = await watched.untilView('nothing committed', (view) => view.commitsStalledSince !== undefined);
+  expect(foundIn(stuck)).toContain('nothing-committed cluster');
+  cluster.links?.healAll();
+  await watched.untilView('commits', (view) => view.commitsStalledSince === undefined);
+});

@@ -39,7 +39,7 @@ test('a killed leader is down, and the new one is in the table', async () => {
   await top.quits();
 });
 
-test('a frozen member hangs, and keys answer meanwhile', async () => {
+test('a frozen member shows as hung, and the UI stays responsive', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'none' });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));

@@ -15,7 +15,7 @@ import { openTop, type Top } from './top.ts';
 
 const lab = labOfFile();
 
-test('nobody listens: the screen says so, keys answer', async () => {
+test('reports that nothing is listening, and stays responsive', async () => {
   const cluster = await lab.cluster({ members: 1, version: '3.4', tls: 'none' });
   const url = await pickRefusedUrl();
   const top = lab.keep(await openTop(cluster, ['--endpoints', url]));

@@ -54,7 +54,7 @@ test('a member that stays down logs one line after the restart grace period', as
   expect(told(daemon, 'member-down', other.name).slice(-2)).toEqual(['raised', 'cleared']);
 });
 
-test('a full quota is one line until the alarm is disarmed', async () => {
+test('a full quota logs one line until the alarm is disarmed', async () => {
   await fillQuota(cluster);
   const line = await said('alarm-nospace', 'cluster', 'firing');
   expect(line).toMatchObject({ severity: 'critical', cause: 'quota-exhausted' });

@@ -83,7 +83,7 @@ function topOnFirst(...flags: string[]) {
   };
 }
 
-test('top on one host shows the disks of all three by their daemons, and says so; without its daemon a member has none', async () => {
+test('top shows all three disks via peer daemons with the source, and none without a daemon', async () => {
   const until = topOnFirst();
   const all = await until(
     'fsync p99 and writes of all three',
@@ -183,7 +183,7 @@ test('queries daemons with TLS and a token when required, and reports denied acc
   });
 });
 
-test('a member that dies is down at once, whatever its daemon read a moment before', async () => {
+test('a dead member shows as down immediately, despite recent metrics from its daemon', async () => {
   const [, , third] = rke2.hosts;
   if (third === undefined) throw new Error('no third host');
   serve(third, ['--interval', '10', '--listen', '0.0.0.0:9090', ...rke2.flags], 'slow');

@@ -48,7 +48,7 @@ test('without the flag the screen only says how to allow actions', () =>
     expect(await isFull()).toBe(true);
   }));
 
-test('with it the steps have a key, which clears a full database while the screen goes on', () =>
+test('with the flag, a key recovers a full database while the screen keeps updating', () =>
   onScreen(['--allow-actions'], async (terminal) => {
     await terminal.until((screen) => screen.includes(' X etcdoc rescue nospace'), 'the key beside the step');
     terminal.send('X');

@@ -52,7 +52,7 @@ test('ten live refreshes erase nothing and scroll nothing', async () => {
   expect(terminal.scrolls).toBe(0);
 });
 
-test('a mark and a recording of the live session: on the screen, and in the file', async () => {
+test('marking and recording a live session show on screen and in the file', async () => {
   const cwd = temporaryDirectory();
   const terminal = await openLive([], cwd);
   await pressAll(terminal, [
@@ -94,14 +94,14 @@ test('a diagnostic runs from the list, shows its verdict, and Esc goes back step
   ]);
 });
 
-test('-n closes the screen by itself with the verdict as exit code', async () => {
+test('-n exits automatically with the verdict as the exit code', async () => {
   // Long enough to be seen before it closes; what the machine's disk does is no verdict here.
   const terminal = await openLive(['-n', '8', '--config', roomyConfig(cluster.directory)]);
   expect(await terminal.exited).toMatchObject({ code: 0 });
   expect(terminal.alternateScreen).toBe(false);
 });
 
-test('keys answer while a member hangs, and the screen says so', async () => {
+test('reports a hung member and stays responsive', async () => {
   const terminal = await openLive();
   const [, , frozen] = cluster.members;
   if (frozen === undefined) throw new Error('three members were asked for');

@@ -54,7 +54,7 @@ const critical = ({ findings }: ClusterView) => findings.filter(({ severity }) =
 const causeIn = ({ causes }: ClusterView) => causes.find(({ cause }) => cause === 'address-unknown');
 const areAllRead = ({ members }: ClusterView) => members.every(({ access }) => access === 'full');
 
-test('behind a load balancer each member has its row; one that ends is down, and one that freezes hangs', async () => {
+test('behind a load balancer each member has a row: down if it exits, hung if it freezes', async () => {
   const cluster = await clusterOf({ members: 3, tls: 'mtls' });
   await advertiseClientUrls(cluster, pickClosedUrl);
   const { url } = await opened(startLoadBalancer(cluster.endpoints));
@@ -88,7 +88,7 @@ test('a single sample finds all members behind a load balancer, and the one that
   await untilQuickView(cluster, url, (view) => expect(healthOf(view, member)).toBe('DOWN'));
 });
 
-test('a load balancer is no finding where the members answer at their own addresses', async () => {
+test('does not report a load balancer if members respond at their own addresses', async () => {
   const cluster = await clusterOf({ members: 3 });
   const { url } = await opened(startLoadBalancer(cluster.endpoints));
   expect(causeIn(await watch(cluster, url).when(areAllRead))).toBeUndefined();
@@ -118,7 +118,7 @@ test.each([
   await untilQuickView(cluster, url, (view) => expect(healthOf(view, third)).toBe('DOWN'));
 });
 
-test('two members that are frozen are not taken for unknown', async () => {
+test('two frozen members are not reported as unknown', async () => {
   const cluster = await clusterOf({ members: 3, version: '3.5' });
   const [first, ...others] = cluster.members;
   for (const member of others) pause(member);
@@ -127,7 +127,7 @@ test('two members that are frozen are not taken for unknown', async () => {
   expect(others.map((member) => healthOf(view, member))).toEqual(['HUNG', 'HUNG']);
 });
 
-test('the advertised URLs that are advised end the finding', async () => {
+test('advertising the suggested URLs clears the finding', async () => {
   const cluster = await clusterOf({ members: 3, advertise: 'loopback' });
   const { when } = watch(cluster, cluster.members[0]?.advertisedUrl ?? '');
   const cause = causeIn(await when((view) => areAllRead(view) && causeIn(view)?.severity === 'info'));

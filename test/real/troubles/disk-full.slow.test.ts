@@ -5,7 +5,7 @@ import { pickFollower } from '../../lab/leadership.ts';
 import { moveToSmallDisk } from '../../lab/small-disk.ts';
 import { checkedJson, patiently } from '../check/cluster.ts';
 
-test.runIf(process.getuid?.() === 0)('a full disk is seen while its member runs, and when that is down', async () => {
+test.runIf(process.getuid?.() === 0)('detects a full disk whether its member is running or down', async () => {
   const cluster = await startCluster({ members: 3, version: '3.5' });
   onTestFinished(cluster.stop);
   const member = await pickFollower(cluster);

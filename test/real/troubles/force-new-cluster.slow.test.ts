@@ -12,7 +12,7 @@ import { commandWith, outputOf, untilCause } from './member-advice.ts';
 
 const lab = labOfFile();
 
-test('the members that a cluster has forgotten come back by the steps that are printed', async () => {
+test('the printed steps restore members dropped by --force-new-cluster', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5' });
   const forced = await waitForLeader(cluster);
   await forced.api.put('a', '1');

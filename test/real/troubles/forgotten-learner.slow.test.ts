@@ -5,7 +5,7 @@ import { commandWith, outputOf, untilCause } from './member-advice.ts';
 
 const lab = labOfFile();
 
-test('a learner that has caught up becomes a voter by the command that is printed', async () => {
+test('the printed command promotes a learner that has caught up', async () => {
   const cluster = await lab.cluster({ version: '3.5' });
   const watched = await lab.watch(cluster);
   await addLearner(cluster, 'late');

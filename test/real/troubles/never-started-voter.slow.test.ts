@@ -24,14 +24,14 @@ async function withoutQuorum() {
   return { cluster, voter, late, watched, steps };
 }
 
-test('the quorum is back when the voter is started with the flags that are printed', async () => {
+test('starting the voter with the printed flags restores quorum', async () => {
   const { late, watched, steps } = await withoutQuorum();
   const [, initialCluster = ''] = /--initial-cluster-state existing .*--initial-cluster (\S+)/.exec(steps) ?? [];
   await launchMember(late, { initialCluster: initialCluster.replace('NAME', late.name), state: 'existing' });
   await watched.untilView('both', ({ quorum }) => quorum.healthy === 2);
 });
 
-test('no removal is printed, and the voter that has run goes on alone with its data', async () => {
+test('suggests no removal, and the original voter continues alone with its data', async () => {
   const { cluster, voter, watched, steps } = await withoutQuorum();
   expect(steps).not.toContain('member remove');
   expect(steps).toContain('--force-new-cluster');

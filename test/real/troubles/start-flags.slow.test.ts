@@ -21,7 +21,7 @@ function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<CheckV1['f
 }
 
 test.each(filterTestable('3.4', '3.5', '3.7'))(
-  'etcd %s: timeouts that differ are found by the flags',
+  'etcd %s: detects mismatched timeouts from the flags',
   async (version) => {
     const cluster = await lab.cluster({ members: 3, version, tls: 'mtls', heartbeatMs: 600, electionMs: 3000 });
     const member = await pickFollower(cluster);
@@ -34,7 +34,7 @@ test.each(filterTestable('3.4', '3.5', '3.7'))(
   },
 );
 
-test('--force-new-cluster is found at the one member that is left', async () => {
+test('detects --force-new-cluster on the only remaining member', async () => {
   const cluster = await lab.cluster({ members: 1, version: '3.5' });
   for (const member of cluster.members) {
     member.flags = [...member.flags, '--force-new-cluster'];

@@ -36,7 +36,7 @@ test.each<[string, () => Promise<PeerCertificateOptions>, string]>([
   ['lacks its address', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
   ['has expired', async () => expired(), 'notAfter='],
   ['is another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
-])('a peer certificate that %s is named and shown, and a new file fixes it', async (_, pair, shown) => {
+])('reports and shows a peer certificate that %s, and a new file fixes it', async (_, pair, shown) => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const member = await pickFollower(cluster);
   await startWithPeerCertificate(cluster, [member], await pair());
@@ -49,7 +49,7 @@ test.each<[string, () => Promise<PeerCertificateOptions>, string]>([
   await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
 });
 
-test('all peer certificates without clientAuth are named without a member list', async () => {
+test('reports all peer certificates that lack clientAuth, even without a member list', async () => {
   const cluster = await withUsualPorts({ tls: 'mtls' });
   await startWithPeerCertificate(cluster, cluster.members, { usage: ['server'] });
   const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
@@ -58,7 +58,7 @@ test('all peer certificates without clientAuth are named without a member list',
   await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
 });
 
-test('the one member that is back waits for the others, until it is frozen', async () => {
+test('the only restarted member shows as waiting for the others until it is frozen', async () => {
   const cluster = await withUsualPorts({});
   const [back] = cluster.members as [LabMember];
   await startAlone(cluster, back);
@@ -71,7 +71,7 @@ test('the one member that is back waits for the others, until it is frozen', asy
   resume(back);
 });
 
-test('no peer port is asked while all is well, and a frozen member is not taken for one that starts', async () => {
+test('probes no peer port while healthy, and does not report a frozen member as starting', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const watched = await lab.watch(cluster);
   const well = await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
@@ -84,7 +84,7 @@ test('no peer port is asked while all is well, and a frozen member is not taken 
   resume(member);
 });
 
-test('a member on another host is reached again by the command as it is printed', async () => {
+test('the printed command reconnects a member on another host', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5' });
   const watched = await lab.watch(cluster);
   const member = await pickFollower(cluster);

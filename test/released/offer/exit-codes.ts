@@ -13,7 +13,7 @@ const quorumLost = [...replay('quorum-lost-and-regained'), '--at', '2026-11-21T0
 /** Nothing listens there. */
 const nobody = ['--endpoints', 'http://127.0.0.1:1', '--dial-timeout', '200ms'];
 
-/** ★ What is run, by what is wrong. */
+/** What is run, by what is wrong. */
 const commands: Readonly<Record<string, readonly string[]>> = {
   'check, healthy': ['check', ...replay('healthy-3')],
   'check, degraded': ['check', ...replay('slow-disk')],

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
 import { asSet, type Offered } from './offered.ts';
 
-/** ★ What others refer to by its value: patches, selectors, panels and silences. All else may change. */
+/** What others refer to by its value: patches, selectors, panels and silences. All else may change. */
 const referredTo = [
   'alert',
   'apiVersion',

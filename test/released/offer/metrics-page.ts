@@ -1,6 +1,6 @@
 import { asSet, type Offered } from './offered.ts';
 
-/** ★ Metrics with a series for each word that a label may have, from the first page on: the words are offered, too. */
+/** Metrics with a series for each word that a label may have, from the first page on: the words are offered, too. */
 const withEveryWord = [
   'etcd_reliability_alerts_dispatched_total',
   'etcdoc_alerts_total',
@@ -14,7 +14,7 @@ const withEveryWord = [
   'etcdoc_verdict',
 ];
 
-/** ★ Labels that say what a series is about, and no word of the program. */
+/** Labels that say what a series is about, and no word of the program. */
 const aboutWhat = ['member', 'member_id'];
 
 /** The metrics of a page with their types and labels. */

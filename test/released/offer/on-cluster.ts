@@ -6,7 +6,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { fieldNamesOf, parseJsonOutput } from './json-fields.ts';
 import { asSet, type Offered } from './offered.ts';
 
-/** ★ Commands that print JSON of a cluster, a member or its files; none of them changes anything. MEMBER, LOG and DATA stand for one member's. */
+/** Commands that print JSON of a cluster, a member or its files; none of them changes anything. MEMBER, LOG and DATA stand for one member's. */
 const commands = [
   'diagnose health',
   'diagnose hashkv',

@@ -25,7 +25,7 @@ export type Asked = {
   readonly cluster: () => LabCluster;
 };
 
-/** ★ What others build on, by part, and how the program is asked for it. */
+/** What others build on, by part, and how the program is asked for it. */
 export const parts = {
   'command line': commandLine,
   'exit codes': exitCodes,
@@ -43,5 +43,5 @@ export const parts = {
 
 export type Part = keyof typeof parts;
 
-/** ★ Parts for which the program reads files of the release. */
+/** Parts for which the program reads files of the release. */
 export const readsFiles: readonly Part[] = ['recordings', 'thresholds', 'own files'];

@@ -20,7 +20,7 @@ type Effect = {
   readonly undo?: string;
 };
 
-/** ★ What keys do at the end of a recording. */
+/** What keys do at the end of a recording. */
 const effects: readonly Effect[] = [
   { keys: '? h', does: 'help', shows: /^(?:Help|== HELP)\b/m },
   { keys: 'v', does: 'another layout', shows: /layout: wide/, undo: 'stays' },
@@ -67,7 +67,7 @@ const effects: readonly Effect[] = [
   { keys: 'x', does: 'hide what is over', undo: 'stays' },
 ];
 
-/** ★ What each pane is known by when it stands alone. */
+/** What each pane is known by when it stands alone. */
 const panes: Readonly<Record<string, RegExp>> = {
   'what is wrong': /^why |[=-] 6 DIAGNOSIS/m,
   members: /\bMEMBER\b/,

@@ -57,7 +57,7 @@ async function variablesRead(config: string, words: readonly string[]): Promise<
   );
 }
 
-/** ★ Keys of the config file that are mappings themselves; of those with a mapping for each metric or check, one stands for all. */
+/** Keys of the config file that are mappings themselves; of those with a mapping for each metric or check, one stands for all. */
 const mappings = ['etcd', 'thresholds', 'serve', 'observability', 'logging', 'view'];
 const mappingsInside: Readonly<Record<string, readonly string[]>> = {
   thresholds: ['metrics', 'checks'],

@@ -44,7 +44,7 @@ describe('the name of a metric', () => {
 });
 
 describe('a view as metrics', () => {
-  test('has every known number of every member exactly, and no series for what is unknown', async () => {
+  test('exports every known member value exactly, and no series for unknown values', async () => {
     const view = healthyView();
     const series = await exposed(view);
     let known = 0;
@@ -92,7 +92,7 @@ describe('a view as metrics', () => {
     expect(series.get('etcdoc_verdict{verdict="healthy"}')).toBe(0);
   });
 
-  test('knows neither quorum nor leader when nobody answers', async () => {
+  test('reports neither quorum nor leader when no member responds', async () => {
     const series = await exposed(lastView(() => ({ a: { status: false }, b: { status: false } })));
     const names = [...series.keys()].join('\n');
     for (const unknown of ['etcdoc_has_leader', 'etcdoc_quorum_healthy_voters', 'etcdoc_quorum_can_lose_voters'])
@@ -118,7 +118,7 @@ describe('a view as metrics', () => {
     expect((await exposed(view)).get(key)).toBe(value);
   });
 
-  test('shows no secret of an endpoint', async () => {
+  test('does not leak endpoint credentials', async () => {
     const view: ClusterView = {
       ...healthyView(),
       endpoints: [{ endpoint: 'https://user:pass@x:2379/?token=t', error: { kind: 'refused', text: '' } }],
@@ -150,7 +150,7 @@ describe('both formats', () => {
     );
   });
 
-  test('leave out a family without series, and have no 0 for it', async () => {
+  test('omit a family without series instead of exporting 0', async () => {
     const families = [gaugeFamily('etcdoc_a', 'A.', []), gaugeFamily('etcdoc_b', 'B.', [[{}, undefined]])];
     expect((await writeExposition(families, 'text')).trim()).toBe('');
   });
@@ -179,7 +179,7 @@ describe('both formats', () => {
   });
 });
 
-test('every metric of the registry has a help that ends as a sentence', () => {
+test('every registry metric has help text that ends with a period', () => {
   for (const family of buildViewFamilies(healthyView())) expect(family.help).toMatch(/^\S.*\.$/);
   expect(metricRegistry.walFsyncP99.help).toMatch(/\.$/);
 });

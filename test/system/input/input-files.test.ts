@@ -43,7 +43,7 @@ async function read(bytes: Buffer | string): Promise<Read[]> {
   return all;
 }
 
-test.each(['', 'x', text])('a plain file comes as it is (%#)', async (plain) =>
+test.each(['', 'x', text])('reads a plain file unchanged (%#)', async (plain) =>
   expect(await read(plain)).toEqual([{ name: 'FILE', packing: '', text: plain }]),
 );
 
@@ -59,7 +59,7 @@ test.each(compressors)('truncated %s is not treated as complete', async (program
   expect(text.startsWith(one?.text ?? '-')).toBe(true);
 });
 
-test.each(compressors)('%s with a changed byte is broken', async (program) => {
+test.each(compressors)('%s with a changed byte is reported as corrupt', async (program) => {
   const packed = compressWith(program, text);
   packed.fill(0x55, 5000, 5010);
   expect((await read(packed))[0]?.fault).toBe('corrupt');
@@ -70,7 +70,7 @@ test('reads all available data from a truncated gzip file', async () => {
   expect((await read(cut))[0]?.text).toBe(gunzipSync(cut, { finishFlush: constants.Z_SYNC_FLUSH }).toString());
 });
 
-test('without the program the error says what to do', async () => {
+test('the error says what to do if the decompressor is missing', async () => {
   const none = (async function* () {})();
   const refusal = new InputError('refused', 'it is an xz file', { where: 'unpack it first', command: 'xz -dc FILE' });
   await expect(decompressWith('no-such-xz', none, refusal).next()).rejects.toMatchObject({
@@ -88,7 +88,7 @@ test.each([
   ['zip', []],
   ['zip', ['-0']],
   ['zip', ['-fz']],
-] as const)('each file of a %s %j is read, and unpacked in its turn', async (program, flags) => {
+] as const)('reads and decompresses each file in a %s %j', async (program, flags) => {
   const files = { [longName]: text, '._0.log': 'of macOS', empty: '', 'old.gz': compressWith('gzip', 'older\n') };
   expect(await read(createArchive(program, files, flags))).toEqual([
     { name: `${longName} in FILE`, packing: program, text },
@@ -97,7 +97,7 @@ test.each([
   ]);
 });
 
-test.each(['tar', 'zip'] as const)('a file of a %s that is left unread, or broken, hides no other', async (program) => {
+test.each(['tar', 'zip'] as const)('a skipped or corrupt file in a %s does not hide the others', async (program) => {
   const files = {
     skipped: text,
     'skipped.xz': compressWith('xz', text),
@@ -111,7 +111,7 @@ test.each(['tar', 'zip'] as const)('a file of a %s that is left unread, or broke
   expect(lengths).toEqual([text.length]);
 });
 
-test('archives in archives are opened; a zip in one is named', async () => {
+test('opens nested archives, and reports a nested zip', async () => {
   const inner = compressWith('gzip', createArchive('tar', { a: 'one', 'b.zip': createArchive('zip', { c: 'two' }) }));
   expect(await read(createArchive('zip', { 'n.tgz': inner }))).toMatchObject([
     { name: 'a in n.tgz in FILE', packing: 'zip,gzip,tar', text: 'one' },
@@ -128,12 +128,12 @@ test.each([
   ['tar', () => createArchive('tar', { a: text })],
   ['tar.gz', () => compressWith('gzip', createArchive('tar', { a: text }))],
   ['zip', () => createArchive('zip', { a: text })],
-])('a %s that is cut off says so', async (_, make) => {
+])('reports a truncated %s', async (_, make) => {
   const faults = (await read(make().subarray(0, 100_000))).map(({ fault }) => fault);
   expect(new Set(faults)).toEqual(new Set(['truncated']));
 });
 
-test('a changed byte in a zip is noticed, and a password is named', async () => {
+test('reports a corrupt or password-protected zip', async () => {
   expect(await read(createArchive('zip', { a: text }, ['-0']).fill(0x55, 5000, 5001))).toMatchObject([
     { fault: 'corrupt' },
   ]);
@@ -169,7 +169,7 @@ test('reports how much of the raw file has been read', async () => {
   expect(told.at(-1)).toBe(packed.length);
 });
 
-test('a pipe that nobody writes to ends with the signal', async () => {
+test('an abort signal cancels reading from an idle pipe', async () => {
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
   const reading = async () => {

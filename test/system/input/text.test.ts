@@ -49,7 +49,7 @@ test.each([
   [compressWith('gzip', 'etcd:\n'), /^it is a gzip file: unpack it first: gzip -dc \/.* > PLAIN$/],
   [Buffer.from('{\\rtf1\\ansi'), /^it is an RTF document: save it as plain text$/],
   [Buffer.from([1, 0, 0, 7, 0]), /^it is not a text file$/],
-])('a small file that is no text is refused with its cause (%#)', (bytes, why) => {
+])('rejects a small non-text file with the reason (%#)', (bytes, why) => {
   writeFileSync(join(directory, 'file'), bytes);
   expect(() => readSmallText(join(directory, 'file'))).toThrow(why);
 });

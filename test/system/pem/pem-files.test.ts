@@ -46,17 +46,17 @@ describe('accepted input', () => {
     expect(readKeyPair(file('cert', save(cert + ca)), file('key', save(key)))).toMatchObject({ cert: cert + ca, key });
   });
 
-  test('files that were joined without a line end, and a key and its certificate in one file', () => {
+  test('files concatenated without a newline, and a key and certificate in one file', () => {
     expect(subjects(ca.trim() + otherCa)).toEqual(['CN=first', 'CN=second']);
     const both = file('both', key + cert);
     expect(readKeyPair(both, both)).toMatchObject({ cert, key });
   });
 
-  test('a CA that is commented out is not trusted, and a title is no block', () => {
+  test('a commented-out CA is not trusted, and a title is not parsed as a block', () => {
     expect(subjects(`--- BEGIN OF THE LIST ---\n${ca.replace(/^/gm, '# ')}\n${otherCa}`)).toEqual(['CN=second']);
   });
 
-  test('a changed file is read in the same way, and a wrong one leaves the last good one in use', () => {
+  test('a changed file is parsed the same way, and an invalid one keeps the last good one in use', () => {
     const { path, from } = file('ca', ca);
     const store = openTlsStore({ ca: path, caFrom: from, insecureSkipVerify: false });
     file('ca', Buffer.from(`\ufeff${otherCa}`, 'utf16le'));
@@ -67,7 +67,7 @@ describe('accepted input', () => {
   });
 });
 
-describe('the wrong file is named, with its cause', () => {
+describe('reports the invalid file and the reason', () => {
   const locked = { format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' } as const;
   const lines = ca.trimEnd().split('\n');
   const [second, end] = [lines.length + 1, 2 * lines.length];

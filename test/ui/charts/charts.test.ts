@@ -30,7 +30,7 @@ describe('chart slots', () => {
     expect(shownFor(silent).slice(0, 3)).toEqual(['load', 'database', 'answer-time']);
   });
 
-  test('never hold the same one twice', () => {
+  test('never show the same chart twice', () => {
     for (const chart of chartIds) expect(new Set(shownFor(slow, chart)).size).toBe(shownFor(slow, chart).length);
   });
 });

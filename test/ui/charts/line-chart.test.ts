@@ -69,7 +69,7 @@ describe('writes and reads', () => {
       { totals, quorum: { state: 'lost', voters: 2, healthy: 1, needed: 2, canLose: 0 } },
       '[3] Writes failing   Reads 2.1k/s',
     ],
-  ] as const)('share one title in a low pane: %s', (_, changes, expected) => {
+  ] as const)('share one title in a short pane: %s', (_, changes, expected) => {
     expect(
       drawChart('load', { view: clusterView([memberView('cp-1', { role: 'leader' })], { totals: {}, ...changes }) })[0],
     ).toBe(expected);

@@ -3,7 +3,7 @@ import { member, reading, trendOf, view } from '../panes/stage.ts';
 import { playTo } from '../replay/replay.ts';
 import { drawChart } from './drawn-chart.ts';
 
-test('each follower has a strip, as the leader of a real cluster measured it', async () => {
+test("each follower has a strip, as measured by a real cluster's leader", async () => {
   const monitor = await playTo('../incidents/slow-network', 120);
   const shown = monitor.latest ?? view([]);
   const { id = '', name } = shown.leader;

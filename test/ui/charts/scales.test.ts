@@ -31,7 +31,7 @@ test('a zoomed chart covers up to an hour, and a bucket holds at least three pol
   expect(scaleFor(0, 30).bucketSeconds).toBe(90);
 });
 
-test('the newest bucket is whole, and the oldest can be cut', () => {
+test('the newest bucket is complete, and the oldest may be partial', () => {
   expect(spreadBuckets([...'abc'], { columns: 7, bucketSeconds: 4, stretch: 3 }).join('')).toBe('abbbccc');
 });
 

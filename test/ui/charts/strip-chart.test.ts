@@ -48,7 +48,7 @@ test('the title is not OK while a member is unknown', () => {
   expect(drawChart('fsync', { view: shown })[0]).toBe('[3] WAL fsync p99   now under 10 ms, 1 not measured');
 });
 
-test('an earlier peak names its own window, and a scale without a threshold names its top', () => {
+test('labels an earlier peak with its window, and a scale without a threshold with its maximum', () => {
   const given = { view: withFsync({ value: 0.004, level: 'ok' }), trend: trendOf([0.122, 0.004]) };
   expect(drawChart('fsync', given)[0]).toMatch(/ worst 6s: 122 ms$/);
   expect(drawChart('fsync', { ...given, state: { ...calmState, autoScale: true } })[0]).toMatch(/ scale 0-200 ms$/);

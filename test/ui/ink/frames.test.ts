@@ -50,7 +50,7 @@ function changed(before: Line, change: Change | undefined): Line {
 
 const painted = (cells: Line) => cells.map(([style, text]) => styles[style]?.(text) ?? text).join('');
 
-test('after any frames the terminal shows the last one, as if it were the first', async () => {
+test('after any frame sequence, the terminal matches a fresh render of the last frame', async () => {
   await fc.assert(
     fc.asyncProperty(size, fc.array(step, { minLength: 2, maxLength: 6 }), async (firstSize, steps) => {
       const terminal = openInk(ink, firstSize);

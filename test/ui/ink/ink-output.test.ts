@@ -31,7 +31,7 @@ function expectSame(steps: readonly Step[]): void {
 
 const box = (x1: number, x2: number, y1: number, y2: number): Clip => ({ x1, x2, y1, y2 });
 
-describe('what the bundle draws is what Ink draws', () => {
+describe("the bundle's output matches Ink's", () => {
   test.each<[string, Step[]]>([
     ['nothing', []],
     ['lines one below the other', [0, 1, 2].map((y) => ({ x: 0, y, text: `line ${y}` }))],

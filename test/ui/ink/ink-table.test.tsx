@@ -44,7 +44,7 @@ test('a table renders on this Ink', () => {
 test.each([
   ['of nothing', () => null],
   ['that is null', null],
-])('a skeleton %s leaves one borderless line a row', (_, skeleton) => {
+])('a skeleton %s renders one borderless line per row', (_, skeleton) => {
   const lines = renderToString(<Table data={rows} skeleton={skeleton} />, { columns: 40 }).split('\n');
   expect(lines.filter((line) => line !== '').map((line) => line.trim().split(/\s+/))).toEqual([
     ['member', 'role'],
@@ -53,7 +53,7 @@ test.each([
   ]);
 });
 
-test('a column has its heading, its side and its padding, and is measured in cells of the terminal', () => {
+test('a column has a heading, alignment and padding, and is measured in terminal cells', () => {
   const table = (
     <Table
       data={[

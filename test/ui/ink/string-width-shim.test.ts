@@ -23,7 +23,7 @@ test.each([
 /** What half an escape sequence is worth, each parser decides for itself. */
 const escapeCode = 0x1b;
 
-test('agrees with the package on what the screen is made of', () => {
+test('matches string-width for the characters that the UI uses', () => {
   const drawn = fc.oneof(
     fc.integer({ min: 0x00, max: 0x7f }).filter((code) => code !== escapeCode),
     fc.integer({ min: 0xa1, max: 0x24f }).filter((code) => code !== 0xa9 && code !== 0xad && code !== 0xae),

@@ -14,12 +14,12 @@ const detailOf = (changes: Partial<MemberView>, sample: Partial<MemberView['samp
   return detail({ view: view([{ ...base, sample: { ...base.sample, ...sample } }]), columns });
 };
 
-test('the member that is selected is shown, else the first', () => {
+test('shows the selected member, or the first by default', () => {
   expect(detail({ state: { ...calmState, selectedId: 'd2034aa1' } })).toMatch(/^Member cp-3$[^~]*^ {2}state +SLOW$/m);
   expect(detail({})).toMatch(/^Member cp-1$/m);
 });
 
-test('quantiles and buckets are those of the window', () => {
+test('quantiles and buckets cover the window', () => {
   const plan = (seconds: number, count: number): SamplePlan => {
     const histogram = { 0.001: count, 0.002: count * 2, 0.064: count, Infinity: 0 };
     const page = { process_start_time_seconds: 1000, etcd_disk_wal_fsync_duration_seconds: histogram };
@@ -84,13 +84,13 @@ test("shows only the member's own events", () => {
   expect(text).not.toContain('b is back');
 });
 
-test('a wide screen has two columns, and all that a narrow one has', () => {
+test("a wide screen shows all the narrow layout's content in two columns", () => {
   const words = (columns: number) => new Set(detail({ columns }).split(/ {2,}|\n/));
   expect(detail({ columns: 160 })).toMatch(/^Identity +Connection$/m);
   expect([...words(80)].filter((word) => !words(160).has(word))).toEqual([]);
 });
 
-test('the host is shown as far as it is known, and by whom it was read', () => {
+test('shows the available host stats and their source', () => {
   expect(detailOf({}, {})).toMatch(/^Host\n {2}not read +needs etcdoc on that host/m);
   const readings = { ...member('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
   const text = detailOf({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
@@ -98,7 +98,7 @@ test('the host is shown as far as it is known, and by whom it was read', () => {
   expect(text).not.toContain('host CPU steal');
 });
 
-test('the control plane is shown where etcd has its leases', () => {
+test('shows the control plane if its leases are in etcd', () => {
   expect(detail({})).not.toContain('control plane');
   const components = [{ kind: 'scheduler', host: 'cp-2', renewedAt: 0, lives: true }] as const;
   const text = detail({ view: { ...view([member('a', 'cp-1')]), controlPlane: { readAt: 0, components } } });

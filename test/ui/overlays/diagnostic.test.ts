@@ -32,7 +32,7 @@ const progress = (done: number, total: number, text: string): DiagnosticEvent =>
   text,
 });
 
-describe('a diagnostic that runs', () => {
+describe('a running diagnostic', () => {
   test('shows progress, its requests and how to cancel', () => {
     const text = screen(linesOf([progress(0, 4, 'asking cp-1'), progress(2, 4, 'asking cp-2')], true));
     expect(text).toMatch(/^Diagnostic: compare content .*Esc cancels$/m);
@@ -48,7 +48,7 @@ describe('a diagnostic that runs', () => {
   test.each([
     [true, 'starting'],
     [false, 'finished without a result'],
-  ])('running %s without any answer: %s', (running, expected) => {
+  ])('running %s without a response: %s', (running, expected) => {
     expect(textOf(linesOf([], running))[1]?.trim()).toBe(expected);
   });
 
@@ -73,7 +73,7 @@ describe('its result', () => {
     ['warning', 'warning'],
     ['critical', 'critical'],
     ['unknown', 'warning'],
-  ] as const)('has the verdict %s as a word, in the tone %s', (verdict, tone) => {
+  ] as const)('shows the verdict %s as text with the tone %s', (verdict, tone) => {
     const [, first] = linesOf([{ kind: 'result', result: { ...result, verdict } }], false);
     expect(tonesOf(first)[0]).toBe(`${tone}:${verdict.toUpperCase()}`);
   });

@@ -25,14 +25,14 @@ test.each([40, 60, 80, 120, 200])('at %i columns each entry has one untruncated 
   expect(lines?.join()).not.toContain('~');
 });
 
-test('Enter opens the single events, and closes them from any of them', () => {
+test("Enter expands an entry's events, and collapses them from any event", () => {
   const press = page();
   const closed = press('down', 'down', 'down');
   expect(press('enter')).toMatch(/cp-2 rebooted as planned.*\n +19:05:55 {2}cp-2 cordoned\n/);
   expect(press('down', 'down', 'enter')).toBe(closed);
 });
 
-test('b goes to the time of the chosen row', () => {
+test('b jumps to the time of the selected row', () => {
   const screen = page()('j', 'j', 'j', 'enter', 'j', 'j', 'b');
   expect(screen.split('\n')[0]).toContain('19:06:04');
   expect(screen).toContain('v cp-2 rebooting as planned');
@@ -42,14 +42,14 @@ test('b reports when that time is no longer in history', () => {
   expect(page({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain('19:03:45 is no longer in the history');
 });
 
-test('the page stays while a filter is typed, which looks at the single events too', () => {
+test('stays open while typing a filter, which also matches individual events', () => {
   const press = page();
   expect(press('/', ...'uncord')).toMatch(/6 events {3}3 with uncord[\s\S]*filter: uncord_/);
   expect(press('enter')).toMatch(/3 with uncord[\s\S]*y copy/);
   expect(press('/', 'x', 'esc')).toMatch(/6 events +duration/);
 });
 
-test('the chosen row stays in sight', () => {
+test('the selected row stays visible', () => {
   const press = page({ rows: 12 });
   expect(press('j', 'enter')).toContain('more below');
   expect(press('G')).toContain('etcdoc started');

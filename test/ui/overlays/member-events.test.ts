@@ -11,7 +11,7 @@ function linesOf(given: Partial<PaneContext> = {}) {
 }
 const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
 
-describe('an alert in the detail of a member', () => {
+describe('an alert in the member detail view', () => {
   test('shows duration and severity', () => {
     const [first, second] = seen();
     expect(first).toMatch(/^14:01:48 ! cp-3 WAL fsync p99 38\.2 ms > 10 ms +23s, ongoing, worst 71\.4 ms$/);
@@ -64,7 +64,7 @@ describe('a line', () => {
     ['x'.repeat(50), [`14:02:11 o ${'x'.repeat(28)}~`]],
     ['word '.repeat(8), ['14:02:11 o word word word word word word', '           word word']],
     ['word '.repeat(30), ['14:02:11 o word word word word word word', '           word word word word word~']],
-  ])('about "%s" has two lines at most where there is little room, and says when there is more', (text, expected) => {
+  ])('about "%s" wraps to at most two lines in a small area, and marks truncation', (text, expected) => {
     const shown = view([member('a', 'cp-1')], {
       events: [{ ...event('OK', at, undefined, text.trim()), subject: 'd2034aa1' }],
     });

@@ -17,7 +17,7 @@ function pagesOf(text: string, wanted?: ReadonlySet<string>) {
   return { declared, pages: buildMetricPages([{ ...sample, members }], wanted ? new Map() : declared, []) };
 }
 
-describe.each([...fixturePages])('the page of etcd %s', (_, text) => {
+describe.each([...fixturePages])('the metrics page of etcd %s', (_, text) => {
   const { declared, pages } = pagesOf(text);
 
   test('has each of its families listed, with its type', () => {

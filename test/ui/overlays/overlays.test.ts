@@ -60,7 +60,7 @@ describe.each(shown)('the overlay $kind', (overlay) => {
 describe('help', () => {
   const wide = { columns: 160, rows: 300 };
 
-  test('opens with the nine keys that one needs, at 80x24 too', () => {
+  test('opens with the nine essential keys, even at 80x24', () => {
     const names = textOf(draw({ kind: 'help' })).map((line) => line.slice(2, 16).trim());
     expect(names.slice(1, 10)).toEqual(['Enter', 'Up Down', 'Esc', 'Space', '[ ]', 'D', 'm', 'l', 'q']);
   });
@@ -94,7 +94,7 @@ test('the column list shows which are on, off and automatic', () => {
   expect(tonesOf(lines[3])).toEqual([expect.stringMatching(/^selected:> \[~\]/)]);
 });
 
-test('the list of diagnostics says what each does to etcd, and what the one at the cursor costs', () => {
+test("the diagnostics list shows each one's effect on etcd and the selected one's cost", () => {
   const [, health, hashkv, help, defrag] = textOf(draw({ kind: 'diagnostics', cursor: 1 }));
   expect(health).toMatch(/^ {2}h {2}health +read /);
   expect(hashkv).toMatch(/^> v +hashkv +read +compare content/);
@@ -109,7 +109,7 @@ describe('the event log', () => {
     expect(log('').join('\n')).toMatch(/Event log {3}5 events(.|\n)*WAL fsync(.|\n)*start drain(.|\n)*unreachable/);
   });
 
-  test('says how much a filter finds, and when it finds nothing', () => {
+  test("shows the filter's match count, or that nothing matches", () => {
     const [title, first, second] = log('drain');
     expect(title).toContain('5 events   1 with drain');
     expect(first).toContain('start drain');
@@ -124,16 +124,16 @@ describe('a page', () => {
   const props = overlayStage({ columns: 20, rows: 5, onScrolled: (_, first) => reached.push(first) });
   const told = (drawn: ReturnType<typeof drawPage>) => textOf(drawn).map((line) => line.trim());
 
-  test('says how much is below', () => {
+  test('shows how many lines are below', () => {
     expect(told(drawPage('T', lines, 0, props))).toEqual(['T', 'line 0', 'line 1', 'line 2', '7 more lines below']);
   });
 
-  test('stops at its end, and tells the screen where that is', () => {
+  test('stops at the end and reports its scroll limit', () => {
     expect(told(drawPage('T', lines, 99, props))).toEqual(['T', 'line 6', 'line 7', 'line 8', 'line 9']);
     expect(reached.at(-1)).toBe(6);
   });
 
-  test('keeps the row at the cursor in sight', () => {
+  test('keeps the cursor row visible', () => {
     for (const [index] of lines.entries())
       expect(told(drawPageAtCursor('T', lines, index, props))).toContain(`line ${index}`);
   });

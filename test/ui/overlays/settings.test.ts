@@ -45,13 +45,13 @@ describe('V', () => {
     expect(screenAfter([], hasView).text).toContain('Remove view: from /etc/etcdoc/config.yaml to start');
   });
 
-  test('shows what there is to set where nothing was changed', () => {
+  test('shows the available settings if nothing changed', () => {
     const { text } = screenAfter([]);
     expect(text).toContain('\nThis is the default view.');
     expect(text).toMatch(/\n#view:\n# {2}interval: 2 +# seconds between samples, at least 0\.5\n/);
   });
 
-  test('lets y copy these lines alone, also before the first sample', () => {
+  test('lets y copy only these lines, even before the first sample', () => {
     const { press, copied } = screenAfter(['I'], { monitor: monitorOf([]) });
     press('y');
     press('esc', 'y');

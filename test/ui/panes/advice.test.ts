@@ -45,14 +45,14 @@ test('aligns remarks, except after a long command', () => {
   ]);
 });
 
-test('what not to do stands out, and so do commands', () => {
+test('highlights warnings and commands', () => {
   const [first, second] = draw(adviceOn({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
   expect(tonesOf(first)).toContain('bold:iostat -x 1');
   expect(tonesOf(second)[0]).toBe("warning:don't");
 });
 
 describe('a command', () => {
-  test('is whole or is referred to, never cut, at any width', () => {
+  test('is shown in full or referenced, never truncated, at any width', () => {
     const steps = [
       onHost(cp3, 'iostat -x 1', 'look at await and %util'),
       { command: longCommand, remark: 'would free space' },
@@ -70,7 +70,7 @@ describe('a command', () => {
     expect(whole.size).toBe(2);
   });
 
-  test('that needs the exports of a shell comes after them, and without them where room is short', () => {
+  test('follows the shell exports it needs, which are omitted if space is short', () => {
     const disarm = { command: longCommand, short: 'etcdctl alarm disarm', needsExports: true };
     const steps = { do: ['Do this first.', disarm], exports: 'eval "$(etcdoc env)"' };
     expect(seen(steps)).toEqual([
@@ -83,7 +83,7 @@ describe('a command', () => {
   });
 });
 
-test('with little room the first reason, the first step and the warning stay', () => {
+test('a small pane keeps the first reason, the first step and the warning', () => {
   const cause = { why: ['one', 'two'], do: ['Do this.', 'Do that.'], dont: 'do nothing' };
   expect(seen(cause, 80, 3)).toEqual(['why   one', 'do    Do this.', "don't do nothing"]);
   expect(seen(cause, 80, 1)).toEqual(['do    Do this.']);
@@ -91,7 +91,7 @@ test('with little room the first reason, the first step and the warning stay', (
   expect(seen(cause, 80, 0)).toEqual([]);
 });
 
-test('what else is wrong is named', () => {
+test('lists other problems', () => {
   const other = causeOf({
     cause: 'clock-drift',
     severity: 'warning',
@@ -103,7 +103,7 @@ test('what else is wrong is named', () => {
   expect(textOf(lines).join('\n')).toMatch(/^also {2}cp-1 is behind *$/m);
 });
 
-test('a sentence is shown whole or not at all, and no step without the one before it', () => {
+test('never truncates a sentence or shows a step without the previous one', () => {
   const long = 'Stop every client that writes, unless it is the API server.';
   expect(seen({ why: [long], do: ['Do this.'], dont: 'restart' }, 40, 2)).toEqual(['do    Do this.', "don't restart"]);
   expect(seen({ do: ['Do this.', long, 'Do that.'] }, 40, 2)).toEqual(['do    Do this.']);
@@ -114,7 +114,7 @@ test('a long procedure shows its first steps and counts the rest', () => {
   expect(lines.slice(3)).toEqual(['      Step 4.', '      Enter shows 3 more steps']);
 });
 
-test('it asks for as many rows as it has lines, and for none on a healthy cluster', () => {
+test('requests one row per line, and none for a healthy cluster', () => {
   const count = (context: PaneContext) => countAdviceRows(selectAdvice(context), context);
   expect(count(adviceOn({ why: ['one'], do: ['Do this.'], dont: 'do nothing' }))).toEqual({ first: 1, all: 3 });
   const calm = stage({ view: view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]) });

@@ -100,14 +100,14 @@ describe('a filter', () => {
     expect(others.filter(Boolean)).toHaveLength(count - 1);
   });
 
-  test('that finds nothing says so', () => {
+  test('reports when nothing matches', () => {
     expect(seenWith({ filter: 'zzz' })[1]).toBe('nothing matches the filter');
     expect(seen({ view: view([member('a', 'cp-1')]) })[1]).toBe('no events yet');
   });
 });
 
-describe('scrolled', () => {
-  test('it goes no further than the last line, and tells the screen where that is', () => {
+describe('scrolling', () => {
+  test('stops at the last line and reports its scroll limit', () => {
     const reached: unknown[] = [];
     const onScrolled: PaneContext['onScrolled'] = (pane, first) => reached.push(`${pane} ${first}`);
     const first = (events: number) => seenWith({ scroll: { events } }, { rows: 4, onScrolled })[1];

@@ -22,7 +22,7 @@ const footerOf = (state: Partial<UiState>, columns = 200) => {
   );
 };
 
-test.each(overlays)('over $kind the footer gives each key one meaning', (overlay) => {
+test.each(overlays)('the footer has no conflicting keys in the $kind overlay', (overlay) => {
   const keys = footerOf({ overlay })
     .filter(({ tone }) => tone === 'key')
     .map(({ text }) => text.trim());
@@ -40,7 +40,7 @@ test.each<[string, Partial<UiState>, string]>([
   expect(text.join('')).toMatch(new RegExp(`^\\? help   q quit   ${expected}(   |$)`));
 });
 
-test.each([60, 80, 100])('help, quit and the diagnostics are named at %i columns', (columns) => {
+test.each([60, 80, 100])('shows the help, quit and diagnostics keys at %i columns', (columns) => {
   const text = footerOf({}, columns).map(({ text }) => text);
   expect(text.join('')).toMatch(/^\? help {3}q quit {3}D diagnose {3}Enter details/);
 });

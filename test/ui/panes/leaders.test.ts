@@ -3,7 +3,7 @@ import { drawLeaders, selectLeaders } from '../../../src/ui/panes/leaders.tsx';
 import { at } from '../../model/views.ts';
 import { member, screen, stage, view } from './stage.ts';
 
-test('each member has a bar for the time in which it led, and no bar means no leader', () => {
+test("each member's bar shows when it was leader, and no bar means no leader", () => {
   const members = [member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' }), member('c', 'cp-3')];
   const spans = [
     { id: 'a', fromAt: at - 400_000, toAt: at - 200_000 },

@@ -59,13 +59,13 @@ describe('database headroom', () => {
     expect(seen('quota', withReadings(given))).toBe(expected);
   });
 
-  test('without a quota, and how large it is', () => {
+  test('shows the size when no quota is set', () => {
     const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
     const free = well.map((one) => ({ ...one, readings: { ...one.readings, quotaBytes: none, quotaUsedRatio: none } }));
     expect(seen('quota', free)).toBe('2.1G used, no quota is set, growing 1.1M/h');
   });
 
-  test('counts the fullest one', () => {
+  test('uses the fullest member', () => {
     const [first, ...others] = well;
     const fuller = memberView('cp-1', { ...first, readings: readingsOf({ ...long, quotaUsedRatio: 0.5 }) });
     expect(seen('quota', [...others, fuller])).toMatch(/^50% /);

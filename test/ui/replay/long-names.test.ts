@@ -63,7 +63,7 @@ test.each([
 });
 
 describe.each(clusters)('%j', (whole, short) => {
-  test.each(sizes)('can be told apart everywhere at %ix%i', async (columns, rows) => {
+  test.each(sizes)('are distinguishable everywhere at %ix%i', async (columns, rows) => {
     const screen = screenOf(await played(whole), columns, rows);
     const lines = screen.split('\n');
     // The table: a line for each, called by what no other has.
@@ -73,14 +73,14 @@ describe.each(clusters)('%j', (whole, short) => {
     for (const name of whole) expect(screen).not.toContain(name.slice(0, 7));
   });
 
-  test('have their short names in the table of a report and in the line of a status bar', async () => {
+  test('are shortened in report tables and the status line', async () => {
     const view = latest(await played(whole));
     for (const name of short)
       expect(print('text', view)).toMatch(new RegExp(`^${name} +(leader|follower|unknown) `, 'm'));
     expect(print('line', view)).toMatch(new RegExp(` L=(${short.join('|')}) `));
   });
 
-  test('are whole in the detail, in JSON and in alert lines', async () => {
+  test('appear in full in the detail view, JSON and alert lines', async () => {
     const monitor = await played(whole);
     const view = latest(monitor);
     const [first = ''] = whole;

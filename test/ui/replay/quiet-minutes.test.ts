@@ -44,7 +44,7 @@ describe('over five quiet minutes', () => {
   test.each([
     ['sparklines', 4, 7, 20, 33, 10],
     ['chart', 11, 15, 12, 80, 0],
-  ])('of the %s only the newest column changes, until a new one begins', (_, top, bottom, left, right, minMoves) => {
+  ])('only the newest column of the %s changes until a new one begins', (_, top, bottom, left, right, minMoves) => {
     const charts = frames.map((lines) => lines.slice(top, bottom).map((line) => line.padEnd(80).slice(left, right)));
     const without = (rows: readonly string[], from: number, to: number) => rows.map((row) => row.slice(from, to));
     const width = right - left;

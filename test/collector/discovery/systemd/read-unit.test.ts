@@ -101,7 +101,7 @@ describe('the unit', () => {
     expect(read()).toMatchObject({ args: ['/usr/bin/etcd', '--name=etcd3'], environment: { A: '1' } });
   });
 
-  test('of a template has the name of its instance', () => {
+  test('uses the instance name for a template', () => {
     place({
       [`${own}/etcd@.service`]: start('--name=%i'),
       [`${own}/etcd@.service.d/a.conf`]: '[Service]\nEnvironment=A=%p',
@@ -114,7 +114,7 @@ describe('the unit', () => {
 });
 
 describe('environment files', () => {
-  test('are named with specifiers and wildcards', () => {
+  test('support specifiers and wildcards in their paths', () => {
     place({ [`${own}/etcd.service`]: `${start('')}EnvironmentFile=-/etc/%p/*.env\nEnvironmentFile=-/etc/none\n` });
     place({ '/etc/etcd/1.env': 'A=1\nB=1', '/etc/etcd/2.env': 'A=2', '/etc/etcd/.3.env': 'A=3', '/etc/etcd/x': 'A=4' });
     expect(read()).toMatchObject({

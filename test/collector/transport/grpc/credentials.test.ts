@@ -4,7 +4,7 @@ import { createTokenCache } from '../../../../src/collector/transport/grpc/crede
 
 const user = { name: 'root', password: 'x' };
 
-test('without a user there is no request for a token', async () => {
+test('requests no token without a user', async () => {
   const asked = () => Promise.reject(new Error('asked'));
   expect(await createTokenCache(undefined).get(asked)).toBeUndefined();
 });
@@ -25,7 +25,7 @@ test('many calls share one token from one request', async () => {
   expect(await Promise.all([tokens.get(ask), tokens.get(ask)])).toEqual(['token-2', 'token-2']);
 });
 
-test('after a failure the next call asks again, but after a wrong password only 30 seconds later', async () => {
+test('retries on the next call after a failure, but waits 30 seconds after a wrong password', async () => {
   let now = 0;
   let times = 0;
   const tokens = createTokenCache(user, undefined, () => now);

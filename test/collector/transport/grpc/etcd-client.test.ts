@@ -38,7 +38,7 @@ const header = encodeMessage([
   [3, 9_007_199_254_740_993n],
 ]);
 
-test('whether a password is sent is decided once for each connection', async () => {
+test('decides once per connection whether to send the password', async () => {
   const server = await fake({
     'Auth/Authenticate': { message: encodeMessage([[2, 'token']]) },
     'Maintenance/Status': { message: encodeMessage([[2, '3.5.30']]) },
@@ -110,7 +110,7 @@ describe('a response', () => {
     expect((await clientOf(not.url).status(3_000)).status.downgradeTo).toBeUndefined();
   });
 
-  test('may have fields of a newer etcd, which are ignored', async () => {
+  test('ignores unknown fields from a newer etcd', async () => {
     const message = encodeMessage([
       [1, header],
       [900, 'new'],
@@ -133,7 +133,7 @@ test('responses carry the same connection start time until the server disconnect
   expect(await connected()).toBeGreaterThan(first);
 });
 
-describe('each failure is one error with a kind', () => {
+describe('each failure yields one typed error', () => {
   test.each<[string, FakeGrpcResponses[string], string, RegExp]>([
     [
       'a status of the server, its text as it is',
@@ -165,14 +165,14 @@ describe('each failure is one error with a kind', () => {
     expect(await failure(clientOf(server.url), deadlineMs)).toEqual({ kind, text: expect.stringMatching(text) });
   });
 
-  test('nobody listens', async () => {
+  test('connection refused', async () => {
     expect(await failure(clientOf(await pickRefusedUrl()))).toEqual({
       kind: 'refused',
       text: expect.stringContaining('nothing is listening on'),
     });
   });
 
-  test('a port that accepts and is silent, in plain and in TLS', async () => {
+  test('a port that accepts but never responds, with or without TLS', async () => {
     const silent = await startSilentTcp();
     closers.push(() => silent.close());
     expect(await failure(clientOf(silent.url), 200)).toMatchObject({ kind: 'timeout' });
@@ -183,7 +183,7 @@ describe('each failure is one error with a kind', () => {
     });
   });
 
-  test('after a timeout the connection is given up and the next call opens a new one', async () => {
+  test('a timeout drops the connection, and the next call reconnects', async () => {
     const server = await fake({ 'Maintenance/Status': 'never' });
     const client = clientOf(server.url);
     expect(await failure(client, 200)).toMatchObject({ kind: 'timeout' });
@@ -202,7 +202,7 @@ describe('each failure is one error with a kind', () => {
 });
 
 describe('a token', () => {
-  test('is sent, and renewed once when the server refuses it', async () => {
+  test('is sent, and renewed once if the server rejects it', async () => {
     let issued = 0;
     const ok = { message: encodeMessage([[1, header]]) };
     const server = await fake({
@@ -222,7 +222,7 @@ describe('a token', () => {
     ]);
   });
 
-  test('that is refused again and again does not end in a loop', async () => {
+  test('does not cause a retry loop if repeatedly rejected', async () => {
     const server = await fake({
       'Auth/Authenticate': { message: encodeMessage([[2, 'same']]) },
       'Maintenance/Status': { status: 3, text: 'etcdserver: user name is empty' },

@@ -58,7 +58,7 @@ test('missing fields get protobuf defaults', () => {
   });
 });
 
-test('fields that are not known are skipped, and bytes that are no message are refused', () => {
+test('skips unknown fields and rejects malformed messages', () => {
   const range = toBinary(
     generated.RangeRequestSchema,
     create(generated.RangeRequestSchema, { limit: 5n, keysOnly: true }),
@@ -72,7 +72,7 @@ test('fields that are not known are skipped, and bytes that are no message are r
     expect(() => decodeMessage(answers.authenticateResponse, bytes)).toThrow();
 });
 
-test('requests are written as etcd reads them', () => {
+test("encodes requests in etcd's wire format", () => {
   const written = <T>(write: (request: T, to: BinaryWriter) => void, request: T) => {
     const to = new BinaryWriter();
     write(request, to);

@@ -106,7 +106,7 @@ async function startTwo() {
   return { first, second, advertise };
 }
 
-test('a member that advertises http gets neither password nor token where https was given', async () => {
+test('sends no password or token to a member advertising http if https was configured', async () => {
   const { first, second, advertise } = await startTwo();
   const { url, ca } = await behindTls(first.server.url);
   advertise(url, second.server.url);
@@ -120,7 +120,7 @@ test('a member that advertises http gets neither password nor token where https 
   expect(members[1]?.statusError).toEqual({ kind: 'auth', code: 'password-withheld', text: `${refusal.text}: ${why}` });
 });
 
-test('when no given endpoint uses TLS, the other members get the password too', async () => {
+test('sends the password to other members if no configured endpoint uses TLS', async () => {
   const { first, second, advertise } = await startTwo();
   advertise(first.server.url, second.server.url);
   const { members } = await sampleOf({ endpoints: [first.server.url] });
@@ -128,7 +128,7 @@ test('when no given endpoint uses TLS, the other members get the password too', 
   expect(second.seen).toContain(token);
 });
 
-test('an endpoint that a process of an untrusted user names gets nothing', async () => {
+test("sends no credentials to an endpoint from an untrusted user's process", async () => {
   const { first, advertise } = await startTwo();
   advertise(first.server.url);
   const { endpoints } = await sampleOf({ endpoints: [first.server.url], untrustedUser: 'mallory (uid 1000)' });
@@ -151,7 +151,7 @@ test.each([
   [['http://127.0.0.1:2379'], 'http://b:2379', false],
   [['http://localhost:2379'], 'https://b:2379', true],
   [['http://[::1]:2379', 'http://b:2379'], 'http://c:2379', true],
-])('given %j, a password for %s: %s', (endpoints, url, sent) => {
+])('with %j configured, sends the password to %s: %s', (endpoints, url, sent) => {
   expect(createPasswordRule({ endpoints })(new URL(url)) === undefined).toBe(sent);
 });
 

@@ -48,12 +48,12 @@ function clientsOf({ url }: FakeGrpc, member?: TargetMember) {
   return clients;
 }
 
-describe('a call that is refused for its token', () => {
+describe('a call whose token is rejected', () => {
   test.each([
     [3, 'etcdserver: revision of auth store is old'],
     [2, 'auth: revision in header is old'],
     [16, 'etcdserver: invalid auth token'],
-  ])('is made once more with a new one: %i %s', async (status, text) => {
+  ])('is retried once with a new token: %i %s', async (status, text) => {
     const server = await serverWith({ 'KV/Put': done, 'Maintenance/Status': done }, { status, text }, 1);
     const { reader, writer } = clientsOf(server);
     await reader.status(10_000);
@@ -62,7 +62,7 @@ describe('a call that is refused for its token', () => {
     expect(server.calls).toEqual([...renewed, 'KV/Put']);
   });
 
-  test('gets no third one: each costs etcd a password hash', async () => {
+  test('does not request a third token, since each costs etcd a password hash', async () => {
     const refusal = { status: 16, text: 'etcdserver: invalid auth token' };
     const server = await serverWith({ 'Maintenance/Status': done }, refusal, Number.POSITIVE_INFINITY);
     const { reader } = clientsOf(server);
@@ -76,7 +76,7 @@ test.each<[string, FakeGrpcResponse]>([
   ['the leader changed meanwhile', { status: 14, text: 'etcdserver: leader changed' }],
   ['the connection ended', 'close'],
   ['the user may not', { status: 7, text: 'etcdserver: permission denied' }],
-])('a write is not made again when %s', async (_, answer) => {
+])('a write is not retried when %s', async (_, answer) => {
   const server = await serverWith({ 'KV/Put': answer });
   await expect(clientsOf(server).writer.put(put, 10_000)).rejects.toThrow();
   expect(server.calls).toEqual(['Auth/Authenticate', 'KV/Put']);

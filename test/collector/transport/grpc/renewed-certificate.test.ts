@@ -11,7 +11,7 @@ import { listen } from '../../../lab/listen.ts';
 
 const day = 86_400_000;
 
-test('a renewed certificate is seen though the connection stays open', async () => {
+test('detects a renewed certificate while the connection stays open', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-renewed-'));
   const authority = await createAuthority();
   const ca = writeAuthority(directory, authority);

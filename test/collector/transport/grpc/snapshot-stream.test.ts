@@ -112,7 +112,7 @@ test('a consumer error cancels the call and propagates', async () => {
   await eventually(() => ended, { label: 'the server has learnt of it' });
 });
 
-test.each([true, false])('a member that refuses says why; trailers only: %s', async (trailersOnly) => {
+test.each([true, false])('reports why a member rejected the call (trailers only: %s)', async (trailersOnly) => {
   const refusal = { status: 7, text: 'etcdserver: permission denied', trailersOnly };
   const client = await clientOf(refusal);
   await expect(client.snapshot(async () => undefined, patient)).rejects.toMatchObject({

@@ -22,19 +22,19 @@ describe('lines that a terminal has wrapped', () => {
     );
   });
 
-  test('get back the space that copying has dropped', () => {
+  test('regain a space lost in copying', () => {
     const rows = [apply, apply].flatMap((line) => wrap(line, apply.indexOf(' request') + 1));
     expect(etcdLines(...rows.map((row) => row.trimEnd()))).toEqual(etcdLines(apply, apply));
   });
 
-  test('do not take in a line of another program', () =>
+  test("are not joined with another program's line", () =>
     expect(gistOf(entriesOf(older, 'backup: no space left on device'))).toEqual([`warning: ${olderMessage}`]));
 });
 
-describe('a line that is cut off', () => {
+describe('a truncated line', () => {
   const marks = fc.constantFrom('>', '...', '…', '$');
 
-  test('is never lost, and has no value that is cut', () => {
+  test('is kept, without partial values', () => {
     const [whole] = etcdLines(apply);
     fc.assert(
       fc.property(
@@ -55,7 +55,7 @@ describe('a line that is cut off', () => {
     );
   });
 
-  test('is never lost in the older form, and has no duration that is cut', () => {
+  test('is kept in the legacy format, without partial durations', () => {
     fc.assert(
       fc.property(fc.integer({ min: 28, max: older.length - 1 }), marks, prefixes, (length, mark, prefix) => {
         const [gist, ...more] = gistOf(entriesOf(prefix + older.slice(0, length) + mark));
@@ -85,18 +85,18 @@ describe('a line that is cut off', () => {
     ['{"SYSLOG_IDENTIFIER":"etcd","MESSAGE":null}', 'unread: too-long'],
   ])('%s', (text, gist) => expect(gistOf(entriesOf(text, slow))).toEqual([gist, 'warning: slow fdatasync']));
 
-  test('as its last part is lost does not take in the next line', () =>
+  test('is not joined with the next line when its last fragment is missing', () =>
     expect(gistOf(entriesOf(`${iso} stderr P ${slow.slice(0, 110)}`, `${iso} stderr F ${slow}`))).toEqual([
       'cut warning: slow fdatasync',
       'warning: slow fdatasync',
     ]));
 
-  test('at its beginning is harmless as the first one', () => {
+  test('is harmless if it is the first line and lacks its start', () => {
     for (let from = slow.indexOf('":'); from < slow.length; from++)
       expect(gistOf(entriesOf(slow.slice(from), slow))).toEqual(['warning: slow fdatasync']);
   });
 
-  test('is not named when another program wrote it', () =>
+  test('is not reported if another program wrote it', () =>
     expect(gistOf(entriesOf('Dec 22 07:19:19 cp-1 shop[1]: {"level":"warn","ts":"2026>'))).toEqual([]));
 });
 
@@ -119,7 +119,7 @@ describe('a long line', () => {
     ]);
   });
 
-  test('that is a list is read while it comes', () => {
+  test('is parsed incrementally if it is an array', () => {
     let count = 0;
     const reader = createEntryReader({ isLocal: false }, ({ kind }) => (count += kind === 'etcd' ? 1 : 0));
     reader.write('{"hits":{"hits":[');
@@ -130,7 +130,7 @@ describe('a long line', () => {
   });
 });
 
-test('what was read before the text fails counts', async () => {
+test('keeps lines parsed before a read error', async () => {
   async function* failing() {
     yield `${slow}\n`;
     throw new Error('cut off');

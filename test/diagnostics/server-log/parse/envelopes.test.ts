@@ -38,7 +38,7 @@ describe.each([...named, ...unnamed])('inside of %s', (_, wrap, source, hasTime)
 const ofShop =
   '{"level":"error","ts":"2026-12-22T07:19:19Z","caller":"cart/cart.go:8","msg":"from etcd: no space left on device"}';
 
-test.each(named)('inside of %s, the lines of another program are not those of etcd', (_, wrap) => {
+test.each(named)("inside %s, another program's lines are not attributed to etcd", (_, wrap) => {
   expect(gistOf(read(wrap([ofShop, panic, ...trace], 'shop-api')).entries)).toEqual([]);
   for (const name of ['etcd-backup', 'etcdoc']) expect(gistOf(read(wrap(lines, name)).entries)).toEqual([]);
 });
@@ -97,13 +97,13 @@ test.each([
     `${iso}\twarn\twal/wal.go:808\tslow fdatasync\t{"took": "1.300960047s", "expected-duration": "1s"}`,
   ],
   ['a time in seconds', json({ ...own, ts: at / 1000 })],
-])('the fields are those of etcd with %s', (_, text) => {
+])("extracts etcd's fields with %s", (_, text) => {
   const fields = { caller: 'wal/wal.go:808', took: '1.300960047s', 'expected-duration': '1s' };
   expect(entriesOf(text)).toMatchObject([{ kind: 'etcd' }]);
   expect(etcdLines(text)).toEqual([{ at, level: 'warning', message: 'slow fdatasync', fields }]);
 });
 
-test('keys may stand in any order', () => {
+test('accepts keys in any order', () => {
   const orders = fc.shuffledSubarray(Object.entries(own), { minLength: 6 });
   fc.assert(
     fc.property(orders, fc.constantFrom(...named, ...unnamed), (entries, [, wrap]) => {
@@ -113,10 +113,10 @@ test('keys may stand in any order', () => {
   );
 });
 
-test('lines that have lost their line ends are all read', () =>
+test('parses all lines even if their newlines are missing', () =>
   expect(etcdLines(`${slow} ${slow}${slow}`)).toHaveLength(3));
 
-test('nothing throws, however a log is damaged', () => {
+test('never throws on a corrupt log', () => {
   const texts = [...named, ...unnamed].map(([, wrap]) => wrap(lines, 'etcd'));
   const piece = fc
     .tuple(fc.constantFrom(...texts), fc.nat(900), fc.nat(400))

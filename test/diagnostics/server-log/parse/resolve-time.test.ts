@@ -32,7 +32,7 @@ test('adds no note when nothing relevant was inferred', () => {
   expect(timesOf([`Dec 22 07:19:19 cp-1 etcd[1]: ${slow}`, 'Dec 22 07:19:20 cp-1 cron[2]: a']).notes).toEqual([]);
 });
 
-test('year and zone of a prefix come from a later line that has both', () => {
+test("infers a prefix's year and time zone from a later line that has both", () => {
   const lines = [systemd('Dec 22 12:48'), `Dec 22 12:49:19 cp-1 etcd[1]: ${slow}`];
   expect(timesOf(lines, changed('2030-01-01'))).toEqual({
     times: ['2026-12-22T07:18', '2026-12-22T07:19'],
@@ -43,20 +43,20 @@ test('year and zone of a prefix come from a later line that has both', () => {
   });
 });
 
-test('a prefix in the zone of the host is set by the clock of the container', () => {
+test("corrects a prefix in the host's time zone using the container's clock", () => {
   const lines = [`Mar 04 14:15:00 cp-1 docker[1]: ${older('2025-03-04 12:15')}`, systemd('Mar 04 14:16')];
   expect(timesOf(lines).times).toEqual(['2025-03-04T12:15', '2025-03-04T12:16']);
 });
 
-test('the own date of a line counts more than a prefix without a year', () =>
+test("prefers a line's own date to a prefix without a year", () =>
   expect(timesOf([`Feb 03 04:05:40 cp-1 etcd[1]: ${older('2025-03-04 12:15')}`]).times).toEqual(['2025-03-04T12:15']));
 
-test('the heading of the journal tells year and zone', () => {
+test('takes the year and time zone from the journal header', () => {
   const heading = '-- Logs begin at Mon 2021-11-01 00:00:00 CET, end at Tue 2022-02-01 00:00:00 CET. --';
   expect(timesOf([heading, systemd('Dec 22 12:00')]).times).toEqual(['2021-12-22T11:00']);
 });
 
-test('a log goes over New Year in both orders', () => {
+test('handles a year rollover in either sort order', () => {
   const lines = [systemd('Dec 31 23:59'), systemd('Jan  1 00:01')];
   const times = ['2025-12-31T23:59', '2026-01-01T00:01'];
   expect(timesOf(lines, changed('2026-08-01')).times).toEqual(times);
@@ -71,7 +71,7 @@ test("a log is not split at its file's date", () => {
   );
 });
 
-test('a line of klog has a time', () => {
+test('resolves the time of a klog line', () => {
   const line = 'I0102 15:04:05.000000 1 trace.go:1] a';
   expect(timesOf([line]).times).toEqual(['2026-01-02T15:04']);
   expect(timesOf([`2024-01-02T14:04:05Z stderr F ${line}`]).times).toEqual(['2024-01-02T14:04']);

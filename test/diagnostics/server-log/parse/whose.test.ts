@@ -9,7 +9,7 @@ const inJournal = (tag: string, ...lines: readonly string[]) =>
 const usage = ['Usage:', '', '  etcd [flags]', '    Start an etcd server.', 'Member:', "  --name 'default'"];
 const flag = 'flag provided but not defined: -enable-v2';
 
-describe('one crash is one line', () => {
+describe('a crash yields one entry', () => {
   const loggedPanic = `{"level":"panic","ts":"${iso}","caller":"backend/backend.go:1","msg":"failed to open database"}`;
 
   test.each([
@@ -46,7 +46,7 @@ describe('one crash is one line', () => {
       expect(gistOf(entriesOf(...all))).toEqual([`fatal: ${message}`]);
   });
 
-  test('and the next crash is another one', () => {
+  test('and the next crash yields another', () => {
     expect(etcdLines(flag, ...usage, flag, ...usage, panic, ...trace, panic, ...trace)).toHaveLength(4);
     expect(etcdLines(...[1, 2].flatMap(() => [loggedPanic, 'panic: failed to open database']))).toHaveLength(2);
   });
@@ -59,12 +59,12 @@ test('recognizes a generically named etcd by its usage text or stack trace', () 
   expect(etcdLines(...inJournal('bash[8]', slow), ...inJournal('bash[9]', panic))).toHaveLength(1);
 });
 
-test('of the containers that dockerd writes for, only etcd counts', () => {
+test("keeps only etcd's lines from dockerd's container logs", () => {
   const shop = `{"level":"error","ts":"${iso}","caller":"cart/cart.go:8","msg":"no"}`;
   expect(gistOf(entriesOf(...inJournal('dockerd[8]', slow, shop)))).toEqual(['warning: slow fdatasync']);
 });
 
-test.each(['etcd[8]', 'etcd2[8]', 'etcd'])('old releases write the message alone to the journal of %s', (tag) =>
+test.each(['etcd[8]', 'etcd2[8]', 'etcd'])('parses bare messages from old releases in the journal of %s', (tag) =>
   expect(etcdLines(...inJournal(tag, olderMessage))).toEqual([
     { at, level: 'unknown', message: olderMessage, fields: {} },
   ]),
@@ -78,7 +78,7 @@ test.each([
   ['k3s[8]', '{"ts":1797923959.631,"caller":"a/b.go:1","msg":"a line of klog","v":0}'],
   ['systemd-journald[8]', 'Suppressed 43120 messages from etcd.service'],
   ['backup[8]', 'fetching snapshot from etcd: panic: no space left on device'],
-])('a line of %s stays whole: %s', (tag, text) =>
+])('keeps a line from %s intact: %s', (tag, text) =>
   expect(entriesOf(...inJournal(tag, text))).toEqual([
     { kind: 'other', text, program: tag.slice(0, -3), source: 'cp-1', at },
   ]),
@@ -89,9 +89,11 @@ test.each([
   '{"time":"2026-12-01T10:00:04Z","level":"ERROR","msg":"no space left on device"}',
   '{"level":"error","ts":1797923959.7,"caller":"cart/cart.go:8","msg":"no space left on device"}',
   'we have recovered from a panic: nothing is lost',
-])('without any name it is no line of etcd: %s', (text) => expect(entriesOf(text)).toMatchObject([{ kind: 'other' }]));
+])('does not attribute an unlabeled line to etcd: %s', (text) =>
+  expect(entriesOf(text)).toMatchObject([{ kind: 'other' }]),
+);
 
-test('no value of a key is kept, which old releases wrote out', () => {
+test('drops the stored values that old releases logged', () => {
   const request = 'put:<key:\\"a\\" value:\\"secret \\\\\\" took too long\\" > ';
   const line = `2026-12-22 07:19:19.631000 W | etcdserver: request "${request}" with result "size:4" took too long (1s) to execute`;
   const lines = etcdLines(line, JSON.stringify({ level: 'warn', msg: 'a', request }));
@@ -99,7 +101,7 @@ test('no value of a key is kept, which old releases wrote out', () => {
   expect(lines.map(({ message }) => message)).toEqual([expect.stringContaining('took too long (1s)'), 'a']);
 });
 
-describe('the files that were misread', () => {
+describe('previously misparsed files', () => {
   const gistsIn = (name: string) =>
     gistOf(read(decodeText(readFileSync(join(import.meta.dirname, `../../../fixtures/files/${name}.log`)))).entries);
 

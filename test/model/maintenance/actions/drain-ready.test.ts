@@ -14,7 +14,7 @@ const restartedAt =
   (seconds) => ({ page: pageAfter(seconds - start, { process_start_time_seconds: beginning / 1000 + start }) });
 
 describe('drain-ready', () => {
-  test('keeps the lock for the member for 20 minutes after its yes', async () => {
+  test("holds the member's lock for 20 minutes after approving the drain", async () => {
     const cluster = startFakeCluster();
     expect(await runAction(drainReady('b'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual([]);
@@ -27,7 +27,7 @@ describe('drain-ready', () => {
   test.each([
     ['different members', 'c', ['done', 'stopped']],
     ['the same member', 'b', ['done', 'done']],
-  ])('two runs at the same moment for %s', async (_, second, expected) => {
+  ])('two concurrent runs for %s', async (_, second, expected) => {
     const cluster = startFakeCluster();
     cluster.hooks.grantLease = () => sleep(1);
     const results = await finish(Promise.all(['b', second].map((name) => startAction(drainReady(name, 20)))));
@@ -44,7 +44,7 @@ describe('drain-ready', () => {
     expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
   });
 
-  test('moves the leader away before its yes', async () => {
+  test('transfers leadership before approving the drain', async () => {
     const cluster = startFakeCluster({ b: 'fragmented' });
     expect(await runAction(drainReady('a'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['move-leader c']);
@@ -59,14 +59,14 @@ describe('drain-ready', () => {
     expect(cluster.changes).toEqual([]);
   });
 
-  test('gives no yes to a leader that does not hand over', async () => {
+  test('does not approve a leader that fails to transfer leadership', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.moveLeader = failWithTimeout;
     expect(await runAction(drainReady('a'))).toMatchObject({ status: 'failed' });
     expect(cluster.lock.holder()).toBeUndefined();
   });
 
-  test('gives no yes to a member that has become the leader meanwhile', async () => {
+  test('does not approve a member that has since become the leader', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
     expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
@@ -93,7 +93,7 @@ describe('drain-ready', () => {
     expect(cluster.now()).toBeLessThan(60);
   });
 
-  test('outwaits an alarm that is cleared within a few seconds', async () => {
+  test('waits out an alarm that clears within a few seconds', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { alarms: alarmErrors('c', 'NOSPACE') });
     cluster.after(14, () => Object.assign(cluster, { alarms: [] }));
@@ -131,7 +131,7 @@ describe('drain-ready', () => {
 
 const waitForB = (timeoutSeconds: number) => planFor('b', (member) => planWaitForRestart(member, timeoutSeconds));
 
-describe('the lock behind a yes', () => {
+describe('the lock for an approved drain', () => {
   const abortAfter = (seconds: number) => {
     const user = new AbortController();
     setTimeout(() => user.abort(), seconds * 1000);
@@ -153,7 +153,7 @@ describe('the lock behind a yes', () => {
     expect(cluster.lock.holder()).toEqual(prepared);
   });
 
-  test('is not ended by a restart before the yes', async () => {
+  test('is not released by a restart before the approval', async () => {
     const cluster = startFakeCluster({ ...fiveMembers, c: 'lagging', d: 'lagging' });
     cluster.after(10, () => cluster.set({ b: restartedAt(10) }));
     cluster.after(20, () => cluster.set({ c: 'healthy', d: 'healthy' }));
@@ -162,7 +162,7 @@ describe('the lock behind a yes', () => {
   });
 
   test.each(['getLinearizable', 'grantLease', 'putIf'] as const)(
-    'the answer is unknown if %s is denied',
+    'the result is unknown if %s is denied',
     async (call) => {
       startFakeCluster().hooks[call] = () => {
         throw new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7, code: 'permission-denied' });
@@ -175,13 +175,13 @@ describe('the lock behind a yes', () => {
     },
   );
 
-  test('there is no yes if the final write of the lock fails', async () => {
+  test('the drain is not approved if the final lock write fails', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.commitNoop = () => Object.assign(cluster.hooks, { putIf: failWithTimeout });
     expect(await runAction(drainReady('b', 10))).toMatchObject({ status: 'failed' });
   });
 
-  test('there is no yes if another run takes the lock during the write probe', async () => {
+  test('the drain is not approved if another run takes the lock during the write probe', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.commitNoop = () => cluster.lock.giveToOther(1200, 'c');
     expect((await runAction(drainReady('b', 10))).status).not.toBe('done');
@@ -225,7 +225,7 @@ describe('waiting for a member to come back', () => {
   });
 });
 
-test('--release ends the lock for the named member only', async () => {
+test("--release releases only the named member's lock", async () => {
   const cluster = startFakeCluster();
   cluster.lock.giveToOther(1200, 'c');
   await runAction(planFor('b', planRelease));

@@ -69,7 +69,7 @@ test('the lock outlasts the defragmentation of a large leader, which renews no l
   expect(holder).toBe('defrag');
 });
 
-test('a lock that has expired is taken again before the next member', async () => {
+test('an expired lock is reacquired before the next member', async () => {
   const cluster = startFakeCluster();
   const holders: (string | undefined)[] = [];
   cluster.hooks.defragment = () => {
@@ -113,7 +113,7 @@ test.each(['defragmenting', 'hung'] as const)('an action waits for the lock whil
   expect(await runAction(defragInPlace, { onPlanned })).toMatchObject({ status: 'done' });
 });
 
-test('a write of the lock whose response is lost does not make the run wait for itself', async () => {
+test('a run does not wait for its own lock when the write response is lost', async () => {
   const cluster = startFakeCluster();
   const { putIf } = cluster.lock.calls;
   let isFirst = true;
@@ -127,7 +127,7 @@ test('a write of the lock whose response is lost does not make the run wait for 
   expect([isFirst, cluster.lock.holder()]).toEqual([false, undefined]);
 });
 
-test('a key without a lease is replaced if its member is gone, and named otherwise', async () => {
+test('a key without a lease is replaced if its member is gone, and reported otherwise', async () => {
   const cluster = startFakeCluster();
   cluster.lock.giveToOther(0, 'e');
   expect(await runAction(defragInPlace)).toMatchObject({ status: 'done' });

@@ -8,7 +8,7 @@ import { alarmErrors } from '../member-states.ts';
 import { defragAll, failWithTimeout, planFor, prepare, runAction, startFakeCluster } from './fake-cluster.ts';
 
 describe('planning', () => {
-  test('hands out no run unless the user confirms, and changes nothing', async () => {
+  test('changes nothing and returns no run unless the user confirms', async () => {
     const cluster = startFakeCluster();
     const prepared = await prepare(defragAll);
     if (!('plan' in prepared)) throw new Error(prepared.reason);
@@ -46,7 +46,7 @@ describe('a defragmentation', () => {
     expect(cluster.changes).toEqual(['defragment b']);
   });
 
-  test('writes nothing when another cluster answers after the confirmation', async () => {
+  test('writes nothing if a different cluster responds after the confirmation', async () => {
     const cluster = startFakeCluster();
     const write = vi.fn();
     cluster.hooks = { grantLease: write, commitNoop: write, defragment: write };
@@ -82,21 +82,21 @@ describe('a defragmentation', () => {
   test.each([
     [true, ['defragment c', 'move-leader b', 'defragment a']],
     [false, []],
-  ])('goes on after a harmless failure only with --continue-on-error=%s', async (continueOnError, changes) => {
+  ])('continues after a harmless failure only with --continue-on-error=%s', async (continueOnError, changes) => {
     const cluster = startFakeCluster();
     cluster.hooks.status = (member) => member === 'b' && failWithTimeout();
     expect(await runAction(defragAll, { continueOnError })).toMatchObject({ status: 'failed' });
     expect(cluster.changes).toEqual(changes);
   });
 
-  test('ends when access is denied, even with --continue-on-error', async () => {
+  test('aborts when access is denied, even with --continue-on-error', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.status = (member) => member === 'b' && Promise.reject(new EtcdError('auth', 'permission denied'));
     expect(await runAction(defragAll, { continueOnError: true })).toMatchObject({ status: 'failed' });
     expect(cluster.changes).toEqual([]);
   });
 
-  test('pauses between two members for as long as the user asked', async () => {
+  test('pauses between members for the requested time', async () => {
     const cluster = startFakeCluster();
     const startedAt: number[] = [];
     cluster.hooks.defragment = (member) => startedAt.push(cluster.now()) && member === 'c' && failWithTimeout();
@@ -125,7 +125,7 @@ describe('a defragmentation', () => {
     expect(cluster.changes).toEqual(['defragment b']);
   });
 
-  test('spares a leader that does not hand over', async () => {
+  test('does not defragment a leader that fails to transfer leadership', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.moveLeader = failWithTimeout;
     expect(await runAction(defragAll)).toMatchObject({ status: 'failed' });
@@ -158,7 +158,7 @@ describe('a defragmentation', () => {
   });
 });
 
-describe('a leader move', () => {
+describe('a leadership transfer', () => {
   const moveToC = planFor('c', (member, view) => planMoveLeader(view, member));
 
   test('goes to the named member', async () => {
@@ -210,7 +210,7 @@ describe('a compaction', () => {
   test.each([
     ['a', 'failed'],
     ['b', 'done'],
-  ])('succeeds with the first answer: a timeout at %s is %s', async (name, status) => {
+  ])('succeeds on the first response: a timeout at %s is %s', async (name, status) => {
     startFakeCluster().hooks.compact = (member) => member === name && failWithTimeout();
     expect(await runAction(compact)).toMatchObject({ status });
   });
