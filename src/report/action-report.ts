@@ -66,7 +66,7 @@ function formatWithAdvice(text: string, advice: Step | undefined, prefix: string
   if (advice === undefined) return wrapParagraph(text, prefix);
   if (typeof advice === 'string') return wrapParagraph(`${text}; ${advice}`, prefix);
   const { where, ...command } = advice;
-  return wrapParagraph(`${text}; ${where}:`, prefix) + wrapStep(command, '  ');
+  return wrapParagraph(where === undefined ? `${text}:` : `${text}; ${where}:`, prefix) + wrapStep(command, '  ');
 }
 
 /** `planned` results from --dry-run, and `declined` from a missing confirmation. */

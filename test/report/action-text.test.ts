@@ -21,3 +21,10 @@ test('a suggested command can be pasted', () => {
 `,
   );
 });
+
+test('a command without an introduction follows the reason directly', () => {
+  const advice = { command: 'etcdoc disarm nospace' };
+  expect(formatNoPlan('disarm', { kind: 'refused', reason: 'NOSPACE is active', advice })).toBe(
+    'REFUSED disarm: nothing was changed: NOSPACE is active:\n  etcdoc disarm nospace\n',
+  );
+});
