@@ -38,8 +38,8 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
 
     const judged = async (path: string) => {
       const inspected = (await inspectPath(path)) ?? expect.fail('nothing was found');
-      const { level, notes } = assessInspection(inspected);
-      expect({ path, level, notes }).toEqual({ path, level: 'ok', notes: [] });
+      const { level, notes, headline } = assessInspection(inspected);
+      expect({ path, level, notes }, headline).toEqual({ path, level: 'ok', notes: [] });
       return getReadableParts(inspected);
     };
 
