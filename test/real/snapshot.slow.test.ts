@@ -19,6 +19,7 @@ test('a large snapshot needs little memory', async () => {
     const [command = '', ...rest] = [...words, script, member.clientUrl, join(cluster.directory, `${name}.db`)];
     const { saved, peakBytes } = JSON.parse((await promisify(execFile)(command, rest)).stdout);
     expect(saved.bytes, name).toBeGreaterThan(400_000_000);
+    expect(peakBytes, name).toBeGreaterThan(0);
     expect(peakBytes, name).toBeLessThan(250_000_000);
   }
 });

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-transfer.ts';
 import { errorMessage } from '../../../src/text/errors.ts';
@@ -15,5 +15,6 @@ const ended = await saveSnapshot(client, path, { ...(JSON.parse(options) as Save
   (error) => ({ error: errorMessage(error) }),
 );
 client.close();
-const peakBytes = process.resourceUsage().maxRSS * 1024;
+// getrusage() would include the memory of the test process that forked this one.
+const peakBytes = Number(/VmHWM:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]) * 1024;
 console.log(JSON.stringify({ ...ended, notices, left: readdirSync(dirname(path)), peakBytes }));

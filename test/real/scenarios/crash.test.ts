@@ -46,6 +46,8 @@ describe.each(
     // These writes are what the counters hold before and after the restart.
     const puts = Array.from({ length: 100 }, (_, index) => [`key/${index}`, 'x'.repeat(1000)] as const);
     for (let batch = 0; batch < 9; batch += 1) await follower.api.putAll(puts);
+    // Without a commit, the restart would apply them again, which is a real increase.
+    await follower.api.hash();
     const watched = await lab.watch(cluster);
     await kill9(follower);
     const down = await watched.expectView((view) => {
