@@ -2,24 +2,21 @@ import { listRejoinSteps } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { type Step, toShortStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { formatSeconds, orDash } from '../util/format.ts';
+import { formatSeconds, orDash, plural } from '../util/format.ts';
+import { sumBy } from '../util/math.ts';
 import { formatDayTime, toIsoOrNull } from '../util/time.ts';
 import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
 import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
-import {
-  type LogEvidence,
-  type MemberEvidence,
-  readLogEvidence,
-  restartedKind,
-  slowApiServerKind,
-  suppressedKind,
-} from './server-log/evidence.ts';
+import { type LogEvidence, type MemberEvidence, readLogEvidence, slowApiServerKind } from './server-log/evidence.ts';
 import { describeServerExit, type ServerExit } from './server-log/exits.ts';
-import { formatExampleLine, getMessageWithError, type LineStats } from './server-log/line-stats.ts';
-import { otherErrorPattern } from './server-log/match-pattern.ts';
-import { dataLostPattern, startPattern } from './server-log/patterns.ts';
+import { formatExampleLine, formatExitLine, getMessageWithError } from './server-log/format-line.ts';
+import { type LineStats, mergeLineStats } from './server-log/line-stats.ts';
+import { restartedKind, unfinishedStartKind } from './server-log/member-tally.ts';
+import { unknownClient } from './server-log/parse/client-lines.ts';
+import { fatalPattern, otherErrorPattern, otherWarningPattern } from './server-log/patterns/fallbacks.ts';
+import { dataLostPattern, startPattern } from './server-log/patterns/server.ts';
 import {
   buildLogGapNotes,
   buildLogReadNotes,
@@ -28,7 +25,7 @@ import {
   toLogReadData,
 } from './server-log/read-summary.ts';
 
-const maxErrors = 5;
+const maxUnknownRows = 5;
 const maxExits = 20;
 const maxMemberRows = 7;
 const maxLabelLength = 22;
@@ -52,11 +49,15 @@ export const logsDiagnostic: Diagnostic = {
 };
 
 function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
-  const { kinds, errors, apiServer, read } = evidence;
+  const { kinds, apiServer, read } = evidence;
   const { log } = context;
   const isSameCluster = isLogFromCluster(read, context);
   const view = isSameCluster ? context.view : undefined;
-  const members = evidence.members.map((member) => ({ ...member, label: formatLabel(member, view) }));
+  const members = evidence.members.map((member) => ({
+    ...member,
+    label: formatLabel(member, view),
+    unfinishedStart: read.isInterleaved || isServing(member, view, context) ? undefined : member.unfinishedStart,
+  }));
   const down = members.filter((member) => member.finalExit !== undefined && !isRunning(member, view, context));
   const lastTimes = [...kinds.values()].map(({ last }) => last);
   const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down);
@@ -68,37 +69,44 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
     .flatMap((member) => member.exits.map((exit) => ({ ...exit, member: getMemberName(member) })))
     .toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const isAnyDown = view === undefined || view.members.some(({ access }) => access === 'down');
+  const hidden = rows.filter(({ pattern }) => pattern.isFallback).slice(maxUnknownRows);
+  const shown = rows.filter((row) => !hidden.includes(row));
+  const listMessages = (id: string) =>
+    rows
+      .filter(({ pattern }) => pattern.id === id)
+      .toSorted((a, b) => b.count - a.count)
+      .map((row) => toStatsData(row, view));
   const buildRowNotes = (row: LogSummaryRow): readonly Step[] => {
-    const { pattern, severity, example, last, isRecent } = row;
+    const { pattern, severity, count, example, last, isRecent } = row;
+    const quoted = formatExampleLine(example, view);
+    if (pattern.isFallback) return [`${example.program ?? 'etcd'} logged ${formatOccurrences(count)}: ${quoted}`];
+    if (severity === 'info') return [];
     const explanation = `${pattern.title}: ${explainRow(row, view)}`;
-    if (pattern === suppressedKind) return [];
     if (pattern === restartedKind || pattern === startPattern) return [explanation];
     if (pattern === slowApiServerKind) return [explanation, ...buildApiServerNotes(apiServer)];
-    const nearbyEvent = severity === 'info' ? '' : describeNearbyEvent(view, last);
     const lost =
       pattern === dataLostPattern && isRecent ? members.find((member) => member.kinds.has(dataLostPattern)) : undefined;
-    const steps = adviseRejoin(view, lost?.id, context);
-    if (pattern !== otherErrorPattern)
-      return [`${explanation}${nearbyEvent} Example: ${formatExampleLine(example, view)}`, ...steps];
-    const examples = errors
-      .slice(0, maxErrors)
-      .map((error) => `error, ${formatOccurrences(error.count)}: ${formatExampleLine(error.example, view)}`);
-    const suffix = errors.length > maxErrors ? ` The ${maxErrors} most frequent follow; -o json has more.` : '';
-    return [explanation + suffix, ...examples];
+    return [
+      `${explanation}${describeNearbyEvent(view, last)} ${pattern === unfinishedStartKind ? 'Last line' : 'Example'}: ${quoted}`,
+      ...(pattern === fatalPattern ? listEarlierReasons(exits) : []),
+      ...adviseRejoin(view, lost?.id, context),
+    ];
   };
   return {
     verdict,
     summary: summary + describeLastExit(exits.at(-1)),
     table: {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
-      rows: rows.flatMap((row) => [
+      rows: shown.flatMap((row) => [
         toCells(row.pattern.title, row),
         ...row.byMember.slice(0, maxMemberRows).map((stats) => toCells(`  on ${stats.label}`, stats)),
       ]),
     },
     notes: [
       ...buildLogGapNotes(read),
-      ...rows.flatMap(buildRowNotes),
+      ...shown.flatMap(buildRowNotes),
+      hidden.length > 0 && `-o json lists ${plural(hidden.length, '# more message')} that etcdoc does not know.`,
+      ...(read.lines === 0 ? locateEtcdLog(evidence) : []),
       ...(kinds.has(slowApiServerKind) ? [] : buildApiServerNotes(apiServer)),
       isAnyDown &&
         exits.length === 0 &&
@@ -112,22 +120,10 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       from: toIsoOrNull(read.from),
       to: toIsoOrNull(read.to),
       ...toLogReadData(read),
-      kinds: rows.map(({ pattern, severity, count, first, last, longestSeconds, example, byMember }) => ({
-        id: pattern.id,
-        severity,
-        count,
-        first: toIsoOrNull(first),
-        last: toIsoOrNull(last),
-        longestSeconds: longestSeconds ?? null,
-        example: formatExampleLine(example, view),
-        members: byMember.map((stats) => ({ name: stats.label, count: stats.count })),
-      })),
-      otherErrors: errors.map(({ count, first, last, example }) => ({
-        count,
-        first: toIsoOrNull(first),
-        last: toIsoOrNull(last),
-        example: formatExampleLine(example, view),
-      })),
+      kinds: toKindData(rows, view),
+      otherErrors: listMessages(otherErrorPattern.id),
+      otherWarnings: listMessages(otherWarningPattern.id),
+      otherClientErrors: listMessages('client-error'),
       endings: exits.slice(-maxExits).map((exit) => ({
         at: toIsoOrNull(exit.at),
         id: exit.kind.id,
@@ -141,10 +137,51 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
   };
 }
 
+/** Rows that share an id are the messages of one fallback pattern. */
+function toKindData(rows: readonly LogSummaryRow[], view: ClusterView | undefined) {
+  return [...Map.groupBy(rows, ({ pattern }) => pattern.id)].map(([id, group]) => {
+    const total = group.reduce<LineStats>(mergeLineStats, { ...(group[0] as LineStats), count: 0 });
+    const byMember = Map.groupBy(
+      group.flatMap((row) => row.byMember),
+      ({ label }) => label,
+    );
+    return {
+      id,
+      severity: (group.find(({ severity }) => severity !== 'info') ?? group[0])?.severity ?? 'info',
+      ...toStatsData(total, view),
+      longestSeconds: total.longestSeconds ?? null,
+      members: [...byMember].map(([name, list]) => ({ name, count: sumBy(list, ({ count }) => count) })),
+    };
+  });
+}
+
+const toStatsData = ({ count, first, last, example }: LineStats, view: ClusterView | undefined) => ({
+  count,
+  first: toIsoOrNull(first),
+  last: toIsoOrNull(last),
+  example: formatExampleLine(example, view),
+  program: example.program ?? null,
+});
+
+function locateEtcdLog({ read, kinds }: LogEvidence): readonly string[] {
+  const hasClientLines = [...kinds.values()].some(({ example }) => example.program !== undefined);
+  const programs = read.programs.length === 0 && hasClientLines ? [unknownClient] : read.programs;
+  return programs.map(({ name, etcdLog }) => `These lines are from ${name}. etcd's own log is ${etcdLog}.`);
+}
+
+/** Fixing one error often reveals the next, and the first crash can be the cause of all later ones. */
+function listEarlierReasons(exits: readonly ServerExit[]): readonly string[] {
+  const reasons = exits.flatMap(({ kind, line }) => (kind === fatalPattern && line ? formatExitLine(line) : []));
+  const earlier = [...new Set(reasons)].filter((reason) => reason !== reasons.at(-1));
+  return earlier.slice(0, 2).map((reason) => `An earlier exit had another reason: ${reason}`);
+}
+
 function explainRow({ pattern, example, explainedBy }: LogSummaryRow, view: ClusterView | undefined): string {
-  const { variant, peerAdvice } = pattern;
-  const advice = variant?.regex.test(getMessageWithError(example)) ? variant.advice : pattern.advice;
-  if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${advice}`;
+  const { variants, peerAdvice } = pattern;
+  const advice = variants?.find(({ regex }) => regex.test(getMessageWithError(example)))?.advice ?? pattern.advice;
+  // Advice for a mere symptom would distract from its cause.
+  if (explainedBy !== undefined)
+    return `Probably an effect of "${explainedBy.title}" at the same time.${pattern.severity === 'critical' && !pattern.isTransient ? ` ${advice}` : ''}`;
   return peerAdvice === undefined || view?.quorum.voters === 1 ? advice : `${advice} ${peerAdvice}`;
 }
 
@@ -160,6 +197,12 @@ function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log,
   if (member !== undefined && member.access !== 'down') return true;
   if (log.files !== undefined) return false;
   return location.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
+}
+
+function isServing({ id }: MemberEvidence, view: ClusterView | undefined, { log }: HostContext): boolean {
+  const member = view?.members.find((other) => other.id === id);
+  const candidates = member ? [member] : log.files === undefined ? (view?.members ?? []) : [];
+  return candidates.length > 0 && candidates.every(({ sample }) => sample.status !== undefined);
 }
 
 /** Whether the etcd that wrote this log is unreachable and has no visible process. */

@@ -125,12 +125,18 @@ test('counts and shows each unclassified error', async () => {
     `${ago(90).replace('T', ' ').slice(0, -1)} E | rafthttp: failed to read ${peer} on stream Message (unexpected EOF)`;
   const disk = ofEtcd('"msg":"failed to purge","error":"input/output error"', 'error');
   const result = await run([broken('12f01534567f2fe5'), broken('ca784cf8e4e20c0b'), disk]);
-  expect(result?.table?.rows).toEqual([['other error', '3', expect.any(String), expect.any(String), '-']]);
-  expect(result?.notes.slice(1, 3)).toEqual([
-    'error, 2 times: rafthttp: failed to read ca784cf8e4e20c0b on stream Message (unexpected EOF)',
-    'error, once: failed to purge, error input/output error',
+  expect(result?.data).toMatchObject({
+    kinds: [{ id: 'other-error', count: 3 }],
+    otherErrors: [{ count: 2 }, { count: 1 }],
+  });
+  expect(result?.notes.slice(0, 2)).toEqual([
+    'etcd logged 2 times: rafthttp: failed to read ca784cf8e4e20c0b on stream Message (unexpected EOF)',
+    'etcd logged once: failed to purge, error input/output error',
   ]);
-  expect(await run([disk])).toMatchObject({ verdict: 'warning', summary: 'other error once' });
+  expect(await run([disk])).toMatchObject({
+    verdict: 'warning',
+    summary: 'etcd logged "failed to purge: input/output error" once',
+  });
 });
 
 test('a client disconnect is not a rejection', async () => {

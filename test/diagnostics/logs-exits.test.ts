@@ -143,7 +143,7 @@ describe('starts', () => {
 
   const five = [1, 2, 3, 4, 5];
   test.each([
-    ['their pods', five.map((one) => `[pod/etcd-${one}/etcd] ${start(one)}`).join('')],
+    ['their pods', five.map((one) => start(one).replace(/^\{/gm, `[pod/etcd-${one}/etcd] {`)).join('')],
     ['their names', five.map((one) => start(one, `m${one}`)).join('')],
     ['their files', Object.fromEntries(five.map((one) => [`etcd-${one}.log`, start(one)]))],
   ])('are not a finding across members distinguished by %s', async (_, log) => {

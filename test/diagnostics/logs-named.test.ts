@@ -47,7 +47,7 @@ describe('a bundle', () => {
 
   test("includes etcd's final output, regardless of file name", async () => {
     const files = { 'm1.log': quiet(0), 'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n' };
-    expect((await diagnosed(files)).summary).toMatch(/^unknown flag --x once on m2\.log; /);
+    expect((await diagnosed(files)).summary).toMatch(/^unknown flag --x: etcd exited once on m2\.log; /);
   });
 
   test('reads each file once, even through multiple links', async () => {

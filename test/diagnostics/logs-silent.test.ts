@@ -33,7 +33,7 @@ test.each<[string, string, RegExp]>([
   [
     'the last words of K3s',
     ofSystem('k3s', quiet(0)) + ofSystem('k3s', `time="${at(1)}" level=fatal msg="etcd cluster join failed"`),
-    /^etcd exited once \(.*join failed\); the log ends with etcd down/,
+    /^failed to join: K3s exited once \(.*join failed\); the log ends with etcd down/,
   ],
   ['nothing at all', '', /^a is not a log: it is empty$/],
 ])('%s', async (_, a, summary) => {

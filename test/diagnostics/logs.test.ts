@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import type { LogSelection } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { extractLoggedSeconds, matchLogPattern } from '../../src/diagnostics/server-log/match-pattern.ts';
-import { logPatterns } from '../../src/diagnostics/server-log/patterns.ts';
+import { extractLoggedSeconds, matchLogPattern } from '../../src/diagnostics/server-log/patterns/match-pattern.ts';
+import { logPatterns } from '../../src/diagnostics/server-log/patterns/server.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
@@ -38,7 +38,7 @@ const run = async (log: LogSelection = {}, distribution?: DistributionId) => {
 
 describe('the log of a pod', () => {
   test('is found under the host root and counted by kind', async () => {
-    write(`${pod}/0.log`, linesOf([fsync('1.3s'), '"msg":"something else"', fsync('2.5s'), fsync('1.1s')]));
+    write(`${pod}/0.log`, linesOf([fsync('1.3s'), '"msg":"a flag is deprecated"', fsync('2.5s'), fsync('1.1s')]));
     const result = await run({}, 'rke2');
     expect(result).toMatchObject({ verdict: 'warning', summary: 'slow fdatasync 3 times, longest 2.5 s' });
     expect(result?.table?.rows).toEqual([['slow fdatasync', '3', expect.any(String), expect.any(String), '2.5 s']]);
@@ -191,7 +191,9 @@ test('pattern ids are unique', () => {
 test('a panic that Go reprints counts once', async () => {
   const said = 'tocommit(11) is out of range [lastIndex(0)]';
   const file = write('a.log', `${linesOf([`"msg":"${said}"`]).replace('warn', 'panic')}panic: ${said}\n`);
-  expect((await run({ files: [file] }))?.summary).toBe('data lost once; the log ends with etcd down');
+  expect((await run({ files: [file] }))?.summary).toBe(
+    `data lost: etcd exited once (${said}); the log ends with etcd down`,
+  );
 });
 
 describe('shows current member status alongside a log file', () => {

@@ -16,7 +16,8 @@ export const said = (seconds: number, msg: string, fields: object = {}, level = 
 
 export const quiet = (seconds: number): string => said(seconds, 'compact tree index');
 export const slow = (seconds: number): string => said(seconds, 'slow fdatasync', { took: '2s' }, 'warn');
-export const start = (seconds: number, name?: string): string => said(seconds, 'starting an etcd server', { name });
+export const start = (seconds: number, name?: string): string =>
+  said(seconds, 'starting an etcd server', { name }) + said(seconds, 'ready to serve client requests');
 
 type Files = Readonly<Record<string, string | Buffer>>;
 

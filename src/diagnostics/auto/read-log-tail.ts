@@ -8,12 +8,13 @@ import { type EtcdLocation, type LogSelection, type LogTail, runToEnd } from '..
 import { readLogEvidence } from '../server-log/evidence.ts';
 import { describeServerExit, exitKinds, type ServerExit } from '../server-log/exits.ts';
 import { findServerLog, getLogLocations } from '../server-log/find-logs.ts';
-import { formatExitLine, getMessageWithError } from '../server-log/line-stats.ts';
-import type { LogPattern } from '../server-log/log-pattern.ts';
-import { extractLoggedSeconds, fatalPattern, matchLogPattern, storageError } from '../server-log/match-pattern.ts';
+import { formatExitLine, getMessageWithError } from '../server-log/format-line.ts';
 import { rankCrashLine } from '../server-log/parse/crash.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
-import { startPattern } from '../server-log/patterns.ts';
+import { fatalErrors, fatalPattern } from '../server-log/patterns/fallbacks.ts';
+import type { LogPattern } from '../server-log/patterns/log-pattern.ts';
+import { extractLoggedSeconds, matchLogPattern } from '../server-log/patterns/match-pattern.ts';
+import { startPattern } from '../server-log/patterns/server.ts';
 import { type LogReadResult, readServerLog, resolveLocalSince } from '../server-log/read.ts';
 import { parseSlowRequest } from '../server-log/slow-requests.ts';
 import type { LocalServer } from './local-servers.ts';
@@ -91,7 +92,7 @@ export async function readRepeatedWarning(
     const pattern = matchLogPattern(line);
     // Lines about requests contain keys.
     if (line.level === 'info' || line.level === 'debug' || parseSlowRequest(line)) return;
-    const key = pattern?.id ?? line.message;
+    const key = pattern === undefined || pattern.isFallback ? line.message : pattern.id;
     groups.set(key, { line, pattern, count: (groups.get(key)?.count ?? 0) + 1 });
   };
   const log = { since: { at: Date.now() - warningWindowMs }, tail: exitTail };
@@ -122,7 +123,9 @@ export async function readUnfinishedStart(
   const { at, last } = start;
   if ((await readWalTime(server.location)) > (last.at ?? at) + sameExitMs) return undefined;
   const pattern = matchLogPattern(last);
-  const explanation = pattern && pattern.severity !== 'info' && { title: pattern.title, advice: pattern.advice };
+  const explanation = pattern &&
+    pattern.severity !== 'info' &&
+    !pattern.isFallback && { title: pattern.title, advice: pattern.advice };
   return { memberId: server.memberId, at, lastLine: formatExitLine(last), ...explanation };
 }
 
@@ -144,34 +147,21 @@ function isOwnLog({ location, memberId }: LocalServer, { members }: LogReadResul
   return getLogLocations(location) !== genericProfile.logs;
 }
 
-function isOwnExit({ kind, at = 0, reports, line }: ServerExit, index: number, exits: readonly ServerExit[]): boolean {
+function isOwnExit({ kind, at = 0, reports }: ServerExit, index: number, exits: readonly ServerExit[]): boolean {
   // The kernel names only the program, and a host can run several.
   if (kind === exitKinds.startLimit || reports.every(({ source }) => source === 'the kernel')) return false;
   const previous = exits[index - 1];
   const followsError = previous?.line !== undefined && at - (previous.at ?? 0) < sameExitMs;
   if (!followsError) return true;
-  // etcd's scheduler logs a panic a second time, without its reason.
-  if (line?.message.endsWith('execute job failed')) return false;
   // systemd reports a clean stop if etcd exits with code 0 after an error, or is stopped between two starts.
   return !(kind === exitKinds.stopped && reports.every(({ source }) => source !== 'etcd'));
 }
 
-/** Fatal errors that have no log pattern. The first capture group is the subject. */
-const fatalKinds: readonly (readonly [kind: string, regex: RegExp])[] = [
-  ['file-denied', /(?:(\/[^\s:"]{1,300}): )?permission denied/],
-  ['read-only', /(?:(\/[^\s:"]{1,300}): )?read-only file system/],
-  ['io-error', /input\/output error/],
-  ['file-missing', /(?:open|stat) (?!\S{0,300}member\/)([^\s:"]{1,300}): no such file or directory/],
-  ['address-missing', /listen tcp\d? (\S{1,99}): bind: cannot assign requested address/],
-  ['bad-setting', /\bflags?\b|environment variable|initial cluster configuration|\s--[a-z]/],
-  ['storage', storageError],
-];
-
 function classifyExit({ kind, line }: ServerExit): Pick<LoggedExit, 'kind' | 'subject'> {
   const text = line === undefined ? '' : shorten(getMessageWithError(line));
-  const match = kind === fatalPattern ? fatalKinds.find(([, regex]) => regex.test(text)) : undefined;
+  const match = kind === fatalPattern ? fatalErrors.find(({ regex }) => regex.test(text)) : undefined;
   return match
-    ? { kind: match[0], subject: match[1].exec(text)?.[1] }
+    ? { kind: match.id, subject: match.regex.exec(text)?.[1] }
     : { kind: kind.id, subject: kind.extractSubject?.(text) };
 }
 

@@ -5,7 +5,7 @@ import { formatDayTime, toIsoOrNull } from '../../util/time.ts';
 import type { Progress } from '../diagnostic.ts';
 import type { OtherLine } from './exits.ts';
 import { copyString } from './parse/line-meta.ts';
-import { parseLogTime } from './parse/log-entry.ts';
+import { type OtherEntry, parseLogTime } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
 import { type LogReadOptions, type OtherLogRead, readOtherLog } from './read.ts';
 
@@ -67,9 +67,13 @@ export function createApiServerLog(options: LogReadOptions) {
   };
   return {
     addLine,
-    async *finish(): AsyncGenerator<Progress, ApiServerSummary> {
+    async *finish(onEntry?: (entry: OtherEntry) => void): AsyncGenerator<Progress, ApiServerSummary> {
       const readsLocalLog = options.log.files === undefined && options.log.tail === undefined;
-      const read = readsLocalLog ? yield* readOtherLog(logFiles, options, addLine) : { names: [], notes: [] };
+      const addEntry = (entry: OtherEntry) => {
+        addLine(entry);
+        onEntry?.(entry);
+      };
+      const read = readsLocalLog ? yield* readOtherLog(logFiles, options, addEntry) : { names: [], notes: [] };
       // A request and its storage call must not be counted twice.
       const slow = [...(groups.request.size > 0 ? groups.request : groups.storage).values()];
       return { ...read, slow: slow.toSorted((a, b) => b.count - a.count || b.longestSeconds - a.longestSeconds) };

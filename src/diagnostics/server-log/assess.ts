@@ -1,55 +1,55 @@
-import { compareSeverity, type Level, type Severity } from '../../model/core/severity.ts';
+import type { Level, Severity } from '../../model/core/severity.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
-import { sumBy } from '../../util/math.ts';
+import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';
 import type { Conclusion } from '../diagnostic.ts';
-import { type LogEvidence, type MemberEvidence, minBurstStarts, restartedKind } from './evidence.ts';
+import type { LogEvidence, MemberEvidence } from './evidence.ts';
 import { exitKinds } from './exits.ts';
-import { formatExitLine, getMessageWithError, type LineStats } from './line-stats.ts';
-import type { LogKind } from './log-pattern.ts';
-import { fatalPattern } from './match-pattern.ts';
-import { startPattern } from './patterns.ts';
+import { formatExitLine, getMessageWithError } from './format-line.ts';
+import { addLineStats, type LineStats } from './line-stats.ts';
+import { minBurstStarts, restartedKind, unfinishedStartKind } from './member-tally.ts';
+import { clientExitPattern } from './patterns/clients.ts';
+import { failureWords, fatalPattern } from './patterns/fallbacks.ts';
+import type { LogKind } from './patterns/log-pattern.ts';
+import { startPattern } from './patterns/server.ts';
+import { type RankedRow, rankRows } from './rank.ts';
 import { explainEmptyLog, isNearLogEnd, recentLogLabel, summarizeLogGaps } from './read-summary.ts';
 
 /** One kind of message, with its assessment. */
-export type LogSummaryRow = LineStats & {
-  readonly pattern: LogKind;
-  readonly severity: Severity;
-  readonly isRecent: boolean;
+export type LogSummaryRow = RankedRow & {
   /** Empty unless the log has several members that can be told apart. */
   readonly byMember: readonly (LineStats & { readonly label: string })[];
   /** The summary uses `description` for the top row, and `name` for the others. */
   readonly description: string;
   readonly name: string;
-  /** The row that probably caused this one. */
-  readonly explainedBy?: LogKind | undefined;
 };
 
 export const formatOccurrences = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 /** Sorted by importance. `end` is the end of the log, and `down` lists the members whose log ends with an exit. */
 export function buildLogRows(evidence: LogEvidence, end: number, down: readonly MemberEvidence[]): LogSummaryRow[] {
-  const { kinds, members, read } = evidence;
+  const { members, read } = evidence;
+  const kinds = new Map(evidence.kinds);
+  for (const { unfinishedStart } of members)
+    if (unfinishedStart) addLineStats(kinds, unfinishedStartKind, unfinishedStart);
   const isPerMember = members.length > 1 && !read.isInterleaved;
   const formatScope = (list: readonly { readonly label: string }[]) => (isPerMember ? formatMembers(list) : '');
+  // The start limit is not a reason, so the exit before it counts.
+  const finalKinds = down.map(({ exits }) => exits.findLast(({ kind }) => kind !== exitKinds.startLimit)?.kind);
   const rows = [...kinds].map(([pattern, stats]): LogSummaryRow => {
-    const byMember = members.flatMap(({ label, kinds: memberKinds }) => {
-      const memberStats = isPerMember ? memberKinds.get(pattern) : undefined;
-      return memberStats === undefined ? [] : { ...memberStats, label };
+    const byMember = (isPerMember ? members : []).flatMap((member) => {
+      const memberStats = pattern === unfinishedStartKind ? member.unfinishedStart : member.kinds.get(pattern);
+      return memberStats === undefined ? [] : { ...memberStats, label: member.label };
     });
-    const longest = stats.longestSeconds === undefined ? '' : `, longest ${formatSeconds(stats.longestSeconds)}`;
-    const title = [pattern.title, pattern.extractSubject?.(getMessageWithError(stats.example))]
-      .filter(Boolean)
-      .join(' ');
-    const reason = pattern === fatalPattern ? ` (${formatExitLine(stats.example)})` : '';
+    const isUnresolved = pattern === unfinishedStartKind || down.some(({ finalExit }) => finalExit?.kind === pattern);
     const row: LogSummaryRow = {
       ...stats,
       pattern,
-      severity: pattern.severity,
-      isRecent: isNearLogEnd(stats.last, end) || down.some(({ finalExit }) => finalExit?.kind === pattern),
+      severity: decideSeverity(pattern, stats, read.lines),
+      isRecent: isUnresolved || isNearLogEnd(stats.last, end),
+      isFinalExit: finalKinds.includes(pattern) && (pattern.severity === 'critical' || stats.exits !== undefined),
       byMember: byMember.toSorted((a, b) => b.count - a.count),
-      description: `${title} ${formatOccurrences(stats.count)}${formatScope(byMember)}${longest}${reason}`,
-      name: title,
+      ...describeRow(pattern, stats, formatScope(byMember)),
     };
     const [looping] = members.toSorted((a, b) => (b.lastBurst?.to ?? 0) - (a.lastBurst?.to ?? 0));
     if (pattern === startPattern && looping?.lastBurst !== undefined) {
@@ -66,46 +66,60 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
   return rankRows(rows);
 }
 
-function rankRows(unranked: readonly LogSummaryRow[]): LogSummaryRow[] {
-  const listEffects = (cause: LogSummaryRow) => unranked.filter((row) => canExplain(cause, row));
-  const rows = unranked.map(
-    (row): LogSummaryRow => ({
-      ...row,
-      // Routine work is a problem only if requests suffered from it.
-      severity: row.severity === 'info' && listEffects(row).length > 0 ? 'warning' : row.severity,
-      explainedBy: unranked.find((cause) => canExplain(cause, row))?.pattern,
-    }),
-  );
-  const weigh = (row: LogSummaryRow) => row.count + sumBy(listEffects(row), ({ count }) => count);
-  // Restarts and the start limit are only consequences of the exit reason.
-  const rankConsequence = ({ pattern }: LogSummaryRow) =>
-    Number(pattern === restartedKind || pattern === exitKinds.startLimit);
-  return rows.toSorted(
-    (a, b) =>
-      Number(b.isRecent) - Number(a.isRecent) ||
-      compareSeverity(a.severity, b.severity) ||
-      rankConsequence(a) - rankConsequence(b) ||
-      weigh(b) - weigh(a),
-  );
+/** A start that has taken this long is stuck. A shorter one could be cut off by the end of the log. */
+const stuckStartMs = 10_000;
+/** Someone picked the lines of a log this short, so a single failure in it counts. */
+const maxExcerptLines = 20;
+
+function decideSeverity(pattern: LogKind, stats: LineStats, lines: number): Severity {
+  const { count, first = 0, last = 0, example, exits } = stats;
+  if (pattern === unfinishedStartKind) return last - first >= stuckStartMs ? 'critical' : 'warning';
+  if (exits?.line.program !== undefined) return isTool(exits.line.program) ? 'warning' : 'critical';
+  if (count >= (pattern.minCount ?? 1)) return pattern.severity;
+  const isFailure = !pattern.isFallback || example.fields.error !== undefined || failureWords.test(example.message);
+  return pattern.severity === 'critical' || (lines <= maxExcerptLines && isFailure) ? 'warning' : 'info';
 }
 
-/** A request is logged when it ends or times out, which can be this long after its cause. */
-const effectDelayMs = 30_000;
+const isTool = (program: string): boolean => program === 'etcdctl' || program === 'etcdutl';
 
-/** Whether the worst or latest line of `effect` coincides with the first, worst or last line of the cause. */
-function canExplain({ pattern, first, last, longestSeconds, example }: LogSummaryRow, effect: LogSummaryRow): boolean {
-  const { at } = effect.example;
-  if (at === undefined || !pattern.explains?.includes(effect.pattern.id)) return false;
-  if (pattern.duration !== undefined && (longestSeconds ?? 0) < 1) return false;
-  return [first, example.at, last].some(
-    (end) => end !== undefined && at >= end - (longestSeconds ?? 0) * 1000 - effectDelayMs && at <= end + effectDelayMs,
-  );
+function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<LogSummaryRow, 'description' | 'name'> {
+  const { count, example, exits, longestSeconds } = stats;
+  const text = getMessageWithError(example);
+  const subject = pattern.extractSubject?.(text);
+  const statement = pattern.describe?.(text, example);
+  const name = subject === undefined ? pattern.title : `${pattern.title} ${subject}`;
+  const times = formatOccurrences(count) + scope;
+  if (pattern === unfinishedStartKind)
+    return { name, description: `etcd did not finish starting${scope} (last line: ${formatExitLine(example)})` };
+  if (exits !== undefined) {
+    const reason = formatExitLine(exits.line);
+    if (pattern === exitKinds.failed) return { name, description: `${name} ${times} (last line: ${reason})` };
+    const exited = `${exits.line.program ?? 'etcd'} exited`;
+    const counted = `${exited} ${formatOccurrences(exits.count)}${scope}`;
+    if (pattern === fatalPattern || pattern === clientExitPattern)
+      return { name: `${exited} (${reason})`, description: `${counted} (${reason})` };
+    return {
+      name: `${name} (${exited})`,
+      description: `${statement ?? name}: ${counted}${subject ? '' : ` (${reason})`}`,
+    };
+  }
+  const author = example.program === undefined ? '' : ` by ${example.program}`;
+  if (statement !== undefined) return { name, description: `${statement} (logged ${times}${author})` };
+  if (pattern.isFallback)
+    return { name, description: `${example.program ?? 'etcd'} logged "${formatExitLine(example)}" ${times}` };
+  if (author !== '') return { name, description: `${name} ${times} (logged${author}: ${formatExitLine(example)})` };
+  return {
+    name,
+    description: `${name} ${times}${longestSeconds === undefined ? '' : `, longest ${formatSeconds(longestSeconds)}`}`,
+  };
 }
 
 function formatMembers(members: readonly { readonly label: string }[]): string {
   if (members.length === 0) return '';
   return ` on ${members.length > 3 ? `${members.length} members` : joinLabels(members)}`;
 }
+
+const maxNames = 5;
 
 /** Recent problems keep their severity, and older ones are at most warnings. An incomplete read is never ok. */
 export function assessLog(
@@ -119,7 +133,8 @@ export function assessLog(
   const problems = rows.filter(({ severity }) => severity !== 'info');
   const [first, ...others] = problems.filter((row) => row.isRecent);
   const earlier = problems.filter((row) => !row.isRecent);
-  const listNames = (list: readonly LogSummaryRow[]) => list.map(({ name }) => name).join(', ');
+  const listNames = (list: readonly LogSummaryRow[]) =>
+    joinFirstFew([...new Set(list.map(({ name }) => name))], maxNames);
   const isQuiet = first === undefined && down.length === 0;
   const parts = [
     isQuiet &&

@@ -1,9 +1,10 @@
 import { formatBytes } from '../../util/format.ts';
-import { formatExampleLine } from './line-stats.ts';
-import type { LogKind } from './log-pattern.ts';
-import { fatalPattern } from './match-pattern.ts';
+import { formatExampleLine } from './format-line.ts';
 import type { LogLine } from './parse/log-entry.ts';
 import { classifyProgram } from './parse/programs.ts';
+import { clientExitPattern } from './patterns/clients.ts';
+import { fatalErrors, fatalPattern } from './patterns/fallbacks.ts';
+import type { LogKind } from './patterns/log-pattern.ts';
 
 /** One source's report of an exit of etcd's process. */
 export type ExitReport = {
@@ -18,12 +19,14 @@ export type ExitReport = {
   readonly text: string;
   /** The fatal line, if etcd logged one. */
   readonly line?: LogLine | undefined;
+  /** The line that etcd logged before this report. */
+  readonly lastLine?: LogLine | undefined;
   /** The name of the log, and the report's position in reading order. */
   readonly log?: string | undefined;
   readonly order?: number | undefined;
 };
 
-export type ServerExit = Pick<ExitReport, 'at' | 'exitCode' | 'kind' | 'line'> & {
+export type ServerExit = Pick<ExitReport, 'at' | 'exitCode' | 'kind' | 'line' | 'lastLine'> & {
   readonly reports: readonly ExitReport[];
 };
 
@@ -89,6 +92,7 @@ export const exitKinds = {
     title: 'service failed',
     severity: 'warning',
     advice: 'The service exited abnormally. See the preceding log lines.',
+    variants: fatalErrors,
   },
   stopped: {
     id: 'stopped',
@@ -111,6 +115,8 @@ export function classifyExitCode(exitCode: number): LogKind {
 
 /** All reports of one exit fall within this window. */
 const sameExitMs = 5000;
+/** No supervisor restarts etcd faster than this. */
+const dyingMs = 100;
 /** etcd keeps logging for a while after a stop signal. */
 export const maxShutdownMs = 30_000;
 /** The most exits that can fall within one window. */
@@ -119,6 +125,9 @@ const maxOpenExits = 50;
 function isSameExit(a: ExitReport, b: ExitReport): boolean {
   const gapMs = Math.abs((a.at ?? 0) - (b.at ?? 0));
   if (gapMs > (a.kind === stopped && b.kind === stopped ? maxShutdownMs : sameExitMs)) return false;
+  // Other goroutines can fail too before the process is gone, and etcd's scheduler logs a panic a second time.
+  if (a.line && b.line && a.role === b.role && a.role !== 'printed' && a.line.message !== b.line.message)
+    return gapMs < dyingMs || [a, b].some(({ line }) => line?.fields.panic !== undefined);
   // A support bundle has the same lines in both the journal and syslog.
   if (a.role === b.role) return a.log !== b.log && a.kind === b.kind && gapMs < 1000;
   const isCompatible = (kind: LogKind, accepts: (report: ExitReport) => boolean) =>
@@ -151,10 +160,17 @@ function mergeReports(reports: readonly ExitReport[]): ServerExit {
   const exitCode = reports.find((report) => report.exitCode !== undefined)?.exitCode;
   const isReported = (kind: LogKind) => reports.some((report) => report.kind === kind);
   const kind = primary?.kind ?? Object.values(exitKinds).find(isReported) ?? failed;
-  return { at: primary?.at ?? reports[0]?.at, exitCode, kind, line: primary?.line, reports };
+  const lastLine = reports.find((report) => report.lastLine !== undefined)?.lastLine;
+  return { at: primary?.at ?? reports[0]?.at, exitCode, kind, line: primary?.line, lastLine, reports };
 }
 
-export function describeServerExit({ reports, line }: ServerExit): string {
+/** The line right before a failure without a fatal line. Old releases log the reason without a level. */
+export function findProbableReason({ kind, at = 0, lastLine }: ServerExit): LogLine | undefined {
+  return kind === failed && at - (lastLine?.at ?? 0) <= sameExitMs ? lastLine : undefined;
+}
+
+export function describeServerExit(exit: ServerExit): string {
+  const { reports, line = findProbableReason(exit) } = exit;
   const others = reports.filter((report) => report.line === undefined);
   const bySource = [...Map.groupBy(others, ({ source }) => source)].map(
     ([source, group]) => `${source}: ${[...new Set(group.map(({ text }) => text))].join(', ')}`,
@@ -262,5 +278,12 @@ export function toExitReport(line: LogLine, kind: LogKind | undefined): ExitRepo
   if (level !== 'fatal' && !fatalWarning.test(message)) return undefined;
   const role = level !== 'fatal' ? 'warned' : /^(?:panic|fatal error): /.test(message) ? 'printed' : 'logged';
   const copy = structuredClone(line);
-  return { source: 'etcd', role, at, kind: kind?.severity === 'critical' ? kind : fatalPattern, text: '', line: copy };
+  return {
+    source: 'etcd',
+    role,
+    at,
+    kind: kind?.severity === 'critical' && kind !== clientExitPattern ? kind : fatalPattern,
+    text: '',
+    line: copy,
+  };
 }

@@ -1,18 +1,17 @@
-import { existsOnHost, globHostFiles, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
+import { globHostFiles, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getNested, tryParseJson } from '../../util/json.ts';
 import { maxDateMs } from '../../util/time.ts';
 import type { Progress } from '../diagnostic.ts';
 import { classifyExitCode, type ExitReport, exitKinds, type OtherLine, parseServiceEvent } from './exits.ts';
 import { getLogLocations } from './find-logs.ts';
-import { createJournalSource } from './journal.ts';
+import { findJournal } from './journal.ts';
 import { parseLogTime } from './parse/log-entry.ts';
 import { type LogReadOptions, readOtherLog, resolveLocalSince } from './read.ts';
 
 type ContainerStatus = { readonly at: unknown; readonly exitCode: unknown; readonly reason: unknown };
 
 const kernelFiles = ['/var/log/kern.log*', '/var/log/kernel.log*'];
-const journalDirs = ['/var/log/journal', '/run/log/journal'];
 const podLogs = /^\/var\/log\/pods\/([^/_]+)_([^/_]+)\/([^/]+)\//;
 
 /** Reads etcd's exits from the local container runtime and kernel log. Returns notes on unreadable sources. */
@@ -31,9 +30,7 @@ export async function* readHostExits(
     const event = parseServiceEvent(line);
     if (event?.type === 'exit' && event.report.source === 'the kernel') onReport(event.report);
   };
-  const journal = journalDirs.some((path) => existsOnHost(host, path))
-    ? [createJournalSource(undefined, location.root, since, log.tail?.lines)]
-    : [];
+  const journal = findJournal(undefined, location.root, since, log.tail?.lines);
   const { notes } = yield* readOtherLog(kernelFiles, options, onKernelLine, journal);
   return [...denied, ...notes];
 }

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { existsOnHost, openHost } from '../../collector/discovery/host-files.ts';
 import { formatInteger } from '../../util/format.ts';
 import type { LogSource } from './log-source.ts';
 
@@ -20,6 +21,12 @@ export function createJournalSource(
   const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
   const filter = [...match, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
   return { name, isLocal: true, open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }] };
+}
+
+/** Like `createJournalSource`, but empty on a host without a journal. */
+export function findJournal(unit: string | undefined, root: string, since: number, maxLines?: number): LogSource[] {
+  const hasJournal = ['/var/log/journal', '/run/log/journal'].some((path) => existsOnHost(openHost(root), path));
+  return hasJournal ? [createJournalSource(unit, root, since, maxLines)] : [];
 }
 
 /** Yields the newest line first. Throws at the end if the read was incomplete. */

@@ -1,6 +1,7 @@
-import type { ClusterView } from '../../model/view/view.ts';
-import { redactUrls } from '../../text/clean.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { getMessageWithError, quoteLogText } from './format-line.ts';
 import type { LogLine } from './parse/log-entry.ts';
+import type { LogKind } from './patterns/log-pattern.ts';
 
 /** Statistics for the lines that match one pattern. */
 export type LineStats = {
@@ -10,7 +11,33 @@ export type LineStats = {
   readonly longestSeconds?: number | undefined;
   /** The line with the longest duration, or else the newest. */
   readonly example: LogLine;
+  /** How many of the lines were exits, and the reason for the last one. */
+  readonly exits?: { readonly count: number; readonly line: LogLine } | undefined;
 };
+
+/** Returns the row that a line belongs to. */
+export type KindResolver = (pattern: LogKind, line: LogLine) => LogKind;
+
+/** Further messages share the row of their fallback pattern. */
+const maxMessages = 200;
+
+/** Gives each message without a pattern its own kind. Numbers, addresses, IDs and quoted requests are ignored. */
+export function createKindResolver(): KindResolver {
+  const kinds = new Map<LogKind, Map<string, LogKind>>();
+  return (pattern, line) => {
+    if (!pattern.isFallback) return pattern;
+    const byMessage = getOrCreate(kinds, pattern, () => new Map<string, LogKind>());
+    const text = line.level === 'error' ? getMessageWithError(line) : line.message;
+    const key = text.replace(/request ".*"|[0-9a-f]{8,}|\d+|token:? \S+/g, '0');
+    if (byMessage.size >= maxMessages) return byMessage.get(key) ?? pattern;
+    return getOrCreate(byMessage, key, () => ({ ...pattern, title: `"${quoteLogText(line.message, 28)}"` }));
+  };
+}
+
+export const toLogLine = (message: string, at?: number): LogLine => ({ at, level: 'unknown', message, fields: {} });
+
+export const addLineStats = (kinds: Map<LogKind, LineStats>, kind: LogKind, stats: LineStats): void =>
+  void kinds.set(kind, mergeLineStats(kinds.get(kind), stats));
 
 export function toLineStats(line: LogLine, longestSeconds?: number): LineStats {
   return { count: 1, first: line.at, last: line.at, longestSeconds, example: line };
@@ -26,55 +53,16 @@ export function mergeLineStats(current: LineStats | undefined, added: LineStats)
     last: maxDefined(current.last, added.last),
     longestSeconds: isLonger ? added.longestSeconds : current.longestSeconds,
     example: isLonger || isNewer ? added.example : current.example,
+    exits: mergeExits(current.exits, added.exits),
   };
+}
+
+function mergeExits(a: LineStats['exits'], b: LineStats['exits']): LineStats['exits'] {
+  if (a === undefined || b === undefined) return a ?? b;
+  return { count: a.count + b.count, line: (b.line.at ?? 0) >= (a.line.at ?? 0) ? b.line : a.line };
 }
 
 const minDefined = (a: number | undefined, b: number | undefined) =>
   a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
 const maxDefined = (a: number | undefined, b: number | undefined) =>
   a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
-
-const peerFields = ['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id'];
-
-/** The details that follow the message of an example, and the fields that can hold each. */
-const detailFields: readonly (readonly [label: string, fields: readonly string[]])[] = [
-  ['took', ['took', 'exceeded-duration', 'time spent', 'clock-drift']],
-  ['peer', [...peerFields, 'to', 'follower-peer-id', 'peer-ids']],
-  ['client', ['remote-addr', 'remote']],
-  ['alarm', ['alarm']],
-  ['error', ['error']],
-];
-
-export const getMessageWithError = ({ message, fields }: LogLine): string => `${message} ${fields.error ?? ''}`;
-
-/** etcd logs these for any error at startup. "discovery failed" rarely has to do with discovery. */
-const genericExit = /^(?:discovery failed|listener failed|failed to start etcd|failed to verify flags|server error)$/;
-
-/** The reason in a fatal line, with the file, address or variable that it names. */
-export function formatExitLine({ message, fields }: LogLine): string {
-  const { error } = fields;
-  const parts = error && genericExit.test(message) ? [error] : [message.replace(/^etcdmain: /, ''), error];
-  const reason = parts.filter(Boolean).join(': ');
-  const names = [
-    ...['path', 'dir', 'data-dir', 'wal-dir', 'file', 'address', 'url', 'flag'].map((name) => fields[name]),
-    fields['environment-variable']?.split('=', 1)[0],
-  ].filter((value) => value && !reason.includes(value));
-  const text = redactUrls(names.length === 0 ? reason : `${reason} (${names.join(', ')})`).replace(/\.$/, '');
-  return truncate(text);
-}
-
-/** Formats the message and its key details, and replaces member IDs with names where known. */
-export function formatExampleLine({ message, fields }: LogLine, view: ClusterView | undefined): string {
-  const details = detailFields.flatMap(([label, names]) => {
-    const value = names.map((name) => fields[name]).find((text) => text !== undefined && text !== '');
-    return value === undefined ? [] : [`${label} ${value}`];
-  });
-  const text = redactUrls([message, ...details].join(', ')).replace(
-    /\b[0-9a-f]{12,16}\b/g,
-    (id) => view?.members.find((member) => member.id === id)?.label ?? id,
-  );
-  return truncate(text);
-}
-
-const maxLength = 240;
-const truncate = (text: string) => (text.length > maxLength ? `${text.slice(0, maxLength)}...` : text);

@@ -7,7 +7,8 @@ import { createEtcdFilter, createTailWindow } from './filters.ts';
 import { describeMissingLog, expandLogPaths, findServerLog, getLogLocations } from './find-logs.ts';
 import { type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
 import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
-import type { LogLine, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
+import { type ClientProgram, createClientLineReader, isKnownClient } from './parse/client-lines.ts';
+import type { LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
 
 /** Lines that look like etcd's but failed to parse for one reason, with the position of the first. */
@@ -23,6 +24,8 @@ export type LogReadResult = SourcesRead & {
   readonly etcdLogs: readonly string[];
   /** The files that were ignored because another Go program could have written them. */
   readonly unconfirmed: readonly string[];
+  /** The hosts and clients of etcd whose lines were seen. */
+  readonly programs: readonly ClientProgram[];
   /** The number of etcd lines, and how many of them are truncated. */
   readonly lines: number;
   readonly truncated: number;
@@ -48,6 +51,8 @@ export type ServerLogListener = {
   readonly onEvent?: (event: ServiceEvent, at: number | undefined, writer: LogWriter, log: string) => void;
   /** Receives lines that might be API server traces. */
   readonly onTrace: (line: OtherLine) => void;
+  /** Receives what other programs say about etcd. `origin` is their pod, host or file. */
+  readonly onClientLine?: (line: LogLine, origin: string) => void;
 };
 
 /** The start of the window for local logs, in epoch ms. */
@@ -58,7 +63,7 @@ export function resolveLocalSince({ since }: LogSelection): number {
 
 /** An entry without a timestamp inherits that of the previous entry. */
 type LocatedEntry = {
-  readonly entry: ServerLogEntry;
+  readonly entry: ServerLogEntry | { readonly kind: 'client'; readonly line: LogLine };
   readonly log: string;
   readonly origin: string;
   readonly at?: number | undefined;
@@ -82,6 +87,7 @@ export async function* readServerLog(
   } = files === undefined ? await runBlockingReads(findLocal) : expandLogPaths(files);
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
+  const programs = new Set<ClientProgram>();
   let older = 0;
   const drop = () => {
     older += 1;
@@ -93,13 +99,19 @@ export async function* readServerLog(
         archivePath === undefined ? name : `${name.slice(`${archivePath} in `.length)}/${archivePath}`,
       );
       let previousAt: number | undefined;
-      const forward = (entry: ServerLogEntry) => {
-        const at = (entry.kind === 'etcd' ? entry.line.at : entry.at) ?? previousAt;
-        previousAt = at;
-        if (entry.kind === 'other' && !canBeApiTrace(entry.text) && parseServiceEvent(entry, units) === undefined)
-          return;
-        withLines.add(name);
-        emit({ entry, log: name, origin: files === undefined ? '' : (entry.source ?? fileOrigin), at });
+      const readClientLine = createClientLineReader(archivePath ?? name, (program) => programs.add(program));
+      const select = (entry: ServerLogEntry): LocatedEntry['entry'] | undefined => {
+        if (entry.kind !== 'other' || canBeApiTrace(entry.text) || parseServiceEvent(entry, units)) return entry;
+        const line = listener.onClientLine && readClientLine(entry);
+        return line && { kind: 'client', line };
+      };
+      const forward = (input: ServerLogEntry) => {
+        const entry = select(input);
+        const timed = entry ?? input;
+        previousAt = ('line' in timed ? timed.line.at : timed.at) ?? previousAt;
+        if (entry === undefined) return;
+        if (entry.kind !== 'client' || isKnownClient(entry.line.program)) withLines.add(name);
+        emit({ entry, log: name, origin: files === undefined ? '' : (input.source ?? fileOrigin), at: previousAt });
       };
       const isOneOfMany = files !== undefined && (sources.length > 1 || archivePath !== undefined);
       const onPending = (isPending: boolean) => (isPending ? unconfirmed.add(name) : unconfirmed.delete(name));
@@ -123,6 +135,7 @@ export async function* readServerLog(
   return {
     ...read,
     ...counts,
+    programs: [...programs],
     etcdLogs: [...withLines],
     unconfirmed: [...unconfirmed],
     ...(files === undefined && { members: [toLogMember(counts.members.flatMap(({ writers }) => writers))] }),
@@ -158,7 +171,8 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
       } else if (entry.kind === 'unparsed') {
         const first = unread.get(entry.reason) ?? { reason: entry.reason, count: 0, log, line: entry.lineNumber };
         unread.set(entry.reason, { ...first, count: first.count + 1 });
-      } else addOther(entry, log, origin, at);
+      } else if (entry.kind === 'client') listener.onClientLine?.({ ...entry.line, at }, origin);
+      else addOther(entry, log, origin, at);
     },
     finish: () => ({
       ...{ lines, truncated, unparsed: [...unread.values()], dropped },
@@ -174,7 +188,7 @@ export type OtherLogRead = Pick<LogReadResult, 'names' | 'notes'>;
 export async function* readOtherLog(
   patterns: readonly string[],
   { location, log, signal }: LogReadOptions,
-  emit: (line: OtherLine) => void,
+  emit: (entry: OtherEntry) => void,
   fallback: readonly LogSource[] = [],
 ): AsyncGenerator<Progress, OtherLogRead> {
   const since = resolveLocalSince(log);

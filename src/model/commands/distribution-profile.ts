@@ -8,6 +8,8 @@ export type DistributionProfile = {
   readonly name: string;
   /** The first location that has a server log is used. */
   readonly logs: readonly ServerLogLocation[];
+  /** The systemd unit that manages etcd and logs separately from it. */
+  readonly supervisorUnit?: string | undefined;
   /** The static pod manifest in which users edit etcd's flags. */
   readonly manifest?: string | undefined;
   /** Overrides the log command that is derived from `logs[0]`. */

@@ -79,6 +79,7 @@ export const genericProfile: DistributionProfile = {
 const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): DistributionProfile => ({
   name,
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
+  supervisorUnit: id === 'rke2' ? unit : undefined,
   statusCommand: `systemctl status ${unit}`,
   certRenewal: {
     where: 'one server at a time',

@@ -10,7 +10,7 @@ const nobody = ['--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 const fixtures = fileURLToPath(new URL('../../fixtures/files', import.meta.url));
 const oneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
 
-const crash = /^CRIT logs: damaged file once; the log ends with etcd down MESSAGE/;
+const crash = /^CRIT logs: damaged file: etcd exited once \(panic: freepages.*\); the log ends with etcd down MESSAGE/;
 const json =
   /^WARN logs: slow fdatasync once, longest 2\.4 s; also: slow apply, leader lost .* 2025-02-03 04:05 .*: 4 lines from etcd/;
 const text =
@@ -20,13 +20,21 @@ test.each([
   ['01-crash-plain.log', 1, crash],
   ['01-crash-kubectl-prefix.log', 1, crash],
   ['01-crash-kubectl-timestamps.log', 1, crash],
-  ['01-oom-killed-journal.log', 1, /^CRIT logs: OOM killed once; also: systemd's restart counter is at 4; the process/],
+  [
+    '01-oom-killed-journal.log',
+    1,
+    /^CRIT logs: OOM killed once; also: start not finished, systemd's restart counter is at 4; the process/,
+  ],
   [
     '01-removed-flag-journal.log',
     1,
-    /^CRIT logs: unknown flag --enable-v2 once; also: systemd's restart counter is at 5; the log ends with etcd down; .*-enable-v2/,
+    /^CRIT logs: unknown flag --enable-v2: etcd exited once; also: systemd's restart counter is at 5; the log ends with etcd down; .*-enable-v2/,
   ],
-  ['01-restart-loop.log', 0, /^WARN logs: etcd started 8 times within 14m00s; the log ends with etcd stopped/],
+  [
+    '01-restart-loop.log',
+    0,
+    /^WARN logs: etcd started 8 times within 14m00s; also: start not finished; the log ends with etcd stopped/,
+  ],
   ['02-journal-lines-cut-by-pager.log', 0, /^WARN logs: slow fdatasync 40 times.* 40 lines are truncated.* --no-pager/],
   ['02-terminal-wrapped.log', 0, json],
   ['03-text-log-crlf.log', 0, text],

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { extractLoggedSeconds, matchLogPattern } from '../../../src/diagnostics/server-log/match-pattern.ts';
-import { logPatterns } from '../../../src/diagnostics/server-log/patterns.ts';
+import { extractLoggedSeconds, matchLogPattern } from '../../../src/diagnostics/server-log/patterns/match-pattern.ts';
+import { logPatterns } from '../../../src/diagnostics/server-log/patterns/server.ts';
 import { readLine } from './parse/entries.ts';
 
-// Lines of real servers, each below the id of its pattern; below "none" are warnings that stand for no trouble of their own.
+// Lines of real servers, each below the id of its pattern; below "none" are harmless warnings.
 const fixtures = join(import.meta.dirname, '../../fixtures/server-logs');
 const releases = readdirSync(fixtures).map((name) => name.replace('.txt', ''));
 
@@ -34,7 +34,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
 
   test('has a line for each pattern', () => {
     // 3.4 tells of slow requests at level debug alone, and does not say which port rejected a connection.
-    const others = release.startsWith('3.4') ? ['slow-request', 'peer-scheme'] : [];
+    const others = release.startsWith('3.4') ? ['slow-request', 'peer-scheme', 'peer-certificate-expired'] : [];
     // Its text format does not log how long a defragmentation took.
     if (release === '3.4-text') others.push('defrag');
     const expected = logPatterns.map(({ id }) => id).filter((id) => !others.includes(id));

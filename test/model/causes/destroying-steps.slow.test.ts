@@ -95,6 +95,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     "Remove etcd's CPU limit",
     'remove its CPU limit',
     'Remove that flag',
+    'Remove the flag after one start',
     'Remove the flag from its unit',
     'Remove it from the arguments',
     'remove WatchdogSec=',
@@ -112,6 +113,8 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Delete unneeded keys, or raise', 'only keys that are not needed'],
   ['make it delete its keys or attach leases', "it changes a client, and only that client's keys"],
   ['Copy the data directory if it is still readable, then', 'the copy comes first'],
+  ['If it is the only server, copy its data directory and', 'the copy comes first, and no other member is dropped'],
+  ['remove the old member if this host replaces it', 'its host is gone, and etcd rejects a removal that breaks quorum'],
   ['snapshot restore FILE --data-dir NEW-DIR', 'it writes a new directory'],
   ['After the fix, run systemctl reset-failed', 'it resets a systemd counter'],
   ...[

@@ -47,7 +47,7 @@ test('a member without its WAL crash-loops, and rejoins after the printed steps'
   await stop();
   await kill9(member);
   const logs = await runProgram(['diagnose', 'logs', '--log-file', member.logFile, ...flags]);
-  expect(logs.stdout).toMatch(/^CRIT logs: data lost /);
+  expect(logs.stdout).toMatch(/^CRIT logs: data lost: /);
   expect((await runProgram(['inspect', member.dataDir])).stdout).toMatch(/^WARNING +These files contain/);
 
   for (const command of commandsIn(report))

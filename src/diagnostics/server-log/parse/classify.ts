@@ -1,8 +1,8 @@
-import { loggedCrashRank, standaloneCrashRank } from './crash.ts';
+import { isStackOrUsage, loggedCrashRank, standaloneCrashRank } from './crash.ts';
 import type { ParsedLogLine } from './formats.ts';
 import { copyString, type LineMeta } from './line-meta.ts';
 import type { LogEntryHandler } from './log-entry.ts';
-import { isEtcdStackOrUsage, isSharedLogger, type LogProgram } from './programs.ts';
+import { isEtcdStackOrUsage, isFromEtcdTool, isSharedLogger, type LogProgram } from './programs.ts';
 import type { LineTimestamps, TimeResolver } from './resolve-time.ts';
 import { parseKlogTimestamp } from './timestamp.ts';
 
@@ -75,9 +75,14 @@ export function createLineClassifier(
     } else if (parsed.line === undefined)
       emit({ kind: 'unparsed', reason: parsed.reason ?? 'form', lineNumber, source, at: times.resolve(line, true) });
     else {
-      const { level, message, fields } = parsed.line;
+      const { level, message, fields, program } = parsed.line;
       const isTruncated = parsed.reason === undefined ? undefined : true;
-      emit({ kind: 'etcd', line: { at: times.resolve(line, true), level, message, fields }, source, isTruncated });
+      emit({
+        kind: 'etcd',
+        line: { at: times.resolve(line, true), level, message, fields, program },
+        source,
+        isTruncated,
+      });
     }
   }
 
@@ -96,6 +101,10 @@ export function createLineClassifier(
       times.readJournalHeader(text.slice(0, 200));
     if (parsed?.line !== undefined && (parsed.crashRank !== undefined || crashes.size > 0))
       trackCrash(line, parsed.crashRank);
+    const crash = crashes.size > 0 ? crashes.get(line.writer) : undefined;
+    // The fatal line or its stack trace can reveal that etcdctl crashed.
+    if (crash?.isInterrupted === false && isFromEtcdTool(text) && (crash.best === line || isStackOrUsage(text)))
+      crash.best.parsed = undefined;
     times.lookAhead(line);
     pending.push(line);
     size += text.length;

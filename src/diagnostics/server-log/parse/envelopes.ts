@@ -1,6 +1,7 @@
 import { crashPrefix } from './crash.ts';
 import { type LogObject, parseStringLiteral } from './json-text.ts';
 import { applyWriterNames, type LineMeta, type WriterNames } from './line-meta.ts';
+import { monthSource } from './months.ts';
 import { classifyProgram } from './programs.ts';
 import { parseQuotedCell } from './table.ts';
 import { findTimestamp } from './timestamp.ts';
@@ -8,7 +9,7 @@ import { findTimestamp } from './timestamp.ts';
 const raw = String.raw;
 const clock = raw`\d\d:\d\d:\d\d(?:[.,]\d{1,9})?`;
 const isoTime = raw`\d{4}-\d\d-\d\d[T ]${clock}(?:Z|[+-]\d\d:?\d\d)?`;
-const time = raw`(?:${isoTime}|[A-Z][a-z]{2} (?:[ \d]?\d(?:,? \d{4}(?: @)?)? ${clock}|\d{4}-\d\d-\d\d ${clock} [\w+-]{1,6})|\d{10}(?:\.\d{1,9}|\d{3,9})?)`;
+const time = raw`(?:${isoTime}|${monthSource} {1,3}(?:\d?\d(?:,? \d{4}(?: @)?)? ${clock}|\d{4}-\d\d-\d\d ${clock} [\w+-]{1,6})|\d{10}(?:\.\d{1,9}|\d{3,9})?)`;
 const sinceBoot = raw`\[ {0,9}\d{1,9}\.\d{6}(?: <[ \d.*]{1,20}>| {1,20})?\]`;
 const name = raw`[\w][\w.-]{0,252}`;
 /** The start of a log line. Envelopes that look like ordinary words must be followed by this. */
@@ -38,10 +39,12 @@ const envelopes: readonly Envelope[] = [
   // journalctl's short formats, and syslog.
   {
     regex: anchor(
-      raw`(?:<\d{1,3}>)?(?:(?<time>${time})|${sinceBoot}) (?!${crashPrefix}|Trace\[)(?:(?<host>${name}) |(?=\S{1,99}\[\d|kernel:|etcd:))(?!${crashPrefix})(?<program>[\w(/][\w.@/()\\-]{0,199})(?:\[(?<pid>\d{1,10})\])?:(?: |$)`,
+      raw`(?:<\d{1,3}>)?(?:(?<time>${time})|${sinceBoot}) (?!${crashPrefix}|Trace\[)(?:(?<host>[\w<*][\w.<>*-]{0,252}) |(?=\S{1,99}\[\d|kernel:|etcd:))(?!${crashPrefix})(?<program>[\w(/][\w.@/()\\-]{0,199})(?:\[(?<pid>\d{1,10})\])?:(?: |$)`,
     ),
     unwrap: unwrapSyslog,
   },
+  // The same with the time and host cut off.
+  { regex: anchor(raw`(?<program>[a-z][\w.-]{1,40})\[(?<pid>\d{1,10})\]: `), isOuter: true, unwrap: unwrapSyslog },
   // RFC 5424 syslog.
   {
     regex: anchor(

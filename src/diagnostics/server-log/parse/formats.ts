@@ -24,10 +24,11 @@ const levels = new Map<string, LogLine['level']>([
   ...['info', 'I', 'N'].map((name) => [name, 'info'] as const),
   ...['warn', 'warning', 'W'].map((name) => [name, 'warning'] as const),
   ...['error', 'E'].map((name) => [name, 'error'] as const),
-  ...['dpanic', 'panic', 'fatal', 'C'].map((name) => [name, 'fatal'] as const),
+  ...['dpanic', 'panic', 'fatal', 'critical', 'C', 'F'].map((name) => [name, 'fatal'] as const),
 ]);
 
-const parseLevel = (name: string): LogLine['level'] => levels.get(name) ?? levels.get(name.toLowerCase()) ?? 'unknown';
+export const parseLevel = (name: string): LogLine['level'] =>
+  levels.get(name) ?? levels.get(name.toLowerCase()) ?? 'unknown';
 
 /** etcd's text formats. Each regex captures the time and the level, and `read` gets the rest of the line. */
 const formats: readonly {
@@ -55,7 +56,10 @@ export function parseTextLine(text: string, meta: LineMeta): ParsedLogLine | und
     if (match !== null) return read(text.slice(match[0].length), match[2] ?? '', match[1] ?? '', meta);
   }
   const [, time = '', message] = (meta.program === 'k3s' && k3sFatal.exec(text)) || [];
-  if (message !== undefined) return parseMessage(`k3s, and etcd in it: ${message}`, 'fatal', time, meta);
+  if (message !== undefined) {
+    const parsed = parseMessage(message, 'fatal', time, meta);
+    return { ...parsed, line: parsed.line && { ...parsed.line, program: 'K3s' } };
+  }
   const crashRank = rankCrashLine(text);
   if (crashRank === undefined) return undefined;
   const { line, reason } = parseMessage(text.trim(), 'fatal', '', meta);

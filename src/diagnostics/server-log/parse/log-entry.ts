@@ -20,7 +20,7 @@ type EtcdEntry = BaseEntry & {
 };
 
 /** A line from another program, such as systemd, the kernel or the API server. */
-type OtherEntry = BaseEntry & {
+export type OtherEntry = BaseEntry & {
   readonly kind: 'other';
   readonly text: string;
   /** For example, `systemd`, `kernel` or `k3s`. */
@@ -51,6 +51,8 @@ export type LogLine = {
   readonly message: string;
   /** Empty in the legacy (capnslog) format, which has everything in the message. */
   readonly fields: Readonly<Record<string, string>>;
+  /** Set if a program other than etcd logged the line. */
+  readonly program?: string | undefined;
 };
 
 /** Parses the first timestamp to epoch ms. Assumes the local zone and the last twelve months where unspecified. */

@@ -62,4 +62,8 @@ export const isEtcdStackOrUsage = (text: string): boolean =>
     text,
   );
 
+/** etcdctl and etcdutl share etcd's logger and many of its packages. */
+export const isFromEtcdTool = (text: string): boolean =>
+  /variable"?:? ?"?ETCDCTL_|\/etcd\/(?:v3\/)?etcd[cu]tl\/|"(?:etcdutl\/|snapshot\/v3_snapshot)/.test(text);
+
 export const canBeApiTrace = (text: string): boolean => text.includes(' (total time: ');

@@ -1,4 +1,6 @@
 import { dayMs, hourMs } from '../../../util/time.ts';
+import { monthSource, parseMonth } from './months.ts';
+
 /** A timestamp as written, which can lack its year and time zone. */
 export type LogTimestamp = {
   /** The wall clock reading, in ms as if it were UTC. A missing year is replaced by a leap year. */
@@ -7,8 +9,6 @@ export type LogTimestamp = {
   /** Positive east of UTC. */
   readonly offsetMs: number | undefined;
 };
-
-const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /** Hours ahead of UTC. Names with several common meanings, such as CST and IST, are left out. */
 const zones: Readonly<Record<string, number>> = {
@@ -20,7 +20,9 @@ const zones: Readonly<Record<string, number>> = {
 const numericDate =
   /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?(?: ?([+-]\d\d(?::?\d\d)?|Z|[A-Z]{3,4})\b)?/;
 /** Syslog's `Dec 22 07:19:17`, or Kibana's `Dec 22, 2026 @ 07:19:17.123`. */
-const namedMonth = /\b([A-Z][a-z]{2}) {1,2}(\d\d?),? (?:(\d{4}) (?:@ )?)?(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?\b/;
+const namedMonth = new RegExp(
+  String.raw`(${monthSource}) {1,3}(\d\d?),? (?:(\d{4}) (?:@ )?)?(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?\b`,
+);
 const klogTime = /^[IWEF](\d\d)(\d\d) (\d\d):(\d\d):(\d\d)\.(\d{1,9})/;
 const unixTime = /^(\d{9,10})(?:\.(\d{1,9})|(\d{3})(?:\d{3}){0,2})?\b/;
 
@@ -32,7 +34,7 @@ export function findTimestamp(text: string): LogTimestamp | undefined {
   const date = numericDate.exec(text);
   if (date) return buildTimestamp(date[1], Number(date[2]), date[3], date, 4, parseZone(date[8]));
   const named = namedMonth.exec(text);
-  return named ? buildTimestamp(named[3], months.indexOf(named[1] ?? '') + 1, named[2], named, 4) : undefined;
+  return named ? buildTimestamp(named[3], parseMonth(named[1] ?? ''), named[2], named, 4) : undefined;
 }
 
 const commonIso = /^\d{4}-\d\d-\d\d[T ](?:[01]\d|2[0-3]):\d\d:\d\d\.\d{3,9}Z?$/;

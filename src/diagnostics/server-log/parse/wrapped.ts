@@ -1,4 +1,4 @@
-import { logPatterns } from '../patterns.ts';
+import { logPatterns } from '../patterns/server.ts';
 import { isLineStart } from './envelopes.ts';
 import { createNesting, findJsonToken, type JsonNesting } from './json-text.ts';
 import { maxLogLineChars } from './line-meta.ts';

@@ -1,4 +1,14 @@
-import { joinRegexes, type LogPattern } from './log-pattern.ts';
+import { connectionPatterns } from './connections.ts';
+import {
+  clientFailures,
+  failedStart,
+  joinRegexes,
+  type LogPattern,
+  leaderLoss,
+  noService,
+  peerLoss,
+  slowRequests,
+} from './log-pattern.ts';
 
 export const dataLostPattern: LogPattern = {
   id: 'data-lost',
@@ -18,13 +28,11 @@ export const startPattern: LogPattern = {
     'Each line is one start of the process. For an unplanned start, the preceding lines show why etcd exited. If they show nothing, it was killed: by the OOM killer (dmesg | grep -i oom) or after a failed probe.',
 };
 
-const peerMessage = 'on peer endpoint|prober detected|health check for peer|failed to reach the peer|became inactive';
-const stalledRequests = ['slow-read-index', 'slow-apply', 'slow-request', 'api-server-slow', 'late-heartbeat'];
-
 /** The first match wins, so more specific patterns come first. */
 export const logPatterns: readonly LogPattern[] = [
   {
     id: 'disk-full',
+    explains: ['damaged-file', 'snapshot-failed', ...peerLoss],
     title: 'disk full',
     regex: /no space left on device/i,
     severity: 'critical',
@@ -34,6 +42,7 @@ export const logPatterns: readonly LogPattern[] = [
   dataLostPattern,
   {
     id: 'open-files',
+    explains: peerLoss,
     blocksJoin: true,
     title: 'too many open files',
     regex: /too many open files/i,
@@ -43,7 +52,9 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'database-locked',
+    explains: failedStart,
     title: 'database locked or slow to open',
+    describe: () => 'the database is locked by another process, or slow to open',
     regex: /db file is flocked by another process|another etcd process is using .* holds the file lock/i,
     severity: 'warning',
     advice:
@@ -53,7 +64,7 @@ export const logPatterns: readonly LogPattern[] = [
     id: 'damaged-file',
     title: 'damaged file',
     regex: joinRegexes(
-      /crc mismatch|checksum mismatch|snap file is corrupt|invalid database/,
+      /crc mismatch|checksum mismatch|snap file is corrupt|invalid database|wal: max entry size limit exceeded/,
       // bbolt's panics, and Go's fault when part of the mapped file is missing or unreadable.
       /freepages: |already freed|page expected to be|invalid freelist|fatal error: fault/,
     ),
@@ -64,16 +75,18 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'database-too-old',
     title: 'database older than raft snapshot',
-    regex: /failed to find database snapshot file|database file \(.{1,999}\) does not match with snapshot/,
+    regex:
+      /failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\])|database file \(.{1,999}\) does not match with snapshot/,
     severity: 'critical',
     advice:
       'The database is missing or lacks entries that etcd had applied, for example after a power failure. To see how to recover, run etcdoc inspect DATA-DIR.',
   },
   {
     id: 'corrupt',
+    explains: clientFailures,
     title: 'data inconsistency',
     regex: joinRegexes(
-      /alarm raised.* CORRUPT|alarm CORRUPT raised|due to .*alarm:CORRUPT|alarm activated: CORRUPT|corrupt cluster/,
+      /alarm raised.* CORRUPT|alarm CORRUPT raised|(?:due to|etcd cluster:) .*alarm:CORRUPT|alarm activated: CORRUPT|corrupt cluster/,
       /data inconsistency|hash mismatch|failed compaction hash check/,
       /different hash values|hashes must match|revision from follower must be less/,
       /mismatched hashes|, expected hash \d|'s hash \d+ != |from member \w+, expected at most/,
@@ -83,9 +96,10 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'no-space',
+    explains: clientFailures,
     title: 'quota exceeded',
     regex: joinRegexes(
-      /alarm raised.* NOSPACE|alarm NOSPACE raised|due to .*alarm:NOSPACE/,
+      /alarm raised.* NOSPACE|alarm NOSPACE raised|(?:due to|etcd cluster:) .*alarm:NOSPACE|Alarm\(s\): NOSPACE/,
       /database space exceeded|exceeded backend quota|etcdserver: no space/,
     ),
     severity: 'critical',
@@ -94,6 +108,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'cluster-mismatch',
+    explains: peerLoss,
     blocksJoin: true,
     title: 'cluster id mismatch',
     regex: /cluster id mismatch/i,
@@ -104,7 +119,7 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'removed',
     title: 'member removed',
-    regex: /the member has been permanently removed|removed itself from the cluster/i,
+    regex: /the member has been permanently removed|removed itself from the cluster|tombstone file has been detected/i,
     severity: 'critical',
     advice:
       'This member was removed, or the cluster was recreated without it (--force-new-cluster or a restore). It can rejoin with a new data directory. Keep the old one until you are sure that the others have all data.',
@@ -132,7 +147,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /^(?:finished defragmenting directory|defragmented)$/,
     severity: 'info',
     duration: { fields: ['took'] },
-    explains: stalledRequests,
+    explains: ['late-heartbeat', ...slowRequests],
     advice:
       'A member serves no requests while it is defragmented. If nobody ran it by hand, look for a cron job or an operator, and schedule it for a quiet time.',
   },
@@ -144,13 +159,13 @@ export const logPatterns: readonly LogPattern[] = [
       /database snapshot \[.{1,99}\] failed to be sent out|failed to save KV snapshot/,
     ),
     severity: 'warning',
-    explains: ['peer-lost', 'network-full', 'not-published', 'slow-read-index', 'slow-apply', 'slow-request'],
+    explains: [...peerLoss, ...slowRequests],
     advice:
       "A member needs the whole database and did not get it. If this repeats, check the receiver's free disk space, and look for a proxy or firewall that closes long connections to its peer port.",
   },
   {
     id: 'slow-fsync',
-    explains: [...stalledRequests, 'lost-leader', 'lost-quorum', 'network-full'],
+    explains: ['late-heartbeat', 'network-full', ...leaderLoss, ...slowRequests],
     title: 'slow fdatasync',
     regex: /slow fdatasync|sync duration of/i,
     severity: 'warning',
@@ -160,6 +175,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'late-heartbeat',
+    explains: [...leaderLoss, ...slowRequests],
     title: 'late heartbeat',
     regex: /failed to send out heartbeat on time/i,
     severity: 'warning',
@@ -169,6 +185,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'slow-read-index',
+    isTransient: true,
     title: 'slow read index',
     regex: /ReadIndex response took too long|timed out waiting for read index|read indexes queueing up/i,
     severity: 'warning',
@@ -177,6 +194,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'slow-apply',
+    explains: ['slow-request', 'api-server-slow', 'client-timeout', 'lease-lost'],
     title: 'slow apply',
     regex: /apply (?:request|entries) took too long|took too long .*to execute/i,
     severity: 'warning',
@@ -203,6 +221,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'lost-leader',
+    isTransient: true,
     title: 'leader lost',
     regex: /lost leader \w+ at term/i,
     severity: 'warning',
@@ -210,94 +229,43 @@ export const logPatterns: readonly LogPattern[] = [
       'The leader stepped down, or sent no heartbeat within the election timeout. Writes through this member wait until it has a leader again. If the others kept their leader, check the network, and that --heartbeat-interval and --election-timeout match on all members.',
   },
   {
+    id: 'no-leader',
+    title: 'election without a winner',
+    regex: /is starting a new election at term/,
+    severity: 'critical',
+    minCount: 3,
+    isTransient: true,
+    explains: [...noService, ...slowRequests],
+    advice:
+      'The member asked for votes and got no majority, so it cannot serve requests. Check that the other members are running and that their peer ports are reachable: etcdoc diagnose network.',
+  },
+  {
     id: 'lost-quorum',
+    explains: ['lost-leader', ...noService, ...slowRequests],
     title: 'leader without quorum',
     regex: /stepped down to follower since quorum is not active/i,
     severity: 'warning',
     advice:
       'The leader heard from too few voters within the election timeout. Writes stop until a new leader is elected.',
   },
-  {
-    id: 'peer-address',
-    blocksJoin: true,
-    title: 'peer certificate lacks address',
-    // etcd checks the remote address against the certificate only for peers.
-    regex: new RegExp(
-      `(?:rejected connection|${peerMessage}).*(?:certificate is valid for |any IP SANs|match any of DNSNames)`,
-    ),
-    severity: 'warning',
-    advice:
-      "A peer's certificate does not include the address that it is reached at or connects from, so these members cannot communicate. Reissue it with that address.",
-  },
-  {
-    id: 'key-usage',
-    blocksJoin: true,
-    title: 'certificate lacks key usage',
-    regex: /incompatible key usage/,
-    severity: 'warning',
-    advice:
-      'A certificate lacks the required key usage. A peer certificate needs both serverAuth and clientAuth, or the members cannot communicate. A client certificate needs clientAuth, and so does the server certificate for its gRPC gateway.',
-  },
-  {
-    id: 'peer-tls',
-    blocksJoin: true,
-    title: 'peer certificate rejected',
-    regex: new RegExp(
-      `(?:${peerMessage}).*(?:x509: |remote error: tls: |certificate authentication failed|certificate serial \\w+ revoked)`,
-    ),
-    severity: 'warning',
-    advice:
-      'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA, and --peer-cert-allowed-cn. etcd trusts a replaced CA file only after a restart.',
-  },
-  {
-    id: 'peer-scheme',
-    blocksJoin: true,
-    title: 'peers mix http and https',
-    regex: new RegExp(`(?:${peerMessage}).*(?:does not look like a TLS handshake|HTTP response to HTTPS client)`),
-    severity: 'warning',
-    explains: ['peer-lost', 'not-published'],
-    advice:
-      'If this repeats every second, give --listen-peer-urls the scheme that the member list has. To switch to TLS, run etcdctl member update for one member at a time before you restart it.',
-  },
-  {
-    id: 'tls-refused',
-    title: 'TLS rejected',
-    // A client that hangs up was not rejected. etcdoc's own peer port probes send no certificate and offer TLS 1.2.
-    regex:
-      /(?:rejected connection|TLS handshake error)(?! on peer endpoint.*(?:didn't provide a certificate|unsupported versions))(?!.*(?:\bEOF\b|connection reset by peer|broken pipe|use of closed network connection))/i,
-    severity: 'warning',
-    variant: {
-      regex: /signed by unknown authority/,
-      advice:
-        'A certificate was signed by a CA that etcd does not trust. etcd reads its CA file only at startup: if the CA was replaced since then, restart the members one at a time. Otherwise, the client has the wrong certificate.',
-    },
-    advice:
-      "A connection had no acceptable certificate, did not use TLS, or rejected etcd's certificate. This is usually a client with the wrong certificates, or a port scan. Before 3.5, the log does not distinguish clients from peers.",
-  },
-  {
-    id: 'network-full',
-    title: 'message dropped',
-    regex: /dropped (?:internal )?raft message|sending buffer is full/i,
-    severity: 'warning',
-    advice:
-      'Messages to a peer were dropped because they could not be sent fast enough. The peer is hung, or the network is overloaded.',
-  },
-  {
-    id: 'peer-lost',
-    title: 'peer unreachable',
-    regex:
-      /became inactive|failed to reach the peer ?URL|prober detected unhealthy|health check for peer .* could not connect/i,
-    severity: 'warning',
-    advice:
-      'A peer did not respond. Check that it is running and that its peer port is reachable: etcdoc diagnose network.',
-  },
+  ...connectionPatterns,
   {
     id: 'not-published',
+    isTransient: true,
+    explains: failedStart,
     title: 'failed to join at startup',
     regex: /failed to publish local member|publish error/i,
     severity: 'warning',
     advice:
       'The member could not publish itself to the cluster in time, and serves no clients until it does. Either there was no leader, or its messages do not reach the leader. See the rows about peers and certificates.',
+  },
+  {
+    id: 'forced-new-cluster',
+    title: 'started with --force-new-cluster',
+    regex: /forcing restart (?:of )?member/,
+    severity: 'warning',
+    advice:
+      'This start removed all other members. Remove the flag after one start, or the next start will do so again.',
   },
   {
     id: 'snapshot',

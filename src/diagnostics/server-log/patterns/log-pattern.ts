@@ -1,4 +1,5 @@
-import type { Severity } from '../../model/core/severity.ts';
+import type { Severity } from '../../../model/core/severity.ts';
+import type { LogLine } from '../parse/log-entry.ts';
 
 /** A kind of log message that is relevant to etcd's health. */
 export type LogPattern = {
@@ -7,14 +8,16 @@ export type LogPattern = {
   /** Matches both the zap format (3.4 and later) and the legacy format. */
   readonly regex: RegExp;
   readonly severity: Severity;
+  /** With fewer lines than this, the severity is one level lower. */
+  readonly minCount?: number | undefined;
   /** Where to find the duration; `text` is for the legacy format. The first value of at least `minSeconds` is used. */
   readonly duration?:
     | { readonly fields: readonly string[]; readonly text?: RegExp; readonly minSeconds?: number }
     | undefined;
   /** What the message means, and what to do about it. */
   readonly advice: string;
-  /** Replaces `advice` if the example line matches. */
-  readonly variant?: { readonly regex: RegExp; readonly advice: string } | undefined;
+  /** The first one that matches the example line replaces `advice`. */
+  readonly variants?: readonly { readonly regex: RegExp; readonly advice: string }[] | undefined;
   /** Follows `advice`, unless the cluster has only one member or another row explains this one. */
   readonly peerAdvice?: string | undefined;
   /** The ids of the patterns that this one can cause. It ranks above them if they occur at the same time. */
@@ -23,10 +26,24 @@ export type LogPattern = {
   readonly blocksJoin?: true | undefined;
   /** Extracts the flag, file or address from the message and its error. */
   readonly extractSubject?: ((text: string) => string | undefined) | undefined;
+  /** States the problem with the names and dates in a line. Replaces the title in the summary. */
+  readonly describe?: ((text: string, line: LogLine) => string | undefined) | undefined;
+  /** A healthy cluster logs this too, during a start, a shutdown or a leadership transfer. */
+  readonly isTransient?: true | undefined;
+  /** Matches what no other pattern does. Each distinct message gets its own row. */
+  readonly isFallback?: true | undefined;
 };
 
 /** The kind of a result row, which need not come from a log message. */
 export type LogKind = Omit<LogPattern, 'regex'>;
+
+// Values for `explains`, which must not form a cycle.
+export const clientFailures = ['client-unreachable', 'client-timeout', 'client-exit', 'lease-lost'];
+export const slowRequests = ['slow-read-index', 'slow-apply', 'slow-request', 'api-server-slow', ...clientFailures];
+export const failedStart = ['unfinished-start', 'service-timeout', ...clientFailures];
+export const noService = ['not-published', 'slow-read-index', ...failedStart];
+export const leaderLoss = ['no-leader', 'lost-leader', 'lost-quorum', ...noService];
+export const peerLoss = ['peer-lost', 'network-full', ...leaderLoss];
 
 export const joinRegexes = (...parts: readonly RegExp[]): RegExp =>
   new RegExp(parts.map(({ source }) => source).join('|'), 'i');

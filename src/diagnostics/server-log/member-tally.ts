@@ -1,0 +1,254 @@
+import {
+  describeServerExit,
+  type ExitReport,
+  exitKinds,
+  findProbableReason,
+  groupExitReports,
+  maxShutdownMs,
+  type ServerExit,
+  type ServiceEvent,
+  toExitReport,
+} from './exits.ts';
+import { isRoutine, type Milestone, toMilestone } from './lifecycle.ts';
+import { addLineStats, type KindResolver, type LineStats, toLineStats, toLogLine } from './line-stats.ts';
+import type { LogLine } from './parse/log-entry.ts';
+import { clientFailures, type LogKind } from './patterns/log-pattern.ts';
+import { extractLoggedSeconds, matchLogPattern } from './patterns/match-pattern.ts';
+import { startPattern } from './patterns/server.ts';
+
+/** Accumulates one member's lines while the log is read. */
+export type MemberTally = {
+  readonly kinds: Map<LogKind, LineStats>;
+  reports: ExitReport[];
+  starts: number[];
+  milestones: Milestone[];
+  /** Transient messages, which are counted once the milestones around them are known. */
+  pending: { readonly kind: LogKind; readonly line: LogLine }[];
+  lastStart?: Position | undefined;
+  /** The member's newest line, and the one that was read last. */
+  newest?: LogLine | undefined;
+  previous?: LogLine | undefined;
+  /** When it last logged that it was serving, and last handled a request or a compaction. */
+  servingAt?: number | undefined;
+  activeAt?: number | undefined;
+  /** The highest value that systemd logged. */
+  restartCounter?: number | undefined;
+};
+
+export type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
+  readonly kinds: ReadonlyMap<LogKind, LineStats>;
+  /** The most recent exits, oldest first. */
+  readonly exits: readonly ServerExit[];
+  readonly lastBurst: StartBurst | undefined;
+  /** The last exit, unless the log shows etcd running after it. */
+  readonly finalExit: ServerExit | undefined;
+  /** The last start with its last line, if it neither served clients nor logged a fatal error. */
+  readonly unfinishedStart: LineStats | undefined;
+};
+
+/** Many starts in quick succession. Times are in epoch ms. */
+type StartBurst = { readonly count: number; readonly from: number; readonly to: number };
+
+/** `order` breaks ties between equal timestamps. */
+type Position = Pick<ExitReport, 'at' | 'order'>;
+type Place = Pick<ExitReport, 'log' | 'order'>;
+
+/** These limits bound the memory for a long crash loop or outage. */
+const maxReports = 2000;
+const maxStarts = 100_000;
+const maxExits = 20;
+const maxMilestones = 400;
+const maxPending = 1000;
+
+export const unfinishedStartKind: LogKind = {
+  id: 'unfinished-start',
+  title: 'start not finished',
+  severity: 'warning',
+  explains: ['service-timeout', ...clientFailures],
+  advice:
+    'etcd started, but never logged "ready to serve client requests". Unless the log is cut short, it was waiting for its database, for DNS or for a majority of members.',
+};
+
+export const restartedKind: LogKind = {
+  id: 'restarted',
+  title: 'restarted by systemd',
+  severity: 'info',
+  advice: 'The restart counter shows how often etcd has exited since it was last started by hand or at boot.',
+};
+
+export const suppressedKind: LogKind = {
+  id: 'suppressed',
+  title: 'log lines dropped',
+  severity: 'info',
+  advice: 'journald rate-limits the lines of a service.',
+};
+
+export const createMemberTally = (): MemberTally => ({
+  kinds: new Map(),
+  reports: [],
+  starts: [],
+  milestones: [],
+  pending: [],
+});
+
+export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resolveKind: KindResolver): void {
+  const { at } = line;
+  const pattern = matchLogPattern(line);
+  const report = toExitReport(line, pattern);
+  if (report !== undefined) {
+    if (report.kind === exitKinds.stopped) addMilestone(tally, { type: 'stop', at: at ?? 0 });
+    addExitReport(tally, { ...report, ...place });
+    return;
+  }
+  trackLastLine(tally, line);
+  const milestone = toMilestone(line);
+  if (milestone !== undefined) addMilestone(tally, milestone);
+  if (pattern === undefined) return;
+  if (pattern === startPattern) addStart(tally, { at, order: place.order });
+  if (!pattern.isTransient) addLineStats(tally.kinds, pattern, toLineStats(line, extractLoggedSeconds(pattern, line)));
+  else if (tally.pending.push({ kind: resolveKind(pattern, line), line }) >= maxPending) {
+    const oldest = tally.pending.sort((a, b) => (a.line.at ?? 0) - (b.line.at ?? 0)).splice(0, maxPending / 2);
+    countPending(tally.kinds, oldest, tally.milestones);
+  }
+}
+
+export function tallyEvent(tally: MemberTally, event: ServiceEvent, at: number | undefined, place: Place): void {
+  const count = (kind: LogKind, message: string) =>
+    addLineStats(tally.kinds, kind, toLineStats(toLogLine(message, at)));
+  if (event.type === 'exit') addExitReport(tally, { ...event.report, ...place });
+  else if (event.type === 'start') tally.lastStart = pickLater(tally.lastStart, { at, order: place.order });
+  else if (event.type === 'dropped') count(suppressedKind, `Suppressed ${event.count} messages`);
+  else {
+    count(restartedKind, `restart counter is at ${event.count}`);
+    tally.restartCounter = Math.max(tally.restartCounter ?? 0, event.count);
+  }
+}
+
+export function addExitReport(tally: MemberTally, report: ExitReport): void {
+  if (tally.reports.push(withLastLine(report, tally.previous)) < maxReports) return;
+  // Exits that were read last stay open for more reports, even if the log is in reverse order.
+  const open = new Set(tally.reports.slice(-maxExits));
+  const exits = groupExitReports(tally.reports);
+  tally.reports = [];
+  for (const [index, exit] of exits.entries())
+    if (index < exits.length - maxExits && !exit.reports.some((other) => open.has(other))) countExit(tally.kinds, exit);
+    else tally.reports.push(...exit.reports);
+}
+
+/** Merges the tallies of one member's files. */
+export function summarizeTallies(parts: readonly MemberTally[]): MemberLogSummary {
+  const kinds = new Map<LogKind, LineStats>();
+  const milestones = parts.flatMap((part) => part.milestones);
+  for (const part of parts) {
+    for (const [kind, stats] of part.kinds) addLineStats(kinds, kind, stats);
+    countPending(kinds, part.pending, milestones);
+  }
+  const exits = groupExitReports(parts.flatMap(({ reports }) => reports));
+  for (const exit of exits) countExit(kinds, exit);
+  const last = exits.at(-1);
+  const exitPosition = last?.reports.reduce<Position | undefined>(pickLater, undefined);
+  const isActiveAfterExit = ({ lastStart, newest }: MemberTally) =>
+    exitPosition === undefined ||
+    (lastStart !== undefined && comparePositions(lastStart, exitPosition) > 0) ||
+    (newest?.at ?? 0) > (exitPosition.at ?? 0) + maxShutdownMs;
+  const finalExit = parts.some(isActiveAfterExit) ? undefined : last;
+  const counters = parts.flatMap(({ restartCounter }) => restartCounter ?? []);
+  return {
+    kinds,
+    exits: exits.slice(-maxExits),
+    lastBurst: findLastBurst(parts.flatMap(({ starts }) => starts)),
+    finalExit,
+    unfinishedStart: findUnfinishedStart(parts, kinds.get(startPattern)?.last, last),
+    restartCounter: counters.length === 0 ? undefined : Math.max(...counters),
+  };
+}
+
+/** A member replays requests and resumes a compaction while it starts. Later ones show that the log has a gap. */
+const maxReplayMs = 60_000;
+const activity = /^(?:request stats|apply request took|compact tree index|mvcc: store\.index: compact)/;
+
+function findUnfinishedStart(
+  parts: readonly MemberTally[],
+  startedAt: number | undefined,
+  lastExit: ServerExit | undefined,
+) {
+  if (startedAt === undefined) return undefined;
+  const exit = (lastExit?.at ?? 0) >= startedAt ? lastExit : undefined;
+  if (exit?.line !== undefined || exit?.kind === exitKinds.failed) return undefined;
+  if (parts.some(({ servingAt = 0, activeAt = 0 }) => servingAt >= startedAt || activeAt > startedAt + maxReplayMs))
+    return undefined;
+  const [newest] = parts.flatMap((part) => part.newest ?? []).toSorted((a, b) => (b.at ?? 0) - (a.at ?? 0));
+  const line = exit?.lastLine ?? newest;
+  return line && { ...toLineStats(line), first: startedAt };
+}
+
+function trackLastLine(tally: MemberTally, line: LogLine): void {
+  const { at = 0 } = line;
+  const report = tally.reports.at(-1);
+  // In a reversed log, the last line before an exit is read after it.
+  if (report !== undefined && report.lastLine === undefined && at <= (report.at ?? 0))
+    tally.reports[tally.reports.length - 1] = withLastLine(report, line);
+  tally.previous = line;
+  if (at >= (tally.newest?.at ?? 0)) tally.newest = line;
+  if (at > (tally.activeAt ?? 0) && activity.test(line.message)) tally.activeAt = at;
+}
+
+function withLastLine(report: ExitReport, line: LogLine | undefined): ExitReport {
+  const { at = 0 } = report;
+  // syslog rounds its times down to the second.
+  return line && (line.at ?? 0) <= (at % 1000 === 0 ? at + 999 : at) ? { ...report, lastLine: line } : report;
+}
+
+function addMilestone(tally: MemberTally, milestone: Milestone): void {
+  if (milestone.type === 'serving') tally.servingAt = Math.max(tally.servingAt ?? 0, milestone.at);
+  if (tally.milestones.push(milestone) < maxMilestones) return;
+  // Lines are judged before their milestones are dropped.
+  const cutoff = tally.milestones.sort((a, b) => a.at - b.at)[maxMilestones / 2]?.at ?? 0;
+  const { old = [], recent = [] } = Object.groupBy(tally.pending, ({ line }) =>
+    (line.at ?? 0) <= cutoff ? 'old' : 'recent',
+  );
+  countPending(tally.kinds, old, tally.milestones);
+  tally.pending = recent;
+  tally.milestones.splice(0, maxMilestones / 4);
+}
+
+function countPending(kinds: MemberTally['kinds'], pending: MemberTally['pending'], milestones: readonly Milestone[]) {
+  for (const { kind, line } of pending)
+    if (!isRoutine(kind, line, milestones)) addLineStats(kinds, kind, toLineStats(line));
+}
+
+function countExit(kinds: MemberTally['kinds'], exit: ServerExit): void {
+  const line = exit.line ?? findProbableReason(exit);
+  const example = exit.line ?? toLogLine(describeServerExit(exit), exit.at);
+  addLineStats(kinds, exit.kind, { ...toLineStats(example), exits: line && { count: 1, line } });
+}
+
+function addStart(tally: MemberTally, position: Position): void {
+  const { at } = position;
+  tally.lastStart = pickLater(tally.lastStart, position);
+  if (at === undefined) return;
+  addMilestone(tally, { type: 'start', at });
+  if (tally.starts.push(at) > maxStarts) tally.starts = tally.starts.toSorted((a, b) => a - b).slice(-maxStarts / 2);
+}
+
+const comparePositions = (a: Position, b: Position): number =>
+  (a.at ?? 0) - (b.at ?? 0) || (a.order ?? 0) - (b.order ?? 0);
+const pickLater = (a: Position | undefined, b: Position): Position =>
+  a !== undefined && comparePositions(a, b) > 0 ? a : b;
+
+/** More starts than maintenance explains. The window allows for kubelet's restart backoff of up to five minutes. */
+export const minBurstStarts = 4;
+const burstWindowMs = 30 * 60_000;
+
+function findLastBurst(times: readonly number[]): StartBurst | undefined {
+  // An identical millisecond timestamp is the same line from another file.
+  const starts = times.toSorted((a, b) => a - b).filter((at, i, sorted) => at !== sorted[i - 1] || at % 1000 === 0);
+  const isBurstEnd = (index: number) =>
+    (starts[index] ?? 0) - (starts[index - minBurstStarts + 1] ?? Number.NEGATIVE_INFINITY) <= burstWindowMs;
+  const last = starts.findLastIndex((_, index) => isBurstEnd(index));
+  if (last < 0) return undefined;
+  let firstEnd = last;
+  while (isBurstEnd(firstEnd - 1)) firstEnd -= 1;
+  const first = firstEnd - minBurstStarts + 1;
+  return { count: last - first + 1, from: starts[first] ?? 0, to: starts[last] ?? 0 };
+}

@@ -1,0 +1,141 @@
+import type { LogLine } from '../parse/log-entry.ts';
+import { failureWords } from './fallbacks.ts';
+import { clientFailures, joinRegexes, type LogPattern, peerLoss } from './log-pattern.ts';
+import { logPatterns } from './server.ts';
+
+/** A client logs these errors in the same words as etcd. */
+const sharedIds = [
+  'disk-full',
+  'corrupt',
+  'no-space',
+  'cluster-mismatch',
+  'removed',
+  'certificate-expired',
+  'name-not-resolved',
+];
+
+export const clientExitPattern: LogPattern = {
+  id: 'client-exit',
+  title: 'client exited',
+  regex: /^/,
+  severity: 'critical',
+  advice:
+    'This is not an exit of etcd. Fix the error in the message, and run etcdoc check to see whether etcd is healthy.',
+};
+
+/** What K3s, RKE2, the API server, Patroni and other clients log about etcd. The first match wins. */
+const clientPatterns: readonly LogPattern[] = [
+  ...logPatterns.filter(({ id }) => sharedIds.includes(id)),
+  {
+    id: 'not-a-member',
+    title: 'server not in member list',
+    regex: /not a member of the etcd cluster/,
+    severity: 'critical',
+    isTransient: true,
+    explains: peerLoss,
+    describe(text) {
+      const [, found, expected] = /Found \[(.{0,999})\], expect: ([^\s"]{1,300})/.exec(text) ?? [];
+      const listed = found?.split(' ').find((member) => member.startsWith(`${expected?.split('=')[0]}=`)) ?? found;
+      return listed && `the member list has ${listed}, but this server is now ${expected}`;
+    },
+    advice:
+      "The node's IP address or name has changed. Give it the old one back. Otherwise, join it as a new server if the others have quorum. If it is the only server, copy its data directory and start it once with --cluster-reset.",
+  },
+  {
+    id: 'join-failed',
+    title: 'failed to join',
+    regex:
+      /etcdserver: (?:unhealthy cluster|too many learner|Peer URLs already|re-configuration failed)|duplicate node name|etcd cluster join failed/i,
+    severity: 'critical',
+    isTransient: true,
+    explains: clientFailures,
+    variants: [
+      {
+        regex: /duplicate node name|already exists/,
+        advice:
+          'The member list already has this name or address. Give the server a unique one, or remove the old member if this host replaces it.',
+      },
+    ],
+    advice:
+      'etcd rejects a new member while another one is unreachable or still joining. Run etcdoc check on an existing server, and check that ports 2379 and 2380 are open between the servers.',
+  },
+  {
+    id: 'client-v2-api',
+    title: 'v2 API not served',
+    regex: /\/v2\b.{0,200}\b404\b/,
+    severity: 'warning',
+    explains: clientFailures,
+    describe: () => 'the client uses the v2 API (/v2), which this etcd does not serve',
+    advice: "Switch the client to the v3 API. In Patroni's config, use etcd3: instead of etcd:.",
+  },
+  {
+    id: 'client-no-gateway',
+    title: 'HTTP gateway not served',
+    regex: /\/v3(?:alpha|beta)?\b.{0,200}\b404\b/,
+    severity: 'warning',
+    explains: clientFailures,
+    advice: 'Set enable-grpc-gateway: true for etcd, and check that the client uses the path /v3.',
+  },
+  {
+    id: 'client-tls',
+    title: 'TLS handshake failed',
+    regex: /x509: |\btls: |SSLError|HTTP response to HTTPS client/,
+    severity: 'warning',
+    explains: clientFailures,
+    advice:
+      'Check the CA, certificate and URL scheme that the client uses. For details, run etcdoc check with the same endpoint and files.',
+  },
+  {
+    id: 'lease-lost',
+    title: 'leader lease lost',
+    regex: /leader ?election lost|demot\w+ self because .{0,40}DCS/,
+    severity: 'critical',
+    advice:
+      'The program could not renew its lease in time, usually because etcd was slow or had no quorum. Run etcdoc check.',
+  },
+  {
+    id: 'client-unreachable',
+    title: 'etcd unreachable',
+    regex: /connection refused|no route to host|network is unreachable|dial tcp .{1,99} timeout|ConnectTimeout/i,
+    severity: 'warning',
+    isTransient: true,
+    explains: ['client-timeout', 'client-exit', 'lease-lost'],
+    advice: 'Check that etcd is running and listens on that address, and that no firewall blocks it.',
+  },
+  {
+    id: 'client-timeout',
+    title: 'no response from etcd',
+    regex: /deadline exceeded|timed out|no leader|waiting (?:on|for) etcd/i,
+    severity: 'warning',
+    isTransient: true,
+    minCount: 3,
+    explains: ['client-exit', 'lease-lost'],
+    advice: 'etcd was slow, had no leader or was not running. To find out which, run etcdoc check on its host.',
+  },
+];
+
+const otherClientErrorPattern: LogPattern = {
+  id: 'client-error',
+  title: 'other client error',
+  regex: /^/,
+  severity: 'warning',
+  minCount: 3,
+  isFallback: true,
+  isTransient: true,
+  advice: 'etcdoc has no advice for this error.',
+};
+
+/** Healthy clusters log these too, or they are errors of the API server's port. */
+const harmless = joinRegexes(
+  /context canceled|operation was canceled|use of closed network connection|has been compacted/,
+  /can only promote a learner member|(?:127\.0\.0\.1|\[::1\]):(?:644[34]|9345)\b(?!.*etcdserver: )/,
+);
+
+/** K3s and Patroni log many failures at level info, so the words count as well as the level. */
+export function matchClientPattern(text: string, level: LogLine['level']): LogPattern | undefined {
+  // A failed snapshot upload is a problem, but its connection errors are not etcd's.
+  const pattern = /\bS3\b/.test(text) ? undefined : clientPatterns.find(({ regex }) => regex.test(text));
+  if (level === 'fatal') return pattern ?? logPatterns.find(({ regex }) => regex.test(text)) ?? clientExitPattern;
+  if (harmless.test(text)) return undefined;
+  return pattern ?? (level !== 'info' || failureWords.test(text) ? otherClientErrorPattern : undefined);
+}

@@ -1,0 +1,118 @@
+import type { LogLine } from '../parse/log-entry.ts';
+import { clientFailures, joinRegexes, type LogPattern } from './log-pattern.ts';
+
+/** Classes of fatal errors that have no pattern. The first match wins, and its first capture group is the subject. */
+export const fatalErrors: readonly { readonly id: string; readonly regex: RegExp; readonly advice: string }[] = [
+  {
+    id: 'file-denied',
+    regex: /(?:(\/[^\s:"]{1,300}): )?permission denied/,
+    advice: "Give etcd's user access to that path: check its owner, mode and SELinux label.",
+  },
+  {
+    id: 'read-only',
+    regex: /(?:(\/[^\s:"]{1,300}): )?read-only file system/,
+    advice: 'Check dmesg for disk errors, then make that file system writable.',
+  },
+  { id: 'io-error', regex: /input\/output error/, advice: 'The disk returned an error. Check dmesg for the device.' },
+  {
+    id: 'file-missing',
+    regex: /(?:open|stat) (?!\S{0,300}member\/)([^\s:"]{1,300}): no such file or directory/,
+    advice: "Provide that file, or correct its path in etcd's settings.",
+  },
+  {
+    id: 'address-missing',
+    regex: /listen tcp\d? (\S{1,99}): bind: cannot assign requested address/,
+    advice: "The host does not have that IP address. Give it the address back, or correct etcd's URLs.",
+  },
+  {
+    id: 'v2-data',
+    regex: /disallowed (?:v2 WAL|custom content in v2store)|illegal v2store content/,
+    advice:
+      'The member has data from the v2 API, which 3.6 and later reject. Go back to 3.5, migrate the v2 keys, and upgrade when etcdutl check v2store passes.',
+  },
+  {
+    id: 'downgrade',
+    regex: /cannot be downgraded|invalid downgrade|version "[\d.]{1,12}" is not supported/,
+    advice: 'A newer etcd release wrote this data. Start the member with that release.',
+  },
+  {
+    id: 'join-rejected',
+    regex: /error validating peerURLs|cannot fetch cluster info/,
+    advice:
+      'The member could not join. Check that its peers are reachable, and that --initial-cluster matches etcdctl member list, including this member.',
+  },
+  {
+    id: 'bad-setting',
+    regex: /\bflags?\b|environment variable|initial cluster configuration|\s--[a-z]/,
+    advice: "Correct that setting in etcd's arguments, environment or config file.",
+  },
+  {
+    id: 'storage',
+    regex: /\b(?:wal|walpb|snap:|snapshot|backend|database|b?bolt|mvcc|freelist|page)(?![\w/-])/i,
+    advice: 'etcd exited with an error about its data. To check the files for damage, run etcdoc inspect DATA-DIR.',
+  },
+];
+
+export const fatalPattern: LogPattern = {
+  id: 'fatal',
+  title: 'etcd exited',
+  regex: /^/,
+  severity: 'critical',
+  explains: clientFailures,
+  variants: fatalErrors,
+  advice:
+    'Fix this error if it names a setting or a file. If etcd exits again, check its data for damage: etcdoc inspect DATA-DIR.',
+};
+
+export const otherErrorPattern: LogPattern = {
+  id: 'other-error',
+  title: 'other error',
+  regex: /^/,
+  severity: 'warning',
+  isFallback: true,
+  isTransient: true,
+  advice: 'etcdoc has no advice for this error.',
+};
+
+export const otherWarningPattern: LogPattern = {
+  ...otherErrorPattern,
+  id: 'other-warning',
+  title: 'other warning',
+  minCount: 3,
+  advice: 'etcdoc has no advice for this warning.',
+};
+
+/** Newer releases log this error at every shutdown. */
+const shutdownPattern: LogPattern = {
+  id: 'closing',
+  title: 'port closed at shutdown',
+  regex: /^setting up serving from embedded etcd failed.*(?:server closed|use of closed network connection)/i,
+  severity: 'info',
+  advice: 'etcd logs this error at every shutdown. It is harmless.',
+};
+
+/** Warnings and errors that healthy members log, or that only repeat a line with a pattern. */
+const harmless = joinRegexes(
+  // Notices about the configuration.
+  /deprecated|(?:not|n't) recommended|not cryptographically signed|unrecognized environment variable|check file permission/,
+  /ignoring (?:client|peer|key)|found invalid file|ignored file|unexpected non.snap|no data-dir provided|'data-dir' was empty/,
+  // A client hung up, or asked for something that no longer exists.
+  /context canceled|code = Canceled|transport is closing|client disconnected|; CANCEL|use of closed network connection/,
+  /rejected connection|TLS handshake error|grpc: Server\.|lease not found|has been compacted|is a future revision/,
+  // "peer unreachable" and "late heartbeat" cover these.
+  /TCP streaming connection|failed to get version|cannot get the version of|server is likely overloaded/,
+  // Routine work.
+  /schema version|failed to update storage version|consistent index was never saved|grpc service status changed/,
+  /learner is not ready|can only promote a learner|server has stopped|server is stopp|alarm disarmed/,
+);
+
+export const failureWords = /\b(?:fail(?:ed|ure)|error|cannot|could not|unable|invalid|reject\w{0,3})\b/i;
+
+/** Classifies a line without a pattern. Old releases write no level to the journal, so the words decide. */
+export function matchFallback(text: string, level: LogLine['level']): LogPattern | undefined {
+  if (level === 'fatal') return fatalPattern;
+  if (level === 'info' || level === 'debug' || (level === 'unknown' && !failureWords.test(text))) return undefined;
+  if (shutdownPattern.regex.test(text)) return shutdownPattern;
+  if (harmless.test(text)) return undefined;
+  return level === 'error' ? otherErrorPattern : otherWarningPattern;
+}

@@ -1,0 +1,35 @@
+import { parseDuration } from '../../../util/duration.ts';
+import type { LogLine } from '../parse/log-entry.ts';
+import { parseSlowRequest } from '../slow-requests.ts';
+import { matchClientPattern } from './clients.ts';
+import { matchFallback } from './fallbacks.ts';
+import type { LogPattern } from './log-pattern.ts';
+import { logPatterns } from './server.ts';
+
+/** Returns undefined for a routine line. */
+export function matchLogPattern(line: LogLine): LogPattern | undefined {
+  const { message, fields, level, program } = line;
+  // Debug lines are harmless and include every request, so only slow requests are kept.
+  if (level === 'debug' && parseSlowRequest(line) === undefined) return undefined;
+  let text = message;
+  for (const value of [fields.alarm, fields.reason, fields.error, fields.panic]) if (value) text += ` ${value}`;
+  if (program !== undefined) return matchClientPattern(text, level);
+  const cached = cache.get(text);
+  if (cached?.level === level) return cached.pattern;
+  const pattern = logPatterns.find(({ regex }) => regex.test(text)) ?? matchFallback(text, level);
+  if (cache.size >= maxCacheSize) cache.clear();
+  cache.set(text, { level, pattern });
+  return pattern;
+}
+
+/** Most lines of a long log repeat a few messages. */
+const cache = new Map<string, { readonly level: LogLine['level']; readonly pattern: LogPattern | undefined }>();
+const maxCacheSize = 200;
+
+export function extractLoggedSeconds({ duration }: LogPattern, { message, fields }: LogLine): number | undefined {
+  const texts = [...(duration?.fields.map((name) => fields[name]) ?? []), duration?.text?.exec(message)?.[1]];
+  const durations = texts
+    .flatMap((text) => (text === undefined ? [] : (parseDuration(text) ?? [])))
+    .map((ms) => ms / 1000);
+  return durations.find((seconds) => seconds >= (duration?.minSeconds ?? 0));
+}

@@ -1,0 +1,78 @@
+import { compareSeverity, type Severity } from '../../model/core/severity.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { sumBy } from '../../util/math.ts';
+import { exitKinds } from './exits.ts';
+import type { LineStats } from './line-stats.ts';
+import { restartedKind } from './member-tally.ts';
+import type { LogKind } from './patterns/log-pattern.ts';
+
+export type RankedRow = LineStats & {
+  readonly pattern: LogKind;
+  readonly severity: Severity;
+  readonly isRecent: boolean;
+  /** Whether a member's log ends with an exit of this kind. */
+  readonly isFinalExit: boolean;
+  /** The row that probably caused this one. */
+  readonly explainedBy?: LogKind | undefined;
+};
+
+type Rank = Pick<RankedRow, 'severity' | 'isFinalExit'> & { readonly weight: number };
+
+/** Sorts rows by importance. A cause inherits the rank of its effects and adds its own, so it always comes first. */
+export function rankRows<Row extends RankedRow>(unranked: readonly Row[]): Row[] {
+  const rows = unranked.map((row): Row => {
+    // Routine work is a problem only if requests suffered from it.
+    const isHarmful = row.pattern.severity === 'info' && unranked.some((effect) => coincides(row, effect));
+    return isHarmful ? { ...row, severity: 'warning' } : row;
+  });
+  const problems = rows.filter(({ severity }) => severity !== 'info');
+  const ranks = new Map<Row, Rank>();
+  const getRank = (row: Row): Rank =>
+    getOrCreate(ranks, row, () => {
+      const effects = problems.filter((effect) => row.severity !== 'info' && canCause(row, effect)).map(getRank);
+      return {
+        isFinalExit: [row, ...effects].some(({ isFinalExit }) => isFinalExit),
+        severity: effects.some(({ severity }) => severity === 'critical') ? 'critical' : row.severity,
+        weight: row.count + sumBy(effects, ({ weight }) => weight),
+      };
+    });
+  // Restarts and the start limit are only consequences of the exit reason.
+  const isConsequence = ({ pattern }: Row) => pattern === restartedKind || pattern === exitKinds.startLimit;
+  const hasError = ({ example }: Row) => example.fields.error !== undefined;
+  const sorted = rows.toSorted(
+    (a, b) =>
+      Number(b.isRecent) - Number(a.isRecent) ||
+      Number(getRank(b).isFinalExit) - Number(getRank(a).isFinalExit) ||
+      compareSeverity(getRank(a).severity, getRank(b).severity) ||
+      Number(isConsequence(a)) - Number(isConsequence(b)) ||
+      getRank(b).weight - getRank(a).weight ||
+      Number(hasError(b)) - Number(hasError(a)),
+  );
+  const causes = sorted.filter(({ severity }) => severity !== 'info');
+  return sorted.map((row) => ({ ...row, explainedBy: causes.find((cause) => coincides(cause, row))?.pattern }));
+}
+
+/** A request is logged when it ends or times out, which can be this long after its cause. */
+const effectDelayMs = 30_000;
+
+/** A known cause also ranks above the unknown messages of the same period, which are mostly its effects. */
+function canCause(cause: RankedRow, effect: RankedRow): boolean {
+  const { explains } = cause.pattern;
+  if (explains === undefined || !(effect.pattern.isFallback || explains.includes(effect.pattern.id))) return false;
+  const { first, last, longestSeconds = 0 } = cause;
+  if (first === undefined || last === undefined) return true;
+  return (
+    (effect.last ?? first) >= first - longestSeconds * 1000 - effectDelayMs &&
+    (effect.first ?? last) <= last + effectDelayMs
+  );
+}
+
+/** Whether the worst or latest line of `effect` coincides with the first, worst or last line of the cause. */
+function coincides({ pattern, first, last, longestSeconds, example }: RankedRow, effect: RankedRow): boolean {
+  const { at } = effect.example;
+  if (at === undefined || !pattern.explains?.includes(effect.pattern.id)) return false;
+  if (pattern.duration !== undefined && (longestSeconds ?? 0) < 1) return false;
+  return [first, example.at, last].some(
+    (end) => end !== undefined && at >= end - (longestSeconds ?? 0) * 1000 - effectDelayMs && at <= end + effectDelayMs,
+  );
+}
