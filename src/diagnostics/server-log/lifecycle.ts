@@ -31,7 +31,7 @@ export function toMilestone(line: LogLine): Milestone | undefined {
   const { level, message, at = 0 } = line;
   if (level === 'warning' || !anyMilestone.test(message)) return undefined;
   const [type] = milestoneEntries.find(([, regex]) => regex.test(message)) ?? [];
-  return type && { type, at, peer: getPeerId(line) };
+  return type && { type, at, peer: type.startsWith('peer') ? getPeerId(line) : undefined };
 }
 
 /** The members of a healthy cluster start within this time of each other. */
@@ -40,39 +40,41 @@ const startupMs = 120_000;
 const precisionMs = 1000;
 /** After connecting, the prober still reports its last result, and a new member has yet to learn the member list. */
 const settleMs = 6000;
+const settling = /prober|health check|failed to find (?:local node|remote peer|member)/;
 /** A rolling restart moves the leader at most this often within `startupMs`. */
 const maxTransfers = 3;
 
-/** Whether a transient message belongs to a shutdown, a leadership transfer, or a start that succeeded. */
-export function isRoutine(kind: LogKind, line: LogLine, milestones: readonly Milestone[]): boolean {
-  const { at } = line;
-  if (at === undefined) return kind.id === 'no-leader' && milestones.some(({ type }) => type === 'elected');
-  const nearby = milestones.filter((milestone) => Math.abs(milestone.at - at) <= startupMs);
-  const list = (wanted: Milestone['type'], from: number, to = Number.POSITIVE_INFINITY) =>
-    nearby.filter(({ type, at: time }) => type === wanted && time >= from && time <= to);
-  const has = (...args: Parameters<typeof list>) => list(...args).length > 0;
+/** Tests whether a transient message belongs to a shutdown, a leadership transfer or a successful start. */
+export function createRoutineTest(milestones: readonly Milestone[]): (kind: LogKind, line: LogLine) => boolean {
+  const byType = Map.groupBy(milestones, ({ type }) => type);
+  const list = (type: Milestone['type'], from: number, to: number): readonly Milestone[] =>
+    byType.get(type)?.filter(({ at }) => at >= from && at <= to) ?? [];
+  const has = (type: Milestone['type'], from: number, to: number) => list(type, from, to).length > 0;
 
-  if (list('stop', at - maxShutdownMs, at).some((stop) => !has('start', stop.at, at))) return true;
-  if (kind.id === 'no-leader') return has('elected', at) || has('stop', at, at + maxShutdownMs);
-  if (kind.id === 'lost-leader') {
-    const follows = (type: Milestone['type']) => has(type, at - precisionMs, at);
-    const hasPreVote = list('preVote', at - precisionMs, at).some((preVote) => !has('elected', preVote.at, at - 1));
+  function isTransfer(at: number): boolean {
+    const from = at - precisionMs;
     // A member that has a leader votes without a pre-vote only if that leader has handed over.
-    const isTransfer = follows('transfer') || (follows('vote') && !hasPreVote);
-    return isTransfer && list('vote', 0).length <= maxTransfers && has('elected', at);
+    const hasPreVote = list('preVote', from, at).some((preVote) => !has('elected', preVote.at, at - 1));
+    const isRequested = has('transfer', from, at) || (has('vote', from, at) && !hasPreVote);
+    return isRequested && list('vote', at - startupMs, at).length <= maxTransfers && has('elected', at, at + startupMs);
   }
-  const peer = getPeerId(line);
-  const isBeforeFirst = (begin: Milestone['type'], end: Milestone['type'], delayMs: number) => {
-    const isSamePeer = (other: Milestone) => begin === 'start' || peer === undefined || other.peer === peer;
-    return list(begin, 0, at)
-      .filter(isSamePeer)
-      .some((first) => {
-        const ends = list(end, first.at).filter((other) => begin === 'start' || other.peer === first.peer);
-        return ends.length > 0 && ends.every((other) => at <= other.at + delayMs);
-      });
+
+  /** Whether the line was logged between `begin` and the first `end` after it. */
+  function isWaiting(line: LogLine, at: number, begin: Milestone['type'], end: Milestone['type']): boolean {
+    return list(begin, at - startupMs, at).some(({ at: from, peer }) => {
+      if (peer !== undefined && (getPeerId(line) ?? peer) !== peer) return false;
+      const ends = list(end, from, from + startupMs).filter((other) => other.peer === peer);
+      const delayMs = peer !== undefined && settling.test(getMessageWithError(line)) ? settleMs : 0;
+      return ends.length > 0 && ends.every((other) => at <= other.at + delayMs);
+    });
+  }
+
+  return ({ id }, line) => {
+    const { at } = line;
+    if (at === undefined) return id === 'no-leader' && byType.has('elected');
+    if (list('stop', at - maxShutdownMs, at).some((stop) => !has('start', stop.at, at))) return true;
+    if (id === 'no-leader') return has('elected', at, at + startupMs) || has('stop', at, at + maxShutdownMs);
+    if (id === 'lost-leader') return isTransfer(at);
+    return isWaiting(line, at, 'start', 'serving') || isWaiting(line, at, 'peerAdded', 'peerActive');
   };
-  const delayMs = /prober|health check|failed to find (?:local node|remote peer|member)/.test(getMessageWithError(line))
-    ? settleMs
-    : 0;
-  return isBeforeFirst('start', 'serving', 0) || isBeforeFirst('peerAdded', 'peerActive', delayMs);
 }

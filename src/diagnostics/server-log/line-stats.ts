@@ -28,7 +28,7 @@ export function createKindResolver(): KindResolver {
     if (!pattern.isFallback) return pattern;
     const byMessage = getOrCreate(kinds, pattern, () => new Map<string, LogKind>());
     const text = line.level === 'error' ? getMessageWithError(line) : line.message;
-    const key = text.replace(/request ".*"|[0-9a-f]{8,}|\d+|token:? \S+/g, '0');
+    const key = byMessage.has(text) ? text : text.replace(/request ".*"|[0-9a-f]{8,}|\d+|token:? \S+/g, '0');
     if (byMessage.size >= maxMessages) return byMessage.get(key) ?? pattern;
     return getOrCreate(byMessage, key, () => ({ ...pattern, title: `"${quoteLogText(line.message, 28)}"` }));
   };

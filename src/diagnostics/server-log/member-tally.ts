@@ -9,7 +9,7 @@ import {
   type ServiceEvent,
   toExitReport,
 } from './exits.ts';
-import { isRoutine, type Milestone, toMilestone } from './lifecycle.ts';
+import { createRoutineTest, type Milestone, toMilestone } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats, toLogLine } from './line-stats.ts';
 import type { LogLine } from './parse/log-entry.ts';
 import { clientFailures, type LogKind } from './patterns/log-pattern.ts';
@@ -213,8 +213,8 @@ function addMilestone(tally: MemberTally, milestone: Milestone): void {
 }
 
 function countPending(kinds: MemberTally['kinds'], pending: MemberTally['pending'], milestones: readonly Milestone[]) {
-  for (const { kind, line } of pending)
-    if (!isRoutine(kind, line, milestones)) addLineStats(kinds, kind, toLineStats(line));
+  const isRoutine = createRoutineTest(milestones);
+  for (const { kind, line } of pending) if (!isRoutine(kind, line)) addLineStats(kinds, kind, toLineStats(line));
 }
 
 function countExit(kinds: MemberTally['kinds'], exit: ServerExit): void {
