@@ -31,9 +31,9 @@ type PackageJob = PackageInput & {
   readonly files: readonly PackageFile[];
 };
 
-const longDescription = `It shows whether quorum holds, who leads, which member's disk is slow
-and what changed; it says what is wrong and what to do next, and serves
-alerts and metrics. It writes nothing to etcd.`;
+const longDescription = `It shows quorum, the leader, disk latency and recent events, explains
+problems, and serves alerts and metrics. Monitoring is read-only.
+Maintenance commands, such as defrag, change the cluster on request.`;
 
 const debianNames = { x64: 'amd64', arm64: 'arm64' } as const satisfies Record<Architecture, string>;
 const rpmNames = { x64: 'x86_64', arm64: 'aarch64' } as const satisfies Record<Architecture, string>;

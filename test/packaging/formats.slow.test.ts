@@ -57,6 +57,8 @@ describe.each([
       `Architecture: ${debian}\nDepends: libc6 (>= 2.17)\n`,
     );
     expect(run('rpm', '--query', '--package', '--queryformat', '%{ARCH}', red)).toBe(rpm);
+    for (const info of [run('dpkg-deb', '--info', deb), run('rpm', '--query', '--info', '--package', red)])
+      expect(info).toContain('change the cluster on request');
     const inDeb = run('dpkg-deb', '--contents', deb);
     const inRpm = run('rpm', '--query', '--list', '--verbose', '--package', red);
     const elsewhere = filesOf(inRpm).map((line) => line.replace('zsh/site-functions', 'zsh/vendor-completions'));
