@@ -37,6 +37,12 @@ test('detects RKE2 from its certificates alone, but not on a server without etcd
   );
 });
 
+test.each(['datastore-endpoint', 'data-dir'])('an empty %s of K3s means the default', async (key) => {
+  await lay('k3s');
+  write(join(root, 'etc/rancher/k3s/config.yaml'), `${key}: ""\n`);
+  expect(look().chosen?.id).toBe('k3s');
+});
+
 describe('a candidate that exists but cannot be used', () => {
   const config = 'var/lib/rancher/rke2/server/db/etcd/config';
   test.each([

@@ -26,9 +26,9 @@ type Settings = Readonly<Record<string, string>>;
 function probeRancher(host: HostFiles, product: RancherProduct): ProbedLocation[] {
   const { name } = distributionProfiles[product];
   const { settings, denied } = readRancherSettings(host, product);
-  const dataDir = settings['data-dir'] ?? `/var/lib/rancher/${product}`;
+  const dataDir = settings['data-dir'] || `/var/lib/rancher/${product}`;
   const external = settings['datastore-endpoint'];
-  if (external !== undefined) {
+  if (external) {
     const outcome = evaluateDatastore(host, external, settings, name);
     const distribution = `${name} with external etcd`;
     return [{ path: `/etc/rancher/${product}/config.yaml`, outcome, distribution, isExternal: true }];
@@ -98,14 +98,12 @@ export function readRancherSettings(host: HostFiles, product: RancherProduct) {
   const envDataDir = unit?.environment[`${product.toUpperCase()}_DATA_DIR`];
   const { d: shortFlag, ...flags } = readFlags(unit?.args ?? []);
   const dataDir = flags['data-dir'] ?? shortFlag ?? settings['data-dir'] ?? envDataDir;
-  const external = flags['datastore-endpoint'] ?? settings['datastore-endpoint'];
   return {
     denied,
     settings: {
       ...settings,
       ...flags,
       ...(dataDir !== undefined && { 'data-dir': dataDir }),
-      ...(external !== undefined && external !== '' && { 'datastore-endpoint': external }),
     } as Settings,
   };
 }
