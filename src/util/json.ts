@@ -18,3 +18,7 @@ export function getNested(value: unknown, ...keys: readonly string[]): unknown {
   }
   return current;
 }
+
+/** Looks up a key that comes from outside, which must not match an inherited property such as `constructor`. */
+export const getOwn = <Value>(record: Readonly<Record<string, Value>>, key: string): Value | undefined =>
+  Object.hasOwn(record, key) ? record[key] : undefined;

@@ -44,6 +44,7 @@ describe('a usage error prints one line and exits with 2', () => {
       ['record', '/nope/x'],
       'etcdoc: record: cannot record to /nope/x: its directory does not exist: choose a new file\n',
     ],
+    [['completion', 'constructor'], 'etcdoc: unknown shell constructor: valid values are bash, zsh, fish\n'],
     [['completion', 'tcsh'], 'etcdoc: unknown shell tcsh: valid values are bash, zsh, fish\n'],
   ])('%j', async (args, stderr) => {
     expect(await runProgram(args)).toEqual({ code: 2, stdout: '', stderr });

@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
+import { getOwn } from '../../util/json.ts';
 import { addHelp } from '../options/help.ts';
 import { asEnum } from '../options/parsers.ts';
 import { addFlags } from '../options/read-settings.ts';
@@ -50,7 +51,7 @@ export function createCompletionCommand(): Command {
     .description('print a shell completion script')
     .argument('<shell>', shells.join(', '))
     .action(async (shell: string, _flags: unknown, command: Command) => {
-      const script = completionScripts[shell];
+      const script = getOwn(completionScripts, shell);
       if (script === undefined) throw new UsageError(`unknown shell ${shell}`, `valid values are ${shells.join(', ')}`);
       await print(cleanLines(script(command.parent ?? command)));
     });

@@ -1,3 +1,5 @@
+import { getOwn } from '../../util/json.ts';
+
 /** Parses `--a=b`, `--a b` and a bare `--a` (as `true`), keyed without the dashes. The last one wins, as in Go. */
 export function readFlags(args: readonly string[]): Record<string, string> {
   const flags: Record<string, string> = {};
@@ -39,5 +41,5 @@ function parseValue(text: string, variables: Readonly<Record<string, string>>): 
   const double = /^"((?:[^"\\]|\\.)*)"/.exec(text);
   const plain = double ? (double[1] ?? '').replace(/\\(["\\$`])/g, '$1') : text.replace(/\s+#.*$/, '').trim();
   if (/\$\(|`/.test(plain)) return undefined;
-  return plain.replace(/\$(?:\{(\w+)\}|(\w+))/g, (match, braced, bare) => variables[braced ?? bare] ?? match);
+  return plain.replace(/\$(?:\{(\w+)\}|(\w+))/g, (match, braced, bare) => getOwn(variables, braced ?? bare) ?? match);
 }

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { getUrlPort, isLoopback } from '../../util/address.ts';
-import { getNested } from '../../util/json.ts';
+import { getNested, getOwn } from '../../util/json.ts';
 import { type DiscoveryOutcome, toFailedOutcome } from './candidate.ts';
 import type { EtcdSettings } from './evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from './host-files.ts';
@@ -58,7 +58,7 @@ export function parseContainerRun(
   // Docker does not strip quotes in an env file.
   const lines = environmentFiles.flatMap((file) => host.text(file)?.split('\n') ?? []);
   const variables = [...lines, ...getValues('-e', '--env')].flatMap((line) => {
-    const [, name, value = hostEnv[name ?? '']] = /^\s*([A-Za-z_]\w*)(?:=(.*))?$/s.exec(line) ?? [];
+    const [, name, value = getOwn(hostEnv, name ?? '')] = /^\s*([A-Za-z_]\w*)(?:=(.*))?$/s.exec(line) ?? [];
     return name === undefined || value === undefined ? [] : [[name, value] as const];
   });
   const volumeDir = volumeDirs[basename(command[programIndex] ?? '')];

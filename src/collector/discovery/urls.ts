@@ -1,4 +1,5 @@
 import { getUrlPort, isLoopback } from '../../util/address.ts';
+import { getOwn } from '../../util/json.ts';
 
 /** Picks the listen URLs to connect to from the same host: only the loopback ones, if there are any. */
 export function pickReachableUrls(list: string | undefined, sameNetwork = true): string[] {
@@ -24,7 +25,7 @@ export function toConnectableUrl(url: URL): string {
     '[::]': '[::1]',
     localhost: '127.0.0.1',
   };
-  return `${url.protocol}//${replacements[url.hostname] ?? url.hostname}:${getUrlPort(url)}`;
+  return `${url.protocol}//${getOwn(replacements, url.hostname) ?? url.hostname}:${getUrlPort(url)}`;
 }
 
 /** Parses a client's comma-separated endpoints, where the scheme and the port (2379) are optional. */

@@ -1,3 +1,4 @@
+import { getOwn } from '../../util/json.ts';
 import { readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -44,7 +45,7 @@ const cronMacros: Readonly<Record<string, string>> = {
 
 /** The longest gap between two cron runs in seconds, accurate to an hour. Undefined if it cannot be determined. */
 export function findMaxCronGap(schedule: string): number | undefined {
-  const [minute, hour, day, month, weekday, extra] = (cronMacros[schedule] ?? schedule).trim().split(/\s+/);
+  const [minute, hour, day, month, weekday, extra] = (getOwn(cronMacros, schedule) ?? schedule).trim().split(/\s+/);
   if (minute === undefined || weekday === undefined || extra !== undefined) return undefined;
   const hours = parseField(hour, 0, 23);
   const [days, months, weekdays] = [parseField(day, 1, 31), parseField(month, 1, 12), parseField(weekday, 0, 7)];

@@ -123,3 +123,8 @@ test('maps pod paths to host paths, innermost mount first', () => {
   expect(paths).toEqual(['/srv/all/a', '/srv/some/a', '/srv/all', '/pkix', '/secret/a']);
   for (const odd of [null, 'text', [], { spec: { containers: 'x' } }]) expect(parsePodContainers(odd)).toEqual([]);
 });
+
+test('a host or variable can have the name of an Object property', () => {
+  expect(pickReachableUrls('http://constructor:1')).toEqual(['http://constructor:1']);
+  expect(parseShellVariables('A=$toString')).toEqual({ A: '$toString' });
+});

@@ -18,6 +18,7 @@ test.each<[string, number | undefined]>([
   ['0 */0 * * *', undefined],
   ['0 3 * * MON', undefined],
   ['0 3 * *', undefined],
+  ['constructor', undefined],
   ['', undefined],
 ])('the longest time between two runs of %j', (schedule, seconds) => {
   expect(findMaxCronGap(schedule)).toBe(seconds);

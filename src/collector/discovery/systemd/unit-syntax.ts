@@ -1,3 +1,4 @@
+import { getOwn } from '../../../util/json.ts';
 import { splitCommandLine } from '../command-line.ts';
 
 export type UnitAssignment = { readonly section: string; readonly key: string; readonly value: string };
@@ -98,9 +99,11 @@ export function parseExecStart(line: string, { expand, environment }: CommandCon
 /** systemd splits `$NAME` into words, but not `${NAME}`, and expands only the latter within a word. */
 function expandVariables(word: string, environment: CommandContext['environment']): string[] {
   const bareName = /^\$(?![{$])([\s\S]*)$/.exec(word)?.[1];
-  if (bareName !== undefined) return splitVariableValue(environment[bareName] ?? '');
+  if (bareName !== undefined) return splitVariableValue(getOwn(environment, bareName) ?? '');
   return [
-    word.replace(/\$(?:\$|\{(\w+)\})/g, (_, name?: string) => (name === undefined ? '$' : (environment[name] ?? ''))),
+    word.replace(/\$(?:\$|\{(\w+)\})/g, (_, name?: string) =>
+      name === undefined ? '$' : (getOwn(environment, name) ?? ''),
+    ),
   ];
 }
 
@@ -116,7 +119,7 @@ function splitVariableValue(value: string): string[] {
 /** Only removes quotes and expands variables. No shell runs. */
 const splitScript = (script: string, environment: CommandContext['environment']): string[] =>
   splitCommandLine(script).map((word) =>
-    word.replace(/\$(?:\{(\w+)\}|([A-Za-z_]\w*))/g, (_, braced, bare) => environment[braced ?? bare] ?? ''),
+    word.replace(/\$(?:\{(\w+)\}|([A-Za-z_]\w*))/g, (_, braced, bare) => getOwn(environment, braced ?? bare) ?? ''),
   );
 
 /**
