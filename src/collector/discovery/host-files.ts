@@ -167,8 +167,18 @@ function globToRegExp(part: string): RegExp {
   const source = pieces.map((piece) => {
     if (piece === '*') return '.*';
     if (piece === '?') return '.';
-    if (piece.length > 1) return piece.replace(/^\[!/, '[^').replaceAll('\\', '\\\\');
+    if (piece.length > 1) return toCharacterClass(piece);
     return piece.replace(/[\\^$.|+()[\]{}]/, '\\$&');
   });
   return new RegExp(`^${part.startsWith('.') ? '' : '(?!\\.)'}${source.join('')}$`, 's');
+}
+
+/** As in a shell, a reversed range such as `z-a` matches nothing. */
+function toCharacterClass(brackets: string): string {
+  const [, negation, members = ''] = /^\[([!^]?)(.*)\]$/s.exec(brackets) ?? [];
+  const quote = (character: string) => character.replace(/[\\\]^-]/, '\\$&');
+  const ranges = members.replace(/(.)(?:-(.))?/gs, (_, from: string, to: string = from) =>
+    from <= to ? `${quote(from)}-${quote(to)}` : '',
+  );
+  return `[${negation ? '^' : ''}${ranges}]`;
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parseShellVariables, readFlags, splitCommandLine } from '../../../src/collector/discovery/command-line.ts';
 import { parsePodContainers } from '../../../src/collector/discovery/containers.ts';
-import { openHost } from '../../../src/collector/discovery/host-files.ts';
+import { globHostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { parseClientEndpoints, pickReachableUrls } from '../../../src/collector/discovery/urls.ts';
 import { write } from './lay-out.ts';
 
@@ -127,4 +127,16 @@ test('maps pod paths to host paths, innermost mount first', () => {
 test('a host or variable can have the name of an Object property', () => {
   expect(pickReachableUrls('http://constructor:1')).toEqual(['http://constructor:1']);
   expect(parseShellVariables('A=$toString')).toEqual({ A: '$toString' });
+});
+
+test.each([
+  ['[z-a]', ''],
+  ['[z-ab]', 'b'],
+  ['[!z-a]', '-]ab'],
+  ['[a-b]', 'ab'],
+  ['[a-]', '-a'],
+  ['[](]', ']'],
+])('the glob %s matches %j', (pattern, names) => {
+  for (const name of '-]ab') write(join(root, name), '');
+  expect(globHostFiles(openHost(root), `/${pattern}`)).toEqual([...names].map((name) => `/${name}`));
 });
