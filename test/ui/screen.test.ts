@@ -51,7 +51,8 @@ describe('time', () => {
     const { press, asked } = screenOf();
     press('+', '-', 'd', '0', '.', '7', 'enter', 'd', '0', '.', '1', 'enter');
     expect(asked).toEqual(['interval 5', 'interval 1', 'interval 0.7']);
-    expect(press().message?.text).toBe('the interval must be at least 0.5 seconds');
+    expect(press().message?.text).toBe('the interval must be 0.5 to 3600 seconds');
+    expect(screenOf().press('d', ...'3601', 'enter').message?.text).toBe('the interval must be 0.5 to 3600 seconds');
   });
 
   test('a replay says why live keys do nothing', () => {

@@ -42,7 +42,11 @@ function submit(state: UiState, purpose: PromptState['purpose'], text: string, c
     }
     case 'interval':
       if (parseTypedInterval(text) === undefined)
-        return withMessage(state, `the interval must be at least ${minIntervalSeconds} seconds`, 'warning');
+        return withMessage(
+          state,
+          `the interval must be ${minIntervalSeconds} to ${maxIntervalSeconds} seconds`,
+          'warning',
+        );
       return state;
     case 'mark':
       return state;
