@@ -17,3 +17,9 @@ test('warnings about what not to do are not pasteable commands', () => {
   expect(said.length).toBeGreaterThan(10);
   expect(said.filter((text) => /: (?:\w+=\S+ )*[a-z]+ -/.test(text))).toEqual([]);
 });
+
+test('stalled replication reports lost traffic only if traffic is lost', () => {
+  const [lost, arrived] = incidents['entries-not-stored'].slice(0, 2).map((samples) => viewOf(samples).causes[0]);
+  expect(lost?.evidence.join()).toMatch(/, but only \S+ arrive/);
+  expect(arrived?.evidence.join()).toMatch(/, and \S+ arrive/);
+});

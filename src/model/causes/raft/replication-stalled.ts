@@ -123,8 +123,9 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
   const steps = { lost: listMtuSteps(leader, member), disk: listDiskSteps(member) };
   if (leader === undefined || !sent || arrived === undefined)
     return { kind: undefined, evidence: [], steps: [...steps.disk, ...steps.lost] };
-  const traffic = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, but only ${formatBytes(arrived)}/s arrive`;
-  if (arrived < sent * minArrivedShare) {
+  const isLost = arrived < sent * minArrivedShare;
+  const traffic = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, ${isLost ? 'but only' : 'and'} ${formatBytes(arrived)}/s arrive`;
+  if (isLost) {
     const text = 'small packets arrive, large ones do not (MTU)';
     return { kind: 'lost', text, evidence: [traffic], steps: steps.lost };
   }
