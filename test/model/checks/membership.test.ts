@@ -58,7 +58,7 @@ describe('split-view', () => {
     const split = (at: number) => (at < 4 ? {} : { c: sees('c', 3n) });
     expect(findingsBy('split-view', every(2, 4, split))).toEqual([]);
     expect(findingsBy('split-view', every(2, 8, split))).toMatchObject([
-      { severity: 'critical', text: 'a, b see leader a at term 2; c see leader c at term 3' },
+      { severity: 'critical', text: 'a, b see leader a at term 2; c sees leader c at term 3' },
     ]);
   });
   test('one that sees no leader while the others do is a warning', () =>
@@ -67,7 +67,7 @@ describe('split-view', () => {
         'split-view',
         every(5, 5, () => ({ b: sees(undefined, 7n) })),
       ),
-    ).toMatchObject([{ severity: 'warning', text: 'a, c see leader a at term 2; b see no leader' }]));
+    ).toMatchObject([{ severity: 'warning', text: 'a, c see leader a at term 2; b sees no leader' }]));
   test('ignores an election that members observe at slightly different times', () => {
     const election = (at: number) =>
       at < 6 ? {} : at === 6 ? { b: sees('b', 3n) } : { a: sees('b', 3n), b: sees('b', 3n), c: sees('b', 3n) };
@@ -92,7 +92,7 @@ describe('split-view', () => {
         'split-view',
         every(5, 5, () => ({ a: known(3), b: known(3), c: known(4) })),
       ),
-    ).toMatchObject([{ severity: 'warning', text: 'a, b know 3 members; c know 4 members' }]);
+    ).toMatchObject([{ severity: 'warning', text: 'a, b see 3 members; c sees 4 members' }]);
   });
   test('reports that it needs two members and two samples', () => {
     expect(unmeasuredBy('split-view', [threeAt(0)])).toMatchObject([{ text: 'needs a second sample' }]);

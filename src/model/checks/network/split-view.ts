@@ -1,4 +1,4 @@
-import { joinLabelsWithCommas } from '../../../util/format.ts';
+import { joinLabelsWithCommas, plural } from '../../../util/format.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { findLabelById } from '../../sample/access.ts';
@@ -33,7 +33,7 @@ export const splitViewCheck: Check = {
   },
 };
 
-/** Describes a member's view of the cluster, such as "know 3 members". Members agree if their texts are equal. */
+/** Describes a member's view of the cluster, such as "3 members". Members agree if their texts are equal. */
 type ClaimReader = (member: MemberSample) => string | undefined;
 
 function reportDisagreement(
@@ -57,7 +57,9 @@ function reportDisagreement(
     severity: leaders > 1 ? 'critical' : 'warning',
     value: groups.size,
     unit: 'count',
-    text: parts.map(([claim, group]) => `${joinLabelsWithCommas(group)} ${claim}`).join('; '),
+    text: parts
+      .map(([claim, group]) => `${joinLabelsWithCommas(group)} ${plural(group, 'sees', 'see')} ${claim}`)
+      .join('; '),
     remedy: 'Check the peer network between these members in both directions, and their peer URLs and certificates.',
     source: 'Status of each member, read in one poll',
   };
@@ -68,11 +70,11 @@ const hasLeaderId = ({ status }: MemberSample): boolean => status?.leaderId !== 
 function readLeaderClaim({ status }: MemberSample, members: readonly MemberView[]): string | undefined {
   if (!status) return undefined;
   const { leaderId, term } = status;
-  return leaderId === undefined ? 'see no leader' : `see leader ${findLabelById(members, leaderId)} at term ${term}`;
+  return leaderId === undefined ? 'no leader' : `leader ${findLabelById(members, leaderId)} at term ${term}`;
 }
 
 /** The number of members that a member knows, including itself; only 3.6 and later report it. */
 function readSizeClaim({ metrics }: MemberSample): string | undefined {
   const count = metrics && sumSeries(metrics.set, 'etcd_network_known_peers');
-  return count === undefined ? undefined : `know ${count} members`;
+  return count === undefined ? undefined : plural(count, '# member');
 }
