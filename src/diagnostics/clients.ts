@@ -140,7 +140,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
       .filter(isPresent)
       .join('; '),
     table: {
-      columns: ['CLIENT', 'CONNECTIONS', 'SLOW', 'LONGEST', 'ANSWERS', 'MOSTLY'],
+      columns: ['CLIENT', 'CONNECTIONS', 'SLOW', 'LONGEST', 'RETURNED', 'TOP REQUEST'],
       rows: rows
         .slice(0, maxRows)
         .map(({ name, connections: count, slow }) => [

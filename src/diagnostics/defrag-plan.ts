@@ -23,7 +23,7 @@ function conclude(plan: DefragPlan): Conclusion {
         ? `${steps.length} of ${steps.length + skipped.length} members would benefit, freeing ${formatBytes(freedBytes)}`
         : 'no member needs defragmentation',
     table: {
-      columns: ['STEP', 'MEMBER', 'SIZE', 'IN USE', 'RETURNS', 'WHY'],
+      columns: ['STEP', 'MEMBER', 'SIZE', 'IN USE', 'RECLAIMABLE', 'REASON'],
       rows: [
         ...steps.map((step, index) => [
           String(index + 1),

@@ -198,3 +198,8 @@ test('defrag-plan sends no requests', async () => {
   const context = { ...fakeContext(view), client: () => expect.unreachable('a member was asked') };
   expect((await runAll(defragPlanDiagnostic, context)).result?.verdict).toBe('ok');
 });
+
+test('the defragmentation plan labels its columns', async () => {
+  const { result } = await runAll(defragPlanDiagnostic, fakeContext(view));
+  expect(result?.table?.columns).toEqual(['STEP', 'MEMBER', 'SIZE', 'IN USE', 'RECLAIMABLE', 'REASON']);
+});

@@ -67,7 +67,7 @@ export function concludeFsync(latencies: Float64Array, { directory, view, member
     verdict: level,
     summary: `fdatasync under ${directory} takes ${format(p99)} (p99); etcd needs less than ${threshold}`,
     table: {
-      columns: ['WHO', 'P50', 'P99', 'P99.9', 'WRITES'],
+      columns: ['SOURCE', 'P50', 'P99', 'P99.9', 'WRITES'],
       rows: [
         ['this probe', format(p50), format(p99), format(p999), String(latencies.length)],
         ...(member === undefined ? [] : [[`etcd (${member.label})`, '-', format(etcdP99), '-', '-']]),

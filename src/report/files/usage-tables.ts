@@ -60,7 +60,7 @@ function formatUsageTable(
       contributor === undefined ? '' : `${contributor}${share}`,
     ];
   });
-  const columns = [header, 'KEYS', 'REVISIONS', 'SIZE', 'SHARE', 'MOST OF IT IN'];
+  const columns = [header, 'KEYS', 'REVISIONS', 'SIZE', 'SHARE', 'LARGEST'];
   const table = formatAlignedTable({
     columns,
     rows,
@@ -108,7 +108,7 @@ export function formatWalUsage(wal: WalSummary, { verbose, brief = false }: Tabl
   return [
     rows.length === 0 ? '' : `\n${table}${formatOmitted(uses.length - shown.length)}`,
     brief || spans.length < 2 ? '' : `\n${formatSpanTable(spans)}`,
-    verbose ? `\n${formatAlignedTable({ columns: ['KIND OF ENTRY', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
+    verbose ? `\n${formatAlignedTable({ columns: ['ENTRY TYPE', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
   ].join('');
 }
 
@@ -120,5 +120,5 @@ function formatSpanTable(spans: readonly WalSpan[]): string {
     formatBytes(bytes),
     mostly === undefined ? '-' : `${mostly.resource}${mostly.writer === undefined ? '' : ` by ${mostly.writer}`}`,
   ]);
-  return formatAlignedTable({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'MOSTLY'], rows, shrinkColumn: 3 });
+  return formatAlignedTable({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'TOP RESOURCE'], rows, shrinkColumn: 3 });
 }

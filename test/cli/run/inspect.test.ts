@@ -55,7 +55,7 @@ describe('the report', () => {
       hash      ddc34213, total keys 60 (etcdutl snapshot status),
                 67 (before etcdutl 3.6)
 
-      RESOURCE  KEYS  REVISIONS  SIZE  SHARE  MOST OF IT IN
+      RESOURCE  KEYS  REVISIONS  SIZE  SHARE  LARGEST
       leases      20         20  7.8K    35%  team-1 (52%)
       events      20         20  7.4K    33%  team-0 (52%)
       pods        20         20  7.0K    31%  team-1 (52%)
@@ -90,7 +90,7 @@ describe('the report', () => {
       ids       member abc, cluster 7
       snapshots no raft snapshot
 
-      RESOURCE  KEYS  REVISIONS  SIZE  SHARE  MOST OF IT IN
+      RESOURCE  KEYS  REVISIONS  SIZE  SHARE  LARGEST
       pods        20         20  950B   100%  shop
 
       WRITTEN TO  BY  WRITES  SIZE  SHARE
