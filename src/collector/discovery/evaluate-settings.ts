@@ -1,5 +1,5 @@
 import { getUrlPort } from '../../util/address.ts';
-import { getNested } from '../../util/json.ts';
+import { isRecord } from '../../util/json.ts';
 import { type CertificateFile, type DiscoveredEtcd, type DiscoveryOutcome, toFailedOutcome } from './candidate.ts';
 import { type ClientPair, listSiblingPairs, pickClientPair } from './client-pairs.ts';
 import { type EtcdServer, toEtcdServer } from './etcd-server.ts';
@@ -165,13 +165,39 @@ export function resolveEtcdSettings(
 
 /** Reads an etcd config file, which is YAML keyed by flag name. */
 export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead {
-  const read = readHostYaml(host, path);
+  const read = readHostYaml(host, path, checkConfigEntry);
   if (read.state !== 'value') return { state: 'none', outcome: toFailedOutcome(path, read) };
-  const client = toFlagValues(getNested(read.value, 'client-transport-security'));
-  const peer = toFlagValues(getNested(read.value, 'peer-transport-security'));
-  const peerFlags = Object.fromEntries(Object.entries(peer).map(([key, value]) => [`peer-${key}`, value]));
-  const settings = { ...toFlagValues(read.value), ...client, ...peerFlags };
-  return { state: 'settings', settings };
+  const entries = listConfigEntries(read.value).flatMap(([key, value]) => {
+    const prefix = tlsSectionPrefixes.get(key);
+    if (prefix === undefined) return tlsFlag.test(key) ? [] : [[key, value]];
+    return listConfigEntries(value).flatMap(([name, item]) => (tlsFlag.test(name) ? [[prefix + name, item]] : []));
+  });
+  // An empty string selects the default.
+  const settings = Object.entries(toFlagValues(Object.fromEntries(entries))).filter(([, value]) => value !== '');
+  return { state: 'settings', settings: Object.fromEntries(settings) };
+}
+
+/** In a config file, etcd reads these flags only from its two TLS sections. */
+const tlsFlag = /^(?:peer-)?(?:cert-file|key-file|trusted-ca-file|client-cert-auth)$/;
+const tlsSectionPrefixes = new Map([
+  ['client-transport-security', ''],
+  ['peer-transport-security', 'peer-'],
+]);
+
+/** etcd converts the file to JSON with sorted keys. Go's JSON decoder then ignores case and skips nulls. */
+const listConfigEntries = (mapping: unknown): (readonly [string, unknown])[] =>
+  Object.entries(isRecord(mapping) ? mapping : {})
+    .filter(([, value]) => value !== null)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([key, value]) => [key.toLowerCase(), value]);
+
+/** etcd rejects these types. Ignoring them would select a default, which could belong to another etcd. */
+function checkConfigEntry(name: string, value: unknown): string | undefined {
+  const key = name.toLowerCase();
+  if (value === null) return undefined;
+  if (tlsSectionPrefixes.has(key) && !isRecord(value)) return `${key} must be a mapping`;
+  const isLocation = /^(?:(?:data|wal)-dir|(?:listen|advertise)-client-urls)$/.test(key);
+  return isLocation && typeof value !== 'string' ? `${key} must be a string` : undefined;
 }
 
 /** Maps `ETCD_LISTEN_CLIENT_URLS` to `listen-client-urls`. */

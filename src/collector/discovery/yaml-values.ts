@@ -1,25 +1,25 @@
-import { load } from 'js-yaml';
 import { isRecord } from '../../util/json.ts';
+import { YamlSyntaxError } from './go-yaml/cursor.ts';
+import { parseGoYaml, type YamlEntryCheck } from './go-yaml/parse.ts';
 import type { FileRead, HostFiles } from './host-files.ts';
 
 type YamlRead = { readonly state: 'value'; readonly value: unknown } | Exclude<FileRead, { state: 'text' }>;
 
-export function readHostYaml(host: HostFiles, path: string): YamlRead {
+export function readHostYaml(host: HostFiles, path: string, check?: YamlEntryCheck): YamlRead {
   const read = host.read(path);
   if (read.state !== 'text') return read;
   try {
-    // js-yaml throws on an empty document.
-    return { state: 'value', value: read.text.replace(/^\s*#.*$/gm, '').trim() === '' ? {} : load(read.text) };
-  } catch {
-    return { state: 'unusable', reason: 'is not valid YAML' };
+    return { state: 'value', value: parseGoYaml(read.text, check) };
+  } catch (error) {
+    if (!(error instanceof YamlSyntaxError)) throw error;
+    return { state: 'unusable', reason: `has an error on line ${error.line} (${error.message})` };
   }
 }
 
 /** Converts a scalar to a string, and a list to a comma-separated string. */
 export function toFlagValue(value: unknown): string | undefined {
-  if (typeof value === 'string') return value;
-  if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  return Array.isArray(value) ? value.flatMap((item) => toFlagValue(item) ?? []).join(',') : undefined;
+  if (Array.isArray(value)) return value.filter((item) => typeof item !== 'object').join(',');
+  return value === undefined || typeof value === 'object' ? undefined : String(value);
 }
 
 export function toYamlList(value: unknown): readonly unknown[] {

@@ -46,7 +46,7 @@ test.each(['datastore-endpoint', 'data-dir'])('an empty %s of K3s means the defa
 describe('a candidate that exists but cannot be used', () => {
   const config = 'var/lib/rancher/rke2/server/db/etcd/config';
   test.each([
-    ['no YAML', 'a: b: c\n\t- x', 'is not valid YAML'],
+    ['no YAML', 'a: b: c\n\t- x', 'has an error on line 1 (a value with ": " or a leading "- " needs quotes)'],
     ['too large', `a: ${'x'.repeat(1 << 20)}`, 'is larger than 1 MiB'],
   ])('is skipped with a reason: %s', async (_, text, reason) => {
     await lay('kubeadm');
