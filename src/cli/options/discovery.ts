@@ -12,6 +12,10 @@ export type DiscoveryResult = {
   /** The id of the distribution, for the commands in remedies. */
   readonly distribution?: DistributionId | undefined;
   readonly origin: string;
+  /** Set if an unusable etcd was skipped. */
+  readonly warning?: string | undefined;
+  /** Set if the skipped etcd is running, so that maintenance could target the wrong cluster. */
+  readonly maintenanceError?: string | undefined;
 };
 
 /** Runs if no endpoint is set, or if `etcdoc env` set it, which exports no distribution or metrics URLs. */
@@ -20,7 +24,9 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   const isExported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
   if ((endpoints !== undefined && !isExported) || discoverySrv !== undefined) return undefined;
   const hostRoot = resolveHostRoot(settings);
-  const { discover, explainFailedDiscovery } = await import('../../collector/discovery/discover.ts');
+  const { discover, explainFailedDiscovery, explainSkippedEtcd, formatFallbackWarning } = await import(
+    '../../collector/discovery/discover.ts'
+  );
   const search = (options: Parameters<typeof discover>[0] = {}) =>
     runBlockingReads(() => discover({ hostRoot, ...options }));
   if (isExported) {
@@ -30,14 +36,20 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   }
   const byDataDir = settings.dataDir && (await search({ dataDir: settings.dataDir.value }));
   // `--data-dir` can belong to an etcd that discovery cannot find.
-  const { chosen, candidates } = byDataDir?.chosen ? byDataDir : await search();
+  const discovery = byDataDir?.chosen ? byDataDir : await search();
+  const { chosen, candidates, skipped } = discovery;
+  const problems = skipped && {
+    warning: formatFallbackWarning(discovery),
+    maintenanceError: skipped.outcome.unreadEtcd === 'running' ? explainSkippedEtcd(skipped) : undefined,
+  };
   if (chosen === undefined)
     return {
+      ...problems,
       found: undefined,
       origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates)}`,
     };
   const { found, id: distribution, path } = chosen;
-  return { found, distribution, origin: `discovery: ${chosen.distribution}, ${path}` };
+  return { ...problems, found, distribution, origin: `discovery: ${chosen.distribution}, ${path}` };
 }
 
 /** Matches the etcd that `etcdoc env` exported. Clusters on one host can share a certificate, but not a port. */

@@ -24,14 +24,23 @@ type ConnectionSetup = {
   readonly config: Config | undefined;
 };
 
+type ConnectionOptions = {
+  readonly envPrefix?: string;
+  /** Set for actions and the drain check, which must not guess the cluster. */
+  readonly isMaintenance?: boolean;
+};
+
 /** Reads flags, variables and the config file, and prompts for a missing password. */
-export async function readConnection(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
-  const setup = await readConnectionPlan(flags, envPrefix);
+export async function readConnection(flags: ConnectionFlags, options?: ConnectionOptions): Promise<ConnectionSetup> {
+  const setup = await readConnectionPlan(flags, options);
   return { ...setup, plan: await ensurePassword(setup.plan) };
 }
 
 /** Like `readConnection`, but never prompts. A replay ignores the connection settings. */
-export async function readConnectionPlan(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
+export async function readConnectionPlan(
+  flags: ConnectionFlags,
+  { envPrefix, isMaintenance }: ConnectionOptions = {},
+): Promise<ConnectionSetup> {
   if (flags.at !== undefined && flags.replay === undefined)
     throw new UsageError('--at', 'it applies only to a replay', 'add --replay FILE');
   const config = await readConfigFile(flags.config, process.env);
@@ -45,27 +54,33 @@ export async function readConnectionPlan(flags: ConnectionFlags, envPrefix?: str
   const settings = readSettings(connectionKeys, values, process.env, config, envPrefix);
   warnAboutIgnoredVariables(settings);
   const discovered = await discoverIfNeeded(settings);
+  if (isMaintenance && discovered?.maintenanceError) throw new UsageError(discovered.maintenanceError);
   const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config));
   // `password: null` means no password, but the user could have meant the string "null".
   const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');
   if (pitfall) throw new UsageError(config?.locate('etcd.password'), pitfall);
+  if (discovered?.warning) warnOnce(discovered.warning);
   const plan = { ...planned, connection: { ...planned.connection, proxy: readShellProxy(process.env) } };
   const customFamilies = thresholds?.customMetrics && { families: listCustomFamilies(thresholds) };
   return { plan: { ...plan, ...customFamilies }, thresholds, config };
 }
 
-let hasWarned = false;
+const printedWarnings = new Set<string>();
 
 /** Warns only once, because the daemon reads its settings on every reload. */
+function warnOnce(warning: string): void {
+  if (!printedWarnings.has(warning)) printError(warning);
+  printedWarnings.add(warning);
+}
+
 function warnAboutIgnoredVariables(settings: RawConnection): void {
   const ignored = etcdctl2Variables.filter(
     ({ setting, variable }) => !settings[setting] && process.env[variable]?.trim(),
   );
-  if (ignored.length === 0 || hasWarned) return;
-  hasWarned = true;
+  if (ignored.length === 0) return;
   const oldNames = ignored.map(({ variable }) => variable).join(', ');
   const newNames = ignored.map(({ setting }) => listVariableNames(setting).at(-1)).join(', ');
-  printError(`${oldNames} is ignored, because only etcdctl 2 used it: set ${newNames}`);
+  warnOnce(`${oldNames} is ignored, because only etcdctl 2 used it: set ${newNames}`);
 }
 
 /** Prompts for a missing password. Must be called before the screen takes over the terminal. */

@@ -89,7 +89,7 @@ async function createContext(flags: CheckFlags): Promise<CheckContext> {
   const drainFlag = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
   if (drainFlag && (flags.canDrain === undefined || flags.replay !== undefined))
     throw new UsageError(drainFlag, 'it needs --can-drain on a live cluster', 'remove it');
-  const { plan, thresholds } = await readConnection(flags);
+  const { plan, thresholds } = await readConnection(flags, { isMaintenance: flags.canDrain !== undefined });
   const windowSeconds = flags.quick ? 0 : flags.window;
   const settings: MonitorOptions = {
     windowSeconds,

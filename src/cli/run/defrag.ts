@@ -24,7 +24,10 @@ export async function runDefragCommand(rawFlags: DefragCommandFlags): Promise<nu
   const settings = readDefragSettings(flags, process.env);
   validateFlags(flags, settings);
   const rule = parseRule(settings.defragRule);
-  const { plan } = await readConnection(addDefaultScheme(flags, settings), defragEnvPrefix);
+  const { plan } = await readConnection(addDefaultScheme(flags, settings), {
+    envPrefix: defragEnvPrefix,
+    isMaintenance: true,
+  });
   const resolved = await createConnector(plan)();
   const isSecureOnly = plan.srv !== undefined && !settings.insecureDiscovery;
   const connection = adjustConnection(isSecureOnly ? keepTlsEndpoints(resolved) : resolved, settings);

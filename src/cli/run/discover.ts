@@ -1,5 +1,10 @@
 import type { DiscoveryOutcome } from '../../collector/discovery/candidate.ts';
-import { type Discovery, discover, explainFailedDiscovery } from '../../collector/discovery/discover.ts';
+import {
+  type Discovery,
+  discover,
+  explainFailedDiscovery,
+  formatFallbackWarning,
+} from '../../collector/discovery/discover.ts';
 import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
 import { wrapParagraph } from '../../report/text-layout.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
@@ -26,7 +31,8 @@ const stateLabels: Readonly<Record<DiscoveryOutcome['state'], string>> = {
   unusable: 'unusable',
 };
 
-function formatText({ candidates, chosen }: Discovery): PrintableText {
+function formatText(discovery: Discovery): PrintableText {
+  const { candidates, chosen } = discovery;
   const width = Math.max(...candidates.map(({ distribution }) => distribution.length));
   const locations = candidates.flatMap(({ distribution, path, outcome }) => {
     const mark = path === chosen?.path && outcome.state === 'parsed' ? '*' : ' ';
@@ -39,9 +45,10 @@ function formatText({ candidates, chosen }: Discovery): PrintableText {
   const found =
     chosen === undefined ? [] : [`found: ${chosen.distribution}, from ${chosen.path}`, ...formatDetails(chosen)];
   const lines = [...locations, '', ...found].map((line) => `${clean(line)}\n`).join('');
-  return cleanLines(
-    chosen === undefined ? lines + wrapParagraph(explainFailedDiscovery(candidates), 'no etcd found: ') : lines,
-  );
+  if (chosen === undefined)
+    return cleanLines(lines + wrapParagraph(explainFailedDiscovery(candidates), 'no etcd found: '));
+  const warning = formatFallbackWarning(discovery);
+  return cleanLines(warning === undefined ? lines : `${lines}\n${wrapParagraph(warning, 'warning: ')}`);
 }
 
 function formatDetails({ found }: NonNullable<Discovery['chosen']>): string[] {
@@ -72,7 +79,8 @@ function explainOutcome(outcome: DiscoveryOutcome): string | undefined {
   return owner?.trusted === false ? `run by ${owner.name}: not preferred, and no password is sent to it` : undefined;
 }
 
-function formatJsonReport({ candidates, chosen }: Discovery, hostRoot: string): PrintableText {
+function formatJsonReport(discovery: Discovery, hostRoot: string): PrintableText {
+  const { candidates, chosen } = discovery;
   const report = {
     schema: 'etcdoc.discover/v1',
     hostRoot,
@@ -82,6 +90,7 @@ function formatJsonReport({ candidates, chosen }: Discovery, hostRoot: string): 
       notAfter: formatIsoTime(notAfter),
     })),
     advice: chosen === undefined ? explainFailedDiscovery(candidates) : null,
+    warning: (chosen && formatFallbackWarning(discovery)) ?? null,
     candidates: candidates.map(({ distribution, path, outcome }) => ({
       distribution,
       path,

@@ -99,7 +99,7 @@ async function connectAndRun(
   makePlan: (...args: [...Parameters<MakePlan>, clusterFlags: string]) => ReturnType<MakePlan>,
   overrides: Pick<Parameters<typeof runActionCommand>[1], 'options' | 'isStdoutData'> = {},
 ): Promise<number> {
-  const { plan } = await readConnection(flags);
+  const { plan } = await readConnection(flags, { isMaintenance: true });
   const connection = await createConnector(plan)();
   const { envFlags = '' } = plan.connection;
   return runActionCommand(flags, {

@@ -45,6 +45,10 @@ export type DiscoveryOutcome = (
 ) & {
   /** Set even if the server's certificates are unusable. */
   readonly server?: EtcdServer | undefined;
+  /** Set if an etcd is known to be configured or running, but its config is invalid, missing or unreadable. */
+  readonly unreadEtcd?: 'configured' | 'running' | undefined;
+  /** Set for a process of etcd.service whose environment is unreadable. The unit describes the same etcd. */
+  readonly isDescribedByUnit?: boolean | undefined;
 };
 
 /** A file or process that was probed for etcd's settings. */
@@ -83,4 +87,24 @@ export function toFailedOutcome(path: string, read: HostReadFailure): DiscoveryO
   if (read.state === 'absent') return absentOutcome;
   if (read.state === 'denied') return { state: 'denied', reason: `permission denied: ${path}` };
   return { state: 'unusable', reason: `${path} ${read.reason}` };
+}
+
+/** For a config file in a default location. A denial proves no etcd, because it can come from a parent directory. */
+export const toConfigFailure = (path: string, read: HostReadFailure): DiscoveryOutcome => ({
+  ...toFailedOutcome(path, read),
+  ...(read.state === 'unusable' && { unreadEtcd: 'configured' }),
+});
+
+/** For a config file that a flag, variable or unit names. */
+export const markConfigured = (outcome: DiscoveryOutcome): DiscoveryOutcome => ({
+  ...outcome,
+  unreadEtcd: 'configured',
+});
+
+/** Adds the failure to read a distribution's own config file, which could name another data directory or datastore. */
+export function withConfigFailure(location: ProbedLocation, failure: ProbedLocation | undefined): ProbedLocation[] {
+  if (failure === undefined) return [location];
+  if (location.outcome.state === 'absent') return [failure];
+  // An installation in the default location most likely belongs to this file, so it stays usable.
+  return [location, { ...failure, outcome: { ...failure.outcome, unreadEtcd: undefined } }];
 }

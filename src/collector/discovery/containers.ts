@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { getUrlPort, isLoopback } from '../../util/address.ts';
 import { getNested, getOwn } from '../../util/json.ts';
-import { type DiscoveryOutcome, toFailedOutcome } from './candidate.ts';
+import { type DiscoveryOutcome, toConfigFailure } from './candidate.ts';
 import type { EtcdSettings } from './evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from './host-files.ts';
 import { splitUrls } from './urls.ts';
@@ -139,7 +139,7 @@ export function evaluatePod(
   evaluate: (container: PodContainer) => DiscoveryOutcome,
 ): DiscoveryOutcome {
   const read = readHostYaml(host, path);
-  if (read.state !== 'value') return toFailedOutcome(path, read);
+  if (read.state !== 'value') return toConfigFailure(path, read);
   const container = parsePodContainers(read.value).find(({ args }) => args.some((arg) => pattern.test(arg)));
   return container === undefined ? { state: 'unusable', reason: `${path} ${noMatchReason}` } : evaluate(container);
 }

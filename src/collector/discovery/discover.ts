@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { type DistributionId, distributionProfiles } from '../../model/commands/distributions.ts';
 import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
-import type { Candidate, DiscoveredEtcd, DistributionProbe } from './candidate.ts';
+import type { Candidate, DiscoveredEtcd, DiscoveryOutcome, DistributionProbe } from './candidate.ts';
 import { k0s, microshift, talos } from './distributions/embedded.ts';
 import {
   canonicalK8s,
@@ -19,13 +19,16 @@ import { runningProcess } from './distributions/process.ts';
 import { k3s, rke2 } from './distributions/rancher.ts';
 import { apiserver, eksAnywhere, kind, kops, kubeadm, minikube } from './distributions/static-pods.ts';
 import { openHost } from './host-files.ts';
-import { isUntrusted } from './process-owner.ts';
 
 export type Discovery = {
   /** In probe order. Ends at the chosen distribution unless `all` is set. */
   readonly candidates: readonly Candidate[];
   readonly chosen?: ChosenCandidate | undefined;
+  /** The most relevant etcd that could have been chosen instead, had it been usable. */
+  readonly skipped?: FailedCandidate | undefined;
 };
+
+type FailedCandidate = Candidate & { readonly outcome: { readonly reason: string } };
 
 /** `id` is undefined if no distribution's commands apply to this etcd. */
 type ChosenCandidate = {
@@ -51,24 +54,73 @@ export function discover(options: DiscoverOptions = {}): Discovery {
   const isMatch = (found: DiscoveredEtcd) =>
     (dataDir === undefined || isSameDataDir(found.dataDir ?? '', dataDir)) && filter(found);
   const host = openHost(hostRoot);
-  const candidates: Candidate[] = [];
-  let chosen: Discovery['chosen'];
-  let untrusted: Discovery['chosen'];
+  const candidates: (Candidate & { readonly id: DistributionId })[] = [];
+  const isSelective = dataDir !== undefined || options.filter !== undefined;
+  let result: Omit<Discovery, 'candidates'> | undefined;
+  const listMatches = () =>
+    (isSelective ? candidates : dropFallbacks(candidates)).flatMap(({ id, distribution, path, outcome, isExternal }) =>
+      outcome.state === 'parsed' && isMatch(outcome.found)
+        ? [{ id: isExternal ? undefined : id, distribution, path, found: outcome.found }]
+        : [],
+    );
+  const choose = (chosen: ChosenCandidate | undefined) => ({ chosen, skipped: findSkipped(candidates, chosen) });
   for (const { id, probe } of distributionProbes) {
-    for (const { path, outcome, distribution = distributionProfiles[id].name, isExternal } of probe(host)) {
-      candidates.push({ distribution, path, outcome });
-      if (outcome.state !== 'parsed' || !isMatch(outcome.found)) continue;
-      const choice = { id: isExternal ? undefined : id, distribution, path, found: outcome.found };
-      if (isUntrusted(outcome)) untrusted ??= choice;
-      else chosen ??= choice;
-    }
-    if (chosen !== undefined && !all) break;
+    for (const { distribution = distributionProfiles[id].name, ...location } of probe(host))
+      candidates.push({ id, distribution, ...location });
+    const trusted = listMatches().find(({ found }) => found.owner?.trusted !== false);
+    result ??= trusted && choose(trusted);
+    if (result !== undefined && !all) break;
   }
-  return { candidates, chosen: chosen ?? untrusted };
+  return { candidates, ...(result ?? choose(listMatches()[0])) };
+}
+
+/**
+ * Drops the installations that rank below an etcd with an unreadable config, because they are probably idle. Processes
+ * and the API server's flags remain, because they show an etcd that is in use.
+ */
+export function dropFallbacks<Entry extends { readonly id: DistributionId; readonly outcome: DiscoveryOutcome }>(
+  entries: readonly Entry[],
+): readonly Entry[] {
+  const unread = entries.findIndex(({ outcome }) => outcome.unreadEtcd !== undefined);
+  return entries.filter(
+    ({ id }, index) => unread < 0 || index <= unread || id === runningProcess.id || id === apiserver.id,
+  );
+}
+
+function findSkipped(candidates: readonly Candidate[], chosen?: ChosenCandidate): FailedCandidate | undefined {
+  const dataDir = chosen?.found.dataDir;
+  const chosenIndex = candidates.findLastIndex(({ path }) => path === chosen?.path);
+  const failed = candidates.filter((candidate, index): candidate is FailedCandidate => {
+    const { state, server, isDescribedByUnit } = candidate.outcome;
+    if (state !== 'denied' && state !== 'unusable') return false;
+    if (chosen === undefined) return true;
+    if (server === undefined) return !(isDescribedByUnit && chosen.id === systemd.id);
+    return index < chosenIndex && !(dataDir && server.dataDir && isSameDataDir(dataDir, server.dataDir));
+  });
+  return (
+    failed.find(({ outcome }) => outcome.unreadEtcd === 'running') ??
+    failed.find(({ outcome }) => outcome.unreadEtcd === 'configured') ??
+    failed[0]
+  );
+}
+
+/** Says why an etcd cannot be used, and what to do. */
+export function explainSkippedEtcd({ distribution, path, outcome }: FailedCandidate): string {
+  const subject = outcome.unreadEtcd === 'running' ? 'a running etcd' : `${distribution} (${path})`;
+  const remedy = outcome.state === 'denied' ? 'run as root' : 'fix the configuration';
+  return `cannot use the settings of ${subject}: ${outcome.reason}: ${remedy}, or pass --endpoints`;
+}
+
+/** Returns a warning if the endpoint in use could belong to another etcd than the intended one. */
+export function formatFallbackWarning({ chosen, skipped }: Discovery): string | undefined {
+  const source = chosen === undefined ? 'the default endpoint' : `${chosen.distribution} (${chosen.path})`;
+  return skipped && `${explainSkippedEtcd(skipped)}; using ${source}, which could be another etcd`;
 }
 
 /** Returns advice for the user when no candidate matches. */
 export function explainFailedDiscovery(candidates: readonly Candidate[]): string {
+  const skipped = findSkipped(candidates);
+  if (skipped?.outcome.unreadEtcd !== undefined) return explainSkippedEtcd(skipped);
   const findFirst = (state: Candidate['outcome']['state']) => candidates.find(({ outcome }) => outcome.state === state);
   const denied = findFirst('denied');
   if (denied?.outcome.state === 'denied')

@@ -1,6 +1,13 @@
 import { getUrlPort } from '../../util/address.ts';
 import { isRecord } from '../../util/json.ts';
-import { type CertificateFile, type DiscoveredEtcd, type DiscoveryOutcome, toFailedOutcome } from './candidate.ts';
+import {
+  type CertificateFile,
+  type DiscoveredEtcd,
+  type DiscoveryOutcome,
+  markConfigured,
+  toConfigFailure,
+  toFailedOutcome,
+} from './candidate.ts';
 import { type ClientPair, listSiblingPairs, pickClientPair } from './client-pairs.ts';
 import { type EtcdServer, toEtcdServer } from './etcd-server.ts';
 import { existsOnHost, type HostFiles } from './host-files.ts';
@@ -123,6 +130,9 @@ export const toMissingOutcome = (label: string): DiscoveryOutcome => ({
   reason: `${label} is configured but does not exist`,
 });
 
+export const toMissingConfig = (path: string): DiscoveryOutcome =>
+  markConfigured(toMissingOutcome(`the config file ${path}`));
+
 function pickClientUrls(settings: EtcdSettings, sameNetwork: boolean): string[] {
   const listen = pickReachableUrls(settings['listen-client-urls'] ?? 'http://localhost:2379', sameNetwork);
   if (listen.length > 0) return listen;
@@ -153,12 +163,12 @@ export function resolveEtcdSettings(
 ): SettingsRead {
   const file = nonEmpty(flags['config-file'] ?? environment.ETCD_CONFIG_FILE);
   if (file !== undefined && !existsOnHost(host, toHostPath(file)))
-    return { state: 'none', outcome: toMissingOutcome(`the config file ${toHostPath(file)}`) };
+    return { state: 'none', outcome: toMissingConfig(toHostPath(file)) };
   const read: SettingsRead =
     file === undefined
       ? { state: 'settings', settings: { ...fromEnvironment(environment), ...flags } }
       : readEtcdConfigFile(host, toHostPath(file));
-  if (read.state === 'none') return read;
+  if (read.state === 'none') return { ...read, outcome: markConfigured(read.outcome) };
   const { name = 'default' } = read.settings;
   return { state: 'settings', settings: mapPaths({ 'data-dir': `${name}.etcd`, ...read.settings }, toHostPath) };
 }
@@ -166,7 +176,7 @@ export function resolveEtcdSettings(
 /** Reads an etcd config file, which is YAML keyed by flag name. */
 export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead {
   const read = readHostYaml(host, path, checkConfigEntry);
-  if (read.state !== 'value') return { state: 'none', outcome: toFailedOutcome(path, read) };
+  if (read.state !== 'value') return { state: 'none', outcome: toConfigFailure(path, read) };
   const entries = listConfigEntries(read.value).flatMap(([key, value]) => {
     const prefix = tlsSectionPrefixes.get(key);
     if (prefix === undefined) return tlsFlag.test(key) ? [] : [[key, value]];

@@ -3,7 +3,7 @@ import type { DistributionId } from '../../model/commands/distributions.ts';
 import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { getUrlPort } from '../../util/address.ts';
 import type { DiscoveryOutcome } from './candidate.ts';
-import { distributionProbes, isSameDataDir } from './discover.ts';
+import { distributionProbes, dropFallbacks, isSameDataDir } from './discover.ts';
 import { probeProcesses } from './distributions/process.ts';
 import { type EtcdServer, isAdvertised, matchListenAddress } from './etcd-server.ts';
 import { type HostFiles, openHost } from './host-files.ts';
@@ -58,7 +58,7 @@ function searchFiles(
   localAddresses: readonly TcpAddress[],
 ): LocalEtcdSearch {
   const host = openHost(hostRoot);
-  const discovered = listServers(host);
+  const discovered = listServers(host, dataDir !== undefined);
   const describe = (entry: ServerEntry) => mergeEntries(host, entry, discovered.servers);
   if (dataDir !== undefined) {
     const entry = discovered.servers.find(
@@ -79,6 +79,10 @@ function searchFiles(
   if (found.length === 1) return { found };
   if (localAddresses.length === 0)
     return { found, reason: `${endpointList} is not on this host: run etcdoc there, or pass --data-dir` };
+  if (discovered.unread !== undefined) {
+    const reason = `cannot determine which local etcd listens at ${endpointList}: ${discovered.unread}: pass --data-dir`;
+    return { found, reason, couldBeLocal: true };
+  }
   // Without any local etcd, there is no ambiguity to report.
   if (discovered.servers.length === 0 && discovered.denied === undefined) return { found };
   const others = dedupeServers(trusted).map(describe);
@@ -94,15 +98,18 @@ const maxProcesses = 1000;
 
 type ServerEntry = { readonly id: DistributionId; readonly server: EtcdServer; readonly isTrusted: boolean };
 
-/** Lists every etcd configured in a file or process, and the first permission error that could hide another. */
-function listServers(host: HostFiles) {
+/** Lists every etcd configured in a file or process, and the first errors that could hide another. */
+function listServers(host: HostFiles, hasDataDir: boolean) {
   const outcomes = distributionProbes.flatMap(({ id, probe }) =>
     (id === 'process' ? probeProcesses(host, maxProcesses) : probe(host)).map(({ outcome }) => ({ id, outcome })),
   );
   const listDenials = (outcome: DiscoveryOutcome) =>
     outcome.state === 'denied' && outcome.server === undefined ? [outcome.reason] : [];
   return {
-    servers: outcomes.flatMap(({ id, outcome }): ServerEntry[] =>
+    unread: outcomes.flatMap(({ outcome }) =>
+      outcome.state === 'unusable' && outcome.unreadEtcd ? outcome.reason : [],
+    )[0],
+    servers: (hasDataDir ? outcomes : dropFallbacks(outcomes)).flatMap(({ id, outcome }): ServerEntry[] =>
       outcome.server === undefined ? [] : [{ id, server: outcome.server, isTrusted: !isUntrusted(outcome) }],
     ),
     denied: outcomes.flatMap(({ outcome }) => listDenials(outcome))[0],

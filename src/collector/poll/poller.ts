@@ -100,7 +100,8 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
   sample = await context.content.add(sample, voters);
   sample = context.addPeerTls?.(sample) ?? sample;
   const unusedUrls = context.connection.hasExplicitMetricsUrls ? context.metricsUrls.describeUnused(polled) : [];
-  return { ...sample, ...lock, ...collectNotices(context, unusedUrls) };
+  const notices = collectNotices(context, [unusedUrls, context.connection.discoveryWarning ?? []].flat());
+  return { ...sample, ...lock, ...notices };
 }
 
 /** The deadlines and partial results of one sample. */

@@ -25,6 +25,8 @@ export type Connection = {
   readonly daemons?: PeerDaemons | undefined;
   /** The source of discovered endpoints, for errors: `discovery: RKE2, /var/lib/...`. */
   readonly origin?: string | undefined;
+  /** Set if discovery skipped an unusable etcd, so that the endpoints could belong to another one. */
+  readonly discoveryWarning?: string | undefined;
   /** The user whose process named the endpoints, when that user must not get a password: `mallory (uid 1000)`. */
   readonly untrustedUser?: string | undefined;
   /** Where the host's root is mounted, if not at `/`. */

@@ -1,7 +1,7 @@
-import { getOwn } from '../../util/json.ts';
 import { readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { shorten } from '../../text/shorten.ts';
+import { getOwn } from '../../util/json.ts';
 import { hourMs } from '../../util/time.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 
@@ -23,8 +23,8 @@ const searchedHours = 24 * 70;
 /** Returns undefined for other distributions, or if the config is unreadable. */
 export function readBackupSettings({ root, distribution }: EtcdLocation): BackupSettings | undefined {
   if (distribution !== 'k3s' && distribution !== 'rke2') return undefined;
-  const { settings, denied } = readRancherSettings(openHost(root), distribution);
-  if (denied !== undefined) return undefined;
+  const { settings, failure } = readRancherSettings(openHost(root), distribution);
+  if (failure !== undefined) return undefined;
   const get = (name: string) => (settings[name] ? shorten(settings[name]) : undefined);
   return {
     directory: get('etcd-snapshot-dir'),

@@ -48,11 +48,11 @@ describe('a candidate that exists but cannot be used', () => {
   test.each([
     ['no YAML', 'a: b: c\n\t- x', 'has an error on line 1 (a value with ": " or a leading "- " needs quotes)'],
     ['too large', `a: ${'x'.repeat(1 << 20)}`, 'is larger than 1 MiB'],
-  ])('is skipped with a reason: %s', async (_, text, reason) => {
+  ])('is reported, and no other installation is chosen: %s', async (_, text, reason) => {
     await lay('kubeadm');
     write(join(root, config), text);
-    expect(outcomeOf('RKE2')).toEqual({ state: 'unusable', reason: `/${config} ${reason}` });
-    expect(look().chosen?.distribution).toBe('kubeadm');
+    expect(outcomeOf('RKE2')).toMatchObject({ state: 'unusable', reason: `/${config} ${reason}` });
+    expect(look().chosen).toBeUndefined();
   });
 
   test.each(['', '# nothing', '[]', 'text', 'null', 'listen-client-urls: {a: b}', 'listen-client-urls: unix:///x'])(

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -109,9 +109,19 @@ test("finds etcd through Debian's settings file even when it runs as another use
     },
   ]);
   chmodSync(join(root, 'proc/70/environ'), 0);
+  writeFileSync(join(root, 'proc/70/cgroup'), '0::/system.slice/etcd.service\n');
   const { status, stdout } = runAsNobody(['discover', '-o', 'json', '--host-root', root]);
   expect(status).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({
     chosen: { path: '/etc/default/etcd', endpoints: ['http://127.0.0.1:2479'] },
+    warning: null,
   });
+});
+
+test("does not replace a running etcd whose config file is denied with Debian's", async () => {
+  const root = await laidOut('debian', [{ pid: 70, words: ['etcd', '--config-file=/etcd.yml'] }]);
+  writeFileSync(join(root, 'etcd.yml'), '', { mode: 0 });
+  const { status, stdout } = runAsNobody(['discover', '-o', 'json', '--host-root', root]);
+  expect(status).toBe(1);
+  expect(JSON.parse(stdout).advice).toContain('a running etcd: permission denied: /etcd.yml: run as root');
 });

@@ -37,7 +37,7 @@ function certificates(directory: string, save: (text: string) => Buffer | string
 describe('files referenced by a unit', () => {
   test('reports a missing config file', () => {
     unit('ExecStart=/usr/bin/etcd --config-file /etc/etcd/gone.yml');
-    expect(advice()).toContain(`${unitFile}, but the config file /etc/etcd/gone.yml is configured but does not exist`);
+    expect(advice()).toContain(`(${unitFile}): the config file /etc/etcd/gone.yml is configured but does not exist`);
   });
 
   test.each(['/etc/etcd/gone.env', '/etc/etcd/*.env', '/etc/etcd/%H.env'])(

@@ -4,11 +4,13 @@ import {
   type DistributionProbe,
   notEtcd,
   type ProbedLocation,
+  toConfigFailure,
   toFailedOutcome,
+  withConfigFailure,
 } from '../candidate.ts';
 import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { type EtcdSettings, evaluateSettings } from '../evaluate-settings.ts';
+import { type EtcdSettings, evaluateSettings, toMissingConfig } from '../evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { findTrustedEtcd } from '../process-owner.ts';
 import { readUnit } from '../systemd/read-unit.ts';
@@ -74,21 +76,29 @@ function probeK0s(host: HostFiles): ProbedLocation[] {
   const config = unitFlags.config ?? '/etc/k0s/k0s.yaml';
   const data = unitFlags['data-dir'] ?? '/var/lib/k0s';
   const read = readHostYaml(host, config);
-  const storage = read.state === 'value' ? getNested(read.value, 'spec', 'storage') : undefined;
+  if (read.state === 'value') return [probeK0sStorage(host, config, data, read.value)];
+  const location = probeK0sStorage(host, config, data, undefined);
+  if (read.state === 'absent' && unitFlags.config === undefined) return [location];
+  const outcome = read.state === 'absent' ? toMissingConfig(config) : toConfigFailure(config, read);
+  return withConfigFailure(location, { path: config, outcome });
+}
+
+function probeK0sStorage(host: HostFiles, config: string, data: string, document: unknown): ProbedLocation {
+  const storage = getNested(document, 'spec', 'storage');
   if (toFlagValue(getNested(storage, 'type')) === 'kine')
-    return [{ path: config, outcome: notEtcd('k0s uses kine instead of etcd') }];
+    return { path: config, outcome: notEtcd('k0s uses kine instead of etcd') };
   const external = getNested(storage, 'etcd', 'externalCluster');
   if (external !== undefined && external !== null) {
     const distribution = 'k0s with external etcd';
-    return [{ path: config, outcome: evaluateExternal(host, external), distribution, isExternal: true }];
+    return { path: config, outcome: evaluateExternal(host, external), distribution, isExternal: true };
   }
   const ca = `${data}/pki/etcd/ca.crt`;
-  if (host.read(ca).state === 'absent' && existsOnHost(host, `${data}/bin`) && read.state !== 'value')
-    return [{ path: ca, outcome: notEtcd('this k0s node does not run etcd: run etcdoc on a controller') }];
+  if (host.read(ca).state === 'absent' && existsOnHost(host, `${data}/bin`) && document === undefined)
+    return { path: ca, outcome: notEtcd('this k0s node does not run etcd: run etcdoc on a controller') };
   const [server, peer] = [`${data}/pki/etcd/server`, `${data}/pki/etcd/peer`];
   const files = { dataDir: `${data}/etcd`, ca, server, peer, client: `${data}/pki/apiserver-etcd-client` };
   const flags = toFlagValues(getNested(storage, 'etcd', 'extraArgs'));
-  return [probeEmbedded(host, files, { directory: `${data}/`, flags })];
+  return probeEmbedded(host, files, { directory: `${data}/`, flags });
 }
 
 function evaluateExternal(host: HostFiles, external: unknown): DiscoveryOutcome {

@@ -5,6 +5,7 @@ import {
   type DiscoveryOutcome,
   type DistributionProbe,
   dropAbsent,
+  markConfigured,
   notEtcd,
   probeFile,
   toFailedOutcome,
@@ -124,7 +125,7 @@ function evaluateUnit(host: HostFiles, unit: SystemdUnit, container: ContainerRu
   const missing = unit.missingFile ?? containerFiles.find((file) => !existsOnHost(host, file));
   // The file with the real address is missing, so the default address would be a guess.
   if (missing !== undefined && !read.settings['listen-client-urls'])
-    return toMissingOutcome(`the environment file ${missing}`);
+    return markConfigured(toMissingOutcome(`the environment file ${missing}`));
   return evaluateSettings(host, container?.publishPorts(read.settings) ?? read.settings);
 }
 

@@ -4,11 +4,12 @@ import {
   type DistributionProbe,
   notEtcd,
   type ProbedLocation,
-  toFailedOutcome,
+  toConfigFailure,
+  withConfigFailure,
 } from '../candidate.ts';
 import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { evaluateSettings, readEtcdConfigFile } from '../evaluate-settings.ts';
+import { evaluateSettings, readEtcdConfigFile, toMissingConfig } from '../evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { readUnit } from '../systemd/read-unit.ts';
 import { parseClientEndpoints } from '../urls.ts';
@@ -24,22 +25,22 @@ export type RancherProduct = 'rke2' | 'k3s';
 type Settings = Readonly<Record<string, string>>;
 
 function probeRancher(host: HostFiles, product: RancherProduct): ProbedLocation[] {
+  const { settings, config, failure } = readRancherSettings(host, product);
+  return withConfigFailure(probeDatastore(host, product, config, settings), failure);
+}
+
+function probeDatastore(host: HostFiles, product: RancherProduct, config: string, settings: Settings): ProbedLocation {
   const { name } = distributionProfiles[product];
-  const { settings, denied } = readRancherSettings(host, product);
   const dataDir = settings['data-dir'] || `/var/lib/rancher/${product}`;
   const external = settings['datastore-endpoint'];
   if (external) {
     const outcome = evaluateDatastore(host, external, settings, name);
     const distribution = `${name} with external etcd`;
-    return [{ path: `/etc/rancher/${product}/config.yaml`, outcome, distribution, isExternal: true }];
+    return { path: config, outcome, distribution, isExternal: true };
   }
   const path = `${dataDir}/server/db/etcd/config`;
-  const outcome = evaluateEmbedded(host, path, dataDir, name);
-  // An unreadable config file could name another data directory.
-  if (outcome.state === 'absent' && denied !== undefined)
-    return [{ path: denied, outcome: toFailedOutcome(denied, { state: 'denied' }) }];
-  if (hasOnlyCertificates(host, dataDir)) return [probeCertificates(host, dataDir)];
-  return [{ path, outcome }];
+  if (hasOnlyCertificates(host, dataDir)) return probeCertificates(host, dataDir);
+  return { path, outcome: evaluateEmbedded(host, path, dataDir, name) };
 }
 
 const getCertDir = (dataDir: string): string => `${dataDir}/server/tls/etcd`;
@@ -84,26 +85,24 @@ function evaluateDatastore(host: HostFiles, endpoint: string, settings: Settings
 
 /** Merges config.yaml, the sorted files of config.yaml.d, and the environment and flags of the systemd unit. */
 export function readRancherSettings(host: HostFiles, product: RancherProduct) {
-  const directory = `/etc/rancher/${product}`;
-  const dropIns = host.list(`${directory}/config.yaml.d`).filter((file) => /\.ya?ml$/.test(file));
-  const files = [`${directory}/config.yaml`, ...dropIns.toSorted().map((file) => `${directory}/config.yaml.d/${file}`)];
-  let settings: Record<string, string> = {};
-  let denied: string | undefined;
-  for (const file of files) {
-    const read = readHostYaml(host, file);
-    if (read.state === 'value') settings = { ...settings, ...toFlagValues(read.value) };
-    if (read.state === 'denied') denied ??= file;
-  }
   const unit = readUnit(host, product === 'rke2' ? 'rke2-server.service' : 'k3s.service');
-  const envDataDir = unit?.environment[`${product.toUpperCase()}_DATA_DIR`];
-  const { d: shortFlag, ...flags } = readFlags(unit?.args ?? []);
-  const dataDir = flags['data-dir'] ?? shortFlag ?? settings['data-dir'] ?? envDataDir;
-  return {
-    denied,
-    settings: {
-      ...settings,
-      ...flags,
-      ...(dataDir !== undefined && { 'data-dir': dataDir }),
-    } as Settings,
-  };
+  const getVariable = (name: string) => unit?.environment[`${product.toUpperCase()}_${name}`];
+  const args = unit?.args ?? [];
+  const flags = readFlags(args);
+  // A `-c` before `server` belongs to a shell.
+  const named = getVariable('CONFIG_FILE') || flags.config || readFlags(args.slice(args.indexOf('server'))).c;
+  // A URL is not fetched, and could hold a token.
+  const config = named?.startsWith('/') ? named : `/etc/rancher/${product}/config.yaml`;
+  const dropIns = host.list(`${config}.d`).filter((file) => /\.ya?ml$/.test(file));
+  const isMissing = config === named && dropIns.length === 0 && !existsOnHost(host, config);
+  let failure: ProbedLocation | undefined = isMissing ? { path: config, outcome: toMissingConfig(config) } : undefined;
+  let fromFiles: Settings = {};
+  for (const path of [config, ...dropIns.toSorted().map((file) => `${config}.d/${file}`)]) {
+    const read = readHostYaml(host, path);
+    if (read.state === 'value') fromFiles = { ...fromFiles, ...toFlagValues(read.value) };
+    else if (read.state !== 'absent') failure ??= { path, outcome: toConfigFailure(path, read) };
+  }
+  const dataDir = flags['data-dir'] ?? flags.d ?? fromFiles['data-dir'] ?? getVariable('DATA_DIR');
+  const settings: Settings = { ...fromFiles, ...flags, ...(dataDir !== undefined && { 'data-dir': dataDir }) };
+  return { settings, config, failure };
 }
