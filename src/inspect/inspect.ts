@@ -14,19 +14,21 @@ import { capitalize } from '../util/strings.ts';
 import { readDatabase } from './database/read-database.ts';
 import type { OnProgress } from './progress.ts';
 import { detectForeignFile, readSnapshot } from './snapshot/read-snapshot.ts';
+import type { UnpackOptions } from './snapshot/unpack-snapshot.ts';
 import { readWal } from './wal/read-wal.ts';
 
 export type InspectOptions = {
   /** The WAL directory, if it is outside the data directory. */
   readonly walDir?: string | undefined;
   readonly onProgress?: OnProgress | undefined;
+  readonly tap?: UnpackOptions['tap'];
 };
 
 /** Returns read errors as a result instead of throwing. Returns undefined for a directory without etcd files. */
 export async function inspectPath(path: string, options: InspectOptions = {}): Promise<Inspection | undefined> {
   const { onProgress } = options;
   try {
-    if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, onProgress);
+    if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, options);
     const directory = [join(path, 'member'), path].find(isMemberDirectory);
     if (directory !== undefined) return { path, kind: 'member', member: await inspectMember(directory, options) };
     const files = listWalFiles(path);
@@ -46,14 +48,14 @@ function isMemberDirectory(directory: string): boolean {
   }
 }
 
-async function inspectFile(path: string, onProgress: OnProgress | undefined): Promise<Inspection> {
+async function inspectFile(path: string, { onProgress, tap }: InspectOptions): Promise<Inspection> {
   const name = basename(path);
   if (isWalFile(name)) return { path, kind: 'log', log: await readWal(dirname(path), [name], onProgress) };
   if (raftSnapshotName.test(name)) {
     const text = 'This is a raft snapshot, which has no keys. Pass its data directory instead.';
     return { path, kind: 'unread', why: { broken: false, text } };
   }
-  const snapshot = await readSnapshot(path, { onProgress });
+  const snapshot = await readSnapshot(path, { onProgress, tap });
   if (snapshot.kind !== 'none') return { path, ...snapshot };
   const { state, text, steps } = snapshot.failure;
   const failure = { broken: state === 'damaged', text: `${capitalize(text)}.`, steps };

@@ -34,6 +34,8 @@ test.each([
   ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!core)|report\/(?!format-id)|collector|ui)/],
   ['a report', 'src/cli/run/check.ts', heavy],
   ['a report on files', 'src/cli/run/inspect.ts', heavy],
+  ['a report on a snapshot', 'src/cli/run/inspect.ts', /model\/checks\/checks|saved\/parse/],
+  ['a report on saved output', 'src/cli/run/inspect-saved.ts', heavy],
   ['a diagnostic', 'src/cli/run/diagnose.ts', /cborg|definitions\.json/],
   ['top', 'src/cli/run/top.ts', /\/period\//],
   ['a report on a recording', 'src/cli/run/report.ts', /node_modules\/(undici|react|ink)\//],

@@ -247,8 +247,8 @@ const asRaftIndex: SettingParser<number> = (from) => (text) => {
 export function createInspectCommand(): Command {
   const follow = new Option('-f, --follow', 'print WAL entries as they are written (names and sizes only)');
   const command = new Command('inspect')
-    .description('verify snapshots, databases and data directories offline')
-    .argument('<path...>', 'snapshots, databases, WALs or data directories')
+    .description('verify snapshots, data directories and saved output')
+    .argument('<path...>', 'snapshots, databases, WALs, data directories or saved output')
     .addOption(createOutputOption())
     .option('-v, --verbose', 'list all resources and writers, and report on each path')
     .option('--wal-dir <dir>', 'WAL directory, if etcd uses --wal-dir')
@@ -260,17 +260,19 @@ export function createInspectCommand(): Command {
       ['Read it from a pipe', 'gpg -d backup.db.gpg | etcdoc inspect -'],
       ['Check whether a member can start from its files', 'etcdoc inspect /var/lib/etcd'],
       ['Find the copy with the newest data', 'etcdoc inspect cp-1.db cp-2/etcd cp-3/etcd'],
+      ['Check the etcdctl output and metrics in a support bundle', 'etcdoc inspect bundle.tar.gz'],
     ],
     notes: [
       'A snapshot can be compressed, or inside a zip or tar archive. If such a snapshot is larger than 128 MiB, only its length and checksum are verified.',
+      "Saved output is a /metrics page, the output of etcdctl endpoint status, endpoint health, member list or alarm list, or a folder or archive of them. Its latencies and counts are totals since the member's start.",
       'The options from --key on filter the output of --follow. For past entries, use etcdoc entries.',
       'Nothing is written, no request is sent to etcd, and no value is printed. The numbers of a running database are approximate. For exact ones, inspect a snapshot (etcdoc snapshot FILE).',
     ],
     exitCodes: [
-      ['0', 'the files are intact'],
-      ['1', 'the files have a problem'],
+      ['0', 'the files are intact, or show no critical problem'],
+      ['1', 'the files are damaged, or show a critical problem'],
       ['2', 'invalid usage, or the files do not exist'],
-      ['3', "unknown: the files are unreadable, are not etcd's, or changed while they were read"],
+      ['3', "unknown: the files are unreadable, incomplete or not etcd's, or changed while they were read"],
     ],
   });
   return addEntryFilters(command).action(async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {

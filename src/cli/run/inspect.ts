@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { inspectPath } from '../../inspect/inspect.ts';
+import { createBundleScan, scanBundleDirectory, tapSavedOutput } from '../../inspect/saved/collect.ts';
 import { suggestNearbyPaths } from '../../inspect/suggest-paths.ts';
 import type { ColorChoice } from '../../model/core/option-values.ts';
 import { assessInspection } from '../../model/files/assess.ts';
@@ -14,10 +15,12 @@ import {
 } from '../../report/files/inspect-report.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { standardInput } from '../../system/input/open-file.ts';
-import { cleanLines, type PrintableText } from '../../text/clean.ts';
+import { cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
+import { quoteShellArg } from '../../util/strings.ts';
 import { print } from '../process/standard-output.ts';
 import { shouldUseColor } from './color.ts';
+import type { ScannedPath } from './inspect-saved.ts';
 import { openProgress } from './progress.ts';
 
 export type InspectFlags = {
@@ -31,23 +34,28 @@ export async function runInspectCommand(paths: readonly string[], flags: Inspect
   if (flags.walDir !== undefined && paths.length > 1)
     throw new UsageError('--wal-dir', 'it applies to a single data directory', 'pass one path');
   for (const path of [...paths, flags.walDir]) if (path !== undefined) checkExists(path);
-  const files = await inspectPaths(paths, flags.walDir);
+  const verbose = flags.verbose === true;
+  const inputs = await scanPaths(paths, flags.walDir);
+  const saved = inputs.some(({ scan }) => scan.texts.length > 0)
+    ? (await import('./inspect-saved.ts')).reportSavedOutput(inputs, verbose)
+    : undefined;
+  const files = (saved?.rest ?? inputs).map(assessPath);
   const comparison = files.length > 1 ? compareFiles(files) : undefined;
-  const levels = files.map(({ assessment }) => assessment.level);
+  const levels = [...files.map(({ assessment }) => assessment.level), ...(saved?.levels ?? [])];
   // Exit code 0 requires that every file could be assessed.
   const exitCode = levelsToExitCode(levels) || ([...levels, comparison?.level].includes('unknown') ? 3 : 0);
   if (flags.output === 'json') {
-    await print(formatInspectJson(files, comparison, Date.now(), exitCode));
+    await print(formatInspectJson(files, comparison, Date.now(), exitCode, saved?.json));
     return exitCode;
   }
-  const verbose = flags.verbose === true;
-  const show = (text: PrintableText) => print(shouldUseColor(flags.color) ? colorizeReport(text) : text);
-  if (comparison) await show(formatFileComparison(comparison));
-  if (comparison === undefined || verbose)
-    for (const { inspection, assessment } of files) {
-      if (comparison) await print(cleanLines('\n'));
-      await show(formatInspectReport(inspection, assessment, { verbose }));
-    }
+  const detailed = comparison === undefined || verbose ? files : [];
+  const sections = [
+    saved?.text,
+    comparison && formatFileComparison(comparison),
+    ...detailed.map(({ inspection, assessment }) => formatInspectReport(inspection, assessment, { verbose })),
+  ];
+  const report = cleanLines(sections.filter(Boolean).join('\n'));
+  await print(shouldUseColor(flags.color) ? colorizeReport(report) : report);
   return exitCode;
 }
 
@@ -64,24 +72,32 @@ function checkExists(path: string): void {
   }
 }
 
-async function inspectPaths(paths: readonly string[], walDir: string | undefined): Promise<InspectedFile[]> {
+async function scanPaths(paths: readonly string[], walDir: string | undefined): Promise<ScannedPath[]> {
   const { trackRead, clear } = openProgress();
-  const files: InspectedFile[] = [];
+  const inputs: ScannedPath[] = [];
   try {
     for (const path of paths) {
-      const inspection = await inspectPath(path, { walDir, onProgress: trackRead(path) });
-      if (inspection === undefined)
-        throw new UsageError(
-          path,
-          suggestNearbyPaths(path, 'etcdoc inspect', { several: true }) ??
-            'it contains no etcd files: pass a data directory, a WAL directory, a database or a snapshot',
-        );
-      if (walDir !== undefined && inspection.kind !== 'member')
+      const [scan, onProgress] = [createBundleScan(), trackRead(path)];
+      const inspection = await inspectPath(path, {
+        walDir,
+        onProgress,
+        tap: (files) => tapSavedOutput(files, path, scan),
+      });
+      if (inspection === undefined && walDir === undefined) await scanBundleDirectory(path, scan, onProgress);
+      if (walDir !== undefined && inspection !== undefined && inspection.kind !== 'member')
         throw new UsageError('--wal-dir', 'it applies to a data directory', `${path} is not one`);
-      files.push({ inspection, assessment: assessInspection(inspection) });
+      inputs.push({ path, inspection, scan });
     }
   } finally {
     clear();
   }
-  return files;
+  return inputs;
+}
+
+function assessPath({ path, inspection, scan }: ScannedPath): InspectedFile {
+  if (inspection !== undefined) return { inspection, assessment: assessInspection(inspection) };
+  const advice = scan.hasLogs
+    ? `it contains only etcd logs: etcdoc diagnose logs --log-file ${quoteShellArg(path)}`
+    : 'it contains no etcd files: pass a data directory, a WAL directory, a database, a snapshot or saved output';
+  throw new UsageError(path, suggestNearbyPaths(path, 'etcdoc inspect', { several: true }) ?? advice);
 }

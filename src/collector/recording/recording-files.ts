@@ -1,10 +1,13 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
-import { decodeTextStream, isText, splitLineBatches } from '../../system/input/text.ts';
+import { decodeText, decodeTextStream, isText, splitLineBatches } from '../../system/input/text.ts';
 import { tryParseJson } from '../../util/json.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { hasSavedOutput, savedOutputHeadLength } from '../etcd-files/saved-output.ts';
 import { headerLineSchema, type RecordingHeader } from './recording-format.ts';
 
 /** `missingBefore` counts the files that are missing between this one and the previous one. */
@@ -16,6 +19,7 @@ type PartLocation = {
   readonly index: number;
   readonly header?: RecordingHeader;
   readonly entry?: string | undefined;
+  readonly isSavedOutput?: boolean;
 };
 
 /**
@@ -26,9 +30,20 @@ export async function* openRecordingFiles(path: string): AsyncGenerator<Recordin
   if (path === standardInput && process.stdin.isTTY)
     throw new Error('standard input is a terminal: pass the recording file');
   const parts = (await isRegularFile(path)) ? await findParts(path) : undefined;
-  if (parts !== undefined) yield* openInOrder(path, parts);
-  else for await (const content of openContents(path)) yield { content, missingBefore: 0 };
+  if (parts !== undefined) return yield* openInOrder(path, parts);
+  for await (const content of openContents(path)) {
+    if (isSavedOutput(content)) throw createSavedOutputError(path);
+    yield { content, missingBefore: 0 };
+  }
 }
+
+const isSavedOutput = ({ head }: InputFile): boolean =>
+  isText(head) && hasSavedOutput(decodeText(head.subarray(0, savedOutputHeadLength)));
+
+const createSavedOutputError = (path: string): Error =>
+  new NotRecordingError(
+    `${path}: not an etcdoc recording, but a /metrics page or etcdctl output: read it with etcdoc inspect ${quoteShellArg(path)}`,
+  );
 
 async function* openInOrder(path: string, parts: readonly PartLocation[]): AsyncGenerator<RecordingFile, void> {
   // An archive is reopened only if its files are out of order.
@@ -80,6 +95,7 @@ function selectArchiveParts(path: string, entries: readonly PartLocation[]): rea
   const recorded = entries.filter(({ header }) => header !== undefined);
   if (entries.length === 1 && recorded.length === 0) return undefined;
   const [first, ...others] = Map.groupBy(recorded, ({ header, index }) => header?.run ?? `file ${index}`).values();
+  if (first === undefined && entries.some((entry) => entry.isSavedOutput)) throw createSavedOutputError(path);
   if (first === undefined)
     throw new NotRecordingError(`${path}: none of its ${entries.length} files is an etcdoc recording`);
   if (others.length === 0) return sortParts(first);
@@ -93,7 +109,12 @@ async function listEntries(path: string): Promise<readonly PartLocation[]> {
   const parts: PartLocation[] = [];
   for await (const content of openContents(path)) {
     const header = await readHeader(content);
-    parts.push({ path, index: parts.length, entry: content.entry, ...(header && { header }) });
+    parts.push({
+      path,
+      index: parts.length,
+      entry: content.entry,
+      ...(header ? { header } : { isSavedOutput: isSavedOutput(content) }),
+    });
   }
   return parts;
 }
@@ -171,8 +192,11 @@ export async function* readRecordedLines(
   }
 }
 
-const toRecordingReadError = (name: string, cause: unknown): Error =>
-  new Error(`cannot read the recording ${name}: ${describeFileError(cause)}`, { cause });
+function toRecordingReadError(name: string, cause: unknown): Error {
+  const hint =
+    getErrnoCode(cause) === 'EISDIR' ? `: for a support bundle, use etcdoc inspect ${quoteShellArg(name)}` : '';
+  return new Error(`cannot read the recording ${name}: ${describeFileError(cause)}${hint}`, { cause });
+}
 
 export const damagedLineAdvice = 'it was edited or damaged: use the unmodified recording, or delete this line';
 
@@ -181,7 +205,7 @@ function explainMissingHeader(line: string, head: Buffer): string {
   if (line.trim() === '{' && head.includes('etcdoc/recording/'))
     return 'its JSON spans several lines: compact it with jq -c . FILE > NEW';
   if (/^(?:etcd|go|process)_\w+[{ ]/.test(line))
-    return 'not an etcdoc recording, but a /metrics page: create a recording with etcdoc record FILE';
+    return 'not an etcdoc recording, but a /metrics page: read it with etcdoc inspect FILE';
   return 'not JSON, so not an etcdoc recording';
 }
 

@@ -27,6 +27,8 @@ export type UnpackOptions = {
   readonly onProgress?: OnProgress | undefined;
   /** Called before streaming a database that does not fit in memory. Throw to abort. */
   readonly onTooLarge?: ((bytes: number, unpackCommand: string) => void) | undefined;
+  /** Lets the caller see the files in the same pass. */
+  readonly tap?: ((files: AsyncIterable<InputFile>) => AsyncIterable<InputFile>) | undefined;
 };
 
 export type UnpackResult = {
@@ -73,7 +75,8 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   // Shared by all databases in an archive, because one is not yet freed when the next is read.
   const budget = { bytes: getMemoryBudget() };
   try {
-    for await (const file of openInputFiles(path, { signal, onRead })) {
+    const files = openInputFiles(path, { signal, onRead });
+    for await (const file of options.tap?.(files) ?? files) {
       const probe = await probeFile(file, path, budget, options);
       if (file.entry === undefined && 'state' in probe.snapshot) return { snapshot: probe.snapshot, packed: undefined };
       addCandidate(scan, { ...probe, file, index: scan.names.snapshots.length }, path);

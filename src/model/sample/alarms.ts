@@ -45,7 +45,7 @@ export function parseAlarms(text: string): readonly RaisedAlarm[] {
   return matches.flatMap(([, decimal = '0', name = '']) => toAlarm(BigInt(decimal).toString(16), name) ?? []);
 }
 
-function readMetricAlarms({ metrics }: MemberSample): readonly RaisedAlarm[] {
+export function readMetricAlarms({ metrics }: Pick<MemberSample, 'metrics'>): readonly RaisedAlarm[] {
   if (metrics === undefined) return [];
   return listSeries(metrics.set, 'etcd_debugging_server_alarms').flatMap(({ labels, value }) => {
     const { server_id: id = '', alarm_type: name = '' } = labels;

@@ -49,8 +49,8 @@ export const listAlarmsExceptNospace = ({ alarms }: { readonly alarms: readonly 
   alarms.filter(({ type }) => type !== 'NOSPACE').toSorted((a, b) => compareNames(a.type, b.type));
 
 /** The active alarms, sorted by member name. Includes alarms of removed members and alarms without a member. */
-export const deriveAlarms = (sample: ClusterSample): Alarm[] =>
-  listActiveAlarms(sample)
+export const deriveAlarms = (sample: ClusterSample, raised = listActiveAlarms(sample)): Alarm[] =>
+  raised
     .map((alarm) => {
       const { memberId } = alarm;
       const member = sample.members.find(({ id }) => id === memberId) ?? { id: memberId, name: '' };

@@ -69,8 +69,10 @@ export function formatInspectJson(
   comparison: FileComparison | undefined,
   at: number,
   exitCode: ExitCode,
+  savedOutput?: object,
 ): PrintableText {
-  const files = results.map((file) => ({ ...file.inspection, judgement: file.assessment }));
+  const files: object[] = results.map((file) => ({ ...file.inspection, judgement: file.assessment }));
+  if (savedOutput) files.push(savedOutput);
   return formatJson({ schema: 'etcdoc.inspect/v1', at: formatIsoTime(at), exitCode, comparison, files }, 2);
 }
 

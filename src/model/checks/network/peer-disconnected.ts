@@ -40,7 +40,7 @@ export const peerDisconnectedCheck: Check = {
   isInconclusive: lacksMetrics,
 };
 
-const peerRemedy =
+export const peerRemedy =
   'Check the peer port between the two members in both directions, then their peer certificates and logs.';
 
 /** Considers only listed peers, because a removed peer keeps its series until the member restarts. */

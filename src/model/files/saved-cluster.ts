@@ -1,0 +1,132 @@
+import type { Reading } from '../core/reading.ts';
+import { createHistory } from '../history/history.ts';
+import type { Moment } from '../history/moment.ts';
+import { evaluateQuery } from '../metrics/evaluate-query.ts';
+import { roundTripFamily } from '../metrics/evaluate-round-trip.ts';
+import type { MetricContext } from '../metrics/evaluation.ts';
+import { listSubqueries, type MetricQuery, rate, ratio } from '../metrics/query.ts';
+import { withLevel } from '../metrics/read-metric.ts';
+import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
+import type { LevelsLookup } from '../metrics/thresholds.ts';
+import type { RaisedAlarm } from '../sample/alarms.ts';
+import { listSeries } from '../sample/metric-set.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import { deriveAlarms } from '../view/alarms.ts';
+import { deriveFacts, type Facts } from '../view/facts.ts';
+import type { MemberView } from '../view/view.ts';
+
+/** What saved metrics pages and etcdctl output say about a cluster. */
+export type SavedCluster = {
+  readonly members: readonly SavedMember[];
+  /** Only JSON output has a cluster id. */
+  readonly clusterIds: readonly string[];
+  readonly hasMemberList: boolean;
+  /** Whether a member list lacks a member that other output has. */
+  readonly hasUnlistedMember: boolean;
+  readonly alarms: readonly RaisedAlarm[];
+  /** Whether any output would show all active alarms. */
+  readonly hasAlarmList: boolean;
+  readonly clientErrors: readonly string[];
+  /** Output that is missing or unreadable, and could hide a problem. */
+  readonly gaps: readonly string[];
+};
+
+export type SavedMember = {
+  readonly sample: MemberSample;
+  /** False if the output has no member id, so that the sample has a placeholder. */
+  readonly isIdentified: boolean;
+  readonly hasPage: boolean;
+  readonly files: readonly string[];
+  readonly statusOrigin: StatusOrigin | undefined;
+  /** An `etcdctl endpoint` command that failed for this member. */
+  readonly failure: { readonly command: 'status' | 'health'; readonly error: string } | undefined;
+};
+
+/** `run` identifies the command within its file, and `position` orders the rows. Only exact rows have a revision. */
+type StatusOrigin = {
+  readonly file: string;
+  readonly run: number;
+  readonly position: number;
+  readonly isExact: boolean;
+};
+
+/** Whether a query needs counters but no duration, so that one page answers it for the time since the start. */
+function isSinceStart(query: MetricQuery): boolean {
+  if (query.kind === 'ratio') return listSubqueries(query).every(({ kind }) => kind === 'rate');
+  return ['quantile', 'increase', 'roundTrip'].includes(query.kind) || listSubqueries(query).some(isSinceStart);
+}
+
+export const sinceStartMetrics = metricIds.filter((id) => isSinceStart(metricRegistry[id].query));
+
+/** Derives the facts of a single sample whose time is unknown. Rates and ages stay unknown. */
+export function deriveSavedFacts(saved: SavedCluster, getLevels: LevelsLookup): { facts: Facts; moment: Moment } {
+  const hasRevisions = saved.members.every(({ statusOrigin }) => statusOrigin?.isExact !== false);
+  const samples = saved.members.map(({ sample }) =>
+    hasRevisions || !sample.status ? sample : { ...sample, status: { ...sample.status, revision: 0n } },
+  );
+  // In a sample, a cluster id means that the members are exactly those of the member list.
+  const isListed = saved.hasMemberList && !hasMixedMembers(saved) && saved.members.every((one) => one.isIdentified);
+  const clusterId = isListed ? (saved.clusterIds[0] ?? 'unknown') : undefined;
+  const sample = { at: 0, mono: 0, intervalSeconds: 1, clusterId, members: samples, endpoints: [] };
+  const moment = createHistory().push(sample);
+  const facts = deriveFacts(moment, getLevels, 0);
+  const members = facts.members.map((member) => ({
+    ...member,
+    readings: {
+      ...member.readings,
+      ...readSavedMetrics(member, moment, getLevels),
+      ...(!isLagReliable(member.id, saved) && { raftIndexLag: noReading, revisionLag: noReading }),
+    },
+  }));
+  const quorum = isListed ? facts.quorum : { ...facts.quorum, voters: 0 };
+  return { moment, facts: { ...facts, members, quorum, alarms: deriveAlarms(sample, saved.alarms) } };
+}
+
+export const hasMixedMembers = ({ clusterIds, hasUnlistedMember }: SavedCluster): boolean =>
+  clusterIds.length > 1 || hasUnlistedMember;
+
+const noReading: Reading = { level: 'unknown', unknown: { reason: 'not-read' } };
+
+function readSavedMetrics({ sample }: MemberView, moment: Moment, getLevels: LevelsLookup) {
+  const set = sample.metrics?.set;
+  // After a restart, the whole value of a counter is its increase.
+  const span = set && { pairs: [{ from: set, to: set, restarted: true }], seconds: 1 };
+  const context: MetricContext = { moment, member: sample, pageSpan: () => span };
+  const readings: Partial<Record<MetricId, Reading>> = {};
+  for (const id of metricIds) {
+    const { query } = metricRegistry[id];
+    if (query.kind === 'since') readings[id] = noReading;
+    else if (query.kind === 'linearizable')
+      readings[id] = withLevel({ value: sample.linearizable?.seconds }, getLevels(id));
+    else if (query.kind === 'roundTrip') readings[id] = withLevel({ value: findWorstRtt(context) }, getLevels(id));
+    else if (isSinceStart(query)) readings[id] = withLevel(evaluateQuery(query, context), getLevels(id));
+  }
+  return readings;
+}
+
+/** The highest mean among the connected peers. A removed peer keeps its series. */
+function findWorstRtt(context: MetricContext): number | undefined {
+  const { metrics } = context.member;
+  const links = metrics ? listSeries(metrics.set, 'etcd_network_active_peers') : [];
+  const means = links.flatMap(({ labels: { Remote: To = '' }, value }) => {
+    const mean = ratio(rate(`${roundTripFamily}_sum`, { To }), rate(`${roundTripFamily}_count`, { To }));
+    return (value > 0 && evaluateQuery(mean, context).value) || [];
+  });
+  return means.toSorted((a, b) => b - a)[0];
+}
+
+/**
+ * A status that was read earlier only seems to lag. The members that are ahead must have been read before this one, or
+ * by the same command without a timeout in between.
+ */
+function isLagReliable(id: string, saved: SavedCluster): boolean {
+  const { sample, statusOrigin: own } = saved.members.find((member) => member.sample.id === id) ?? {};
+  const others = saved.members.filter((member) => member.sample !== sample && member.statusOrigin);
+  if (own === undefined || others.length === 0 || saved.clusterIds.length > 1) return false;
+  const hasTimeout = saved.members.some(({ failure }) => failure?.command === 'status');
+  return others.every(
+    ({ sample: { status }, statusOrigin: other }) =>
+      (status?.raftIndex ?? 0n) <= (sample?.status?.raftIndex ?? 0n) ||
+      (other?.file === own.file && (other.position < own.position || (other.run === own.run && !hasTimeout))),
+  );
+}

@@ -1,0 +1,124 @@
+import { joinLabels } from '../../util/format.ts';
+import { clusterSubject, sharedRemedies, toMemberSubject } from '../checks/check.ts';
+import { evaluateChecks } from '../checks/evaluate-checks.ts';
+import { peerRemedy } from '../checks/network/peer-disconnected.ts';
+import { createCommands } from '../commands/commands.ts';
+import { sortBySeverity } from '../core/severity.ts';
+import { isPresent, type Optional } from '../core/step.ts';
+import type { Moment } from '../history/moment.ts';
+import { metricRegistry } from '../metrics/registry.ts';
+import type { LevelsLookup } from '../metrics/thresholds.ts';
+import { hasResponded, lacksAddress, seesLeader } from '../sample/access.ts';
+import { listSeries } from '../sample/metric-set.ts';
+import type { Facts } from '../view/facts.ts';
+import type { Finding } from '../view/finding.ts';
+import { leaderChangeThreshold } from '../view/leadership.ts';
+import { hasIssue } from '../view/member-state.ts';
+import type { MemberView } from '../view/view.ts';
+import { hasMixedMembers, type SavedCluster, type SavedMember, sinceStartMetrics } from './saved-cluster.ts';
+
+/** These report on etcdoc's own connections. */
+const disabledChecks = { 'endpoint-down': false, 'address-unknown': false } as const;
+
+/** Runs the regular checks, and adds the member states that they report only after several samples. Worst first. */
+export function listSavedFindings(saved: SavedCluster, facts: Facts, moment: Moment, getLevels: LevelsLookup) {
+  const { etcdctl } = createCommands(undefined, undefined, facts);
+  const findSaved = (id: string) => saved.members.find(({ sample }) => sample.id === id);
+  const checked = evaluateChecks(facts, { moment, getLevels, etcdctl }, { checks: disabledChecks })
+    .findings.filter((finding) => !assumesPolling(finding, facts))
+    // Only a member list has real names.
+    .filter(({ check }) => check !== 'same-name' || facts.clusterId !== undefined)
+    .map((finding) => reword(finding, findSaved(finding.subject)));
+  const states = facts.members
+    .flatMap((member) => listStateFindings(member, findSaved(member.id), facts))
+    .filter(({ check }) => !checked.some((other) => other.check === check && other.subjectType === 'cluster'))
+    .filter(({ check }) => check !== 'revision-lag' || saved.clusterIds.length <= 1);
+  const all = [...(hasMixedMembers(saved) ? [reportMixedMembers(saved)] : []), ...checked, ...states];
+  // The first finding is the headline, and unused space does no harm by itself.
+  const rank = ({ check }: Finding) => Number(check === 'fragmentation');
+  return sortBySeverity(all.toSorted((a, b) => rank(a) - rank(b)));
+}
+
+/** The ids of the peers to which a member's page shows no connection. */
+export const listLostPeers = ({ sample: { metrics } }: MemberView): readonly string[] =>
+  (metrics ? listSeries(metrics.set, 'etcd_network_active_peers') : []).flatMap(({ labels, value }) =>
+    value === 0 ? (labels.Remote ?? []) : [],
+  );
+
+/** These findings would describe a member that the files do not cover as unreachable. */
+const assumesPolling = ({ check, severity }: Finding, { members }: Facts): boolean =>
+  (check === 'peer-disconnected' && severity === 'info') ||
+  (check === 'no-leader' && members.some(({ sample }) => lacksAddress(sample)));
+
+function reword(finding: Finding, member: SavedMember | undefined): Finding {
+  // The health check also fails on a reachable member that has no quorum.
+  if (finding.check === 'member-down' && member?.failure?.command === 'health')
+    return { ...finding, text: `endpoint health failed: ${member.failure.error}` };
+  const isTotal = sinceStartMetrics.some((id) => metricRegistry[id].check?.id === finding.check);
+  return isTotal ? { ...finding, text: `${finding.text} since its start` } : finding;
+}
+
+const source = 'saved output';
+
+function listStateFindings(member: MemberView, saved: SavedMember | undefined, { members, leader }: Facts): Finding[] {
+  const { sample, readings } = member;
+  const lost = members.filter((peer) => lacksAddress(peer.sample) && listLostPeers(member).includes(peer.id));
+  const elections = readings.leaderChanges.value ?? 0;
+  // The page and the status can be from different times.
+  const isLeaderless = hasIssue(member, 'no-leader') || seesLeader({ ...sample, status: undefined }) === false;
+  const findings: Optional<Pick<Finding, 'check' | 'severity' | 'text' | 'remedy'>>[] = [
+    isLeaderless && {
+      check: 'no-leader',
+      severity: member.role === 'learner' ? 'warning' : 'critical',
+      text: 'sees no leader',
+      remedy: "Check that most voters are running, then this member's peer network and peer certificate.",
+    },
+    !isLeaderless &&
+      hasIssue(member, 'old-term') &&
+      readings.raftIndexLag.value !== undefined && {
+        check: 'split-view',
+        severity: 'warning',
+        text: `is at term ${sample.status?.term} and does not follow the leader ${leader.name}`,
+        remedy: peerRemedy,
+      },
+    member.mayHaveDiverged && {
+      check: 'revision-lag',
+      severity: 'warning',
+      text: `revision ${sample.status?.revision} contradicts the other members, so its data possibly differs`,
+      remedy: sharedRemedies['alarm-corrupt'],
+    },
+    hasResponded(sample) &&
+      saved?.failure?.command === 'status' && {
+        check: 'member-down',
+        severity: 'warning',
+        text: `responds in other output, but endpoint status failed: ${saved.failure.error}`,
+        remedy: sharedRemedies['member-down'],
+      },
+    lost.length > 0 && {
+      check: 'peer-disconnected',
+      severity: 'warning',
+      text: `no connection to ${joinLabels(lost)}`,
+      remedy: peerRemedy,
+    },
+    // The threshold is for 15 minutes, and the uptime is unknown.
+    elections > leaderChangeThreshold.count && {
+      check: 'leader-changes',
+      severity: 'info',
+      text: `${elections} leader changes since its start`,
+      remedy: sharedRemedies['leader-changes'],
+    },
+  ];
+  return findings.filter(isPresent).map((finding) => ({ ...finding, ...toMemberSubject(member), source }));
+}
+
+const reportMixedMembers = ({ clusterIds }: SavedCluster): Finding => ({
+  ...clusterSubject,
+  check: 'cluster-mismatch',
+  severity: clusterIds.length > 1 ? 'critical' : 'warning',
+  text:
+    clusterIds.length > 1
+      ? `the output is from ${clusterIds.length} different clusters (${clusterIds.join(', ')})`
+      : 'a member list lacks members that other output has: the membership changed, or these are different clusters',
+  remedy: "Inspect each node's files separately. Members of one cluster must report the same member list.",
+  source,
+});

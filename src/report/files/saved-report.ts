@@ -1,0 +1,154 @@
+import { hasNoQuota } from '../../model/core/reading.ts';
+import { getSeverityMarker, isBreached, severityLabels } from '../../model/core/severity.ts';
+import { formatStep, isPresent, type Step } from '../../model/core/step.ts';
+import { type AssessedMember, describeSavedFinding, type SavedAssessment } from '../../model/files/assess-saved.ts';
+import { sinceStartMetrics } from '../../model/files/saved-cluster.ts';
+import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
+import { cleanLines, type PrintableText } from '../../text/clean.ts';
+import { formatValue } from '../../util/format.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { formatAlignedTable, wrapParagraph, wrapStep } from '../text-layout.ts';
+
+export type SavedReport = SavedAssessment & {
+  /** The arguments that had saved output, and the files in them that were used. */
+  readonly paths: readonly string[];
+  readonly files: readonly string[];
+  /** The arguments that have server logs, and those that have nothing of use. */
+  readonly logPaths: readonly string[];
+  readonly skippedPaths: readonly string[];
+};
+
+const gauges: readonly MetricId[] = ['dbSizeBytes', 'dbInUseRatio', 'quotaUsedRatio', 'raftIndexLag'];
+
+const totals: readonly (readonly [MetricId, string])[] = [
+  ['walFsyncP99', 'FSYNC P99'],
+  ['backendCommitP99', 'COMMIT P99'],
+  ['peerRttP99', 'MEAN RTT'],
+  ['leaderChanges', 'LEADER CHANGES'],
+];
+
+const totalsNote = "These figures are totals since each member's start, not current values.";
+
+export function formatSavedReport(report: SavedReport, isVerbose: boolean): PrintableText {
+  const { level, headline, findings, gaps, members, files, skippedPaths, clientErrors, notChecked } = report;
+  const max = isVerbose ? Infinity : 6;
+  const limit = (texts: readonly string[]) =>
+    texts.length > max ? [...texts.slice(0, max), `and ${texts.length - max} more (use -v)`] : texts;
+  // The headline is the first problem.
+  const reasons = findings
+    .slice(isBreached(level) ? 1 : 0)
+    .map((one) => wrapParagraph(describeSavedFinding(one), `${severityLabels[one.severity]}  `));
+  const sections = [
+    wrapParagraph(`${headline}.`, `${severityLabels[level]}  `),
+    reasons.join('') +
+      limit(gaps)
+        .map((gap) => wrapParagraph(gap, '?     '))
+        .join('') +
+      formatLabeled('do    ', listSteps(report)),
+    formatMembers(members),
+    formatTotals(members.filter(({ hasPage }) => hasPage)),
+    [
+      formatLabeled('saved output  ', limit(files.map((file) => describeFile(file, members)))),
+      formatLabeled('skipped       ', limit(skippedPaths)),
+      formatLabeled('etcdctl log   ', limit(clientErrors)),
+      formatLabeled('not checked   ', [notChecked.join(', ')]),
+    ].join(''),
+  ];
+  return cleanLines(sections.filter(Boolean).join('\n'));
+}
+
+/** An entry of `files` in `inspect -o json`. */
+export function toSavedJson(report: SavedReport) {
+  const { level, headline, findings, paths, files, logPaths, skippedPaths, gaps, notChecked, clientErrors } = report;
+  const notes = findings.map((finding) => {
+    const { check, severity, subjectName: subject, value = null, threshold = null, remedy } = finding;
+    return { check, severity, subject, value, threshold, text: describeSavedFinding(finding), steps: [remedy] };
+  });
+  const members = report.members.map(toMemberJson);
+  return {
+    path: paths[0],
+    kind: 'saved-output',
+    savedOutput: { files, members, gaps, notChecked, clientErrors, logPaths, skippedPaths },
+    judgement: { level, headline: `${headline}.`, notes, steps: listNextSteps(report) },
+  };
+}
+
+function toMemberJson({ id, isIdentified, label, role, state, version, readings, files, startedAt }: AssessedMember) {
+  const toValues = (ids: readonly MetricId[]) => Object.fromEntries(ids.map((id) => [id, readings[id].value ?? null]));
+  return {
+    id: isIdentified ? id : null,
+    name: label,
+    role,
+    state,
+    version: version ?? null,
+    startedAt: formatStart(startedAt),
+    values: toValues([...gauges, 'dbInUseBytes', 'quotaBytes']),
+    sinceStart: toValues(sinceStartMetrics),
+    files,
+  };
+}
+
+/** Returns null for a missing or invalid time. */
+const formatStart = (at = Number.NaN): string | null => new Date(at).toJSON();
+
+/** A page has no member name, so the reader needs to know which file a row comes from. */
+function describeFile(file: string, members: readonly AssessedMember[]): string {
+  const [only, ...others] = members.filter(({ files }) => files.includes(file));
+  return only && others.length === 0 && members.length > 1 ? `${file} (${only.label})` : file;
+}
+
+function listSteps(report: SavedReport): readonly Step[] {
+  const remedies = report.findings.filter(({ severity }) => severity !== 'info').map(({ remedy }) => remedy);
+  return [...new Map(remedies.map((step) => [formatStep(step), step])).values(), ...listNextSteps(report)];
+}
+
+const listNextSteps = ({ level, logPaths }: SavedReport): readonly Step[] =>
+  [
+    level === 'unknown' && {
+      where: "Ask for each member's whole /metrics page and the output of",
+      command: 'etcdctl member list; etcdctl endpoint status --cluster -w json',
+    },
+    ...logPaths.map((path) => ({
+      where: 'The etcd logs were not checked',
+      command: `etcdoc diagnose logs --log-file ${quoteShellArg(path)}`,
+    })),
+  ].filter(isPresent);
+
+const formatLabeled = (label: string, texts: readonly Step[]): string =>
+  texts.map((text, i) => wrapStep(text, i === 0 ? label : ' '.repeat(label.length))).join('');
+
+function formatMembers(members: readonly AssessedMember[]): string {
+  const headers = gauges.map((id) => metricRegistry[id].column?.header.toUpperCase() ?? id);
+  return formatTable(['ROLE', 'STATE', 'VERSION', ...headers], members, (member) => [
+    member.role === 'unknown' ? '-' : member.role,
+    member.state,
+    member.version?.slice(0, 16) ?? '-',
+    ...gauges.map((id) => formatCell(member, id)),
+  ]);
+}
+
+function formatTotals(members: readonly AssessedMember[]): string {
+  const table = formatTable(['STARTED', ...totals.map(([, header]) => header)], members, (member) => [
+    formatStart(member.startedAt)?.slice(0, 10) ?? '-',
+    ...totals.map(([id]) => formatCell(member, id)),
+  ]);
+  return table && wrapParagraph(totalsNote) + table;
+}
+
+/** Omits the columns for which no member has a value. */
+function formatTable(
+  headers: readonly string[],
+  members: readonly AssessedMember[],
+  toCells: (member: AssessedMember) => readonly string[],
+): string {
+  const rows = members.map((member) => [member.label, ...toCells(member)]);
+  const dropEmpty = (cells: readonly string[]) => cells.filter((_, i) => rows.some((row) => row[i] !== '-'));
+  const columns = dropEmpty(['MEMBER', ...headers]);
+  return columns.length < 2 ? '' : formatAlignedTable({ columns, rows: rows.map(dropEmpty) });
+}
+
+function formatCell({ readings }: AssessedMember, id: MetricId): string {
+  const { value, level } = readings[id];
+  if (value === undefined) return hasNoQuota(readings[id]) ? 'none' : '-';
+  return formatValue(value, metricRegistry[id].unit) + getSeverityMarker(level);
+}

@@ -1,0 +1,166 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { assessSavedOutput } from '../../src/inspect/saved/assess.ts';
+import { isLikelySavedOutput } from '../../src/inspect/saved/detect.ts';
+
+const readFixture = (path: string) => readFileSync(new URL(`../fixtures/${path}`, import.meta.url));
+const readPage = (name: string) => gunzipSync(readFixture(`metrics/${name}.txt.gz`)).toString();
+const slowPage = readFixture('saved-output/metrics-page.txt').toString();
+
+/** stdout and stderr of real etcdctl on three members, by `version/state/format/command`. */
+const outputs: Record<string, string> = JSON.parse(gunzipSync(readFixture('saved-output/etcdctl.json.gz')).toString());
+const get = (name: string) => outputs[name] ?? expect.fail(`no output ${name}`);
+const select = (prefix: string) =>
+  Object.fromEntries(Object.entries(outputs).filter(([name]) => name.startsWith(prefix)));
+
+function assess(files: Readonly<Record<string, string>>) {
+  const texts = Object.entries(files).map(([name, text]) => ({ name, text }));
+  const result = assessSavedOutput(texts.filter(({ name, text }) => isLikelySavedOutput(text, name)));
+  const problems = result?.findings.filter(({ severity }) => severity !== 'info');
+  return { ...result, checks: problems?.map(({ check }) => check), states: result?.members.map(({ state }) => state) };
+}
+
+const row = (id: string, { index = 10, term = 2, size = '20 kB', errors = '', host = id } = {}) =>
+  `https://${host}:2379, ${id}, 3.5.30, ${size}, ${id === 'a'}, false, ${term}, ${index}, ${index}, ${errors}\n`;
+const list = (...ids: string[]) =>
+  ids.map((id) => `${id}, started, ${id}, https://${id}:2380, https://${id}:2379, false\n`).join('');
+const json = (id: bigint, revision = 5, cluster = 7) =>
+  `[{"Endpoint":"m${id}:2379","Status":{"header":{"cluster_id":${cluster},"member_id":${id},"revision":${revision}},"version":"3.5.30","dbSize":9,"leader":1,"raftIndex":9,"raftTerm":2,"raftAppliedIndex":9}}]\n`;
+const unhealthy = (host: string, error: string) =>
+  `https://${host}:2379 is unhealthy: failed to commit proposal: ${error}\n`;
+
+describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
+  test.each(['table', 'simple', 'json'])('in %s format gives the state of the cluster', (format) => {
+    const read = (state: string) => select(`${version}/${state}/${format}`);
+    expect(assess(read('healthy'))).toMatchObject({ level: 'ok', states: ['up', 'up', 'up'] });
+    expect(assess(read('down'))).toMatchObject({
+      checks: ['member-down', 'quorum-margin'],
+      states: ['up', 'up', 'down'],
+      gaps: [],
+    });
+    expect(assess(read('no-quorum')).checks).toContain('no-leader');
+    expect(assess(read('nospace')).headline).toMatch(/^Alarm NOSPACE raised by m\d/);
+    const pasted = Object.values(read('down')).map((text) => `[root@m1 ~]# etcdctl\n\`\`\`\n${text}\`\`\`\n`);
+    expect(assess({ ticket: pasted.join('Then:\n').replace(/^/gm, '> ') })).toMatchObject({
+      headline: assess(read('down')).headline,
+      gaps: [],
+    });
+  });
+
+  test('shows NOSPACE in each output by itself', () => {
+    for (const [name, text] of Object.entries(select(`${version}/nospace`)))
+      if (!name.endsWith('memberlist') && !/^3\.4.*health/.test(name))
+        expect(assess({ text }).checks, name).toContain('alarm-nospace');
+  });
+
+  test.each(['hex', 'gateway', 'healthy/json/memberlist'])(
+    'has exact ids in %s, which alone proves nothing',
+    (name) => {
+      const members = get(`${version}/${name}`);
+      expect(assess({ members })).toMatchObject({ level: 'unknown', states: ['unknown', 'unknown', 'unknown'] });
+      for (const command of ['endpointstatus', 'endpointhealth'])
+        expect(assess({ members, other: get(`${version}/healthy/table/${command}`) }).states).toEqual([
+          'up',
+          'up',
+          'up',
+        ]);
+    },
+  );
+});
+
+test('indented JSON with rounded ids matches the member list', () => {
+  const status = JSON.stringify(JSON.parse(get('3.6/healthy/json/endpointstatus')), null, 2);
+  expect(assess({ status, list: get('3.6/hex') })).toMatchObject({ level: 'ok', states: ['up', 'up', 'up'] });
+});
+
+test.each<[string, Record<string, string>, string, string[]]>([
+  ['a follower alone', { a: row('b') }, 'ok', []],
+  ['members without output', { a: list('a', 'b', 'c') + row('a') }, 'unknown', []],
+  [
+    'a member without a leader',
+    { a: row('a') + row('b', { errors: 'etcdserver: no leader' }) },
+    'critical',
+    ['no-leader'],
+  ],
+  ['a member at an old term', { a: row('a') + row('b', { term: 1 }) }, 'warning', ['split-view']],
+  ['lag within one command', { a: row('b') + row('a', { index: 9000 }) }, 'critical', ['follower-lag']],
+  ['lag between files', { b: row('b'), a: row('a', { index: 9000 }) }, 'unknown', []],
+  ['a database near the default quota', { a: row('a', { size: '2.1 GB' }) }, 'unknown', []],
+  ['different revisions', { a: json(1n) + json(2n) + json(3n, 4) }, 'warning', ['revision-lag']],
+  ['two clusters', { a: json(1n), b: json(2n, 90_000, 8) }, 'critical', ['cluster-mismatch']],
+  ['different member lists', { a: list('a') + row('a'), b: list('b') }, 'warning', ['cluster-mismatch']],
+  [
+    'a member that never started',
+    { a: `${list('a')}b, unstarted, , https://b:2380, , true\n${row('a')}` },
+    'warning',
+    ['member-unstarted'],
+  ],
+  ['a rejected user', { a: unhealthy('a', 'etcdserver: user name is empty') }, 'unknown', []],
+  [
+    "a learner's health",
+    { a: row('a') + row('b') + unhealthy('b', 'etcdserver: rpc not supported for learner') },
+    'ok',
+    [],
+  ],
+  ['a failed alarm list', { a: row('a'), alarmlist: 'sh: etcdctl: not found\n' }, 'unknown', []],
+  ['an alarm that only the list has', { a: row('a'), b: 'alarm:CORRUPT \n' }, 'critical', ['alarm-corrupt']],
+  ['a truncated row', { a: row('a') + row('b').slice(0, -8) }, 'unknown', []],
+  ['truncated JSON', { a: json(1n) + json(2n).slice(0, -8) }, 'unknown', []],
+])('assesses %s', (_, files, level, checks) => expect(assess(files)).toMatchObject({ level, checks }));
+
+test("a loopback endpoint is a different member in each node's bundle", () => {
+  const host = '127.0.0.1';
+  const files = { 'a/s': row('a', { host }), 'b/s': row('b', { host }), 'b/h': unhealthy(host, 'timeout') };
+  expect(assess({ list: list('a', 'b', 'c'), ...files }).states).toEqual(['up', 'unhealthy', 'unknown']);
+});
+
+describe('a metrics page', () => {
+  test.each(['3.4.23', '3.5.30', '3.6.14', '3.7.1'])('of etcd %s is separated from the next one', (version) => {
+    const { members, gaps } = assess({ pages: readPage(`${version}-leader`) + readPage(`${version}-follower`) });
+    expect(members?.map(({ role }) => role).toSorted()).toEqual(['follower', 'leader']);
+    expect(members?.[0]?.readings.walFsyncP99.value).toBeGreaterThan(0);
+    expect(members?.[0]?.readings.slowApplyPerSecond.value).toBeUndefined();
+    expect(gaps).toEqual([]);
+  });
+
+  test('shows a lost peer that has no output', () =>
+    expect(assess({ list: get('3.6/gateway'), page: get('3.6/down/pages/m1.txt') }).checks).toEqual([
+      'peer-disconnected',
+    ]));
+
+  test.each([
+    '# HELP etcd_requests_total\netcd_requests_total{operation="get"} 5\n',
+    'etcd_mvcc_db_total_size_in_bytes 0\netcd_server_has_leader 0\n',
+    'expr: |\n  etcd_server_has_leader{job="etcd"} == 0\n',
+  ])('of another program is ignored: %j', (metrics) => expect(assess({ metrics }).level).toBeUndefined());
+
+  test('gives neither OK nor a wrong figure, wherever it is cut', () =>
+    fc.assert(
+      fc.property(fc.nat(slowPage.length), (length) => {
+        const { level, members } = assess({ page: slowPage.slice(0, length) });
+        expect([undefined, 'unknown', 'warning']).toContain(level);
+        expect(members?.[0]?.readings.walFsyncP99.value ?? 0.224).toBeCloseTo(0.224);
+      }),
+    ));
+});
+
+test('every 64-bit id is read exactly', () =>
+  fc.assert(
+    fc.property(fc.bigInt(1n, 2n ** 64n - 1n), (id) => {
+      expect(assess({ status: json(id) }).members?.[0]?.id).toBe(id.toString(16));
+    }),
+  ));
+
+test('damaged output never throws or hides an alarm in another file', () => {
+  const texts = fc.constantFrom(slowPage, ...Object.values(outputs));
+  fc.assert(
+    fc.property(texts, fc.nat(), fc.nat(20), fc.string(), (text, position, removed, inserted) => {
+      const at = position % (text.length + 1);
+      const damaged = text.slice(0, at) + inserted + text.slice(at + removed);
+      expect(assess({ damaged, alarms: 'memberID:1 alarm:NOSPACE' }).checks).toContain('alarm-nospace');
+    }),
+    { numRuns: 300 },
+  );
+});
