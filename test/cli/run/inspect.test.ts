@@ -183,7 +183,7 @@ describe('a bad file', () => {
     [['nowhere.db'], 'nowhere.db: no such file or directory: check the path'],
     [
       ['nothing'],
-      'nothing: it contains no etcd files: pass a data directory, a WAL directory, a database or a snapshot',
+      'nothing: it contains no etcd files: pass a data directory, a WAL directory, a database, a snapshot or saved output',
     ],
     [['--follow', 'nothing'], '--follow: there is no WAL in nothing: pass a data directory or a WAL directory'],
     [['--follow', 'copied.db'], '--follow: there is no WAL in copied.db: pass a data directory or a WAL directory'],
