@@ -7,7 +7,7 @@ import { toDisposable } from '../../system/disposable.ts';
 import { shorten } from '../../text/shorten.ts';
 import { sumBy } from '../../util/math.ts';
 import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups } from '../keyspace/find-groups.ts';
-import { measureGroup } from '../keyspace/measure-groups.ts';
+import { sampleGroup } from '../keyspace/sample-group.ts';
 
 type KeyspaceEstimate = Omit<KeyspaceSample, 'inUseBytes'>;
 type SizedGroup = KeyGroup & { readonly bytes: number };
@@ -39,7 +39,7 @@ export async function sampleKeyspace(unlimited: FetchKeys): Promise<KeyspaceEsti
   const measured: SizedGroup[] = [];
   for (const group of probed.sort(bySize).slice(0, maxGroups.measured)) {
     const points = group.bytes / group.count > 100_000 ? 4 : 16;
-    const size = await measureGroup(fetchKeys, group, [], points).catch(() => undefined);
+    const size = await sampleGroup(fetchKeys, group, [], points).catch(() => undefined);
     if (size === undefined) break;
     measured.push({ ...group, bytes: size.bytes });
   }

@@ -1,8 +1,8 @@
 import { formatBytes, formatCount, formatDuration, formatInteger } from '../../util/format.ts';
 import type { KeyspaceBaseline } from './baseline.ts';
-import type { GroupSize } from './measure-groups.ts';
+import type { GroupSample } from './sample-group.ts';
 
-type CountedGroup = { readonly resource: string; readonly count: number; readonly size?: GroupSize | undefined };
+type CountedGroup = { readonly resource: string; readonly count: number; readonly size?: GroupSample | undefined };
 
 export type GroupChange = {
   readonly resource: string;

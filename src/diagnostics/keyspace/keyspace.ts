@@ -17,10 +17,10 @@ import { callAnyMember } from '../member-calls.ts';
 import type { KeyspaceBaseline, ResourceWrites } from './baseline.ts';
 import { describeKeyChanges, diffKeyGroups, formatSignedChange, type GroupChange } from './changes.ts';
 import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups, registryKeyPrefix } from './find-groups.ts';
-import { type GroupSize, type LargeObject, measureGroup, type NamespaceCount } from './measure-groups.ts';
+import { type GroupSample, type LargeObject, sampleGroup, type NamespaceCount } from './sample-group.ts';
 
 type MeasuredGroup = KeyGroup & {
-  readonly size?: GroupSize | undefined;
+  readonly size?: GroupSample | undefined;
   readonly namespaces: readonly NamespaceCount[];
 };
 
@@ -62,7 +62,7 @@ async function* scanKeyspace(member: MemberView, context: DiagnosticContext): As
       rank < maxByNamespace && group.prefix !== undefined && group.count >= minKeysForBreakdown
         ? await countByNamespace(fetchKeys, group, names)
         : [];
-    const size = await measureGroup(fetchKeys, group, namespaces, rank < maxByNamespace ? points.many : points.few);
+    const size = await sampleGroup(fetchKeys, group, namespaces, rank < maxByNamespace ? points.many : points.few);
     measured.push({ ...group, namespaces, size });
     yield createProgress(measured.length, Math.min(maxMeasured, sorted.length), group.resource);
   }

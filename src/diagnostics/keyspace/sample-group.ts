@@ -9,7 +9,7 @@ export type NamespaceCount = { readonly namespace: string; readonly count: numbe
 export type LargeObject = { readonly key: string; readonly bytes: number };
 
 /** The size of a group's current keys and values. It is an estimate unless all objects were read. */
-export type GroupSize = {
+export type GroupSample = {
   readonly bytes: number;
   /** The 95% margin of error. It is too small if a few objects differ greatly and have distinct names. */
   readonly error: number;
@@ -40,12 +40,12 @@ const afterDigits = Buffer.from(':');
 const slash = '/'.charCodeAt(0);
 
 /** Estimates a group's size from about `points` sampling points across several namespaces. */
-export async function measureGroup(
+export async function sampleGroup(
   fetchKeys: FetchKeys,
   group: KeyGroup,
   namespaces: readonly NamespaceCount[],
   points: number,
-): Promise<GroupSize> {
+): Promise<GroupSample> {
   const ranges = pickRanges(group, namespaces);
   const jumps = Math.max(minPointsPerRange, Math.floor(points / ranges.length)) - 1;
   const samples: (RangeSample & SampledSizes)[] = [];
@@ -142,7 +142,7 @@ function toPrefix(end: Uint8Array): Uint8Array {
  * mean. Objects outside the sampled ranges use the mean of the representative ranges. Adjacent objects tend to be
  * similar, so each read counts as one observation.
  */
-export function estimateGroupSize(sampled: readonly RangeSample[], count: number): Pick<GroupSize, 'bytes' | 'error'> {
+export function estimateGroupSize(sampled: readonly RangeSample[], count: number): Pick<GroupSample, 'bytes' | 'error'> {
   const ranges = sampled.filter(({ batches }) => batches.length > 0);
   if (ranges.length === 0) return { bytes: 0, error: 0 };
   const { pooledVariance, freedom } = poolVariance(ranges);

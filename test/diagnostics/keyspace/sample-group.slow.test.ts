@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { toPrefixRange } from '../../../src/collector/transport/grpc/key-ranges.ts';
 import type { FetchKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
-import { measureGroup } from '../../../src/diagnostics/keyspace/measure-groups.ts';
+import { sampleGroup } from '../../../src/diagnostics/keyspace/sample-group.ts';
 
 const prefix = '/registry/pods/';
 type Stored = { readonly key: Buffer; readonly valueBytes: number };
@@ -73,7 +73,7 @@ test.each(cases)('with %s in %i namespaces the error margin meets its stated con
       return { namespace: `team-${at}`, count: some.length };
     });
     const group = { resource: 'pods', prefix, count: objects.length, ranges: [toPrefixRange(prefix)] };
-    const { bytes, error } = await measureGroup(memberWith(objects), group, counts, 24);
+    const { bytes, error } = await sampleGroup(memberWith(objects), group, counts, 24);
     const all = objects.reduce((sum, { key, valueBytes }) => sum + key.length + valueBytes, 0);
     if (Math.abs(bytes - all) <= error) within += 1;
   }
