@@ -22,6 +22,8 @@ const releases = Array.from({ length: newestRelease.minor - oldestMinor + 1 }, (
   loadRelease(newestRelease.minor - offset),
 );
 
+const formerNames = findFormerNames();
+
 const names = new Set(
   releases.flatMap(({ messages }) => [...messages].flatMap(([name, { isKind }]) => (isKind ? [name] : []))),
 );
@@ -49,23 +51,47 @@ function loadRelease(minor: number): Release {
   return { minor, messages: readGoMessages(new Map(directories)) };
 }
 
+/** Maps each message that was introduced as the new type of an existing field to the type that it replaced. */
+function findFormerNames(): ReadonlyMap<string, string> {
+  const pairs = releases.flatMap(({ messages }, index) => {
+    const older = releases[index + 1]?.messages;
+    return [...messages].flatMap(([message, { fields }]) =>
+      fields.flatMap(({ number, name, type }) => {
+        const former = older?.get(message)?.fields.find((field) => field.number === number && field.name === name);
+        return former && older?.has(former.type) && !older.has(type) ? [[type, former.type] as const] : [];
+      }),
+    );
+  });
+  return new Map(pairs);
+}
+
+/** Before a message existed, objects were stored with the one that it replaced. */
+function findMessage({ minor, messages }: Release, name: string): GoMessage | undefined {
+  const existsLater = releases.some((other) => other.minor > minor && other.messages.has(name));
+  return messages.get(name) ?? (existsLater ? messages.get(formerNames.get(name) ?? name) : undefined);
+}
+
 /** Returns the fields of a message across all releases. If a number or name was reused, the latest use wins. */
 function mergeFields(message: string): readonly GoField[] {
   const fields: GoField[] = [];
-  for (const field of releases.flatMap(({ messages }) => messages.get(message)?.fields ?? []))
+  for (const field of releases.flatMap((release) => findMessage(release, message)?.fields ?? []))
     if (!fields.some(({ number, name }) => number === field.number || (name && name === field.name)))
       fields.push(field);
   return fields.sort((a, b) => a.number - b.number);
 }
 
 function formatField(message: string, { number, name, type, shape, omits }: GoField): string {
-  const history = releases.flatMap(({ minor, messages }) => {
-    const found = messages.get(message);
+  const history = releases.flatMap((release) => {
+    const { minor } = release;
+    const found = findMessage(release, message);
     return found ? [{ minor, ...found, field: found.fields.find((candidate) => candidate.number === number) }] : [];
   });
   const isList = history[0]?.isList;
   if (name === undefined && !isList) throw new Error(`field ${number} of ${message} has no name: it needs a form`);
   const isRemoved = history[0]?.field === undefined;
+  // An object that was stored with the replaced message must not show this field as null.
+  const isLateAddition = shape === '*' && formerNames.has(message) && history.at(-1)?.field === undefined;
+  const isShown = omits === 'nothing' && name && !isLateAddition;
   const alwaysEncodedIn = history
     .filter(({ field }) => field?.shape === '' && field.type !== 'bytes')
     .map(({ minor }) => minor);
@@ -75,7 +101,7 @@ function formatField(message: string, { number, name, type, shape, omits }: GoFi
     number,
     isList ? '=' : name || '...',
     shape + (type.startsWith(packagePrefix) ? type.slice(packagePrefix.length - 1) : type),
-    ...(isRemoved || omits === 'zero' ? ['omitzero'] : omits === 'nothing' && name ? ['shown'] : []),
+    ...(isRemoved || omits === 'zero' ? ['omitzero'] : isShown ? ['shown'] : []),
     ...(isImpliedByShape ? [] : [formatMinorRange(alwaysEncodedIn)]),
   ].join(' ');
 }

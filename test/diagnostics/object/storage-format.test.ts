@@ -229,3 +229,24 @@ describe('round trips', () => {
     );
   });
 });
+
+test.each([
+  [
+    'v1',
+    'PersistentVolumeClaim',
+    encodeMessage([[3, encodeMessage([[1, 'gpu']])]]),
+    { resources: { claims: [{ name: 'gpu' }] } },
+  ],
+  [
+    'networking.k8s.io/v1',
+    'IngressClass',
+    encodeMessage([
+      [2, 'Config'],
+      [3, 'lb'],
+    ]),
+    { parameters: { kind: 'Config', name: 'lb' } },
+  ],
+])('decodes a %s %s that was stored before a field changed its type', (apiVersion, kind, field, spec) => {
+  const value = stored(apiVersion, kind, encodeMessage([[2, encodeMessage([[2, field]])]]));
+  expect(load(shown(value))).toEqual({ apiVersion, kind, spec });
+});
