@@ -46,7 +46,7 @@ test('a count is compared with an earlier one', async () => {
   await member.api.deleteRange('/registry/jobs/');
   const { result } = await keyspace('--compare', file('before.json'));
   expect(result.summary).toMatch(/^\+122 keys and .* since the earlier count; events grew most: \+120 keys, /);
-  expect(result.table.columns.slice(5, 7)).toEqual(['KEYS SINCE', 'BYTES SINCE']);
+  expect(result.table.columns.slice(5, 7)).toEqual(['KEY DELTA', 'SIZE DELTA']);
   expect(result.table.rows.map((row: string[]) => [row[0], row[1], row[5]])).toEqual([
     ['events', '120', '+120'],
     ['pods', '110', '+10'],

@@ -64,7 +64,7 @@ describe.each([
       expect(Math.abs(found.size.bytes - bytes), `${resource}: ${found.size.bytes} of ${bytes}`).toBeLessThanOrEqual(
         found.size.error,
       );
-      expect(found.size.error, resource).toBeLessThan(bytes / 3);
+      expect(Math.abs(found.size.bytes - bytes), resource).toBeLessThan(bytes / 3);
     }
   });
 });

@@ -1,33 +1,49 @@
 import { formatBytes, formatCount, formatDuration, formatInteger } from '../../util/format.ts';
-import type { KeyspaceBaseline } from './baseline.ts';
-import type { GroupSample } from './sample-group.ts';
+import { clamp } from '../../util/math.ts';
+import type { ComparedGroup, KeyspaceBaseline } from './baseline.ts';
 
-type CountedGroup = { readonly resource: string; readonly count: number; readonly size?: GroupSample | undefined };
+type CountedGroup = ComparedGroup & { readonly resource: string };
 
 export type GroupChange = {
   readonly resource: string;
   readonly keys: number;
-  /** Estimated from the change in keys if the measured difference is within the margin of error. */
   readonly bytes: number;
+  /** Whether both runs read every object. Otherwise `bytes` is an estimate. */
+  readonly isExact: boolean;
 };
+
+const absent: ComparedGroup = { count: 0, size: { bytes: 0, minBytes: 0, maxBytes: 0 } };
+const unbounded = { minBytes: 0, maxBytes: Number.POSITIVE_INFINITY };
 
 /** Includes resources that have disappeared. Sorted by growth, descending. */
 export function diffKeyGroups(groups: readonly CountedGroup[], baseline?: KeyspaceBaseline): readonly GroupChange[] {
   if (baseline?.kind !== 'counted') return [];
   const removed = [...baseline.resources.keys()].filter((name) => !groups.some(({ resource }) => resource === name));
-  const combined: readonly CountedGroup[] = [...groups, ...removed.map((resource) => ({ resource, count: 0 }))];
+  const combined: readonly CountedGroup[] = [...groups, ...removed.map((resource) => ({ resource, ...absent }))];
   return combined
-    .map(({ resource, count, size }) => {
-      const before = baseline.resources.get(resource) ?? { count: 0, bytes: 0, error: 0 };
-      const keys = count - before.count;
-      const bytesPerKey =
-        count > 0 && size ? size.bytes / count : before.count > 0 ? (before.bytes ?? 0) / before.count : 0;
-      const measured = (size?.bytes ?? 0) - (before.bytes ?? 0);
-      const isSignificant = Math.abs(measured) > Math.hypot(size?.error ?? 0, before.error ?? 0);
-      return { resource, keys, bytes: isSignificant ? measured : keys * bytesPerKey };
+    .map((now) => {
+      const before = baseline.resources.get(now.resource) ?? absent;
+      const [from, to] = [before.size ?? unbounded, now.size ?? unbounded];
+      const [min, max] = [to.minBytes - from.maxBytes, to.maxBytes - from.minBytes];
+      const bytes = clamp(estimateGrowth(before, now), min, max);
+      return { resource: now.resource, keys: now.count - before.count, bytes, isExact: min === max };
     })
     .toSorted((a, b) => b.bytes - a.bytes || b.keys - a.keys);
 }
+
+/**
+ * Compares a sample only with a sample, because against a full read, the objects that it missed would look like growth.
+ * Unless the samples differ by more than their noise, the estimate follows the number of keys.
+ */
+function estimateGrowth(before: ComparedGroup, now: ComparedGroup): number {
+  const [from, to] = [before.size?.sample, now.size?.sample];
+  if (from && to && Math.abs(to.bytes - from.bytes) > Math.hypot(from.error, to.error)) return to.bytes - from.bytes;
+  const sized = [now, before].find(({ count, size }) => count > 0 && size);
+  return sized?.size ? ((now.count - before.count) * sized.size.bytes) / sized.count : 0;
+}
+
+export const formatSizeChange = ({ bytes, isExact }: GroupChange): string =>
+  `${isExact ? '' : '~'}${formatSignedChange(bytes, formatBytes)}`;
 
 export const formatSignedChange = (value: number, format: (size: number) => string = formatInteger): string =>
   value === 0 ? '0' : `${value > 0 ? '+' : '-'}${format(Math.abs(value))}`;
@@ -45,10 +61,11 @@ export function describeKeyChanges(
   const size =
     before === undefined || after === undefined ? [] : [`${formatSignedChange(after - before, formatBytes)} on disk`];
   const [first] = changes;
+  const verb = changes.every(({ isExact }) => isExact) ? 'grew' : 'probably grew';
   const topGrowth =
     first === undefined || first.bytes <= 0
       ? ''
-      : `; ${first.resource} grew most: ${first.keys === 0 ? '' : `${formatSignedChange(first.keys)} keys, `}${formatSignedChange(first.bytes, formatBytes)}${formatGrowthRate(first, seconds)}`;
+      : `; ${first.resource} ${verb} most: ${first.keys === 0 ? '' : `${formatSignedChange(first.keys)} keys, `}${formatSizeChange(first)}${formatGrowthRate(first, seconds)}`;
   return `${[...keyChange, ...size].join(' and ') || 'the key count was unknown'} ${since}${topGrowth}`;
 }
 

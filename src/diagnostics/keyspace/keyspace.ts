@@ -3,7 +3,7 @@ import { toPrefixRange } from '../../collector/transport/grpc/key-ranges.ts';
 import { countActiveLeases } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
-import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio, orDash } from '../../util/format.ts';
+import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import {
@@ -13,35 +13,43 @@ import {
   type DiagnosticContext,
   type Progress,
 } from '../diagnostic.ts';
-import { callAnyMember } from '../member-calls.ts';
+import { callAnyMember, tryCall } from '../member-calls.ts';
 import type { KeyspaceBaseline, ResourceWrites } from './baseline.ts';
-import { describeKeyChanges, diffKeyGroups, formatSignedChange, type GroupChange } from './changes.ts';
+import {
+  describeKeyChanges,
+  diffKeyGroups,
+  formatSignedChange,
+  formatSizeChange,
+  type GroupChange,
+} from './changes.ts';
 import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups, registryKeyPrefix } from './find-groups.ts';
-import { type GroupSample, type LargeObject, sampleGroup, type NamespaceCount } from './sample-group.ts';
-
-type MeasuredGroup = KeyGroup & {
-  readonly size?: GroupSample | undefined;
-  readonly namespaces: readonly NamespaceCount[];
-};
+import {
+  type GroupSize,
+  isExactSize,
+  isProvenLargest,
+  type MeasuredGroup,
+  measureGroups,
+  type NamespacedGroup,
+  requestLimitBytes,
+} from './measure-groups.ts';
+import type { LargeObject } from './read-group.ts';
+import type { NamespaceCount } from './sample-group.ts';
 
 const maxRows = 20;
-/** Groups are ranked by key count. The top ones are measured, and the very top ones also counted by namespace. */
-const maxMeasured = 80;
+/** Only the groups with the most keys are counted by namespace. */
 const maxByNamespace = 12;
-/** Sampling points per group. The top `maxByNamespace` groups get `many`. */
-const points = { many: 24, few: 8 };
 const maxNamespaces = 500;
 const concurrency = 4;
 /** Groups with fewer objects are not counted by namespace. */
 const minKeysForBreakdown = 50;
 
-/** Key counts come from etcd's index. Sizes are estimated from a sample of each resource. */
+/** Key counts come from etcd's index. Sizes require the member to send the values. */
 export const keyspaceDiagnostic: Diagnostic = {
   id: 'keyspace',
   title: 'Largest resources',
   effect: 'read',
   needs: 'members',
-  help: 'Counts keys by resource and namespace on one member, preferably a follower, and samples up to 2000 objects for their size.',
+  help: 'Counts keys by resource and namespace on one member, preferably a follower, and reads up to about 100 MiB of values for their size.',
   run: (context) => callAnyMember(context, (member) => scanKeyspace(member, context)),
 };
 
@@ -56,18 +64,23 @@ async function* scanKeyspace(member: MemberView, context: DiagnosticContext): As
   }
   const sorted = mergeKeyGroups(groups).toSorted((a, b) => b.count - a.count);
   const names = await listNamespaces(fetchKeys);
-  const measured: MeasuredGroup[] = [];
-  for (const [rank, group] of sorted.slice(0, maxMeasured).entries()) {
+  const counted: NamespacedGroup[] = [];
+  for (const [rank, group] of sorted.entries()) {
     const namespaces =
       rank < maxByNamespace && group.prefix !== undefined && group.count >= minKeysForBreakdown
         ? await countByNamespace(fetchKeys, group, names)
         : [];
-    const size = await sampleGroup(fetchKeys, group, namespaces, rank < maxByNamespace ? points.many : points.few);
-    measured.push({ ...group, namespaces, size });
-    yield createProgress(measured.length, Math.min(maxMeasured, sorted.length), group.resource);
+    counted.push({ ...group, namespaces });
+    yield createProgress(0, 1, group.resource);
   }
-  const rest = sorted.slice(maxMeasured).map((group): MeasuredGroup => ({ ...group, namespaces: [] }));
-  return conclude([...measured, ...rest], member, context);
+  // The database can grow or be compacted during the run, so the larger of the sizes before and after applies.
+  const fetchInUseBytes = async () => {
+    const { value } = await tryCall(context, () => client(member.id).status(deadlineMs, signal));
+    signal.throwIfAborted();
+    return Math.max(member.readings.dbInUseBytes.value ?? 0, value?.status.dbInUseBytes ?? 0) || undefined;
+  };
+  const measured = yield* measureGroups(fetchKeys, counted, fetchInUseBytes);
+  return conclude(measured.groups, measured.inUseBytes, member, context);
 }
 
 async function listNamespaces(fetchKeys: FetchKeys): Promise<readonly string[]> {
@@ -88,28 +101,31 @@ async function countByNamespace(fetchKeys: FetchKeys, { prefix = '' }: KeyGroup,
   return counts.filter(({ count }) => count > 0).toSorted((a, b) => b.count - a.count);
 }
 
-function conclude(groups: readonly MeasuredGroup[], member: MemberView, context: DiagnosticContext): Conclusion {
+function conclude(
+  groups: readonly MeasuredGroup[],
+  inUse: number | undefined,
+  member: MemberView,
+  context: DiagnosticContext,
+): Conclusion {
   const { view } = context;
   const count = sumBy(groups, (group) => group.count);
   const bytes = sumBy(groups, ({ size }) => size?.bytes ?? 0);
   const byBytes = groups.toSorted((a, b) => (b.size?.bytes ?? 0) - (a.size?.bytes ?? 0));
-  const [first] = byBytes;
-  const inUse = member.readings.dbInUseBytes.value;
+  const isExact = groups.every(({ size }) => isExactSize(size));
   const databaseBytes = member.readings.dbSizeBytes.value;
-  const share = first?.size === undefined || bytes === 0 ? undefined : first.size.bytes / bytes;
   const comparedId = context.baseline?.clusterId;
   const isOtherCluster = comparedId !== undefined && view.clusterId !== undefined && comparedId !== view.clusterId;
   const baseline = isOtherCluster ? undefined : context.baseline;
   const changes = diffKeyGroups(groups, baseline);
-  const content =
-    first === undefined || share === undefined
-      ? 'the database holds no keys'
-      : `${formatInteger(count)} keys, about ${formatBytes(bytes)}; the largest resource is ${first.resource}: ${formatInteger(first.count)} keys, ${formatRatio(share)} of the bytes`;
+  const content = describeContent(byBytes, { count, bytes, isExact }, inUse);
   const summary = baseline
     ? `${describeKeyChanges(count, changes, baseline, { at: view.at, databaseBytes })}. Now ${content}`
     : content;
   const leases = countActiveLeases(view.members);
-  const largest = assessLargest(groups.flatMap(({ size }) => size?.largest ?? []));
+  const largest = assessLargest(
+    groups.flatMap(({ size }) => size?.largest ?? []),
+    isExact,
+  );
   return {
     verdict: largest.warning === undefined ? 'ok' : 'warning',
     summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
@@ -118,8 +134,12 @@ function conclude(groups: readonly MeasuredGroup[], member: MemberView, context:
       isOtherCluster && 'Not compared: the given file is from another cluster.',
       baseline?.kind === 'recorded' && describeRecording(baseline),
       ...largest.notes,
-      inUse !== undefined && inUse > 2 * bytes && explainOverhead(inUse, bytes, leases),
-      `Read from ${member.label}. Bytes are estimated from ${sumBy(groups, ({ size }) => size?.read ?? 0)} objects and are usually within the +- margin.`,
+      inUse !== undefined && inUse > 2 * bytes && explainOverhead(inUse, bytes, leases, isExact),
+      !isExact && explainEstimates(inUse),
+      `Read ${plural(
+        sumBy(groups, ({ size }) => size?.read ?? 0),
+        '# value',
+      )} from ${member.label} and kept only the sizes.`,
     ],
     data: {
       at: formatIsoTime(view.at),
@@ -130,10 +150,41 @@ function conclude(groups: readonly MeasuredGroup[], member: MemberView, context:
       leastLeases: leases ?? null,
       databaseBytes: databaseBytes ?? null,
       resources: groups.map(({ resource, count, size, namespaces }) => ({ resource, count, size, namespaces })),
+      largestResource: byBytes.find((group) => isProvenLargest(group, groups))?.resource ?? null,
       nearRequestLimit: largest.near,
       since: baseline === undefined ? null : { at: formatIsoTime(baseline.at), changes },
     },
   };
+}
+
+type Total = { readonly count: number; readonly bytes: number; readonly isExact: boolean };
+
+function describeContent(byBytes: readonly MeasuredGroup[], { count, bytes, isExact }: Total, inUse = bytes): string {
+  const [first] = byBytes;
+  if (first === undefined) return 'the database holds no keys';
+  const keys = plural(count, '# key');
+  if (first.size === undefined || bytes === 0) return `${keys} of unknown size`;
+  const about = isExact ? '' : 'about ';
+  const name = isProvenLargest(first, byBytes) ? first.resource : `probably ${first.resource}`;
+  const unmeasured = byBytes.filter(({ size }) => size === undefined).length;
+  const gap = unmeasured > 0 ? ` (${plural(unmeasured, '# resource')} not measured)` : '';
+  const share = `${about}${formatRatio(first.size.bytes / bytes)} of the bytes`;
+  return `${keys}, ${about}${formatBytes(Math.min(bytes, inUse))}${gap}; the largest resource is ${name}: ${plural(first.count, '# key')}, ${share}`;
+}
+
+function explainEstimates(inUseBytes: number | undefined): string {
+  const range =
+    inUseBytes === undefined
+      ? `The database size is unknown, so RANGE assumes that no unread object exceeds ${requestLimitText}.`
+      : 'RANGE goes from the bytes read to the most that the database has room for.';
+  return `Sizes with ~ are estimated from a sample, which can miss large objects. ${range} For exact sizes including older revisions, run etcdoc inspect on a snapshot.`;
+}
+
+function toSizeCells(size: GroupSize | undefined, count: number): readonly string[] {
+  if (size === undefined || count === 0) return ['-', '-', '-'];
+  const [total, average] = [formatBytes(size.bytes), formatBytes(size.bytes / count)];
+  if (isExactSize(size)) return [total, 'exact', average];
+  return [`~${total}`, `${formatBytes(size.minBytes)}-${formatBytes(size.maxBytes)}`, `~${average}`];
 }
 
 /** With a baseline, the largest change comes first. */
@@ -151,22 +202,28 @@ function toTable(groups: readonly MeasuredGroup[], changes: readonly GroupChange
   const toChangeCells = (resource: string): readonly string[] => {
     const change = changesByResource.get(resource);
     if (baseline?.kind === 'counted')
-      return change ? [formatSignedChange(change.keys), formatSignedChange(change.bytes, formatBytes)] : ['-', '-'];
+      return change ? [formatSignedChange(change.keys), formatSizeChange(change)] : ['-', '-'];
     const { puts, deletes } = written.get(resource) ?? { puts: 0, deletes: 0 };
     return baseline === undefined ? [] : [formatInteger(puts), formatInteger(deletes)];
   };
-  const headers = { counted: ['KEYS SINCE', 'BYTES SINCE'], recorded: ['PUTS', 'DELETES'] };
+  const headers = { counted: ['KEY DELTA', 'SIZE DELTA'], recorded: ['PUTS', 'DELETES'] };
   return {
-    columns: ['RESOURCE', 'KEYS', 'BYTES', '+-', 'EACH', ...(baseline ? headers[baseline.kind] : []), 'MOST IN'],
+    columns: [
+      'RESOURCE',
+      'KEYS',
+      'SIZE',
+      'RANGE',
+      'AVG SIZE',
+      ...(baseline ? headers[baseline.kind] : []),
+      'TOP NAMESPACES',
+    ],
     rows: combined
       .toSorted((a, b) => weighChange(b.resource) - weighChange(a.resource))
       .slice(0, maxRows)
       .map(({ resource, count, size, namespaces }) => [
         resource,
         formatInteger(count),
-        orDash(size?.bytes, formatBytes),
-        size === undefined ? '-' : size.error === 0 ? '0' : formatBytes(size.error),
-        size === undefined || count === 0 ? '-' : formatBytes(size.bytes / count),
+        ...toSizeCells(size, count),
         ...toChangeCells(resource),
         namespaces
           .slice(0, 2)
@@ -181,15 +238,13 @@ const describeRecording = ({ seconds, written }: Extract<KeyspaceBaseline, { kin
     ? 'The recording has no write statistics, because no WAL could be read at the time.'
     : `PUTS and DELETES cover the ${formatDuration(seconds)} of the recording.`;
 
-/** The default of --max-request-bytes. Members do not report their actual setting. */
-const requestLimitBytes = 1.5 * 1024 * 1024;
 /** Above Kubernetes' own 1 MiB cap on ConfigMaps and Secrets, which therefore never reach etcd's limit. */
 const nearLimitBytes = 0.8 * requestLimitBytes;
 
 const requestLimitText = '1.5 MiB';
 const maxListedObjects = 3;
 
-export function assessLargest(objects: readonly LargeObject[]) {
+export function assessLargest(objects: readonly LargeObject[], isExact = false) {
   const largest = objects.toSorted((a, b) => b.bytes - a.bytes);
   const [first] = largest;
   // An object above the default proves that the limit was raised, to an unknown value.
@@ -200,16 +255,17 @@ export function assessLargest(objects: readonly LargeObject[]) {
     near,
     warning: near[0] && `${formatObject(near[0])} is near the request size limit of ${requestLimitText}`,
     notes: [
-      first && `Largest sampled objects: ${listed.join(', ')}`,
+      first && `Largest ${isExact ? '' : 'sampled '}object per resource: ${listed.join(', ')}`,
       isRaised &&
         `That exceeds etcd's default request size limit of ${requestLimitText}. Check --max-request-bytes of each member.`,
       near.length > 0 &&
-        `Unless --max-request-bytes is raised, etcd rejects every change to an object that reaches ${requestLimitText} ("request is too large"). Split it, or store its data elsewhere. This is a sample: run etcdoc inspect on a snapshot to find the largest object.`,
+        `Unless --max-request-bytes is raised, etcd rejects every change to an object that reaches ${requestLimitText} ("request is too large"). Split it, or store its data elsewhere.`,
     ],
   };
 }
 
-const formatObject = ({ key, bytes }: LargeObject): string => `${key} ${formatBytes(bytes)}`;
+const formatObject = ({ key, bytes, isLowerBound }: LargeObject): string =>
+  `${key} ${isLowerBound ? 'over ' : ''}${formatBytes(bytes)}`;
 
 /** The database space per lease, including the unused part of its page. */
 const leaseBytes = 80;
@@ -217,9 +273,14 @@ const leaseBytes = 80;
 const minLeaseShare = 0.1;
 
 /** Explains the bytes in use that current objects do not account for. */
-function explainOverhead(inUseBytes: number, objectBytes: number, leases: number | undefined): string {
+function explainOverhead(
+  inUseBytes: number,
+  objectBytes: number,
+  leases: number | undefined,
+  isExact: boolean,
+): string {
   const inUse = `${formatBytes(inUseBytes)} of the database are in use`;
-  const older = 'older revisions that are not compacted yet';
+  const older = `${isExact ? '' : 'large objects that the sample missed, or '}older revisions that are not compacted yet`;
   const overhead = inUseBytes - objectBytes;
   const leaseTotal = Math.min(overhead, (leases ?? 0) * leaseBytes);
   if (leases === undefined || leaseTotal < minLeaseShare * overhead)

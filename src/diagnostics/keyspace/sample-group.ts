@@ -1,21 +1,15 @@
-import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import { getNextKey, getPrefixEnd, toPrefixRange, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
-import { shorten } from '../../text/shorten.ts';
 import { sum, sumBy } from '../../util/math.ts';
 import type { FetchKeys, KeyGroup } from './find-groups.ts';
 
 export type NamespaceCount = { readonly namespace: string; readonly count: number };
-export type LargeObject = { readonly key: string; readonly bytes: number };
 
-/** The size of a group's current keys and values. It is an estimate unless all objects were read. */
+/** An estimate of the size of a group's current keys and values. */
 export type GroupSample = {
   readonly bytes: number;
-  /** The 95% margin of error. It is too small if a few objects differ greatly and have distinct names. */
+  /** The 95% margin of the sampling noise. It is no bound, because it cannot account for outliers that were missed. */
   readonly error: number;
-  /** The number of sampled objects. */
-  readonly read: number;
-  readonly largest: LargeObject | undefined;
 };
 
 /** A range with `count` objects. `batches` has the sampled sizes, one array per read. */
@@ -26,7 +20,7 @@ export type RangeSample = {
   readonly isLarge: boolean;
 };
 
-type SampledSizes = Pick<RangeSample, 'count' | 'batches'> & { readonly largest: LargeObject | undefined };
+type SampledSizes = Pick<RangeSample, 'count' | 'batches'>;
 
 const maxRanges = 12;
 /** The member must send these values, so it is better to read few objects at many points. */
@@ -48,14 +42,12 @@ export async function sampleGroup(
 ): Promise<GroupSample> {
   const ranges = pickRanges(group, namespaces);
   const jumps = Math.max(minPointsPerRange, Math.floor(points / ranges.length)) - 1;
-  const samples: (RangeSample & SampledSizes)[] = [];
+  const samples: RangeSample[] = [];
   for (const [seed, range] of ranges.entries()) {
     const sizes = await readSizes(fetchKeys, range, { limit: objectsPerPoint, jumps, seed });
     samples.push({ ...sizes, isLarge: seed < maxRanges / 2 });
   }
-  const largest = samples.flatMap((sample) => sample.largest ?? []).toSorted((a, b) => b.bytes - a.bytes)[0];
-  const read = samples.flatMap(({ batches }) => batches.flat()).length;
-  return { ...estimateGroupSize(samples, group.count), read, largest };
+  return estimateGroupSize(samples, group.count);
 }
 
 /** Picks the largest namespaces and an even selection of the rest. Without namespaces, uses the group's ranges. */
@@ -77,24 +69,19 @@ async function readSizes(
   { limit, jumps, seed }: { readonly limit: number; readonly jumps: number; readonly seed: number },
 ): Promise<SampledSizes> {
   const batches: number[][] = [];
-  let largest: LargeObject | undefined;
   let next = key;
   const read = async (from: Uint8Array) => {
     const response = await fetchKeys({ key: from, end, limit, want: 'values' });
     const last = response.keys.at(-1);
     if (last !== undefined) next = getNextKey(last.key);
     if (response.keys.length > 0) batches.push(response.keys.map((entry) => entry.key.length + entry.valueBytes));
-    for (const entry of response.keys) {
-      const bytes = entry.key.length + entry.valueBytes;
-      if (bytes > (largest?.bytes ?? 0)) largest = { key: shorten(decodeUtf8(entry.key)), bytes };
-    }
     return response;
   };
 
   const { count, keys } = await read(key);
   const [first, last] = [keys[0]?.key, keys.at(-1)?.key];
   if (first === undefined || last === undefined || count <= keys.length || end === unboundedKey)
-    return { count, batches, largest };
+    return { count, batches };
   const shared = findCommonPrefix(first, last);
   const namespace = first.subarray(0, first.lastIndexOf(slash) + 1);
   const prefix = (await findDominantPrefix(fetchKeys, count, [shared, namespace])) ?? toPrefix(end);
@@ -102,7 +89,7 @@ async function readSizes(
   for (const point of spreadPoints(prefix, nonNumeric.count > count / 10 ? characters : digits, jumps, seed))
     if (Buffer.compare(point, next) > 0 && Buffer.compare(point, end) < 0) await read(point);
   // The first objects are often the oldest and differ in size, so they would skew a small sample.
-  return { count, batches: batches.length > 2 && batches.length < 6 ? batches.slice(1) : batches, largest };
+  return { count, batches: batches.length > 2 && batches.length < 6 ? batches.slice(1) : batches };
 }
 
 /** Returns the first prefix that most keys share, such as `web-` for `web-1` and `web-2`. */
@@ -142,7 +129,7 @@ function toPrefix(end: Uint8Array): Uint8Array {
  * mean. Objects outside the sampled ranges use the mean of the representative ranges. Adjacent objects tend to be
  * similar, so each read counts as one observation.
  */
-export function estimateGroupSize(sampled: readonly RangeSample[], count: number): Pick<GroupSample, 'bytes' | 'error'> {
+export function estimateGroupSize(sampled: readonly RangeSample[], count: number): GroupSample {
   const ranges = sampled.filter(({ batches }) => batches.length > 0);
   if (ranges.length === 0) return { bytes: 0, error: 0 };
   const { pooledVariance, freedom } = poolVariance(ranges);

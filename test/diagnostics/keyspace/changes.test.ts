@@ -2,7 +2,13 @@ import { expect, test } from 'vitest';
 import { parseKeyspaceBaseline } from '../../../src/diagnostics/keyspace/baseline.ts';
 import { describeKeyChanges, diffKeyGroups } from '../../../src/diagnostics/keyspace/changes.ts';
 
-const size = (bytes: number, error = 0) => ({ bytes, error, read: 20, largest: undefined });
+const size = (bytes: number, error = 0) => ({
+  bytes,
+  error,
+  minBytes: error === 0 ? bytes : 100,
+  maxBytes: error === 0 ? bytes : 1_000_000,
+  sample: { bytes, error },
+});
 const data = {
   at: '2026-12-22T08:00:00.000Z',
   keys: 160,
@@ -35,8 +41,24 @@ test('sorts by growth and also reports removals', () => {
 test('the summary reports the amount, period and rate of change', () => {
   const at = Date.parse('2026-12-22T10:00:00.000Z');
   expect(describeKeyChanges(165, diffKeyGroups(now, earlier), earlier, { at, databaseBytes: 1_500_000 })).toBe(
-    '+5 keys and +488K on disk in the 2h00m since the earlier count; events grew most: +20K (9.8K per hour)',
+    '+5 keys and +488K on disk in the 2h00m since the earlier count; events probably grew most: ~+20K (9.8K per hour)',
   );
+});
+
+const withOutliers = { ...size(90_000), sample: { bytes: 5000, error: 0 } };
+
+test.each([
+  ['two full reads', size(5000), withOutliers, 85_000, true],
+  ['a full read by an older release', { bytes: 5000, error: 0, read: 50 }, withOutliers, 85_000, true],
+  ["an older release's sample that missed outliers", { bytes: 5000, error: 0, read: 8 }, withOutliers, 0, false],
+  ['a full read, then a sample that misses outliers', withOutliers, size(5000, 10), 0, false],
+  ['two samples that differ', size(5000, 10), size(9000, 10), 4000, false],
+  ['no earlier size', undefined, size(5000), 0, false],
+  ['no current size', size(5000), undefined, 0, false],
+])('the size change with %s', (_, before, after, bytes, isExact) => {
+  const group = { resource: 'secrets', count: 50 };
+  const baseline = parseKeyspaceBaseline({ ...data, resources: [{ ...group, size: before }] });
+  expect(diffKeyGroups([{ ...group, size: after }], baseline)).toMatchObject([{ bytes, isExact }]);
 });
 
 test.each([

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
 import { toPrefixRange } from '../../../src/collector/transport/grpc/key-ranges.ts';
-import type { FetchKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
 import { sampleGroup } from '../../../src/diagnostics/keyspace/sample-group.ts';
+import { createFakeMember, type StoredObject } from './fake-member.ts';
 
 const prefix = '/registry/pods/';
-type Stored = { readonly key: Buffer; readonly valueBytes: number };
 
 /** The same numbers in each run. */
 function createRandom(seed: number) {
@@ -39,24 +38,6 @@ const kinds: Readonly<
     })).flatMap(({ name, bytes }) => Array.from({ length: 15 }, () => [`${name}-${word(5)}`, bytes] as const)),
 };
 
-/** A member that has these objects. */
-function memberWith(objects: readonly Stored[]): FetchKeys {
-  const sorted = objects.toSorted((a, b) => Buffer.compare(a.key, b.key));
-  const placeOf = (key: Uint8Array) => {
-    let [low, high] = [0, sorted.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (Buffer.compare(sorted[middle]?.key ?? Buffer.alloc(0), key) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
-  return async ({ key, end, limit }) => {
-    const [from, to] = [placeOf(key), placeOf(end)];
-    return { count: Math.max(0, to - from), keys: sorted.slice(from, Math.min(to, from + limit)) };
-  };
-}
-
 const cases = Object.keys(kinds).flatMap((kind) => [1, 4, 40].map((namespaces) => [kind, namespaces] as const));
 
 test.each(cases)('with %s in %i namespaces the error margin meets its stated confidence', async (kind, namespaces) => {
@@ -64,7 +45,7 @@ test.each(cases)('with %s in %i namespaces the error margin meets its stated con
   const trials = 150;
   let within = 0;
   for (let trial = 0; trial < trials; trial += 1) {
-    const objects: Stored[] = [];
+    const objects: StoredObject[] = [];
     const counts = Array.from({ length: namespaces }, (_, at) => {
       const factor = 0.5 + random.next();
       const some = kinds[kind]?.(Math.round((30 + random.next() * 100) * (namespaces > 4 ? 1 : 8)), random) ?? [];
@@ -73,7 +54,7 @@ test.each(cases)('with %s in %i namespaces the error margin meets its stated con
       return { namespace: `team-${at}`, count: some.length };
     });
     const group = { resource: 'pods', prefix, count: objects.length, ranges: [toPrefixRange(prefix)] };
-    const { bytes, error } = await sampleGroup(memberWith(objects), group, counts, 24);
+    const { bytes, error } = await sampleGroup(createFakeMember(objects).fetchKeys, group, counts, 24);
     const all = objects.reduce((sum, { key, valueBytes }) => sum + key.length + valueBytes, 0);
     if (Math.abs(bytes - all) <= error) within += 1;
   }

@@ -40,7 +40,7 @@ test('one command recovers a full database: the alarm clears and writes resume',
 
   const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
   expect(code, stdout).toBe(0);
-  expect(stdout).toMatch(/ done +\d+ keys, about .*; the largest resource is /);
+  expect(stdout).toMatch(/ done +\d+ keys, .*; the largest resource is /);
   expect(stdout).toMatch(/ done +the alarm NOSPACE is disarmed\n.* done +writes work: a test write took /);
   expect(stdout).toMatch(/ done +the data is not growing; no writes in \d+ s\n/);
   expect(await alarms()).toBe('');

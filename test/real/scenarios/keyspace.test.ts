@@ -66,11 +66,38 @@ describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))(
       );
       expect(off).toEqual([]);
     });
+
+    test('finds a few large Secrets among many small ones', async () => {
+      const cluster = await lab.cluster(options);
+      const { api } = cluster.members[0] ?? expect.fail('the cluster has a member');
+      const teams = numbered('team-', 4);
+      // The Helm releases share a prefix and sort directly behind small Secrets, so no sampling point reaches them.
+      const secrets = teams.flatMap((team) => [
+        ...numbered(`/registry/secrets/${team}/s-`, 20).map((key) => [key, 'x'.repeat(900)] as const),
+        ...numbered(`/registry/secrets/${team}/sh.helm.release.v1.app.v`, 10).map(
+          (key) => [key, 'x'.repeat(21_000)] as const,
+        ),
+      ]);
+      // Adjacent, and together too large for one response.
+      const bundles = numbered('/registry/secrets/team-2/ssl-bundle-', 6).map(
+        (key) => [key, 'x'.repeat(1_000_000)] as const,
+      );
+      await api.putAll(teams.map((team) => [`/registry/namespaces/${team}`, 'x']));
+      await api.putAll(numbered('/registry/configmaps/team-0/c-', 100).map((key) => [key, 'x'.repeat(8000)]));
+      await api.putAll(secrets);
+      for (const bundle of bundles) await api.putAll([bundle]);
+
+      const { largestResource, resources } = await keyspaceOf(cluster);
+      const bytes = [...secrets, ...bundles].flat().join('').length;
+      expect(resources.find(({ resource }) => resource === 'secrets')?.size).toMatchObject({ bytes, error: 0 });
+      expect(largestResource).toBe('secrets');
+    });
   },
 );
 
 type Keyspace = {
   readonly keys: number;
+  readonly largestResource: string | null;
   readonly resources: readonly {
     readonly resource: string;
     readonly count: number;

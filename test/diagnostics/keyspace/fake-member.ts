@@ -1,0 +1,38 @@
+import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
+import { grpcCodes } from '../../../src/collector/transport/grpc/grpc-call.ts';
+import type { FetchKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
+import { sumBy } from '../../../src/util/math.ts';
+
+export type StoredObject = { readonly key: Buffer; readonly valueBytes: number };
+
+export const sumSizes = (objects: readonly StoredObject[]) =>
+  sumBy(objects, ({ key, valueBytes }) => key.length + valueBytes);
+
+const maxResponseBytes = 4 * 2 ** 20;
+
+/** Serves bounded ranges of these objects, and records the cost of the requests for values. */
+export function createFakeMember(objects: readonly StoredObject[]) {
+  const sorted = objects.toSorted((a, b) => Buffer.compare(a.key, b.key));
+  const findIndex = (key: Uint8Array) => {
+    let [low, high] = [0, sorted.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (Buffer.compare(sorted[middle]?.key ?? Buffer.alloc(0), key) < 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  };
+  const cost = { bytes: 0, maxKeys: 0 };
+  const fetchKeys: FetchKeys = async ({ key, end, limit, want }) => {
+    const [from, to] = [findIndex(key), findIndex(end)];
+    const count = Math.max(0, to - from);
+    const keys = want === 'count' ? [] : sorted.slice(from, Math.min(to, from + (limit || count)));
+    if (want !== 'values') return { count, keys: keys.map((entry) => ({ ...entry, valueBytes: 0 })) };
+    cost.bytes += Math.min(sumSizes(keys), maxResponseBytes);
+    cost.maxKeys = Math.max(cost.maxKeys, keys.length);
+    if (sumSizes(keys) > maxResponseBytes)
+      throw new EtcdError('rpc', 'the response is larger than 4 MiB', { grpcCode: grpcCodes.resourceExhausted });
+    return { count, keys };
+  };
+  return { fetchKeys, cost };
+}
