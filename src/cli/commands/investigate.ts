@@ -158,7 +158,9 @@ export function createKeysCommand(): Command {
     .option('--file <path>', 'read a snapshot (also compressed), database or data directory instead of the cluster')
     .option('--deleted', 'include deleted keys whose versions are still in the file')
     .addOption(new Option('--buckets', 'list the buckets of the file').conflicts([...keyOptions, 'bucket']))
-    .addOption(new Option('--bucket <name>', 'list the names and sizes in one bucket').conflicts(keyOptions));
+    .addOption(
+      new Option('--bucket <name>', 'list one bucket, such as meta, members, lease or alarm').conflicts(keyOptions),
+    );
   addHelp(command, {
     examples: [
       ['List keys by prefix', 'etcdoc keys /registry/pods/'],
@@ -166,7 +168,7 @@ export function createKeysCommand(): Command {
       ['Find the largest values', 'etcdoc keys --sort size --limit 20'],
       ['Sort a snapshot by the size of all versions of each key', 'etcdoc keys --file backup.db --sort total'],
     ],
-    notes: ['No value is printed. A running cluster is read in small pages, all at one revision.'],
+    notes: ['The values of keys are never printed. A running cluster is read in small pages, all at one revision.'],
     exitCodes: [
       ['0', 'the list was printed, even if it is empty'],
       ['2', 'invalid usage, or the file does not exist'],

@@ -1,4 +1,5 @@
 import { escapeKey, expandKeyPrefixes, unescapeKey } from '../../collector/etcd-files/keys.ts';
+import { isDecodedBucket } from '../../inspect/keys/bucket-details.ts';
 import type { KeyListQuery } from '../../inspect/keys/key-table.ts';
 import { listBucketEntries, listBuckets, listKeysInFile } from '../../inspect/keys/list-keys.ts';
 import { openDatabase } from '../../inspect/keys/open-database.ts';
@@ -103,7 +104,7 @@ async function printBuckets(source: string, flags: KeysFlags): Promise<number> {
   }
   const format: ListFormat<BucketEntry> = isJson
     ? createJsonListFormat({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries')
-    : createTextListFormat(keyListColumns.bucket);
+    : createTextListFormat(isDecodedBucket(bucket) ? keyListColumns.decodedBucket : keyListColumns.bucket);
   const getNotes = (count: number) => (count > 0 ? [] : ['The bucket is empty.']);
   return await printList({ ...list, pages: listBucketEntries(database.bolt, bucket), getNotes }, format, flags);
 }

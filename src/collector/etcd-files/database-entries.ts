@@ -57,8 +57,10 @@ export function readAlarm(key: Uint8Array): string {
   } catch {
     // An entry in an unknown format still counts as an alarm.
   }
-  return knownAlarms[alarm - 1] ?? `alarm ${alarm}`;
+  return formatAlarmType(alarm);
 }
+
+export const formatAlarmType = (type: number): string => knownAlarms[type - 1] ?? `alarm ${type}`;
 
 /** Reads the version that all members have reached from an entry of the `cluster` bucket. */
 export const readClusterVersion = (key: Buffer, value: Buffer): string | undefined =>

@@ -13,20 +13,22 @@ import { bool, decodeMessage, uint64 } from '../../collector/transport/grpc/resp
 import type { DetailedEntry, DetailedWrite } from '../../model/files/wal.ts';
 import { shorten } from '../../text/shorten.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
+import { decodeRequestDetails, formatLeaseId } from './request-details.ts';
 
 /** Includes both branches of a transaction. The result holds no reference to the entry's bytes. */
 export function decodeWalEntry(entry: RaftEntry, resolveAuthor = findAuthor): DetailedEntry {
   const { index, term, type, data } = entry;
   const kind = classifyEntry(entry);
   const bytes = data.length;
-  if (type !== 0) return { index, term, kind, bytes, writes: [] };
+  if (type !== 0) return { index, term, kind, bytes, writes: [], details: decodeRequestDetails(entry) };
   try {
     const operations: KeyOperation[] = [];
     const user = forEachOperation(data, (operation) => operations.push(operation));
     const writes = operations.map((operation) => decodeOperation(operation, user, resolveAuthor));
-    return { index, term, kind, bytes, writes, user: user && shorten(user), lease: readLeaseId(kind, data) };
+    const details = writes.length === 0 ? decodeRequestDetails(entry) : undefined;
+    return { index, term, kind, bytes, writes, user: user && shorten(user), lease: readLeaseId(kind, data), details };
   } catch {
-    return { index, term, kind, bytes, writes: [] };
+    return { index, term, kind, bytes, writes: [], details: decodeRequestDetails(entry) };
   }
 }
 
@@ -64,6 +66,3 @@ function readLeaseId(kind: string, data: Uint8Array): string | undefined {
   const request = fields && readBytesField(data, fields[0]);
   return request && formatLeaseId(decodeMessage({ id: uint64(fields[1]) }, request).id);
 }
-
-/** Matches the output of etcdctl. */
-const formatLeaseId = (id: bigint): string | undefined => (id === 0n ? undefined : id.toString(16).padStart(16, '0'));

@@ -8,6 +8,7 @@ import { toDisposable } from '../../system/disposable.ts';
 import { findFileLock } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
 import { readWalFiles, type WalVisitor } from '../wal/read-wal.ts';
+import { readMemberNames } from '../wal/wal-cluster.ts';
 import { decodeWalEntry } from './decode-entry.ts';
 import { applyEntryFilter, canBeInTimeRange, type EntryFilter, hasKeyFilter } from './entry-filter.ts';
 import { createLeaseTracker } from './lease-tracker.ts';
@@ -27,7 +28,9 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: 
   const { directory } = wal;
   const leases = hasKeyFilter(filter) || filter.kinds?.includes('delete') ? createLeaseTracker(filter) : undefined;
   const clock = createEntryClock(readWalMtime(wal));
-  const matchEntry = (entry: DetailedEntry) => applyEntryFilter(leases?.addDeletes(entry) ?? entry, filter);
+  const addMemberName = createMemberNamer(readMemberNames(directory));
+  const matchEntry = (entry: DetailedEntry) =>
+    applyEntryFilter(addMemberName(leases?.addDeletes(entry) ?? entry), filter);
   const findAuthor = createAuthorFinder();
   const untimed: DetailedEntry[] = [];
   const matches: DetailedEntry[] = [];
@@ -110,6 +113,17 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: 
       ...clock.getCoverage(),
       ...leases?.getCoverage(),
     }),
+  };
+}
+
+/** Most requests have only a member's ID. The name of a removed member is known only from earlier entries. */
+function createMemberNamer(known: ReadonlyMap<string, string>): (entry: DetailedEntry) => DetailedEntry {
+  const names = new Map(known);
+  return (entry) => {
+    const { details } = entry;
+    if (details?.memberId === undefined) return entry;
+    if (details.name !== undefined) names.set(details.memberId, details.name);
+    return { ...entry, details: { ...details, name: names.get(details.memberId) } };
   };
 }
 

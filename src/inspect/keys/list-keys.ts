@@ -8,6 +8,7 @@ import { UsageError } from '../../text/errors.ts';
 import { suggestValue } from '../../util/strings.ts';
 import { createKeyHashTable } from '../database/key-hash-table.ts';
 import type { OnProgress } from '../progress.ts';
+import { decodeBucketEntry } from './bucket-details.ts';
 import { createKeyTable, type KeyListQuery, type KeyTable } from './key-table.ts';
 import { openDatabase } from './open-database.ts';
 
@@ -98,13 +99,18 @@ export async function listBuckets(bolt: BoltFile): Promise<readonly BucketSummar
   return buckets;
 }
 
-/** Yields a bucket's entries in pages. Reports only the sizes of values, because some contain password hashes. */
+/** Yields a bucket's entries in pages. Never includes raw values, because some contain password hashes. */
 export function* listBucketEntries(bolt: BoltFile, bucket: string): Generator<readonly BucketEntry[]> {
   const names: string[] = [];
   const page: BucketEntry[] = [];
   const add = (key: Buffer, value: Buffer): void => {
     const storedKey = bucket === 'key' ? readStoredKey(value) : undefined;
-    page.push({ name: formatBucketKey(bucket, key), size: value.length, key: storedKey && escapeKey(storedKey) });
+    page.push({
+      name: formatBucketKey(bucket, key),
+      size: value.length,
+      key: storedKey && escapeKey(storedKey),
+      details: decodeBucketEntry(bucket, key, value),
+    });
   };
   const steps = bolt.read((name) => {
     names.push(name);

@@ -1,3 +1,5 @@
+import type { EntryDetails } from './entry-details.ts';
+
 /** A key without its value. Fields that the source cannot provide are omitted. */
 export type ListedKey = {
   readonly key: string;
@@ -30,4 +32,9 @@ export type KeyList = {
 export type BucketSummary = { readonly name: string; readonly entries: number; readonly bytes: number };
 
 /** `size` is the bytes of the value. In etcd's `key` bucket, each entry is a revision of the key in `key`. */
-export type BucketEntry = { readonly name: string; readonly size: number; readonly key?: string | undefined };
+export type BucketEntry = {
+  readonly name: string;
+  readonly size: number;
+  readonly key?: string | undefined;
+  readonly details?: EntryDetails | undefined;
+};

@@ -1,4 +1,5 @@
 import type { FileLock } from './database.ts';
+import type { EntryDetails } from './entry-details.ts';
 
 /** The writes of one writer to one resource. */
 export type WalUsage = {
@@ -108,6 +109,7 @@ export type DetailedEntry = Omit<DescribedEntry, 'writes'> & {
   readonly user?: string | undefined;
   /** The lease that the entry grants or revokes, in hex. */
   readonly lease?: string | undefined;
+  readonly details?: EntryDetails | undefined;
   /** The entry is not yet known to be committed, so a new leader can still replace it. */
   readonly pending?: true | undefined;
   /** Bounds on when the entry was written, if known, in ms since epoch. */

@@ -1,6 +1,7 @@
 import type { BucketEntry, BucketSummary, ListedKey } from '../../model/files/key-list.ts';
 import { clean, cleanJson, cleanLines, type PrintableText } from '../../text/clean.ts';
 import { formatBytes } from '../../util/format.ts';
+import { formatEntryDetails } from './format-details.ts';
 
 type ListSummary = {
   readonly count: number;
@@ -35,6 +36,8 @@ const versionColumns: readonly Column<ListedKey>[] = [
   ['TOTAL', 5, ({ total }) => formatSize(total)],
 ];
 
+const nameWidth = 'scheduledCompactRev'.length;
+
 export const keyListColumns = {
   names: [keyColumn],
   cluster: [...newestColumns, keyColumn],
@@ -47,6 +50,12 @@ export const keyListColumns = {
   bucket: [
     ['SIZE', 5, ({ size }) => formatSize(size)],
     ['NAME', 0, ({ name, key }) => (key === undefined ? name : `${name} ${key}`)],
+  ] satisfies readonly Column<BucketEntry>[],
+  decodedBucket: [
+    ['SIZE', 5, ({ size }) => formatSize(size)],
+    // An alarm's name is binary.
+    ['NAME'.padEnd(nameWidth), 0, ({ name, details }) => (details?.alarm ?? name).padEnd(nameWidth)],
+    ['DETAILS', 0, ({ details }) => formatEntryDetails(details) || '-'],
   ] satisfies readonly Column<BucketEntry>[],
 };
 

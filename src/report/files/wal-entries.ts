@@ -4,16 +4,18 @@ import { fitText } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatInteger, plural } from '../../util/format.ts';
 import { formatClock, formatDayTime, formatIsoTime } from '../../util/time.ts';
 import { wrapParagraphs } from '../text-layout.ts';
+import { formatEntryDetails } from './format-details.ts';
 
 export const walEntryHeader = formatRow(['INDEX', 'TERM', 'KIND', 'SIZE', 'BY', 'WHAT']);
 
 /** Formats a WAL entry as one line, which shows only its first write. */
-export function formatWalEntry({ index, term, kind, bytes, writes }: DetailedEntry): PrintableText {
+export function formatWalEntry(entry: DetailedEntry): PrintableText {
+  const { index, term, bytes, writes } = entry;
   const [first, ...others] = writes;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   const target =
     first === undefined
-      ? kind
+      ? describeRequest(entry)
       : `${first.end === undefined ? formatObjectName(first) : formatKeyRange(first)}${formatWriteNote(first)}${more}`;
   const size = formatBytes(first?.bytes ?? bytes);
   return formatRow([`${index}`, `${term}`, first?.kind ?? '-', size, clean(first?.writer ?? '-'), clean(target)]);
@@ -23,12 +25,12 @@ export const timedEntryHeader = formatTimedRow(['TIME (UTC)', 'WITHIN', 'INDEX',
 
 /** Formats a WAL entry as one line per write, with the time and the full key. */
 export function formatTimedEntry(entry: DetailedEntry): PrintableText {
-  const { index, kind, bytes, writes, user, lease, pending, earliest, latest } = entry;
+  const { index, bytes, writes, user, pending, earliest, latest } = entry;
   const time = earliest === undefined ? '-' : formatEntryTime(earliest);
   const timeCells = [time, formatUncertainty(earliest, latest), `${index}`];
   const caveat = pending ? ' (not yet known to be committed)' : '';
   if (writes.length === 0) {
-    const description = `${kind}${lease ? ` ${lease}` : ''}${caveat}`;
+    const description = `${describeRequest(entry)}${caveat}`;
     return formatTimedRow([...timeCells, '-', formatBytes(bytes), user ?? '-', description]);
   }
   const lines = writes.map((write) =>
@@ -46,6 +48,11 @@ export function formatTimedEntry(entry: DetailedEntry): PrintableText {
 export function formatWalEntryJson({ earliest, latest, ...entry }: DetailedEntry): PrintableText {
   const toTimeJson = (at: number | undefined) => (at === undefined ? null : formatIsoTime(at));
   return formatJson({ ...entry, earliest: toTimeJson(earliest), latest: toTimeJson(latest) });
+}
+
+function describeRequest({ kind, lease, details }: DetailedEntry): string {
+  const text = formatEntryDetails(details);
+  return `${kind}${lease ? ` ${lease}` : ''}${text && `: ${text}`}`;
 }
 
 const formatEntryTime = (at: number): string => `${formatDayTime(at).slice(0, 10)} ${formatClock(at)}`;
@@ -109,6 +116,10 @@ const footnotes: readonly { readonly appliesTo: (entry: DetailedEntry) => boolea
     text: 'A delete has no field manager, so BY is the etcd user or the certificate name, if known. Only the Kubernetes audit log shows who called the API server.',
   },
   { appliesTo: ({ kind }) => kind === 'lease revoke', text: 'An expired lease and a revoked lease look the same.' },
+  {
+    appliesTo: ({ kind }) => kind === 'member change' || kind === 'compaction',
+    text: 'The WAL also contains member changes and compactions that etcd then rejected.',
+  },
 ];
 
 /** Times are epoch ms. `isTruncated` means that the search stopped before the end of the WAL. */

@@ -21,6 +21,9 @@ export function readBoltFile(source: BoltSource, bytes: number) {
     read: (visit: VisitBucket) => readAll(pages, meta, visit),
     /** Reads only a few pages. Returns undefined if the bucket is empty or unreadable. */
     readLastKey: (bucket: string) => readLastKey(openPages(source, meta, bytes), meta.rootPage, bucket),
+    /** Reads only the pages of one bucket, and skips corrupt ones. */
+    readBucket: (bucket: string, visit: VisitElement) =>
+      walkBucket(openPages(source, meta, bytes), meta.rootPage, bucket, visit),
     /** Reads only a few pages. Returns undefined if they are corrupt. */
     readBucketNames: () => readNames(openPages(source, meta, bytes), meta.rootPage),
     /** `usedBytes` and `faults` are only complete after `read` has finished. */
@@ -67,14 +70,18 @@ function* readNames(pages: BoltPages, root: number): Generator<void, readonly st
 }
 
 function* readLastKey(pages: BoltPages, root: number, bucketName: string): Generator<void, Buffer | undefined> {
-  const bucket = (yield* readBuckets(pages, root)).find(({ name }) => name === bucketName);
   let last: Buffer | undefined;
   const visit = (key: Buffer) => {
     last = Buffer.from(key);
   };
-  if (bucket?.root === 0) walkInline(pages, bucket.inline, root, visit);
-  else if (bucket) yield* walk(pages, bucket.root, visit, 'last');
+  yield* walkBucket(pages, root, bucketName, visit, 'last');
   return last;
+}
+
+function* walkBucket(pages: BoltPages, root: number, bucketName: string, visit: VisitElement, leaves?: 'last') {
+  const bucket = (yield* readBuckets(pages, root)).find(({ name }) => name === bucketName);
+  if (bucket?.root === 0) walkInline(pages, bucket.inline, root, visit);
+  else if (bucket) yield* walk(pages, bucket.root, visit, leaves);
 }
 
 /** Checks that no page is both free and in use. IDs are u64, preceded by their count if it is 65,535 or more. */

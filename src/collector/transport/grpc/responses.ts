@@ -27,7 +27,7 @@ const field =
 const { Varint, LengthDelimited } = WireType;
 
 export const uint64 = field(Varint, 0n, (reader) => BigInt(reader.uint64()));
-const int64 = field(Varint, 0n, (reader) => BigInt(reader.int64()));
+export const int64 = field(Varint, 0n, (reader) => BigInt(reader.int64()));
 export const uint32 = field(Varint, 0, (reader) => reader.uint32());
 export const bool = field(Varint, false, (reader) => reader.bool());
 const string = field(LengthDelimited, '', (reader) => reader.string());
