@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { matchPolledServerNames } from '../collector/etcd-files/server-names.ts';
 import { unboundedKey } from '../collector/transport/grpc/key-ranges.ts';
 import type { KeyWrite } from '../collector/transport/key-write.ts';
 import { findLocalWal } from '../collector/wal/local-connection.ts';
 import type { DataLocation } from '../collector/wal/wal-files.ts';
 import { createWalSampler } from '../collector/wal/wal-sampler.ts';
 import { createWriteCounter } from '../collector/wal/write-counter.ts';
-import type { WritesSample } from '../model/sample/writes-sample.ts';
+import { gatewayWriter, gatewayWriterNote, type WritesSample } from '../model/sample/writes-sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { sumWrites } from '../model/view/writes.ts';
 import { describeWriteTarget } from '../model/view/writes-view.ts';
@@ -66,7 +67,8 @@ async function* observeWal(
 ): AsyncGenerator<Progress, Observation> {
   const { location } = await findLocalWal(connection, view.clusterId);
   if (location === undefined) throw new Error('the WAL is no longer available on this host');
-  using wal = toDisposable(createWalSampler(location));
+  const isServerName = matchPolledServerNames(view.members.map(({ sample }) => sample));
+  using wal = toDisposable(createWalSampler(location, false, isServerName));
   // The first read only opens the WAL.
   await wal.read(seconds, view.clusterId);
   for (let second = 0; second < seconds && !signal.aborted; second += 1) {
@@ -117,7 +119,7 @@ function conclude({ sample, source }: Observation): Conclusion {
         ? `no writes in ${Math.round(seconds)} s`
         : `${formatPerSecond(total.writesPerSecond)} writes, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${first.writer === undefined ? '' : ` by ${first.writer}`}`,
     table: {
-      columns: ['WRITER', 'WRITES', 'A SECOND', 'OF ALL', 'A MINUTE'],
+      columns: ['WRITER', 'RESOURCE', 'WRITES/s', 'SHARE', 'BYTES/min'],
       rows: ranked
         .slice(0, 20)
         .map((entry) => [
@@ -130,7 +132,9 @@ function conclude({ sample, source }: Observation): Conclusion {
     },
     notes: [
       ranked.some(({ writer }) => writer === undefined) &&
-        'A dash means that the writer is unknown. Encrypted objects, Secrets, deletes and writes that do not update managedFields name no writer.',
+        'A dash means that the writer is unknown. Encrypted objects, Secrets, deletes and writes that do not update managedFields name no writer. Nor do most HTTP clients, or clients without a user or certificate.',
+      ranked.some(({ writer }) => writer === gatewayWriter) &&
+        `${gatewayWriterNote}. Run etcdoc diagnose clients to list the connections.`,
       others.writesPerSecond > 0 && `Others write ${formatPerSecond(others.writesPerSecond)}.`,
       `Observed for ${Math.round(seconds)} s in ${source}.`,
     ],

@@ -106,6 +106,7 @@ function fakeClient(member: FakeMember, asked: bigint[]): EtcdClient {
       return answer({ hash: member.hash ?? 7, hashRevision: at, compactRevision: member.compactRevision ?? 10n });
     },
     servingCertNotAfter: () => undefined,
+    servingCertName: () => undefined,
     close: () => {},
   };
 }

@@ -4,6 +4,7 @@ import { keyspaceDiagnostic } from '../../diagnostics/keyspace/keyspace.ts';
 import { writersDiagnostic } from '../../diagnostics/writers.ts';
 import type { CompareStep, CountKeysStep, DisarmStep, GrowthStep, TryWriteStep } from '../../model/actions/plan.ts';
 import { describeDataGrowth } from '../../model/actions/space.ts';
+import { gatewayWriter } from '../../model/sample/writes-sample.ts';
 import { formatAlarmTypes, isAlarmActive } from '../../model/view/alarms.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -139,7 +140,8 @@ async function findTopWriter({ view, connection, client, deadlineMs, cancelled }
       if (event.kind !== 'result') continue;
       const { summary, table } = event.result;
       const [name, resource] = table?.rows[0] ?? [];
-      return { text: summary, writer: name === '-' ? resource && `the writer of ${resource}` : name };
+      const isUnidentified = name === '-' || name === gatewayWriter;
+      return { text: summary, writer: isUnidentified ? resource && `the writer of ${resource}` : name };
     }
     return { text: 'the search for writers was interrupted' };
   } catch (error) {

@@ -6,6 +6,7 @@ import type { EntryFilter } from '../../inspect/entries/entry-filter.ts';
 import { createWalSearch } from '../../inspect/entries/search-wal.ts';
 import { findLastObjectTime, findLastSnapshotIndex, type WalFiles } from '../../inspect/entries/wal-time.ts';
 import { suggestNearbyPaths } from '../../inspect/suggest-paths.ts';
+import { findWalCluster } from '../../inspect/wal/wal-cluster.ts';
 import type { DetailedEntry } from '../../model/files/wal.ts';
 import {
   createEntryNotes,
@@ -57,7 +58,8 @@ async function printEntries(path: string, flags: EntriesFlags, textFormat: Entry
   const filter = await buildEntryFilter(flags, wal);
   const { header, formatEntry } = output === 'json' ? jsonFormat : textFormat;
   const { trackRead, clear } = openProgress();
-  const search = createWalSearch(wal, filter, trackRead(path));
+  const cluster = await findWalCluster(wal.directory, wal.files);
+  const search = createWalSearch(wal, filter, cluster, trackRead(path));
   const notes = createEntryNotes();
   const onGap = () =>
     printError('entries were replaced or skipped here, for example by a new leader: run again without --follow');

@@ -1,3 +1,4 @@
+import { gatewayWriter } from '../../model/sample/writes-sample.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
 import { isSecretKey, type KeyScope } from './keys.ts';
 import { type ProtobufObject, readProtobufObject } from './object-envelope.ts';
@@ -10,6 +11,7 @@ import {
   readNumberField,
   readStringField,
 } from './protobuf-fields.ts';
+import type { IsServerName } from './server-names.ts';
 
 /** The owner and last writer of an object. Nothing else of the object is retained. */
 export type Authorship = {
@@ -40,11 +42,13 @@ const toleranceSeconds = 5;
  * Wraps `findAuthor` for writes in WAL order. Some writes, such as scaling, leave no time in managedFields. If an
  * object's newest time is clearly older than the preceding writes, its manager made an earlier write, and the author is
  * unknown.
+ *
+ * etcd's HTTP gateway connects to etcd with the server certificate, so that name does not identify the client.
  */
-export function createAuthorFinder(): typeof findAuthor {
+export function createAuthorFinder(isServerName?: IsServerName): typeof findAuthor {
   let newestAt = 0;
   return (write, scope, user) => {
-    const author = findAuthor(write, scope, user);
+    const author = findAuthor(write, scope, user !== undefined && isServerName?.(user) ? gatewayWriter : user);
     const { changedAt } = author;
     if (!changedAt) return author;
     // One timestamp from a wrong clock must not make all later ones look stale.

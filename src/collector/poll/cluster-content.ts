@@ -1,4 +1,5 @@
 import type { ClusterSample } from '../../model/sample/sample.ts';
+import { type IsServerName, matchPolledServerNames } from '../etcd-files/server-names.ts';
 import { createMemberNodes } from '../nodes/member-nodes.ts';
 import type { ReadValues } from '../nodes/node-keys.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
@@ -8,9 +9,11 @@ import type { VoterClient } from './key-reads.ts';
 
 /** Adds the members' Kubernetes nodes to a sample. With `readsAll`, also adds WAL writes and the control plane. */
 export function createClusterContent(connection: LocalConnection, readsAll: boolean, followsPods?: boolean) {
-  const wal = readsAll ? createLocalWalSampler(connection) : undefined;
+  let isServerName: IsServerName = () => false;
+  const wal = readsAll ? createLocalWalSampler(connection, (user) => isServerName(user)) : undefined;
 
   const addWrites = async (sample: ClusterSample, listener?: WalListener): Promise<ClusterSample> => {
+    isServerName = matchPolledServerNames(sample.members);
     const writes = await wal?.read(sample.intervalSeconds, sample.clusterId, listener);
     return writes === undefined ? sample : { ...sample, writes };
   };

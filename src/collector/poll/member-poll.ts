@@ -126,13 +126,17 @@ export function createMemberPoll(context: MemberPollContext) {
       const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
       const endpoint = preferred ?? addresses[0] ?? '';
       const learner = 'status' in result ? result.status.learner : member.learner;
-      const servingCertNotAfter = endpoint === '' ? undefined : client(endpoint).servingCertNotAfter();
+      const used = endpoint === '' ? undefined : client(endpoint);
+      const certificate = {
+        servingCertNotAfter: used?.servingCertNotAfter(),
+        servingCertName: used?.servingCertName(),
+      };
       // If another cluster serves the API, the metrics page is that cluster's too.
       const isOtherCluster =
         scraped !== undefined && 'statusError' in result && result.statusError.kind === 'cluster-mismatch';
       const metrics = isOtherCluster ? { metricsError: result.statusError } : scraped;
       const host = !isOtherCluster && scraped?.metrics && daemon?.getHost(scraped.metrics);
-      return { ...identity, endpoint, learner, ...result, ...metrics, ...(host && { host }), servingCertNotAfter };
+      return { ...identity, endpoint, learner, ...result, ...metrics, ...(host && { host }), ...certificate };
     },
   };
 }

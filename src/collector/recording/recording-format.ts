@@ -85,6 +85,7 @@ const member = z.object({
   metricsError: recordedError.optional(),
   linearizable: linearizable.optional(),
   servingCertNotAfter: zTime.optional(),
+  servingCertName: zText.optional(),
   peerPort: peerPortSchema.optional(),
   peerTls: peerTlsSchema.optional(),
   flags: startFlagsSchema.optional(),

@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { certificateUsages, type PeerCertificate } from '../../model/sample/peer-port-sample.ts';
 import type { TlsErrorCode } from '../../model/sample/sample.ts';
+import { shorten } from '../../text/shorten.ts';
 import { formatDay } from '../../util/time.ts';
 import { EtcdError } from './etcd-error.ts';
 import type { TlsMaterial } from './tls-store.ts';
@@ -106,6 +107,12 @@ function formatCertDate(date: string): string {
 /** Formats a distinguished name on one line. */
 export function formatDn(name: string): string {
   return name.split('\n').join(', ');
+}
+
+/** Like Go, uses the last of several. Returns '' if there is none. */
+export function readCommonName({ subject }: Pick<X509Certificate, 'subject'>): string {
+  const attribute = subject?.split(/\n| \+ /).findLast((part) => part.startsWith('CN=')) ?? '';
+  return shorten(attribute.slice('CN='.length).replace(/\\(.)/g, '$1'));
 }
 
 const usageIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;

@@ -5,6 +5,7 @@ import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readRequest } from '../etcd-files/raft-requests.ts';
+import type { IsServerName } from '../etcd-files/server-names.ts';
 import { findLocalWal, type LocalConnection } from './local-connection.ts';
 import { type DataLocation, resolveWalDirectory } from './wal-files.ts';
 import { createWalFollower } from './wal-follower.ts';
@@ -25,9 +26,9 @@ export const emptyWrites: WritesSample = { seconds: 0, writers: [], others: { pu
 type Follower = ReturnType<typeof createWalFollower>;
 
 /** Counts writes by writer in a local WAL, which is opened on the first `read`. */
-export function createWalSampler(location: DataLocation, skipNodes = false) {
+export function createWalSampler(location: DataLocation, skipNodes = false, isServerName?: IsServerName) {
   let wal: { readonly directory: string; readonly follower: Follower } | undefined;
-  const counter = createWriteCounter(skipNodes);
+  const counter = createWriteCounter(skipNodes, isServerName);
   let readAt: number | undefined;
   let [isReading, closed] = [false, false];
 
@@ -140,7 +141,7 @@ function describeWalError(error: unknown): string {
 const searchEveryMs = 60_000;
 
 /** Counts writes in the WAL of the local member, and keeps searching until that WAL is found. */
-export function createLocalWalSampler(connection: LocalConnection) {
+export function createLocalWalSampler(connection: LocalConnection, isServerName?: IsServerName) {
   const { dataDir, walDir, skipNodes } = connection;
   const isPathFixed = connection.searchLocal === undefined;
   let sampler: ReturnType<typeof createWalSampler> | undefined;
@@ -158,14 +159,14 @@ export function createLocalWalSampler(connection: LocalConnection) {
       !isPathFixed &&
       walDir === undefined &&
       (await guardedFs.exists(await resolveWalDirectory({ dataDir }))) === false;
-    if (!isMissing && !isClosed) sampler = createWalSampler({ dataDir, walDir }, skipNodes);
+    if (!isMissing && !isClosed) sampler = createWalSampler({ dataDir, walDir }, skipNodes, isServerName);
   };
 
   const search = async (clusterId: string | undefined) => {
     const { location, reason, couldBeLocal } = await findLocalWal(connection, clusterId);
     if (location !== undefined && !isClosed) {
       sampler?.close();
-      sampler = createWalSampler(location, skipNodes);
+      sampler = createWalSampler(location, skipNodes, isServerName);
     }
     problem = couldBeLocal ? reason : undefined;
   };

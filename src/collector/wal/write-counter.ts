@@ -13,6 +13,7 @@ import { type KeyScope, parseKeyScope } from '../etcd-files/keys.ts';
 import { parseNodeState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import type { RaftRequest } from '../etcd-files/raft-requests.ts';
+import type { IsServerName } from '../etcd-files/server-names.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
 
 const maxTracked = { writers: 500, keys: 5000, nodes: 1000 };
@@ -35,8 +36,8 @@ export type WalListener = {
 };
 
 /** Adds up writes between two samples. */
-export function createWriteCounter(skipNodes = false) {
-  const findAuthor = createAuthorFinder();
+export function createWriteCounter(skipNodes = false, isServerName?: IsServerName) {
+  const findAuthor = createAuthorFinder(isServerName);
   const rows = new Map<string, WriterTotals>();
   /** Most keys are written repeatedly. The cache also lets samples share one copy of each key string. */
   const keyCache = new Map<string, ParsedKey>();

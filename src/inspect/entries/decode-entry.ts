@@ -1,4 +1,4 @@
-import { findAuthor } from '../../collector/etcd-files/authorship.ts';
+import { createAuthorFinder, type findAuthor } from '../../collector/etcd-files/authorship.ts';
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import { parseLeaseRenewal } from '../../collector/etcd-files/kubernetes-objects.ts';
 import { readBytesField } from '../../collector/etcd-files/protobuf-fields.ts';
@@ -8,6 +8,7 @@ import {
   forEachOperation,
   type KeyOperation,
 } from '../../collector/etcd-files/raft-requests.ts';
+import type { IsServerName } from '../../collector/etcd-files/server-names.ts';
 import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
 import { bool, decodeMessage, uint64 } from '../../collector/transport/grpc/responses.ts';
 import type { DetailedEntry, DetailedWrite } from '../../model/files/wal.ts';
@@ -15,8 +16,18 @@ import { shorten } from '../../text/shorten.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
 import { decodeRequestDetails, formatLeaseId } from './request-details.ts';
 
+export type DecodeOptions = { readonly isServerName?: IsServerName | undefined };
+
+type DecodeContext = DecodeOptions & { readonly resolveAuthor: typeof findAuthor };
+
+/** Call the decoder in WAL order. */
+export function createEntryDecoder(options: DecodeOptions = {}): (entry: RaftEntry) => DetailedEntry {
+  const context = { ...options, resolveAuthor: createAuthorFinder(options.isServerName) };
+  return (entry) => decodeWalEntry(entry, context);
+}
+
 /** Includes both branches of a transaction. The result holds no reference to the entry's bytes. */
-export function decodeWalEntry(entry: RaftEntry, resolveAuthor = findAuthor): DetailedEntry {
+function decodeWalEntry(entry: RaftEntry, context: DecodeContext): DetailedEntry {
   const { index, term, type, data } = entry;
   const kind = classifyEntry(entry);
   const bytes = data.length;
@@ -24,9 +35,11 @@ export function decodeWalEntry(entry: RaftEntry, resolveAuthor = findAuthor): De
   try {
     const operations: KeyOperation[] = [];
     const user = forEachOperation(data, (operation) => operations.push(operation));
-    const writes = operations.map((operation) => decodeOperation(operation, user, resolveAuthor));
+    const writes = operations.map((operation) => decodeOperation(operation, user, context));
+    const serverCertificate = (user !== undefined && context.isServerName?.(user)) || undefined;
+    const lease = readLeaseId(kind, data);
     const details = writes.length === 0 ? decodeRequestDetails(entry) : undefined;
-    return { index, term, kind, bytes, writes, user: user && shorten(user), lease: readLeaseId(kind, data), details };
+    return { index, term, kind, bytes, writes, user: user && shorten(user), serverCertificate, lease, details };
   } catch {
     return { index, term, kind, bytes, writes: [], details: decodeRequestDetails(entry) };
   }
@@ -37,7 +50,7 @@ const putLeaseFields = { lease: uint64(3), ignoreLease: bool(6) };
 function decodeOperation(
   operation: KeyOperation,
   user: string | undefined,
-  resolveAuthor: typeof findAuthor,
+  { resolveAuthor }: DecodeContext,
 ): DetailedWrite {
   const { message, branch } = operation;
   const write = decodeWrite(operation);

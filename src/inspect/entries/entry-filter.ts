@@ -1,5 +1,5 @@
 import { hasBytePrefix, unescapeKey } from '../../collector/etcd-files/keys.ts';
-import type { DetailedEntry, DetailedWrite } from '../../model/files/wal.ts';
+import { type DetailedEntry, type DetailedWrite, getEntrySender } from '../../model/files/wal.ts';
 
 /** An entry must match every field that is set. Both ranges are inclusive. */
 export type EntryFilter = {
@@ -23,7 +23,8 @@ export function applyEntryFilter(entry: DetailedEntry, filter: EntryFilter): Det
   const { kinds, writer, fromIndex = 0, toIndex = Number.POSITIVE_INFINITY } = filter;
   if (entry.index < fromIndex || entry.index > toIndex) return undefined;
   const matchesKind = kinds === undefined || kinds.includes(entry.kind);
-  const matchesWriter = writer === undefined || writer === entry.user;
+  const matchesWriter =
+    writer === undefined || writer === entry.user || (entry.writes.length === 0 && writer === getEntrySender(entry));
   if (matchesKind && matchesWriter && !hasKeyFilter(filter)) return entry;
   const writes = entry.writes.filter(
     (write) =>

@@ -1,5 +1,5 @@
 import { parseKeyScope, unescapeKey } from '../../collector/etcd-files/keys.ts';
-import type { DetailedEntry, DetailedWrite, WalCoverage } from '../../model/files/wal.ts';
+import { type DetailedEntry, type DetailedWrite, getEntrySender, type WalCoverage } from '../../model/files/wal.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
 import { createRangeMatcher, type EntryFilter, isKeySelected } from './entry-filter.ts';
@@ -61,10 +61,10 @@ export function createLeaseTracker(filter: EntryFilter) {
   return {
     /** Call in WAL order. Adds a delete to a revocation for each key that was attached to the lease. */
     addDeletes: (entry: DetailedEntry): DetailedEntry => {
-      const { kind, lease, user, writes } = entry;
+      const { kind, lease, writes } = entry;
       for (const write of writes) trackWrite(write);
       if (lease === undefined) return entry;
-      if (kind === 'lease revoke') return { ...entry, writes: revoke(lease, user) };
+      if (kind === 'lease revoke') return { ...entry, writes: revoke(lease, getEntrySender(entry)) };
       granted.add(lease);
       return entry;
     },

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createAuthorFinder } from '../../collector/etcd-files/authorship.ts';
 import { listWalFiles, parseFirstIndex, readHardState, readRaftEntry } from '../../collector/etcd-files/wal-file.ts';
 import { createWalFollower } from '../../collector/wal/wal-follower.ts';
 import type { DetailedEntry, WalCoverage } from '../../model/files/wal.ts';
@@ -8,8 +7,8 @@ import { toDisposable } from '../../system/disposable.ts';
 import { findFileLock } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
 import { readWalFiles, type WalVisitor } from '../wal/read-wal.ts';
-import { readMemberNames } from '../wal/wal-cluster.ts';
-import { decodeWalEntry } from './decode-entry.ts';
+import type { WalCluster } from '../wal/wal-cluster.ts';
+import { createEntryDecoder, type DecodeOptions } from './decode-entry.ts';
 import { applyEntryFilter, canBeInTimeRange, type EntryFilter, hasKeyFilter } from './entry-filter.ts';
 import { createLeaseTracker } from './lease-tracker.ts';
 import { createEntryClock, readWalMtime, timeResolutionMs, type WalFiles } from './wal-time.ts';
@@ -24,14 +23,19 @@ const batchSize = { bytes: 1024 * 1024, entries: 500 };
 type OnGap = () => void;
 
 /** A single-use search of existing or new WAL entries. Yields matches in batches, which can be empty. */
-export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: OnProgress) {
+export function createWalSearch(
+  wal: WalFiles,
+  filter: EntryFilter,
+  options: WalCluster & DecodeOptions,
+  onProgress: OnProgress,
+) {
   const { directory } = wal;
   const leases = hasKeyFilter(filter) || filter.kinds?.includes('delete') ? createLeaseTracker(filter) : undefined;
   const clock = createEntryClock(readWalMtime(wal));
-  const addMemberName = createMemberNamer(readMemberNames(directory));
+  const addMemberName = createMemberNamer(options.memberNames);
   const matchEntry = (entry: DetailedEntry) =>
     applyEntryFilter(addMemberName(leases?.addDeletes(entry) ?? entry), filter);
-  const findAuthor = createAuthorFinder();
+  const decode = createEntryDecoder(options);
   const untimed: DetailedEntry[] = [];
   const matches: DetailedEntry[] = [];
 
@@ -40,7 +44,7 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: 
     for (const entry of timed) if (canBeInTimeRange(entry, filter)) matches.push(entry);
   };
 
-  const commitBuffer = createCommitBuffer((entry) => {
+  const commitBuffer = createCommitBuffer(options, (entry) => {
     const latest = clock.add(entry);
     if (latest !== undefined || untimed.length >= maxUntimed) flushUntimed(latest);
     const match = matchEntry(entry);
@@ -64,7 +68,7 @@ export function createWalSearch(wal: WalFiles, filter: EntryFilter, onProgress: 
   /** Collects the entries after `lastIndex` from the follower's current chunk, and yields each full batch. */
   function* collectLoaded(follower: ReturnType<typeof createWalFollower>, lastIndex: number, earliest: number) {
     for (let entry = follower.next(true); entry !== undefined; entry = follower.next(true)) {
-      const match = entry.index > lastIndex ? matchEntry(decodeWalEntry(entry, findAuthor)) : undefined;
+      const match = entry.index > lastIndex ? matchEntry(decode(entry)) : undefined;
       const timed = match && { ...match, earliest, latest: Date.now() };
       if (timed !== undefined && canBeInTimeRange(timed, filter)) matches.push(timed);
       if (matches.length >= batchSize.entries) yield matches.splice(0);
@@ -131,8 +135,8 @@ function createMemberNamer(known: ReadonlyMap<string, string>): (entry: Detailed
 const maxUncommitted = 20_000;
 
 /** Buffers WAL entries and emits them once committed, so that entries overwritten by a new leader never appear. */
-function createCommitBuffer(emit: (entry: DetailedEntry) => void) {
-  const findAuthor = createAuthorFinder();
+function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry) => void) {
+  const decode = createEntryDecoder(options);
   const uncommitted: DetailedEntry[] = [];
   let first: number | undefined;
   let last: number | undefined;
@@ -161,7 +165,7 @@ function createCommitBuffer(emit: (entry: DetailedEntry) => void) {
   const visitor: WalVisitor = {
     add: ({ type, data }) => {
       try {
-        if (type === 'entry') append(decodeWalEntry(readRaftEntry(data), findAuthor));
+        if (type === 'entry') append(decode(readRaftEntry(data)));
         else if (type === 'state') committed = readHardState(data).committed;
       } catch {
         return false;

@@ -5,7 +5,7 @@ import { readRaftEntry, readSnapshotIndex } from '../../collector/etcd-files/wal
 import type { DetailedEntry, WalCoverage } from '../../model/files/wal.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { readWalFiles } from '../wal/read-wal.ts';
-import { decodeWalEntry } from './decode-entry.ts';
+import { createEntryDecoder } from './decode-entry.ts';
 
 /** `files` is sorted oldest first. */
 export type WalFiles = { readonly directory: string; readonly files: readonly string[] };
@@ -19,8 +19,9 @@ export function findLastSnapshotIndex(wal: WalFiles): Promise<number | undefined
 /** Returns the newest object timestamp in the WAL in epoch ms, if there is one. */
 export function findLastObjectTime(wal: WalFiles): Promise<number | undefined> {
   const clock = createEntryClock(readWalMtime(wal));
+  const decode = createEntryDecoder();
   return findLastValue(wal, ({ type, data }) => {
-    if (type === 'entry') clock.add(decodeWalEntry(readRaftEntry(data)));
+    if (type === 'entry') clock.add(decode(readRaftEntry(data)));
     return clock.now();
   });
 }

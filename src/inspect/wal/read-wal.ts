@@ -18,6 +18,7 @@ import { getOrCreate } from '../../util/collections.ts';
 import { findFileLock } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
 import { describeWalEntry } from './describe-entry.ts';
+import { findWalCluster, type WalCluster } from './wal-cluster.ts';
 
 const maxCorruptRecords = 20;
 
@@ -29,7 +30,7 @@ export async function readWal(
 ): Promise<WalSummary> {
   const newest = files.at(-1);
   const lock = newest === undefined ? undefined : findFileLock(join(directory, newest));
-  const collector = createWalCollector();
+  const collector = createWalCollector(await findWalCluster(directory, files));
   const bytes = await runInSlices(readWalFiles(directory, files, lock !== undefined, collector), onProgress);
   return { files, bytes, lock, ...collector.result() };
 }
@@ -88,8 +89,8 @@ function* readRecords(
   }
 }
 
-function createWalCollector() {
-  const findAuthor = createAuthorFinder();
+function createWalCollector({ isServerName }: WalCluster) {
+  const findAuthor = createAuthorFinder(isServerName);
   const totals = createWalTotals();
   const snapshots: number[] = [];
   const corrupt: BrokenRecord[] = [];

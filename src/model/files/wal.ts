@@ -1,3 +1,4 @@
+import { gatewayWriter } from '../sample/writes-sample.ts';
 import type { FileLock } from './database.ts';
 import type { EntryDetails } from './entry-details.ts';
 
@@ -107,6 +108,8 @@ export type DetailedEntry = Omit<DescribedEntry, 'writes'> & {
   readonly writes: readonly DetailedWrite[];
   /** The sender's etcd user or client certificate name. */
   readonly user?: string | undefined;
+  /** `user` is the name of a member's server certificate, which the HTTP gateway also uses. */
+  readonly serverCertificate?: true | undefined;
   /** The lease that the entry grants or revokes, in hex. */
   readonly lease?: string | undefined;
   readonly details?: EntryDetails | undefined;
@@ -116,6 +119,9 @@ export type DetailedEntry = Omit<DescribedEntry, 'writes'> & {
   readonly earliest?: number | undefined;
   readonly latest?: number | undefined;
 };
+
+export const getEntrySender = ({ user, serverCertificate }: DetailedEntry): string | undefined =>
+  serverCertificate ? gatewayWriter : user;
 
 /** The part of a WAL that a search has read. */
 export type WalCoverage = {

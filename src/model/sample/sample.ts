@@ -150,6 +150,8 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** When the member's serving certificate expires, in ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
+  /** That certificate's common name, or '' if it has none. */
+  readonly servingCertName?: string | undefined;
   /** Undefined if the command line is unknown or inconclusive. */
   readonly flags?: StartFlags | undefined;
   /** Probed only while the member is unhealthy. */

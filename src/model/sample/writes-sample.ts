@@ -27,6 +27,11 @@ export type NodeSample = {
 
 export const nodeStates = ['open', 'cordoned', 'deleted'] as const;
 
+/** The writer of requests that carry etcd's own server certificate. It is part of JSON output and recordings. */
+export const gatewayWriter = 'possible HTTP client';
+
+export const gatewayWriterNote = `A "${gatewayWriter}" has the name of etcd's own certificate, so it is a client of etcd's HTTP gateway, or one that shares the certificate`;
+
 export const maxKeysPerWriter = 200;
 
 /**

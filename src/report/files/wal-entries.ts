@@ -1,4 +1,5 @@
-import type { DetailedEntry, DetailedWrite, WalCoverage } from '../../model/files/wal.ts';
+import { type DetailedEntry, type DetailedWrite, getEntrySender, type WalCoverage } from '../../model/files/wal.ts';
+import { gatewayWriter, gatewayWriterNote } from '../../model/sample/writes-sample.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
 import { fitText } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatInteger, plural } from '../../util/format.ts';
@@ -28,10 +29,11 @@ export function formatTimedEntry(entry: DetailedEntry): PrintableText {
   const { index, bytes, writes, user, pending, earliest, latest } = entry;
   const time = earliest === undefined ? '-' : formatEntryTime(earliest);
   const timeCells = [time, formatUncertainty(earliest, latest), `${index}`];
-  const caveat = pending ? ' (not yet known to be committed)' : '';
+  const certificate = entry.serverCertificate ? ` (server certificate ${user})` : '';
+  const caveat = `${certificate}${pending ? ' (not yet known to be committed)' : ''}`;
   if (writes.length === 0) {
     const description = `${describeRequest(entry)}${caveat}`;
-    return formatTimedRow([...timeCells, '-', formatBytes(bytes), user ?? '-', description]);
+    return formatTimedRow([...timeCells, '-', formatBytes(bytes), getEntrySender(entry) ?? '-', description]);
   }
   const lines = writes.map((write) =>
     formatTimedRow([
@@ -114,6 +116,11 @@ const footnotes: readonly { readonly appliesTo: (entry: DetailedEntry) => boolea
   {
     appliesTo: ({ writes }) => writes.some(({ kind }) => kind === 'delete'),
     text: 'A delete has no field manager, so BY is the etcd user or the certificate name, if known. Only the Kubernetes audit log shows who called the API server.',
+  },
+  {
+    appliesTo: ({ serverCertificate, writes }) =>
+      writes.length === 0 ? serverCertificate === true : writes.some(({ writer }) => writer === gatewayWriter),
+    text: `${gatewayWriterNote}.`,
   },
   { appliesTo: ({ kind }) => kind === 'lease revoke', text: 'An expired lease and a revoked lease look the same.' },
   {

@@ -25,6 +25,7 @@ test('scrapes the discovered loopback URL even if the advertised address respond
         return { from: { clusterId, memberId }, status };
       },
       servingCertNotAfter: () => undefined,
+      servingCertName: () => undefined,
     }) as unknown as EtcdClient;
   const one = createMemberPoll({
     client,
@@ -58,6 +59,7 @@ test('a member that denies Status counts as reachable and is identified by its m
       status: () => Promise.reject(denied),
       memberList: async () => ({ from: { clusterId, memberId: behind.get(endpoint) }, members: [] }),
       servingCertNotAfter: () => undefined,
+      servingCertName: () => undefined,
     }) as unknown as EtcdClient;
   const metricsUrls = createMetricsUrls([], scraper);
   const one = createMemberPoll({ client, scraper, metricsUrls, recordResponse: () => undefined });

@@ -98,6 +98,7 @@ const sample: EveryField<ClusterSample> = {
       },
       metricsError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
+      servingCertName: 'etcd-server',
       servingCertNotAfter: 1_790_000_000_000,
       peerTls: {
         at: peerPort.at,

@@ -3,6 +3,7 @@ import type { StatusSample } from '../../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../../text/shorten.ts';
 import { StalledConnectionError, sendHedged } from '../hedged-request.ts';
 import type { KeyWrite } from '../key-write.ts';
+import { readCommonName } from '../tls-errors.ts';
 import { type GrpcCall, grpcCodes, RpcFailure } from './grpc-call.ts';
 import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
 import {
@@ -134,6 +135,10 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     servingCertNotAfter: () => {
       const date = Date.parse(link.certificate()?.validTo ?? '');
       return Number.isNaN(date) ? undefined : date;
+    },
+    servingCertName: () => {
+      const certificate = link.certificate();
+      return certificate && readCommonName(certificate);
     },
     close,
   };

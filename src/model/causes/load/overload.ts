@@ -8,7 +8,7 @@ import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings, isOverThreshold, listReadingTexts, suggestClientCheck } from '../evidence.ts';
-import { adviseRateLimit, adviseStopWriter } from './writer-advice.ts';
+import { adviseRateLimit, adviseStopWriter, explainGatewayWriter } from './writer-advice.ts';
 
 export const loadChecks = listChecksTagged('load');
 
@@ -54,6 +54,7 @@ function explainOverload(
   const hasLargeReads = sent >= largeReadBytesPerSecond;
   const isLeader = member.role === 'leader';
   const writer = hasLargeReads ? undefined : findMainWriter(context.moment);
+  const gateway = explainGatewayWriter(writer);
   return {
     about: member,
     confidence: isSlow && hasLargeReads && walFsyncP99.value !== undefined ? 'high' : 'medium',
@@ -77,6 +78,7 @@ function explainOverload(
         'proposalsPending',
       ]),
       writer && `${describeWriter(writer)}: ${formatWriterShare(writer)}`,
+      gateway,
       ...(explainCpuUsage(context.moment, member, context.view)?.elevated ?? []).slice(0, 2).map(describeCalls),
     ],
     against:
@@ -85,6 +87,7 @@ function explainOverload(
         : undefined,
     steps: [
       ...adviseStopWriter(context, writer),
+      gateway !== undefined && suggestClientCheck(member),
       hasLargeReads
         ? suggestClientCheck(member, 'shows the heavy readers, such as unpaginated lists or restarting caches')
         : onHost(member, 'top', 'check CPU and steal time; fewer or smaller requests help'),

@@ -6,7 +6,7 @@ import { hasNoQuota } from '../../core/reading.ts';
 import { describeRateChange, getRateOverTime, measureRateStreak } from '../../history/rate-over-time.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import { maxKeysPerWriter } from '../../sample/writes-sample.ts';
+import { gatewayWriter, maxKeysPerWriter } from '../../sample/writes-sample.ts';
 import type { Cause } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import { findLeader } from '../../view/members.ts';
@@ -18,7 +18,7 @@ import { type CauseContext, type CauseDefinition, detail, type PossibleCause } f
 import { findMaxReading, getFindings, suggestClientCheck } from '../evidence.ts';
 import { detectActivity, detectBurst } from './burst.ts';
 import { loadChecks } from './overload.ts';
-import { adviseObjectQuota, adviseRateLimit, adviseStopWriter } from './writer-advice.ts';
+import { adviseObjectQuota, adviseRateLimit, adviseStopWriter, explainGatewayWriter } from './writer-advice.ts';
 
 /**
  * Kubernetes renews leases every few seconds. Its clients count as gone only if the write rate stays this long below
@@ -139,6 +139,7 @@ export const runawayWriter: CauseDefinition = {
     const writer = findMainWriter(context.moment);
     const stopSteps = adviseStopWriter(context, writer);
     const showClients = busiest && suggestClientCheck(busiest.member);
+    const gateway = explainGatewayWriter(writer);
     const baseline = rate && formatPerSecond(rate.baseline);
     return {
       confidence: hasJumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
@@ -150,6 +151,7 @@ export const runawayWriter: CauseDefinition = {
       consequences: [...loadChecks, 'growth-forecast'],
       evidence: [
         writer && baseline !== undefined && `the usual rate is ${baseline}`,
+        gateway,
         writer && describeKeys(writer, isRewriting),
         leader && describeQuota(leader),
         detail(rate && describeRateChange(rate, formatPerSecond, ' revisions')),
@@ -161,7 +163,7 @@ export const runawayWriter: CauseDefinition = {
         ...(stopSteps.length > 0
           ? [...stopSteps, detail(showClients)]
           : [
-              leader && context.commands.writers(leader),
+              !gateway && leader && context.commands.writers(leader),
               showClients,
               'Throttle or stop that client before the database is full',
             ]),

@@ -2,6 +2,7 @@ import { formatBytes, formatDuration, formatRatio, plural } from '../../../util/
 import { quoteShellArg } from '../../../util/strings.ts';
 import type { Optional, Step } from '../../core/step.ts';
 import type { KeyspaceSample } from '../../sample/auto-diagnostics.ts';
+import { gatewayWriter } from '../../sample/writes-sample.ts';
 import { deriveWrites, minWriterShare } from '../../view/writes.ts';
 import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
 import { type CauseContext, type Detailed, detail } from '../cause-definition.ts';
@@ -11,14 +12,17 @@ const systemWriters = /^(kubelet|kube-|k3s|rke2|cloud-controller-manager)/;
 /** Any client can choose its writer name, so only plain names appear in advice. */
 const plainName = /^[A-Za-z0-9][\w.@/-]{0,62}$/;
 
-/** Returns no steps for an unnamed writer or a Kubernetes component. Namespaced objects imply Kubernetes. */
+/** Returns no steps for an unidentified writer or a Kubernetes component. Namespaced objects imply Kubernetes. */
 export function adviseStopWriter({ commands }: CauseContext, client: WriterView | undefined): readonly Step[] {
-  if (client?.writer === undefined || systemWriters.test(client.writer)) return [];
+  if (client?.writer === undefined || client.writer === gatewayWriter || systemWriters.test(client.writer)) return [];
   if (!plainName.test(client.writer)) return ['Stop or throttle that client'];
   const stop = `Stop or throttle ${client.writer}`;
   if (!isNamespaced(client)) return [stop];
   return [stop, commands.kubectl(`get all -A | grep ${quoteShellArg(client.writer)}`, 'finds where it runs')];
 }
+
+export const explainGatewayWriter = (client: WriterView | undefined): string | undefined =>
+  client?.writer === gatewayWriter ? "the client uses etcd's HTTP gateway or shares etcd's certificate" : undefined;
 
 const writeWindowSeconds = 600;
 /** In a shorter window, a single large object would appear to be filling the database. */

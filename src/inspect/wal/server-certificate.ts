@@ -1,0 +1,20 @@
+import { discover, isSameDataDir } from '../../collector/discovery/discover.ts';
+import { readCommonName } from '../../collector/transport/tls-errors.ts';
+import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { readCertificates } from '../../system/pem/pem-files.ts';
+import { tryOr } from '../../system/try-or.ts';
+
+/** Returns the common name in the --cert-file of the local etcd that writes this WAL, if it can be read. */
+export const findServerCommonName = (walDirectory: string): Promise<string | undefined> =>
+  runBlockingReads(() => {
+    const { chosen } = discover({
+      filter: ({ dataDir, walDir }) => isSameDataDir(walDir ?? `${dataDir}/member/wal`, walDirectory),
+    });
+    if (chosen === undefined) return undefined;
+    const { certificateFiles, unreadFiles = [], tls } = chosen.found;
+    // A server certificate that discovery picked as the client certificate is listed only as that.
+    const path =
+      [...certificateFiles, ...unreadFiles].find(({ what }) => what === 'server certificate')?.path ?? tls.cert;
+    const certificate = path && tryOr(() => readCertificates({ path }, 'cert').certificates[0], undefined);
+    return certificate && readCommonName(certificate);
+  });
