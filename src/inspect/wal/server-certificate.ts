@@ -16,5 +16,6 @@ export const findServerCommonName = (walDirectory: string): Promise<string | und
     const path =
       [...certificateFiles, ...unreadFiles].find(({ what }) => what === 'server certificate')?.path ?? tls.cert;
     const certificate = path && tryOr(() => readCertificates({ path }, 'cert').certificates[0], undefined);
-    return certificate && readCommonName(certificate);
+    // A certificate without SANs is only a client's.
+    return certificate && certificate.subjectAltName !== undefined ? readCommonName(certificate) : undefined;
   });

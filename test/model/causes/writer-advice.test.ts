@@ -92,3 +92,10 @@ test('does not suggest kubectl to find writers of non-Kubernetes keys', () => {
   const [cause] = causeWith('runaway-writer', [{ resource: '/service/postgres/', writer: 'patroni', puts: 1600 }]);
   expect(cause?.do).toEqual(['Stop or throttle patroni']);
 });
+
+test.each(['runaway-writer', 'overload'] as const)('%s advises finding the client behind the HTTP gateway', (id) => {
+  const causes = causeWith(id, [{ resource: '/app/', writer: 'possible HTTP client', puts: 1600 }]);
+  const cause = causes.find(({ headline }) => headline.includes('possible HTTP client'));
+  expect(cause?.why).toContain("the client uses etcd's HTTP gateway or shares etcd's certificate");
+  expect(textsOf(cause?.do)[0]).toContain('etcdoc diagnose clients');
+});

@@ -6,7 +6,7 @@ import { hasNoQuota } from '../../core/reading.ts';
 import { describeRateChange, getRateOverTime, measureRateStreak } from '../../history/rate-over-time.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import { gatewayWriter, maxKeysPerWriter } from '../../sample/writes-sample.ts';
+import { maxKeysPerWriter } from '../../sample/writes-sample.ts';
 import type { Cause } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import { findLeader } from '../../view/members.ts';
