@@ -13,8 +13,10 @@ need bzip2 bzip2
 need zstd zstd
 need lz4 lz4
 need zip zip
+need jq jq
 if [ "${1:-}" = all ]; then
   need tmux tmux
+  need curl curl
   need openssl openssl
   need ip iproute2
   need promtool prometheus

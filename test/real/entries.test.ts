@@ -1,13 +1,15 @@
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runProgram } from '../cli/program.ts';
+import { programCommand, runProgram } from '../cli/program.ts';
 import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 import { eventually } from '../lab/wait.ts';
+import { runLine } from './run-line.ts';
 
 let cluster: LabCluster;
 let member: LabMember;
@@ -143,4 +145,36 @@ test('--follow with a start point prints past and new entries once each', async 
     .split('\n')
     .map((line) => JSON.parse(line).index);
   expect(indexes).toEqual(Array.from({ length: 46 }, (_, at) => last - 5 + at));
+});
+
+test('--show-value prints the exact bytes, but nothing that could be a Secret', async () => {
+  const secret = { kind: 'Secret', data: { password: 'hidden' } };
+  const binary = Buffer.from([0, 255, 10, 27]);
+  const from = `${(await member.api.status()).raftIndex + 1n}`;
+  await member.api.putAll([
+    ['/v/binary', binary],
+    ['/v/empty', ''],
+    ['/v/secrets/a', 'hidden'],
+    ['/v/protobuf', encodeProtobufObject({ kind: 'Secret', name: 'a' })],
+    ['/v/embedded', JSON.stringify({ kind: 'ConfigMap', data: { manifest: JSON.stringify(secret) } })],
+    ['/v/yaml', 'kind: Secret\ndata: {password: hidden}'],
+    ['/v/encrypted', 'k8s:enc:aescbc:v1:key1:hidden'],
+    ['/registry/configmaps/a/damaged', binary],
+  ]);
+  const { stdout } = await entries('--from-index', from, '--kind', 'transaction', '-o', 'json', '--show-value');
+  const writes: { value?: string; valueNotShown?: string }[] = JSON.parse(stdout).writes;
+  expect(writes.flatMap(({ value }) => value ?? [])).toEqual([binary.toString('base64'), '']);
+  expect(writes.filter(({ valueNotShown }) => valueNotShown)).toHaveLength(6);
+  expect(stdout).not.toContain('rawValue');
+  expect((await entries('-o', 'json')).stdout).not.toMatch(/"(value|rawValue)"/);
+  expect(await entries('--show-value')).toMatchObject({ code: 2, stderr: expect.stringContaining('add -o json') });
+});
+
+test('the documented examples of --show-value work', async () => {
+  await member.api.put('/app/a', 'xyz');
+  const examples = readFileSync('docs/keys.md', 'utf8').match(/^etcdoc entries .* --show-value \|\n.*/gm) ?? [];
+  const program = `etcdoc() { ${(await programCommand()).join(' ')} "$@"; }`;
+  const script = [program, ...examples].join('\n').replaceAll('/var/lib/etcd', member.dataDir);
+  const { stdout } = await runLine(script, { PATH: process.env.PATH ?? '' });
+  expect(stdout).toMatch(/x +y +z.*kind: Pod.*manager: kubectl-edit/s);
 });

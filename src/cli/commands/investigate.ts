@@ -199,7 +199,8 @@ export function createEntriesCommand(): Command {
     .description('list or follow WAL entries')
     .argument('<path>', 'a data directory or WAL directory; the member can be running')
     .option('-f, --follow', 'print new entries as they are written; add --from to include past ones')
-    .addOption(createOutputOption('text, or json with one entry per line'));
+    .addOption(createOutputOption('text, or json with one entry per line'))
+    .option('--show-value', 'with -o json, add each value in base64, except for Secrets');
   addHelp(command, {
     examples: [
       [
@@ -213,7 +214,7 @@ export function createEntriesCommand(): Command {
       ['Follow one writer', 'etcdoc entries /var/lib/etcd --follow --writer kubectl-edit'],
     ],
     notes: [
-      'The WAL of one member contains every write to the cluster. --key also matches range deletes and lease expiry. No request is sent to etcd, and no value is printed.',
+      'The WAL of one member contains every write to the cluster. --key also matches range deletes and lease expiry. No request is sent to etcd, and values are printed only with --show-value.',
       'The WAL has no timestamps. Times are in UTC and come from the Kubernetes objects in it, so every entry that could be in the requested period is shown.',
     ],
     exitCodes: [

@@ -13,6 +13,7 @@ import {
   formatTimedEntry,
   formatWalEntry,
   formatWalEntryJson,
+  formatWalEntryWithValues,
   timedEntryHeader,
   walEntryHeader,
 } from '../../report/files/wal-entries.ts';
@@ -38,11 +39,13 @@ type FilterFlags = {
   readonly fromSnapshot?: boolean | undefined;
 };
 
-export type EntriesFlags = FilterFlags & { readonly output: 'text' | 'json'; readonly limit?: number | undefined };
+export type EntriesFlags = FilterFlags & {
+  readonly output: 'text' | 'json';
+  readonly limit?: number | undefined;
+  readonly showValue?: boolean | undefined;
+};
 
 type EntryFormat = { readonly header: PrintableText; readonly formatEntry: (entry: DetailedEntry) => PrintableText };
-
-const jsonFormat: EntryFormat = { header: clean(''), formatEntry: formatWalEntryJson };
 
 export const runEntriesCommand = (path: string, flags: EntriesFlags): Promise<number> =>
   printEntries(path, flags, { header: timedEntryHeader, formatEntry: formatTimedEntry });
@@ -54,12 +57,12 @@ export const runFollowCommand = (path: string, flags: EntriesFlags): Promise<num
 /** Prints the matching entries until stdout closes, and returns the exit code. Notes go to stderr. */
 async function printEntries(path: string, flags: EntriesFlags, textFormat: EntryFormat): Promise<number> {
   const { follow = false, output, limit = Number.POSITIVE_INFINITY } = flags;
+  const { header, formatEntry } = await pickFormat(flags, textFormat);
   const wal = findWal(path, follow);
   const filter = await buildEntryFilter(flags, wal);
-  const { header, formatEntry } = output === 'json' ? jsonFormat : textFormat;
   const { trackRead, clear } = openProgress();
   const cluster = await findWalCluster(wal.directory, wal.files);
-  const search = createWalSearch(wal, filter, cluster, trackRead(path));
+  const search = createWalSearch(wal, filter, { ...cluster, withValues: flags.showValue }, trackRead(path));
   const notes = createEntryNotes();
   const onGap = () =>
     printError('entries were replaced or skipped here, for example by a new leader: run again without --follow');
@@ -81,6 +84,13 @@ async function printEntries(path: string, flags: EntriesFlags, textFormat: Entry
   if (coverage.broken === 0) return 0;
   printError(`entries can be missing, because ${path} is damaged: run etcdoc inspect for details`);
   return 3;
+}
+
+async function pickFormat({ output, showValue }: EntriesFlags, textFormat: EntryFormat): Promise<EntryFormat> {
+  if (!showValue) return output === 'json' ? { header: clean(''), formatEntry: formatWalEntryJson } : textFormat;
+  if (output !== 'json') throw new UsageError('--show-value', 'values are printed only in JSON', 'add -o json');
+  const { explainHiddenValue } = await import('../../diagnostics/object/conclusion.ts');
+  return { header: clean(''), formatEntry: (entry) => formatWalEntryWithValues(entry, explainHiddenValue) };
 }
 
 /** Accepts a data directory, a WAL directory or one segment. With `follow`, a segment stands for its whole WAL. */

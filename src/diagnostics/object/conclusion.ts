@@ -162,6 +162,16 @@ export function describeObject(stored: StoredKey, showValue: boolean): ObjectDes
   };
 }
 
+/** Returns why a value's exact bytes cannot be printed, or undefined if `--show-value` would hide no part of it. */
+export function explainHiddenValue(key: string, value: Uint8Array): string | undefined {
+  try {
+    const { bodyNotShown, object, body } = describeObject({ key, value }, true);
+    return findRedactedPath(object ?? body) === undefined ? bodyNotShown : 'parts of it could contain a Secret';
+  } catch {
+    return unreadable.bodyNotShown;
+  }
+}
+
 const unreadable = { bodyNotShown: 'it cannot be decoded, so it could be a Secret' } as const;
 
 /** Every Secret in JSON or YAML has one of these fields near its start. */

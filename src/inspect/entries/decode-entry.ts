@@ -16,7 +16,10 @@ import { shorten } from '../../text/shorten.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
 import { decodeRequestDetails, formatLeaseId } from './request-details.ts';
 
-export type DecodeOptions = { readonly isServerName?: IsServerName | undefined };
+export type DecodeOptions = {
+  readonly isServerName?: IsServerName | undefined;
+  readonly withValues?: boolean | undefined;
+};
 
 type DecodeContext = DecodeOptions & { readonly resolveAuthor: typeof findAuthor };
 
@@ -45,12 +48,12 @@ function decodeWalEntry(entry: RaftEntry, context: DecodeContext): DetailedEntry
   }
 }
 
-const putLeaseFields = { lease: uint64(3), ignoreLease: bool(6) };
+const putFields = { lease: uint64(3), ignoreValue: bool(5), ignoreLease: bool(6) };
 
 function decodeOperation(
   operation: KeyOperation,
   user: string | undefined,
-  { resolveAuthor }: DecodeContext,
+  { resolveAuthor, withValues }: DecodeContext,
 ): DetailedWrite {
   const { message, branch } = operation;
   const write = decodeWrite(operation);
@@ -59,10 +62,17 @@ function decodeOperation(
     const end = readBytesField(message, 2);
     return { ...described, end: end?.length ? escapeKey(end) : undefined };
   }
-  const { lease, ignoreLease } = decodeMessage(putLeaseFields, message);
+  const { lease, ignoreValue, ignoreLease } = decodeMessage(putFields, message);
   const renewed = controlPlaneLease.test(described.key) ? parseLeaseRenewal(write.value) : undefined;
   const renewedAt = renewed && Math.floor(renewed / 1000);
-  return { ...described, renewedAt, lease: formatLeaseId(lease), keepsLease: ignoreLease || undefined };
+  return {
+    ...described,
+    renewedAt,
+    lease: formatLeaseId(lease),
+    keepsLease: ignoreLease || undefined,
+    keepsValue: ignoreValue || undefined,
+    rawValue: withValues && !ignoreValue ? new Uint8Array(write.value) : undefined,
+  };
 }
 
 /** These leases provide a timestamp every two seconds, even when idle. Node leases use each node's own clock. */

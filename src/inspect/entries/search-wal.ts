@@ -16,6 +16,8 @@ import { createEntryClock, readWalMtime, timeResolutionMs, type WalFiles } from 
 const pollIntervalMs = 200;
 /** The maximum number of entries that wait for a later timestamp to bound their time. */
 const maxUntimed = 20_000;
+/** The limit for their size, if they hold their values. */
+const maxUntimedBytes = 16 * 1024 * 1024;
 /** Matches are yielded after this many WAL bytes, or after this many entries when following. */
 const batchSize = { bytes: 1024 * 1024, entries: 500 };
 
@@ -38,17 +40,21 @@ export function createWalSearch(
   const decode = createEntryDecoder(options);
   const untimed: DetailedEntry[] = [];
   const matches: DetailedEntry[] = [];
+  let untimedBytes = 0;
 
   const flushUntimed = (latest: number | undefined): void => {
+    untimedBytes = 0;
     const timed = untimed.splice(0).map((entry) => ({ ...entry, latest }));
     for (const entry of timed) if (canBeInTimeRange(entry, filter)) matches.push(entry);
   };
 
   const commitBuffer = createCommitBuffer(options, (entry) => {
     const latest = clock.add(entry);
-    if (latest !== undefined || untimed.length >= maxUntimed) flushUntimed(latest);
+    if (latest !== undefined || untimed.length >= maxUntimed || untimedBytes >= maxUntimedBytes) flushUntimed(latest);
     const match = matchEntry(entry);
-    if (match !== undefined) untimed.push({ ...match, earliest: clock.now() });
+    if (match === undefined) return;
+    untimed.push({ ...match, earliest: clock.now() });
+    if (options.withValues) untimedBytes += match.bytes;
   });
 
   function* readPast(files: readonly string[] = wal.files): Generator<readonly DetailedEntry[]> {
@@ -71,7 +77,7 @@ export function createWalSearch(
       const match = entry.index > lastIndex ? matchEntry(decode(entry)) : undefined;
       const timed = match && { ...match, earliest, latest: Date.now() };
       if (timed !== undefined && canBeInTimeRange(timed, filter)) matches.push(timed);
-      if (matches.length >= batchSize.entries) yield matches.splice(0);
+      if (matches.length >= (options.withValues ? 1 : batchSize.entries)) yield matches.splice(0);
     }
   }
 

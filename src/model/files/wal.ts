@@ -99,6 +99,10 @@ export type DetailedWrite = DescribedWrite & {
   readonly renewedAt?: number | undefined;
   /** The put keeps the key's current lease. */
   readonly keepsLease?: true | undefined;
+  /** The put keeps the key's current value. */
+  readonly keepsValue?: true | undefined;
+  /** Kept only on request. It can be a Secret, so it must be checked before it is printed. */
+  readonly rawValue?: Uint8Array | undefined;
   /** The transaction branch that contains the write. The WAL does not record which branch ran. */
   readonly branch?: 'then' | 'else' | undefined;
 };

@@ -47,6 +47,20 @@ export function formatTimedEntry(entry: DetailedEntry): PrintableText {
   return cleanLines(lines.join(''));
 }
 
+/** Returns why a value must not be printed, if there is a reason. */
+type ValueGuard = (key: string, value: Uint8Array) => string | undefined;
+
+/** Prints values in base64, as etcdctl's JSON does. */
+export function formatWalEntryWithValues(entry: DetailedEntry, guard: ValueGuard): PrintableText {
+  const writes = entry.writes.map(({ rawValue, ...write }) => {
+    if (rawValue === undefined) return write;
+    const valueNotShown = guard(write.key, rawValue);
+    return { ...write, ...(valueNotShown ? { valueNotShown } : { value: Buffer.from(rawValue).toString('base64') }) };
+  });
+  return formatWalEntryJson({ ...entry, writes });
+}
+
+/** For entries that were decoded without their values. */
 export function formatWalEntryJson({ earliest, latest, ...entry }: DetailedEntry): PrintableText {
   const toTimeJson = (at: number | undefined) => (at === undefined ? null : formatIsoTime(at));
   return formatJson({ ...entry, earliest: toTimeJson(earliest), latest: toTimeJson(latest) });
