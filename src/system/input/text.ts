@@ -51,7 +51,8 @@ export async function* decodeTextStream(bytes: AsyncIterable<Buffer>): AsyncGene
 }
 
 /** A file that was converted twice has `\r\r\n`, and concatenated files have one BOM each. */
-const normalizeText = (text: string): string => text.replace(/\r\r\n|\r\n?/g, '\n').replaceAll('\ufeff', '');
+const normalizeText = (text: string): string =>
+  (text.includes('\r') ? text.replace(/\r\r\n|\r\n?/g, '\n') : text).replaceAll('\ufeff', '');
 
 /** The lines completed by one chunk, without line endings. */
 export type LineBatch = {

@@ -27,9 +27,14 @@ const cache = new Map<string, { readonly level: LogLine['level']; readonly patte
 const maxCacheSize = 200;
 
 export function extractLoggedSeconds({ duration }: LogPattern, { message, fields }: LogLine): number | undefined {
-  const texts = [...(duration?.fields.map((name) => fields[name]) ?? []), duration?.text?.exec(message)?.[1]];
-  const durations = texts
-    .flatMap((text) => (text === undefined ? [] : (parseDuration(text) ?? [])))
-    .map((ms) => ms / 1000);
-  return durations.find((seconds) => seconds >= (duration?.minSeconds ?? 0));
+  if (duration === undefined) return undefined;
+  const toSeconds = (text: string | undefined) => {
+    const seconds = (parseDuration(text ?? '') ?? Number.NaN) / 1000;
+    return seconds >= (duration.minSeconds ?? 0) ? seconds : undefined;
+  };
+  for (const name of duration.fields) {
+    const seconds = toSeconds(fields[name]);
+    if (seconds !== undefined) return seconds;
+  }
+  return toSeconds(duration.text?.exec(message)?.[1]);
 }
