@@ -1,4 +1,5 @@
 import { clean } from '../../text/clean.ts';
+import { getOwn } from '../../util/json.ts';
 import { decodeUtf8 } from './protobuf-fields.ts';
 
 /** The Kubernetes resource and namespace of a key, or the prefix of any other key. */
@@ -26,7 +27,7 @@ export function parseKeyScope(key: string): KeyScope {
   if (first.includes('.') && rest.length > 1) return parseCustomResource(first, rest);
   const pair = resourceNames[`${first}/${rest[0]}`];
   if (pair !== undefined) return { resource: pair, namespace: pickNamespace(rest.slice(1)), kubernetes: true };
-  return { resource: resourceNames[first] ?? first, namespace: pickNamespace(rest), kubernetes: true };
+  return { resource: getOwn(resourceNames, first) ?? first, namespace: pickNamespace(rest), kubernetes: true };
 }
 
 /** `/registry/<group>/<resource>/[<namespace>/]<name>` */
