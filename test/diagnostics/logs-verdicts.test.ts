@@ -90,6 +90,7 @@ describe('a warning without a pattern', () => {
 
 describe('a start, a stop or an election', () => {
   const begin = (seconds: number) => said(seconds, 'starting an etcd server');
+  const published = (seconds: number, id: string) => said(seconds, 'published local member', { 'local-member-id': id });
   const peer = { 'remote-peer-id': 'a27c44d09e6b13f8' };
   const waiting = start(0) + said(0, 'added remote peer', peer) + warn(5, 'prober detected unhealthy status', peer);
   const joined = waiting + said(9, 'peer became active', peer);
@@ -110,6 +111,7 @@ describe('a start, a stop or an election', () => {
       begin(0) + said(20, 'recovering') + stop + said(61, 'closed'),
       /^critical .*line: recovering\)/,
     ],
+    ['with a new member ID', start(0) + published(1, 'a1') + begin(9) + published(30, 'b2'), /^ok/],
     ['with a gap in the log', begin(0) + quiet(300), /^ok/],
     ['before a peer has started', joined, /^ok/],
     ['with a peer that never starts', waiting, /^warning peer unreachable once/],

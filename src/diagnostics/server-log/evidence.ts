@@ -78,7 +78,10 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   const members = serverLog.members.map(({ label, id, writers }) => ({
     label,
     id,
-    ...summarizeTallies([...writers.flatMap((writer) => tallies.get(writer) ?? []), hostTally]),
+    ...summarizeTallies(
+      [...writers.flatMap((writer) => tallies.get(writer) ?? []), hostTally],
+      findServingTime(writers, tallies),
+    ),
   }));
   const kinds = new Map<LogKind, LineStats>();
   for (const counted of [...members.map((member) => member.kinds), clientLog.finish(serverLog)])
@@ -86,4 +89,11 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   for (const slow of apiServer.slow)
     addLineStats(kinds, slowApiServerKind, { ...slow, example: toLogLine(formatApiRequest(slow), slow.last) });
   return { kinds, members, apiServer, read: { ...serverLog, notes } };
+}
+
+/** A start is logged before the member's ID. If that ID is new, as after a restore, an unnamed writer finishes it. */
+function findServingTime(own: readonly LogWriter[], tallies: ReadonlyMap<LogWriter, MemberTally>): number {
+  const canBeSame = (writer: LogWriter) =>
+    own.includes(writer) || (writer.name === undefined && own.some(({ origin }) => origin === writer.origin));
+  return Math.max(0, ...[...tallies].map(([writer, { servingAt = 0 }]) => (canBeSame(writer) ? servingAt : 0)));
 }

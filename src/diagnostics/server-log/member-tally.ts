@@ -135,8 +135,8 @@ export function addExitReport(tally: MemberTally, report: ExitReport): void {
     else tally.reports.push(...exit.reports);
 }
 
-/** Merges the tallies of one member's files. */
-export function summarizeTallies(parts: readonly MemberTally[]): MemberLogSummary {
+/** Merges the tallies of one member's files. `servingAt` is when it last finished a start. */
+export function summarizeTallies(parts: readonly MemberTally[], servingAt: number): MemberLogSummary {
   const kinds = new Map<LogKind, LineStats>();
   const milestones = parts.flatMap((part) => part.milestones);
   for (const part of parts) {
@@ -152,13 +152,14 @@ export function summarizeTallies(parts: readonly MemberTally[]): MemberLogSummar
     (lastStart !== undefined && comparePositions(lastStart, exitPosition) > 0) ||
     (newest?.at ?? 0) > (exitPosition.at ?? 0) + maxShutdownMs;
   const finalExit = parts.some(isActiveAfterExit) ? undefined : last;
+  const startedAt = kinds.get(startPattern)?.last ?? 0;
   const counters = parts.flatMap(({ restartCounter }) => restartCounter ?? []);
   return {
     kinds,
     exits: exits.slice(-maxExits),
     lastBurst: findLastBurst(parts.flatMap(({ starts }) => starts)),
     finalExit,
-    unfinishedStart: findUnfinishedStart(parts, kinds.get(startPattern)?.last, last),
+    unfinishedStart: startedAt > servingAt ? findUnfinishedStart(parts, startedAt, last) : undefined,
     restartCounter: counters.length === 0 ? undefined : Math.max(...counters),
   };
 }
@@ -167,16 +168,10 @@ export function summarizeTallies(parts: readonly MemberTally[]): MemberLogSummar
 const maxReplayMs = 60_000;
 const activity = /^(?:request stats|apply request took|compact tree index|mvcc: store\.index: compact)/;
 
-function findUnfinishedStart(
-  parts: readonly MemberTally[],
-  startedAt: number | undefined,
-  lastExit: ServerExit | undefined,
-) {
-  if (startedAt === undefined) return undefined;
+function findUnfinishedStart(parts: readonly MemberTally[], startedAt: number, lastExit: ServerExit | undefined) {
   const exit = (lastExit?.at ?? 0) >= startedAt ? lastExit : undefined;
   if (exit?.line !== undefined || exit?.kind === exitKinds.failed) return undefined;
-  if (parts.some(({ servingAt = 0, activeAt = 0 }) => servingAt >= startedAt || activeAt > startedAt + maxReplayMs))
-    return undefined;
+  if (parts.some(({ activeAt = 0 }) => activeAt > startedAt + maxReplayMs)) return undefined;
   const [newest] = parts.flatMap((part) => part.newest ?? []).toSorted((a, b) => (b.at ?? 0) - (a.at ?? 0));
   const line = exit?.lastLine ?? newest;
   return line && { ...toLineStats(line), first: startedAt };
