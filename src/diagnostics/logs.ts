@@ -1,9 +1,14 @@
+import type { SavedOutputResult } from '../inspect/saved/assess.ts';
+import { createBundleScan, tapSavedOutput } from '../inspect/saved/collect.ts';
 import { listRejoinSteps } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
+import { isBreached } from '../model/core/severity.ts';
 import { type Step, toShortStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { openInputFiles } from '../system/input/input-files.ts';
 import { formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
+import { joinFirstFew, quoteShellArg } from '../util/strings.ts';
 import { formatDayTime, toIsoOrNull } from '../util/time.ts';
 import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
@@ -43,10 +48,38 @@ export const logsDiagnostic: Diagnostic = {
   needs: 'host',
   help: "Reads the server log of the local etcd (by default the last day), its last exit reason, and slow requests in the API server's log. Works while etcd is down.",
   async *run(context) {
-    const evidence = yield* readLogEvidence(context);
-    return evidence && conclude(evidence, context);
+    const scan = createBundleScan();
+    const evidence = yield* readLogEvidence({
+      ...context,
+      openFiles: (path, options) => tapSavedOutput(openInputFiles(path, options), path, scan),
+    });
+    if (evidence === undefined) return undefined;
+    const conclusion = conclude(evidence, context);
+    if (scan.texts.length === 0) return conclusion;
+    const { assessSavedOutput } = await import('../inspect/saved/assess.ts');
+    const saved = assessSavedOutput(scan.texts);
+    return saved ? withSavedOutput(conclusion, saved, context.log.files ?? []) : conclusion;
   },
 };
+
+/** A bundle's logs can be quiet while its alarm list is not. Saved output never improves the verdict. */
+function withSavedOutput(conclusion: Conclusion, saved: SavedOutputResult, paths: readonly string[]): Conclusion {
+  const { verdict, summary, notes } = conclusion;
+  const note = {
+    where: `for a report on the saved output in ${joinFirstFew(saved.files, 3)}`,
+    command: `etcdoc inspect ${paths.map(quoteShellArg).join(' ')}`,
+  };
+  if (!isBreached(saved.level)) return { ...conclusion, notes: [...notes, note] };
+  const isWorse = verdict !== 'critical' && verdict !== saved.level;
+  return isWorse
+    ? {
+        ...conclusion,
+        verdict: saved.level,
+        summary: `saved output: ${saved.headline}; log: ${summary}`,
+        notes: [note, ...notes],
+      }
+    : { ...conclusion, summary: `${summary}; saved output: ${saved.headline}`, notes: [...notes, note] };
+}
 
 function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
   const { kinds, apiServer, read } = evidence;

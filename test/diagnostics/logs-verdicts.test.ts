@@ -52,6 +52,14 @@ test.each(readdirSync(fixtures))('%s has the right verdict in either order', asy
   }
 });
 
+test('a bundle with a quiet log and a NOSPACE alarm is critical', async () => {
+  const alarms = readFileSync(join(fixtures, '../saved-output/rancher-bundle/etcd/alarmlist'));
+  const { verdict, summary, notes } = await diagnosed({ 'etcd/alarmlist': alarms, 'etcd.log': background });
+  expect(`${verdict} ${summary}`).toMatch(/^critical saved output: .*NOSPACE/);
+  expect(notes[0]).toMatch(/etcd\/alarmlist.*etcdoc inspect/);
+  expect((await diagnosed({ 'etcd/alarmlist': '', 'etcd.log': background })).verdict).toBe('ok');
+});
+
 describe('a warning without a pattern', () => {
   const failure = (seconds: number) => warn(seconds, 'failed to frobnicate', { error: `attempt ${seconds}` });
 

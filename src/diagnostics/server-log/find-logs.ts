@@ -11,7 +11,7 @@ import { formatBytes } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { EtcdLocation, LogTail } from '../diagnostic.ts';
 import { createJournalSource } from './journal.ts';
-import { createFileSource, type FoundLogs, type LogSource } from './log-source.ts';
+import { createFileSource, type FileOpener, type FoundLogs, type LogSource } from './log-source.ts';
 
 /** More than kubelet retains, but little enough not to burden the disk that etcd might be waiting for. */
 const defaultMaxBytes = 64 * 1024 * 1024;
@@ -105,7 +105,8 @@ async function* skipPartialLine(bytes: AsyncIterable<Buffer>): AsyncGenerator<Bu
 }
 
 /** Expands directories recursively, and deduplicates files by inode. */
-export function expandLogPaths(paths: readonly string[]): FoundLogs {
+export function expandLogPaths(paths: readonly string[], openFiles?: FileOpener): FoundLogs {
+  const toSource = (path: string, bytes?: number) => createFileSource(path, bytes, false, openFiles);
   const sources: LogSource[] = [];
   const gaps = new Set<string>();
   const seen = new Set<string>();
@@ -116,9 +117,9 @@ export function expandLogPaths(paths: readonly string[]): FoundLogs {
       const identity = `${stat.dev} ${stat.ino}`;
       if (seen.has(identity)) return;
       seen.add(identity);
-      if (stat.isFile()) sources.push(createFileSource(path, Number(stat.size), false));
+      if (stat.isFile()) sources.push(toSource(path, Number(stat.size)));
       // A pipe that was not passed explicitly might never end.
-      else if (!stat.isDirectory()) sources.push(...(depth === 0 ? [createFileSource(path, undefined, false)] : []));
+      else if (!stat.isDirectory()) sources.push(...(depth === 0 ? [toSource(path)] : []));
       else
         for (const name of readdirSync(path).toSorted()) {
           budget -= 1;
@@ -135,7 +136,7 @@ export function expandLogPaths(paths: readonly string[]): FoundLogs {
     else if (isStdinConsumed) gaps.add('standard input can only be read once: save it to a file and pass that');
     else {
       isStdinConsumed = true;
-      sources.push(createFileSource(path, undefined, false));
+      sources.push(toSource(path));
     }
   return { sources, gaps: [...gaps] };
 }

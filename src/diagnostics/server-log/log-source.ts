@@ -31,11 +31,18 @@ export type FoundLogs = {
 /** A decompressed file. A journal has only a name and bytes. */
 type LogContent = Pick<InputFile, 'name' | 'bytes'> & Partial<InputFile>;
 
-export const createFileSource = (path: string, bytes: number | undefined, isLocal: boolean): LogSource => ({
+export type FileOpener = (path: string, options: OpenOptions) => AsyncIterable<InputFile>;
+
+export const createFileSource = (
+  path: string,
+  bytes: number | undefined,
+  isLocal: boolean,
+  openFiles: FileOpener = openInputFiles,
+): LogSource => ({
   name: path === '-' ? 'standard input' : path,
   bytes,
   isLocal,
-  open: (options) => openInputFiles(path, options),
+  open: (options) => openFiles(path, options),
 });
 
 export type SourcesRead = {

@@ -5,7 +5,7 @@ import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
 import { type OtherLine, parseServiceEvent, type ServiceEvent } from './exits.ts';
 import { createEtcdFilter, createTailWindow } from './filters.ts';
 import { describeMissingLog, expandLogPaths, findServerLog, getLogLocations } from './find-logs.ts';
-import { type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
+import { type FileOpener, type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
 import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
 import { type ClientProgram, createClientLineReader, isKnownClient } from './parse/client-lines.ts';
 import type { LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
@@ -43,7 +43,10 @@ export type LogReadResult = SourcesRead & {
   readonly notes: readonly string[];
 };
 
-export type LogReadOptions = Pick<HostContext, 'location' | 'log' | 'signal'>;
+export type LogReadOptions = Pick<HostContext, 'location' | 'log' | 'signal'> & {
+  /** Opens the paths that the user passed. */
+  readonly openFiles?: FileOpener | undefined;
+};
 
 /** `log` is the name of the file. */
 export type ServerLogListener = {
@@ -71,7 +74,7 @@ type LocatedEntry = {
 
 /** Reads the specified files, or else the local log (by default the last day). Returns undefined if canceled. */
 export async function* readServerLog(
-  { location, log, signal }: LogReadOptions,
+  { location, log, signal, openFiles }: LogReadOptions,
   listener: ServerLogListener,
 ): AsyncGenerator<Progress, LogReadResult | undefined> {
   const { files, since: requested } = log;
@@ -84,7 +87,7 @@ export async function* readServerLog(
     sources,
     gaps = [],
     limitNote,
-  } = files === undefined ? await runBlockingReads(findLocal) : expandLogPaths(files);
+  } = files === undefined ? await runBlockingReads(findLocal) : expandLogPaths(files, openFiles);
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
   const programs = new Set<ClientProgram>();
