@@ -76,7 +76,7 @@ export const restartedKind: LogKind = {
   advice: 'The restart counter shows how often etcd has exited since it was last started by hand or at boot.',
 };
 
-export const suppressedKind: LogKind = {
+const suppressedKind: LogKind = {
   id: 'suppressed',
   title: 'log lines dropped',
   severity: 'info',
