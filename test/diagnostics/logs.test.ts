@@ -46,6 +46,16 @@ describe('the log of a pod', () => {
     expect(result?.notes.at(-1)).toMatch(/^Now: /);
   });
 
+  test("is read along with the API server's log", async () => {
+    write(`${pod}/0.log`, linesOf(['"msg":"quiet"']));
+    const error = 'failed to connect to {Addr: "127.0.0.1:2379", ServerName: "", }. Err: tls: bad certificate';
+    const line = `${new Date().toISOString()} stderr F W0101 00:00:00.000000 1 logging.go:55] ${error}\n`;
+    write('/var/log/pods/kube-system_kube-apiserver-cp-1_0a/kube-apiserver/0.log', line);
+    expect((await run({}, 'rke2'))?.summary).toBe(
+      'TLS handshake failed once (logged by the API server: failed to connect to 127.0.0.1:2379: tls: bad certificate)',
+    );
+  });
+
   test('covers the last day by default', async () => {
     const dayBefore = Date.now() - 30 * 3_600_000;
     write(`${pod}/0.log`, linesOf([fsync('1.3s')], dayBefore) + linesOf([fsync('1.2s')]));

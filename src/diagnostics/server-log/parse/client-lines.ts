@@ -158,5 +158,7 @@ function parseJsonLine(text: string): LogLine | undefined {
 /** gRPC wraps an error in so many layers that the cause would be truncated. */
 const grpcWrappers =
   /\[core\] ?|\[Channel #[^\]]{1,40}\] ?|grpc: addrConn\.createTransport |rpc error: code = \w+ desc = |(?:latest balancer|last connection|connection) error: (?:desc = )?|transport: /g;
+const grpcAddress = /\{ {0,9}(?:"?Addr"?: ")?([^\s"]{1,300})[ "].{0,500}?\}\. Err ?: ?/;
 
-const simplify = (message: string): string => copyString(shorten(message.replace(grpcWrappers, '').trim()));
+const simplify = (message: string): string =>
+  copyString(shorten(message.replace(grpcAddress, '$1: ').replace(grpcWrappers, '').trim()));

@@ -96,7 +96,8 @@ const clientPatterns: readonly LogPattern[] = [
   {
     id: 'client-unreachable',
     title: 'etcd unreachable',
-    regex: /connection refused|no route to host|network is unreachable|dial tcp .{1,99} timeout|ConnectTimeout/i,
+    regex:
+      /connection (?:refused|reset)|no route to host|network is unreachable|dial tcp .{1,99} timeout|ConnectTimeout/i,
     severity: 'warning',
     isTransient: true,
     explains: ['client-timeout', 'client-exit', 'lease-lost'],
