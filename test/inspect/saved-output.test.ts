@@ -164,3 +164,13 @@ test('damaged output never throws or hides an alarm in another file', () => {
     { numRuns: 300 },
   );
 });
+
+test.each([
+  [
+    'a health check that lacks its failed endpoint',
+    `a:2379 is healthy: successfully committed proposal: took = 9ms\nError: unhealthy cluster\n`,
+    'unknown',
+  ],
+  ['an alarm after a host name', `${row('a')}cp-2: memberID:10 alarm:NOSPACE\n`, 'critical'],
+  ['a whole cluster without a leader', list('b', 'c', 'd') + row('b') + row('c') + row('d'), 'unknown'],
+])('%s is not ok', (_, output, level) => expect(assess({ output }).level).toBe(level));

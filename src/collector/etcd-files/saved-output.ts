@@ -7,23 +7,23 @@ export const serverFamilyPattern = /etcd_(?:server|disk|mvcc|debugging|network|c
 /** These are anchored to the start of a line, because logs and alert rules quote the same words. */
 const lineStarts = [
   new RegExp(`${serverFamilyPattern.source}(?:\\{.{0,500}\\})? +-?\\d`),
-  /ENDPOINT +[|│] +(?:ID|HEALTH) /,
-  /\S{1,300} *[,|│] +[0-9a-f]{1,16} *[,|│] +\d\.\d+\.\d/,
-  /[0-9a-f]{1,16} *[,|│] +(?:un)?started *[,|│]/,
+  /ENDPOINT +[|\u2502] +(?:ID|HEALTH) /,
+  /\S{1,300} *[,|\u2502] +[0-9a-f]{1,16} *[,|\u2502] +\d\.\d+\.\d/,
+  /[0-9a-f]{1,16} *[,|\u2502] +(?:un)?started *[,|\u2502]/,
   /\S{1,300} is (?:healthy: successfully|unhealthy: failed to) co/,
   /Failed to get the status of endpoint /,
-  /(?:memberID:\d+\s+alarm:\w+|alarm:(?:NOSPACE|CORRUPT))\s*$/,
+  /(?:(?:\S{1,99} +)?memberID:\d+\s+alarm:\w+|alarm:(?:NOSPACE|CORRUPT))\s*$/,
   /(?:\[\s*)?\{\s*"[Ee]ndpoint": *"[^"]*",\s*"(?:Status|health)":/,
   /\{\s*(?:"header": *\{[^{}]*\},\s*)?"(?:members|alarms)": *\[\s*\{\s*"(?:ID|memberID|alarm)":/,
 ];
 
 const pattern = new RegExp(
-  `^[ \\t>|│]{0,200}(?![ \\t>|│])(?:${lineStarts.map(({ source }) => source).join('|')})`,
+  `^[ \\t>|\u2502]{0,200}(?![ \\t>|\u2502])(?:${lineStarts.map(({ source }) => source).join('|')})`,
   'm',
 );
 
 /** Rules out most files of a bundle much faster than `pattern`. */
-const keywords = /etcd_|ENDPOINT|ndpoint|started|healthy:|alarm|"members"|[,|│] +\d\.\d+\.\d/;
+const keywords = /etcd_|ENDPOINT|ndpoint|started|healthy:|alarm|"members"|[,|\u2502] +\d\.\d+\.\d/;
 
 /** Whether the start of a text probably has etcd's metrics, or etcdctl's status, health, member or alarm list. */
 export function hasSavedOutput(text: string): boolean {

@@ -23,6 +23,10 @@ export function parseSavedFile({ name, text: content }: SavedText): readonly Loc
     if (isWhole || (found === undefined && block !== '')) run += 1;
     index = end;
   }
+  if (lines.includes('Error: unhealthy cluster') && !/ is unhealthy: |\bfalse\b/.test(content))
+    records.push(
+      locate({ kind: 'gap', reason: 'etcdctl reported an unhealthy cluster, but that endpoint is missing' }),
+    );
   const hasOutput = records.some(({ kind }) => kind !== 'client-error');
   if (hasOutput || !hasCommandName(name)) return hasOutput ? records : [];
   return [...records, locate({ kind: 'gap', reason: 'it has no etcdctl output in table, simple or JSON format' })];
@@ -41,15 +45,15 @@ const trimLine = (line: string): string =>
 
 /** A dropped row could be the unhealthy one. */
 const isUnreadOutput = (block: string): boolean =>
-  /^(?:[|│] *(?:https?:|[\d.]+:\d)|memberID:)/.test(block) ||
-  (!seriesLinePattern.test(block) && !/^[|│] *ENDPOINT /.test(block) && hasSavedOutput(block));
+  /^(?:[|\u2502] *(?:https?:|[\d.]+:\d)|memberID:)| is unhealthy: |alarm:(?:NOSPACE|CORRUPT)/.test(block) ||
+  (!seriesLinePattern.test(block) && !/^[|\u2502] *ENDPOINT /.test(block) && hasSavedOutput(block));
 
 /** `end` is the index of the next line. `isWhole` marks the entire output of a command. */
 type Block = { readonly found: readonly SavedRecord[] | undefined; readonly end: number; readonly isWhole?: boolean };
 
 function parseBlock(lines: readonly string[], start: number): Block {
   const line = lines[start] ?? '';
-  if (/^[|│]/.test(line)) return parseTableRow(lines, start);
+  if (/^[|\u2502]/.test(line)) return parseTableRow(lines, start);
   if (line.startsWith('{"level"')) return { found: parseClientWarning(line), end: start + 1 };
   if (!/^[[{] *(?:["{]|$)/.test(line)) return { found: parseSimpleLine(shorten(line)), end: start + 1 };
   const end = findJsonEnd(lines, start);
@@ -59,8 +63,8 @@ function parseBlock(lines: readonly string[], start: number): Block {
 /** etcdctl wraps a long cell onto lines whose first cell is empty. */
 function parseTableRow(lines: readonly string[], start: number): Block {
   let end = start + 1;
-  while (/^[|│] +[|│]/.test(lines[end] ?? '')) end += 1;
-  const rows = lines.slice(start, end).map((line) => line.split(/[|│]/, 30).slice(1, -1));
+  while (/^[|\u2502] +[|\u2502]/.test(lines[end] ?? '')) end += 1;
+  const rows = lines.slice(start, end).map((line) => line.split(/[|\u2502]/, 30).slice(1, -1));
   const cells = (rows[0] ?? []).map((_, column) => rows.flatMap((row) => row[column]?.trim() || []).join(' '));
   return { found: parseEtcdctlRow(cells.map(shorten)), end };
 }

@@ -7,7 +7,7 @@ export function parseSimpleLine(line: string): readonly SavedRecord[] | undefine
   if (health) return [toHealthRecord(health[1] ?? '', health[2] === undefined, health[3] ?? '', health[3] ?? '')];
   const [, endpoint, error = ''] = /^Failed to get the status of endpoint (\S+) \((.*?)\)?$/.exec(line) ?? [];
   if (endpoint !== undefined) return [{ kind: 'status-error', endpoint, error }];
-  if (/^(?:memberID:\d+\s+)?alarm:\w+$/.test(line)) return [{ kind: 'alarms', alarms: parseAlarms(line) }];
+  if (/^(?:(?:\S+ +)?memberID:\d+\s+)?alarm:\w+$/.test(line)) return [{ kind: 'alarms', alarms: parseAlarms(line) }];
   if (/^Error: (?!unhealthy cluster)/.test(line)) return [{ kind: 'gap', reason: `a command failed (${line})` }];
   return parseEtcdctlRow(line.split(/,(?: |$)/).map((cell) => cell.trim()));
 }

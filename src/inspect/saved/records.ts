@@ -40,7 +40,7 @@ const unitSeconds: Readonly<Record<string, number>> = { ms: 1e-3, s: 1 };
 
 /** `error` is '' for a healthy endpoint. `took` is a Go duration. */
 export function toHealthRecord(endpoint: string, isHealthy: boolean, took: string, error: string): SavedRecord {
-  const [, value, unit = ''] = /^(\d+(?:\.\d+)?)([mµ]?s)$/.exec(took) ?? [];
+  const [, value, unit = ''] = /^(\d+(?:\.\d+)?)([m\u00b5]?s)$/.exec(took) ?? [];
   const seconds = value === undefined ? undefined : Number(value) * (unitSeconds[unit] ?? 1e-6);
   return { kind: 'health', endpoint, seconds, error: isHealthy ? '' : error.trim() || 'unhealthy' };
 }

@@ -41,6 +41,9 @@ export function assessSavedCluster(saved: SavedCluster): SavedAssessment {
   const gaps = [
     ...saved.gaps,
     members.length === 0 && 'the files have no status, health or metrics of any member',
+    saved.hasMemberList &&
+      members.every(({ role }) => role === 'follower' || role === 'learner') &&
+      'no member is the leader',
     unknown.length > 0 && `the files do not show the health of ${joinLabels(unknown)}`,
     ...facts.members.flatMap((member) => listOpenQuestions(member, facts, saved)),
   ].filter(isPresent);
