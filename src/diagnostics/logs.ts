@@ -92,7 +92,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
     unfinishedStart: read.isInterleaved || isServing(member, view, context) ? undefined : member.unfinishedStart,
   }));
   const down = members.filter((member) => member.finalExit !== undefined && !isRunning(member, view, context));
-  const lastTimes = [...kinds.values()].map(({ last }) => last);
+  const lastTimes = [read.lastAt, ...[...kinds.values()].map(({ last }) => last)];
   const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down);
   const assessment = assessLog(rows, evidence, down);
   const isUnexplained = assessment.verdict === 'ok' && members.some((member) => isDown(member, view, context));
@@ -214,7 +214,7 @@ function explainRow({ pattern, example, explainedBy }: LogSummaryRow, view: Clus
   const advice = variants?.find(({ regex }) => regex.test(getMessageWithError(example)))?.advice ?? pattern.advice;
   // Advice for a mere symptom would distract from its cause.
   if (explainedBy !== undefined)
-    return `Probably an effect of "${explainedBy.title}" at the same time.${pattern.severity === 'critical' && !pattern.isTransient ? ` ${advice}` : ''}`;
+    return `Probably an effect of "${explainedBy.title}" at the same time.${pattern.severity === 'critical' ? ` ${advice}` : ''}`;
   return peerAdvice === undefined || view?.quorum.voters === 1 ? advice : `${advice} ${peerAdvice}`;
 }
 

@@ -38,7 +38,7 @@ const verdicts: Record<string, [verdict: string, summary: RegExp, note: string]>
   ],
   'expired-certificate-and-a-scan': ['critical', /^the certificate of 192.0.2.40 expired on 2026-03-03/, 'port scan'],
   'journal-in-another-language': ['warning', /^slow fdatasync 3 times, longest 3.2 s$/, 'diagnose disk'],
-  'etcdctl-exits': ['warning', /^etcdctl exited once .*ETCDCTL_CACERT\)$/, 'not an exit of etcd'],
+  'etcdctl-exits': ['warning', /^etcdctl exited once .*ETCDCTL_CACERT\)$/, 'not etcd'],
 };
 
 test.each(readdirSync(fixtures))('%s has the right verdict in either order', async (name) => {
@@ -88,6 +88,8 @@ describe('a warning without a pattern', () => {
     '2025-03-04 10:00:00.000000 W | etcdserver: failed to apply request "authenticate:<password:\\"hunter2\\" >"',
     '2025-03-04 10:00:00.000000 C | pkg/flags: invalid environment variable ETCD_ROOT_PASSWORD=hunter2',
     said(0, 'conflicting variable', { 'environment-variable': 'ETCD_A=hunter2', token: 'hunter2' }, 'fatal'),
+    by('patroni', 0, "ERROR: invalid etcd config {'password': 'a hunter2'}"),
+    by('patroni', 0, 'ERROR: etcd check failed: etcdctl --user root:hunter2 --password hunter2'),
     by('patroni', 0, 'ERROR: Request to server https://root:hunter2@db-1:2379 failed'),
   ])('is quoted without credentials: %s', async (log) => {
     const result = await diagnosed(`${log}\n`);
@@ -134,6 +136,14 @@ describe('a start, a stop or an election', () => {
       /^warning the log ends with etcd stopped$/,
     ],
     ['without a winner', campaigns, /^critical election without a winner 3 times/],
+    ['with a late winner', campaigns + said(100, 'raft.node: 1 elected leader 2'), /^critical election without/],
+    [
+      'that a later stall cannot have caused',
+      campaigns + said(50, '1 is starting a new election at term 2') + slow(51),
+      /^critical election without/,
+    ],
+    ['during a port scan', campaigns + warn(0, 'rejected connection on client endpoint'), /^critical election without/],
+    ['with a disk error', stop + said(61, 'failed to close WAL', {}, 'error') + start(70), /^warning .*close WAL/],
     ['with a winner', campaigns + elected, /^ok/],
     ['after a timeout', said(3, '1 became pre-candidate at term 2') + lost, /^warning leader lost/],
     ['on request', said(3, '1 [term 2] received MsgTimeoutNow from 3') + lost, /^ok/],
@@ -148,13 +158,19 @@ describe('a start, a stop or an election', () => {
 });
 
 describe('the headline', () => {
+  test("is a problem at the end of one member's log, however long the others go on", async () => {
+    expect((await diagnosed({ 'etcd-1.log': slow(0), 'etcd-2.log': quiet(9000) })).summary).toMatch(/^slow fdatasync/);
+  });
+
   test('is the reason for the last exit, with its fields', async () => {
     const noise = repeat(50, (index) => warn(index, 'request cluster ID mismatch'));
     const fields = { 'current-server-version': '3.5.9', 'data-dir': '/data' };
     const { summary, notes } = await diagnosed(
       said(0, 'first', {}, 'fatal') + noise + said(60, 'invalid downgrade', fields, 'fatal'),
     );
-    expect(summary).toMatch(/^etcd exited 2 times \(invalid downgrade \(current-server-version 3.5.9, \/data\)\)/);
+    expect(summary).toMatch(
+      /^etcd exited 2 times \(last: invalid downgrade \(current-server-version 3.5.9, \/data\)\)/,
+    );
     expect(notes).toContain('An earlier exit had another reason: first');
   });
 
@@ -180,6 +196,10 @@ describe('the log of another program', () => {
   const refused = (program: string, seconds: number) =>
     by(program, seconds, 'level=error msg="Failed: dial tcp 127.0.0.1:2379: connect: connection refused"');
   const connected = by('rke2', 5, 'level=info msg="etcd data store connection OK"');
+  const multiLine = (error: string) =>
+    ['grpc: addrConn.createTransport failed to connect to {', '  "Addr": "127.0.0.1:2379",', `}. Err: ${error}`]
+      .map((line) => by('k3s', 1, line))
+      .join('');
   const etcd = by('etcd', 0, quiet(0));
 
   test.each([
@@ -195,6 +215,15 @@ describe('the log of another program', () => {
       `${quiet(0)}level=warning msg="Errors present on etcd cluster: memberID:1 alarm:NOSPACE"\n`,
       /^critical quota exceeded/,
     ],
+    ['with errors long before it connected', etcd + refused('rke2', -200) + connected, /^warning etcd unreachable/],
+    ['with old errors', refused('rke2', -9000) + connected, /^unknown/],
+    ['with a multi-line error', etcd + multiLine('x509: certificate has expired'), /^critical etcd's certificate/],
+    ['with a harmless multi-line error', etcd + multiLine('context canceled'), /^ok/],
+    [
+      'with a full backup disk',
+      etcd + by('k3s', 1, 'level=error msg="Failed to take etcd snapshot: no space left on device"'),
+      /^warning backup failed/,
+    ],
     ['that could use another etcd', etcd + refused('shop', 1), /^ok/],
     ['that is all there is', refused('shop', 1), /^warning etcd unreachable once \(logged by shop/],
     [
@@ -204,7 +233,8 @@ describe('the log of another program', () => {
     ],
     [
       'with a canceled dial',
-      etcd + by('k3s', 1, 'W0304 10:00:01.000000 9 logging.go:1] dial tcp 127.0.0.1:2379: operation was canceled'),
+      etcd +
+        by('k3s', 1, 'W0304 10:00:01.000000 9 logging.go:1] addrConn: dial tcp 127.0.0.1:2379: operation was canceled'),
       /^ok/,
     ],
     [

@@ -48,7 +48,8 @@ describe('the log of a pod', () => {
 
   test("is read along with the API server's log", async () => {
     write(`${pod}/0.log`, linesOf(['"msg":"quiet"']));
-    const error = 'failed to connect to {Addr: "127.0.0.1:2379", ServerName: "", }. Err: tls: bad certificate';
+    const error =
+      'grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379", ServerName: "", }. Err: tls: bad certificate';
     const line = `${new Date().toISOString()} stderr F W0101 00:00:00.000000 1 logging.go:55] ${error}\n`;
     write('/var/log/pods/kube-system_kube-apiserver-cp-1_0a/kube-apiserver/0.log', line);
     expect((await run({}, 'rke2'))?.summary).toBe(

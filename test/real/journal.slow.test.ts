@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { removeAtExit } from '../lab/children.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
@@ -67,6 +67,17 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
       expect
         .soft(await diagnosed('etcd-member', form), form)
         .toEqual({ verdict: 'critical', ends: ['killed'], isComplete: true });
+  });
+
+  test("reads what RKE2's own unit says about etcd", async () => {
+    const directory = '/var/lib/rancher/rke2/server/db/etcd';
+    await shell(`mkdir -p ${directory}; echo 'listen-client-urls: ${endpoint}' > ${directory}/config`);
+    onTestFinished(async () => void (await shell(`rm ${directory}/config`)));
+    const message = 'this server is not a member of the etcd cluster. Found [a=192.0.2.1], expect: a=192.0.2.2';
+    await shell(`systemd-run --unit rke2-server -p SyslogIdentifier=rke2 sh -c 'echo "${message}"; sleep 600'`);
+    await untilJournalHas('rke2-server', `]: ${message}`);
+    const [result] = JSON.parse(await shell('etcdoc diagnose logs --window 0.5 -o json')).results;
+    expect(result.data.kinds).toContainEqual(expect.objectContaining({ id: 'not-a-member', program: 'RKE2' }));
   });
 
   test('reports each start with a bad flag, and systemd giving up, in every output format', async () => {

@@ -36,18 +36,24 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
   const formatScope = (list: readonly { readonly label: string }[]) => (isPerMember ? formatMembers(list) : '');
   // The start limit is not a reason, so the exit before it counts.
   const finalKinds = down.map(({ exits }) => exits.findLast(({ kind }) => kind !== exitKinds.startLimit)?.kind);
+  // The last line before a failure is only a guess at its reason.
+  const hasKnownReason = [...kinds.keys()].some(
+    (kind) => kind.severity === 'critical' && kind !== exitKinds.startLimit,
+  );
   const rows = [...kinds].map(([pattern, stats]): LogSummaryRow => {
     const byMember = (isPerMember ? members : []).flatMap((member) => {
       const memberStats = pattern === unfinishedStartKind ? member.unfinishedStart : member.kinds.get(pattern);
-      return memberStats === undefined ? [] : { ...memberStats, label: member.label };
+      return memberStats === undefined ? [] : { ...memberStats, label: member.label, end: member.lastAt || end };
     });
     const isUnresolved = pattern === unfinishedStartKind || down.some(({ finalExit }) => finalExit?.kind === pattern);
     const row: LogSummaryRow = {
       ...stats,
       pattern,
       severity: decideSeverity(pattern, stats, read.lines),
-      isRecent: isUnresolved || isNearLogEnd(stats.last, end),
-      isFinalExit: finalKinds.includes(pattern) && (pattern.severity === 'critical' || stats.exits !== undefined),
+      isRecent: isUnresolved || [{ ...stats, end }, ...byMember].some((part) => isNearLogEnd(part.last, part.end)),
+      isFinalExit:
+        finalKinds.includes(pattern) &&
+        (pattern.severity === 'critical' || (stats.exits !== undefined && !hasKnownReason)),
       byMember: byMember.toSorted((a, b) => b.count - a.count),
       ...describeRow(pattern, stats, formatScope(byMember)),
     };
@@ -96,12 +102,10 @@ function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<Lo
     if (pattern === exitKinds.failed) return { name, description: `${name} ${times} (last line: ${reason})` };
     const exited = `${exits.line.program ?? 'etcd'} exited`;
     const counted = `${exited} ${formatOccurrences(exits.count)}${scope}`;
+    const explained = `${counted} (${formatLastReason(exits)})`;
     if (pattern === fatalPattern || pattern === clientExitPattern)
-      return { name: `${exited} (${reason})`, description: `${counted} (${reason})` };
-    return {
-      name: `${name} (${exited})`,
-      description: `${statement ?? name}: ${counted}${subject ? '' : ` (${reason})`}`,
-    };
+      return { name: `${exited} (${reason})`, description: explained };
+    return { name: `${name} (${exited})`, description: `${statement ?? name}: ${subject ? counted : explained}` };
   }
   const author = example.program === undefined ? '' : ` by ${example.program}`;
   if (statement !== undefined) return { name, description: `${statement} (logged ${times}${author})` };
@@ -113,6 +117,9 @@ function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<Lo
     description: `${name} ${times}${longestSeconds === undefined ? '' : `, longest ${formatSeconds(longestSeconds)}`}`,
   };
 }
+
+const formatLastReason = ({ line, isMixed }: NonNullable<LineStats['exits']>): string =>
+  `${isMixed ? 'last: ' : ''}${formatExitLine(line)}`;
 
 function formatMembers(members: readonly { readonly label: string }[]): string {
   if (members.length === 0) return '';

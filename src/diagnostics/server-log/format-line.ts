@@ -52,7 +52,8 @@ export function formatExampleLine({ message, fields }: LogLine, view: ClusterVie
 }
 
 /** Old releases and some clients log tokens, passwords and the environment. */
-const credential = /((?:password|secret|token)\w{0,20}(?:=|:\\?"|(?<=auth token): )|\bK10(?=[0-9a-f]{64}))[^\s"]+/gi;
+const credential =
+  /((?:password|secret|token)\w{0,20}(?:=|\\?["']?: ?(?=\\?["'])|(?<=auth token): )|--(?:password|token) |--user[ =][^\s:]{1,99}:|\bK10(?=[0-9a-f]{64}))(?:\\?"[^"]*"?|'[^']*'?|\S+)/gi;
 
 /** Removes credentials and shortens the text. A long text keeps its end, where a Go error has its cause. */
 export function quoteLogText(raw: string, maxLength = 240): string {

@@ -35,12 +35,15 @@ export function toMilestone(line: LogLine): Milestone | undefined {
 }
 
 /** The members of a healthy cluster start within this time of each other. */
-const startupMs = 120_000;
+export const startupMs = 120_000;
 /** Some log formats have only whole seconds. */
 const precisionMs = 1000;
 /** After connecting, the prober still reports its last result, and a new member has yet to learn the member list. */
 const settleMs = 6000;
 const settling = /prober|health check|failed to find (?:local node|remote peer|member)/;
+/** An election can take a few rounds. */
+const electionMs = 10_000;
+const connectionError = /rafthttp|dial|conn|stream|EOF|timeout|timed out|deadline|closed|stopp|cancel|leader/i;
 /** A rolling restart moves the leader at most this often within `startupMs`. */
 const maxTransfers = 3;
 
@@ -61,7 +64,7 @@ export function createRoutineTest(milestones: readonly Milestone[]): (kind: LogK
 
   /** Whether the line was logged between `begin` and the first `end` after it. */
   function isWaiting(line: LogLine, at: number, begin: Milestone['type'], end: Milestone['type']): boolean {
-    return list(begin, at - startupMs, at).some(({ at: from, peer }) => {
+    return list(begin, at - startupMs, at + precisionMs).some(({ at: from, peer }) => {
       if (peer !== undefined && (getPeerId(line) ?? peer) !== peer) return false;
       const ends = list(end, from, from + startupMs).filter((other) => other.peer === peer);
       const delayMs = peer !== undefined && settling.test(getMessageWithError(line)) ? settleMs : 0;
@@ -72,8 +75,9 @@ export function createRoutineTest(milestones: readonly Milestone[]): (kind: LogK
   return ({ id }, line) => {
     const { at } = line;
     if (at === undefined) return id === 'no-leader' && byType.has('elected');
+    if (id === 'other-error' && !connectionError.test(getMessageWithError(line))) return false;
     if (list('stop', at - maxShutdownMs, at).some((stop) => !has('start', stop.at, at))) return true;
-    if (id === 'no-leader') return has('elected', at, at + startupMs) || has('stop', at, at + maxShutdownMs);
+    if (id === 'no-leader' && (has('elected', at, at + electionMs) || has('stop', at, at + electionMs))) return true;
     if (id === 'lost-leader') return isTransfer(at);
     return isWaiting(line, at, 'start', 'serving') || isWaiting(line, at, 'peerAdded', 'peerActive');
   };

@@ -8,11 +8,13 @@ export type LineStats = {
   readonly count: number;
   readonly first?: number | undefined;
   readonly last?: number | undefined;
+  /** When the latest unbroken series of lines began. */
+  readonly since?: number | undefined;
   readonly longestSeconds?: number | undefined;
   /** The line with the longest duration, or else the newest. */
   readonly example: LogLine;
-  /** How many of the lines were exits, and the reason for the last one. */
-  readonly exits?: { readonly count: number; readonly line: LogLine } | undefined;
+  /** How many of the lines were exits, and the reason for the last one. `isMixed` is set if reasons differ. */
+  readonly exits?: { readonly count: number; readonly line: LogLine; readonly isMixed?: boolean } | undefined;
 };
 
 /** Returns the row that a line belongs to. */
@@ -40,7 +42,7 @@ export const addLineStats = (kinds: Map<LogKind, LineStats>, kind: LogKind, stat
   void kinds.set(kind, mergeLineStats(kinds.get(kind), stats));
 
 export function toLineStats(line: LogLine, longestSeconds?: number): LineStats {
-  return { count: 1, first: line.at, last: line.at, longestSeconds, example: line };
+  return { count: 1, first: line.at, last: line.at, since: line.at, longestSeconds, example: line };
 }
 
 export function mergeLineStats(current: LineStats | undefined, added: LineStats): LineStats {
@@ -51,15 +53,22 @@ export function mergeLineStats(current: LineStats | undefined, added: LineStats)
     count: current.count + added.count,
     first: minDefined(current.first, added.first),
     last: maxDefined(current.last, added.last),
+    since: (added.last ?? 0) >= (current.last ?? 0) ? extendSeries(added, current) : extendSeries(current, added),
     longestSeconds: isLonger ? added.longestSeconds : current.longestSeconds,
     example: isLonger || isNewer ? added.example : current.example,
     exits: mergeExits(current.exits, added.exits),
   };
 }
 
+const maxSeriesGapMs = 60_000;
+
+const extendSeries = ({ since }: LineStats, earlier: LineStats): number | undefined =>
+  (earlier.last ?? 0) >= (since ?? 0) - maxSeriesGapMs ? minDefined(since, earlier.since) : since;
+
 function mergeExits(a: LineStats['exits'], b: LineStats['exits']): LineStats['exits'] {
   if (a === undefined || b === undefined) return a ?? b;
-  return { count: a.count + b.count, line: (b.line.at ?? 0) >= (a.line.at ?? 0) ? b.line : a.line };
+  const isMixed = a.isMixed || b.isMixed || getMessageWithError(a.line) !== getMessageWithError(b.line);
+  return { isMixed, count: a.count + b.count, line: (b.line.at ?? 0) >= (a.line.at ?? 0) ? b.line : a.line };
 }
 
 const minDefined = (a: number | undefined, b: number | undefined) =>

@@ -37,6 +37,8 @@ export type MemberTally = {
 
 export type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
   readonly kinds: ReadonlyMap<LogKind, LineStats>;
+  /** The time of its last line. */
+  readonly lastAt: number;
   /** The most recent exits, oldest first. */
   readonly exits: readonly ServerExit[];
   readonly lastBurst: StartBurst | undefined;
@@ -156,6 +158,7 @@ export function summarizeTallies(parts: readonly MemberTally[], servingAt: numbe
   const counters = parts.flatMap(({ restartCounter }) => restartCounter ?? []);
   return {
     kinds,
+    lastAt: Math.max(0, ...parts.map(({ newest }) => newest?.at ?? 0)),
     exits: exits.slice(-maxExits),
     lastBurst: findLastBurst(parts.flatMap(({ starts }) => starts)),
     finalExit,

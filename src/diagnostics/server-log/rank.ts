@@ -49,18 +49,27 @@ export function rankRows<Row extends RankedRow>(unranked: readonly Row[]): Row[]
       Number(hasError(b)) - Number(hasError(a)),
   );
   const causes = sorted.filter(({ severity }) => severity !== 'info');
-  return sorted.map((row) => ({ ...row, explainedBy: causes.find((cause) => coincides(cause, row))?.pattern }));
+  return sorted.map((row) => ({
+    ...row,
+    explainedBy: causes.find((cause) => canCause(cause, row) && coincides(cause, row))?.pattern,
+  }));
 }
 
 /** A request is logged when it ends or times out, which can be this long after its cause. */
 const effectDelayMs = 30_000;
 
+const outages = ['no-leader', 'not-published'];
+
 /** A known cause also ranks above the unknown messages of the same period, which are mostly its effects. */
 function canCause(cause: RankedRow, effect: RankedRow): boolean {
   const { explains } = cause.pattern;
   if (explains === undefined || !(effect.pattern.isFallback || explains.includes(effect.pattern.id))) return false;
+  const isOutage = outages.includes(effect.pattern.id);
+  if (isOutage && cause.example.message.endsWith('on client endpoint')) return false;
   const { first, last, longestSeconds = 0 } = cause;
   if (first === undefined || last === undefined) return true;
+  // An outage that was already going on has another cause.
+  if (isOutage && first - longestSeconds * 1000 > (effect.since ?? first) + effectDelayMs) return false;
   return (
     (effect.last ?? first) >= first - longestSeconds * 1000 - effectDelayMs &&
     (effect.first ?? last) <= last + effectDelayMs

@@ -35,6 +35,8 @@ export type LogReadResult = SourcesRead & {
   /** The times of the first and last etcd line, in epoch ms. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
+  /** The time of the last line of any program. */
+  readonly lastAt: number;
   /** `older` counts the lines before `since`. `end` is set if `since` was counted back from the end of the log. */
   readonly window: { readonly since: number; readonly older: number; readonly end?: number | undefined };
   readonly members: readonly LogMember[];
@@ -91,7 +93,7 @@ export async function* readServerLog(
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
   const programs = new Set<ClientProgram>();
-  let older = 0;
+  let [older, lastAt] = [0, 0];
   const drop = () => {
     older += 1;
   };
@@ -110,8 +112,8 @@ export async function* readServerLog(
       };
       const forward = (input: ServerLogEntry) => {
         const entry = select(input);
-        const timed = entry ?? input;
-        previousAt = ('line' in timed ? timed.line.at : timed.at) ?? previousAt;
+        previousAt = getEntryTime(entry ?? input) ?? previousAt;
+        lastAt = Math.max(lastAt, previousAt ?? 0);
         if (entry === undefined) return;
         if (entry.kind !== 'client' || isKnownClient(entry.line.program)) withLines.add(name);
         emit({ entry, log: name, origin: files === undefined ? '' : (input.source ?? fileOrigin), at: previousAt });
@@ -138,6 +140,7 @@ export async function* readServerLog(
   return {
     ...read,
     ...counts,
+    lastAt,
     programs: [...programs],
     etcdLogs: [...withLines],
     unconfirmed: [...unconfirmed],
@@ -148,6 +151,8 @@ export async function* readServerLog(
     notes: files === undefined && sources.length === 0 ? [describeMissingLog(locations)] : [],
   };
 }
+
+const getEntryTime = (entry: LocatedEntry['entry']) => ('line' in entry ? entry.line.at : entry.at);
 
 const keepFinite = (at: number) => (Number.isFinite(at) ? at : undefined);
 

@@ -62,12 +62,14 @@ export const unknownClient: ClientProgram = { name: 'an etcd client', signature:
 export const clientConnected =
   /data store connection OK|ETCD server is now running|Connection to etcd is ready|(?:k3s|rke2) is up and running|Serving securely on \S{0,45}443/;
 
+const etcdPort = /:(?:[123]?2379|400[12])\b/;
 const aboutEtcd =
-  /etcdserver: |etcd-client|retry_interceptor|:(?:\d?2379|400[12])\b|\betcd(?:-readiness)? (?:check )?failed|storage (?:factory|backend)/;
-/** Not applied to klog lines, because kubelet and the controllers name any pod or object that is called etcd. */
-const mentionsEtcd = /(?<![\w/.-])etcd(?![/.-])|data store|tombstone file|\bDCS\b|leader ?election lost/i;
+  /etcdserver: |etcd-client|retry_interceptor|\betcd(?:-readiness)? (?:check )?failed|storage (?:factory|backend)|client: etcd /;
+const mentionsEtcd = /(?<![\w/.-])etcd(?![/.-])|data store|tombstone file|\bDCS\b|:2379\b/i;
 const canBeRelevant =
-  /etcd|2379|:400[12]|data store|tombstone|DCS|storage |fata|^F\d|^Error|retry_int|up and running|securely/i;
+  /etcd|2379|:400[12]|data store|tombstone|DCS|storage |fata|^F\d|^Error|election lost|command failed|retry_int|up and running|securely/i;
+/** These log command lines and unit names. */
+const ignoredPrograms = ['systemd', 'kernel', 'sudo', 'CRON'];
 /** A program reveals itself early, and a bundle has many logs of other programs. */
 const maxUnidentifiedLines = 500;
 
@@ -80,6 +82,7 @@ export function createClientLineReader(path: string, onProgram: (program: Client
       .at(-1) ?? '',
   );
   let [lines, hasMentionedEtcd] = [0, false];
+  const joinGrpcError = createGrpcErrorJoiner();
   const identify = (text: string, label: string | undefined): string => {
     if (label === undefined) author ??= findBySignature(text);
     const program = label === undefined ? author : (findByLabel(label) ?? findBySignature(text));
@@ -87,14 +90,14 @@ export function createClientLineReader(path: string, onProgram: (program: Client
     return program?.name ?? label ?? unknownClient.name;
   };
   return (entry: OtherEntry): LogLine | undefined => {
-    const text = entry.text.slice(0, 4000);
-    const isRelevant = canBeRelevant.test(text) && entry.program !== 'systemd' && entry.program !== 'kernel';
+    const text = joinGrpcError(entry.text.slice(0, 4000));
+    const isRelevant = canBeRelevant.test(text) && !ignoredPrograms.includes(entry.program ?? '');
     lines += 1;
     if (!isRelevant && lines > maxUnidentifiedLines) return undefined;
     const program = identify(text, entry.program);
     const line = isRelevant ? parseClientLine(text) : undefined;
     if (line === undefined) return undefined;
-    const isOutcome = line.level === 'fatal' && hasMentionedEtcd && /deadline exceeded|election lost/.test(text);
+    const isOutcome = line.level === 'fatal' && isRelatedExit(text, program, hasMentionedEtcd);
     if (!isOutcome && !isAboutEtcd(text, program)) return undefined;
     hasMentionedEtcd = true;
     return { ...line, at: line.at ?? entry.at, program };
@@ -105,10 +108,31 @@ export function createClientLineReader(path: string, onProgram: (program: Client
 export const isKnownClient = (program: string | undefined): boolean =>
   clientPrograms.some(({ name }) => name === program);
 
-const isAboutEtcd = (text: string, program: string): boolean =>
-  aboutEtcd.test(text) ||
-  clientConnected.test(text) ||
-  ((isKnownClient(program) || program === unknownClient.name) && !klog.test(text) && mentionsEtcd.test(text));
+function isAboutEtcd(text: string, program: string): boolean {
+  if (aboutEtcd.test(text) || clientConnected.test(text)) return true;
+  if (text.includes('addrConn')) return etcdPort.test(text);
+  // kubelet and the controllers log the name and port of any pod.
+  if (klog.test(text)) return false;
+  return isKnownClient(program) || program === unknownClient.name ? mentionsEtcd.test(text) : etcdPort.test(text);
+}
+
+/** Any exit of K3s also ends its embedded etcd. */
+const isRelatedExit = (text: string, program: string, hasMentionedEtcd: boolean): boolean =>
+  program === 'K3s' || ((hasMentionedEtcd || isKnownClient(program)) && /deadline exceeded|election lost/.test(text));
+
+/** Some gRPC releases spread the address over several lines. This moves it to the last one, which has the error. */
+function createGrpcErrorJoiner(): (text: string) => string {
+  let address = '';
+  return (text) => {
+    const found = text.includes('"Addr": "') ? /"Addr": "([^"]{1,300})"/.exec(text)?.[1] : undefined;
+    address = found ?? address;
+    const end = text.indexOf('}. Err: ');
+    if (end < 0) return found === undefined && !text.includes('"ServerName": ') ? text : '';
+    return text.includes('addrConn')
+      ? text
+      : `WARNING: grpc: addrConn.createTransport failed to connect to {${address} ${text.slice(end)}`;
+  };
+}
 
 const findByLabel = (name: string) => clientPrograms.find(({ label }) => label?.test(name));
 const findBySignature = (text: string) => clientPrograms.find(({ signature }) => signature.test(text));
@@ -131,7 +155,7 @@ function parseClientLine(text: string): LogLine | undefined {
   const [head = '', levelName = 'info'] = formats.map((format) => format.exec(text)).find(Boolean) ?? [];
   const rest = text.slice(head.length);
   const message = head.endsWith('msg=') && rest.startsWith('"') ? unquote(rest) : rest;
-  const level = /^"command failed"/.test(rest) ? 'fatal' : parseLevel(levelName);
+  const level = /^"(?:command failed|leaderelection lost)"/.test(rest) ? 'fatal' : parseLevel(levelName);
   // A command line can contain any word, and secrets.
   if (level === 'debug' || /^\s|^Running |^FLAG: /.test(message)) return undefined;
   return { level, message: simplify(message), fields: {} };

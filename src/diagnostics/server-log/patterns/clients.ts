@@ -19,12 +19,19 @@ export const clientExitPattern: LogPattern = {
   title: 'client exited',
   regex: /^/,
   severity: 'critical',
-  advice:
-    'This is not an exit of etcd. Fix the error in the message, and run etcdoc check to see whether etcd is healthy.',
+  advice: "The error is this program's, not etcd's. Fix it, and run etcdoc check to see whether etcd is healthy.",
 };
 
 /** What K3s, RKE2, the API server, Patroni and other clients log about etcd. The first match wins. */
 const clientPatterns: readonly LogPattern[] = [
+  {
+    id: 'backup-failed',
+    title: 'backup failed',
+    regex: /(?:fail|error|unable).{0,40}(?:etcd snapshot|\bS3\b)/i,
+    severity: 'warning',
+    advice:
+      'K3s or RKE2 could not save, upload or list a snapshot. To find the newest one, run etcdoc diagnose backup.',
+  },
   ...logPatterns.filter(({ id }) => sharedIds.includes(id)),
   {
     id: 'not-a-member',
@@ -123,7 +130,7 @@ const otherClientErrorPattern: LogPattern = {
   minCount: 3,
   isFallback: true,
   isTransient: true,
-  advice: 'etcdoc has no advice for this error.',
+  advice: '',
 };
 
 /** Healthy clusters log these too, or they are errors of the API server's port. */
@@ -134,8 +141,7 @@ const harmless = joinRegexes(
 
 /** K3s and Patroni log many failures at level info, so the words count as well as the level. */
 export function matchClientPattern(text: string, level: LogLine['level']): LogPattern | undefined {
-  // A failed snapshot upload is a problem, but its connection errors are not etcd's.
-  const pattern = /\bS3\b/.test(text) ? undefined : clientPatterns.find(({ regex }) => regex.test(text));
+  const pattern = clientPatterns.find(({ regex }) => regex.test(text));
   if (level === 'fatal') return pattern ?? logPatterns.find(({ regex }) => regex.test(text)) ?? clientExitPattern;
   if (harmless.test(text)) return undefined;
   return pattern ?? (level !== 'info' || failureWords.test(text) ? otherClientErrorPattern : undefined);

@@ -71,7 +71,7 @@ export const otherErrorPattern: LogPattern = {
   severity: 'warning',
   isFallback: true,
   isTransient: true,
-  advice: 'etcdoc has no advice for this error.',
+  advice: '',
 };
 
 export const otherWarningPattern: LogPattern = {
@@ -79,7 +79,6 @@ export const otherWarningPattern: LogPattern = {
   id: 'other-warning',
   title: 'other warning',
   minCount: 3,
-  advice: 'etcdoc has no advice for this warning.',
 };
 
 /** Newer releases log this error at every shutdown. */
@@ -100,9 +99,9 @@ const harmless = joinRegexes(
   /context canceled|code = Canceled|transport is closing|client disconnected|; CANCEL|use of closed network connection/,
   /rejected connection|TLS handshake error|grpc: Server\.|lease not found|has been compacted|is a future revision/,
   // "peer unreachable" and "late heartbeat" cover these.
-  /TCP streaming connection|failed to get version|cannot get the version of|server is likely overloaded/,
+  /TCP streaming connection(?!.*timeout)|failed to get version|cannot get the version of|server is likely overloaded/,
   // Routine work.
-  /schema version|failed to update storage version|consistent index was never saved|grpc service status changed/,
+  /schema version|consistent index was never saved|grpc service status changed/,
   /learner is not ready|can only promote a learner|server has stopped|server is stopp|alarm disarmed/,
 );
 

@@ -30,7 +30,7 @@ export type LogPattern = {
   readonly describe?: ((text: string, line: LogLine) => string | undefined) | undefined;
   /** A healthy cluster logs this too, during a start, a shutdown or a leadership transfer. */
   readonly isTransient?: true | undefined;
-  /** Matches what no other pattern does. Each distinct message gets its own row. */
+  /** Matches what no other pattern does. Each distinct message gets its own row, without advice. */
   readonly isFallback?: true | undefined;
 };
 
