@@ -106,6 +106,7 @@ describe('a start, a stop or an election', () => {
   const joined = waiting + said(9, 'peer became active', peer);
   const campaigns = repeat(3, (index) => said(index, '1 is starting a new election at term 2'));
   const elected = said(4, 'raft.node: 1 elected leader 2 at term 3');
+  const voted = said(3, '1 [term: 2] received a MsgVote message with higher term from 2');
   const lost = said(3, 'raft.node: 1 lost leader 3 at term 3') + elected;
   const stop = said(60, 'received signal; shutting down');
 
@@ -146,6 +147,8 @@ describe('a start, a stop or an election', () => {
     ['with a disk error', stop + said(61, 'failed to close WAL', {}, 'error') + start(70), /^warning .*close WAL/],
     ['with a winner', campaigns + elected, /^ok/],
     ['after a timeout', said(3, '1 became pre-candidate at term 2') + lost, /^warning leader lost/],
+    ['in which it only votes', voted + lost, /^ok/],
+    ['after the leader crashed', warn(1, 'peer became inactive', peer) + voted + lost, /also: leader lost/],
     ['on request', said(3, '1 [term 2] received MsgTimeoutNow from 3') + lost, /^ok/],
   ])('%s', async (_, log, expected) => {
     for (const { verdict, summary } of [await diagnosed(log), await diagnosed(reverse(log))])

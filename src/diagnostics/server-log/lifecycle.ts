@@ -18,6 +18,7 @@ const milestoneMessages = {
   serving: /ready to serve client|serving (?:insecure )?client (?:traffic|requests)|published (?:local member|\{Name)/,
   peerAdded: /added (?:remote )?peer/,
   peerActive: /peer (?:\w+ )?became active/,
+  peerInactive: /peer (?:\w+ )?became inactive/,
   elected: /elected leader|changed leader|became leader/,
   transfer: /starts to transfer leadership|received MsgTimeoutNow/,
   vote: /received a MsgVote message with higher term/,
@@ -29,7 +30,7 @@ const anyMilestone = new RegExp(joinRegexes(...Object.values(milestoneMessages))
 
 export function toMilestone(line: LogLine): Milestone | undefined {
   const { level, message, at = 0 } = line;
-  if (level === 'warning' || !anyMilestone.test(message)) return undefined;
+  if ((level === 'warning' && !message.includes('peer ')) || !anyMilestone.test(message)) return undefined;
   const [type] = milestoneEntries.find(([, regex]) => regex.test(message)) ?? [];
   return type && { type, at, peer: type.startsWith('peer') ? getPeerId(line) : undefined };
 }
@@ -58,7 +59,9 @@ export function createRoutineTest(milestones: readonly Milestone[]): (kind: LogK
     const from = at - precisionMs;
     // A member that has a leader votes without a pre-vote only if that leader has handed over.
     const hasPreVote = list('preVote', from, at).some((preVote) => !has('elected', preVote.at, at - 1));
-    const isRequested = has('transfer', from, at) || (has('vote', from, at) && !hasPreVote);
+    // 3.4 has no pre-vote by default.
+    const hasLostPeer = has('peerInactive', at - startupMs, at);
+    const isRequested = has('transfer', from, at) || (has('vote', from, at) && !hasPreVote && !hasLostPeer);
     return isRequested && list('vote', at - startupMs, at).length <= maxTransfers && has('elected', at, at + startupMs);
   }
 
