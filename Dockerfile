@@ -27,7 +27,7 @@ COPY --from=build /image/ /
 LABEL org.opencontainers.image.title="etcdoc" \
       org.opencontainers.image.description="top for etcd: a live monitor, health check and daemon for etcd clusters" \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.version="0.13.0"
+      org.opencontainers.image.version="0.14.0"
 USER 65532:65532
 EXPOSE 8080
 STOPSIGNAL SIGTERM
