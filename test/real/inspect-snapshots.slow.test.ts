@@ -10,6 +10,7 @@ import { restart, terminate } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
+import { eventually } from '../lab/wait.ts';
 
 // A member that was away for long has a log with a gap, which only a snapshot covers.
 
@@ -26,7 +27,12 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s t
     // etcd keeps 5000 entries for members that are behind.
     for (let round = 0; round < 55; round += 1)
       await Promise.all(Array.from({ length: 100 }, (_, at) => leader.api.put(`/k/${at}`, 'v')));
-    await restart(cluster, member);
+    await restart(cluster, member, { wait: false });
+    // If no entry follows the snapshot, etcd 3.7 rejects its own startup request with "too many requests".
+    await eventually(() => leader.api.put('/k/0', 'v').then(() => member.api.status(1000)), {
+      timeoutMs: 90_000,
+      label: 'the member serves clients',
+    });
     for (let at = 0; at < 20; at += 1) await member.api.put(`/k/${at}`, 'v');
     await terminate(member);
   });
