@@ -14,6 +14,8 @@ export type EtcdServer = {
   /** Set only if the WAL is outside the data directory. */
   readonly walDir?: string | undefined;
   readonly logFiles: readonly string[];
+  /** All settings by flag name, without the host root. They can include credentials, so never print them whole. */
+  readonly settings: Readonly<Record<string, string>>;
   /** Set only if the settings come from a process. */
   readonly pid?: number | undefined;
 };
@@ -33,6 +35,7 @@ export function toEtcdServer(
     listenUrls: splitUrls(settings['listen-client-urls'] ?? endpoints?.join(',') ?? 'http://localhost:2379'),
     advertiseUrls: splitUrls(settings['advertise-client-urls']),
     sameNetwork,
+    settings,
     ...(dataDir?.startsWith('/') && { dataDir: host.path(dataDir) }),
     ...(walDir?.startsWith('/') && { walDir: host.path(walDir) }),
     logFiles: outputs.filter((path) => path.startsWith('/')).map(host.path),

@@ -52,6 +52,15 @@ export async function findLocalEtcd(query: LocalEtcdQuery): Promise<LocalEtcdSea
   return runBlockingReads(() => searchFiles(query, urls, localAddresses));
 }
 
+/** Lists every description of the etcd with this data directory, such as its manifest and its process. */
+export function listServerEntries(hostRoot: string | undefined, dataDir: string): Promise<readonly ServerEntry[]> {
+  return runBlockingReads(() =>
+    listServers(openHost(hostRoot), true).servers.filter(
+      ({ server, isTrusted }) => isTrusted && server.dataDir !== undefined && isSameDataDir(server.dataDir, dataDir),
+    ),
+  );
+}
+
 function searchFiles(
   { endpoints, hostRoot, dataDir, walDir }: LocalEtcdQuery,
   urls: readonly URL[],
@@ -96,12 +105,18 @@ function searchFiles(
 /** High enough not to miss the requested etcd on a host that runs many. */
 const maxProcesses = 1000;
 
-type ServerEntry = { readonly id: DistributionId; readonly server: EtcdServer; readonly isTrusted: boolean };
+type ServerEntry = {
+  readonly id: DistributionId;
+  /** The file or process that the settings come from. */
+  readonly path: string;
+  readonly server: EtcdServer;
+  readonly isTrusted: boolean;
+};
 
 /** Lists every etcd configured in a file or process, and the first errors that could hide another. */
 function listServers(host: HostFiles, hasDataDir: boolean) {
   const outcomes = distributionProbes.flatMap(({ id, probe }) =>
-    (id === 'process' ? probeProcesses(host, maxProcesses) : probe(host)).map(({ outcome }) => ({ id, outcome })),
+    (id === 'process' ? probeProcesses(host, maxProcesses) : probe(host)).map((location) => ({ id, ...location })),
   );
   const listDenials = (outcome: DiscoveryOutcome) =>
     outcome.state === 'denied' && outcome.server === undefined ? [outcome.reason] : [];
@@ -109,8 +124,8 @@ function listServers(host: HostFiles, hasDataDir: boolean) {
     unread: outcomes.flatMap(({ outcome }) =>
       outcome.state === 'unusable' && outcome.unreadEtcd ? outcome.reason : [],
     )[0],
-    servers: (hasDataDir ? outcomes : dropFallbacks(outcomes)).flatMap(({ id, outcome }): ServerEntry[] =>
-      outcome.server === undefined ? [] : [{ id, server: outcome.server, isTrusted: !isUntrusted(outcome) }],
+    servers: (hasDataDir ? outcomes : dropFallbacks(outcomes)).flatMap(({ id, path, outcome }): ServerEntry[] =>
+      outcome.server === undefined ? [] : [{ id, path, server: outcome.server, isTrusted: !isUntrusted(outcome) }],
     ),
     denied: outcomes.flatMap(({ outcome }) => listDenials(outcome))[0],
   };
