@@ -19,6 +19,7 @@ if [ "${1:-}" = all ]; then
   need curl curl
   need openssl openssl
   need ip iproute2
+  need pgrep procps
   need promtool prometheus
   need buildah buildah
   need podman podman

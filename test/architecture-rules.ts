@@ -42,6 +42,7 @@ const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'timeline',
     'actions',
     'files',
+    'recovery',
   ],
   collector: [
     'discovery',

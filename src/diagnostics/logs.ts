@@ -1,6 +1,6 @@
 import type { SavedOutputResult } from '../inspect/saved/assess.ts';
 import { createBundleScan, tapSavedOutput } from '../inspect/saved/collect.ts';
-import { listRejoinSteps } from '../model/causes/members/join-steps.ts';
+import { adviseReplacement } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { isBreached } from '../model/core/severity.ts';
 import { type Step, toShortStep } from '../model/core/step.ts';
@@ -259,12 +259,8 @@ const toCells = (title: string, { count, first, last, longestSeconds }: LineStat
 function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { location }: HostContext): Step[] {
   const member = view?.members.find((other) => other.id === id && other.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
-  const steps = listRejoinSteps(view, createCommands(location.distribution, {}, view), member);
-  const needsExports = steps.some((step) => typeof step === 'object' && step.needsExports);
-  return [
-    ...(needsExports ? ['for the etcdctl commands below, run eval "$(etcdoc env)" with your connection flags'] : []),
-    ...steps.map(toShortStep),
-  ];
+  const commands = createCommands(location.distribution, {}, view);
+  return [toShortStep(adviseReplacement(view, commands, member, 'only if its data is permanently lost'))];
 }
 
 function describeLastExit(exit: ServerExit | undefined): string {

@@ -6,6 +6,8 @@ import { asEnum, asSeconds, asTimeOrAge } from '../options/parsers.ts';
 import { addActionFlags, addConnectionFlags } from '../options/shared-flags.ts';
 import { splitCommaList } from '../options/user-input.ts';
 import { version } from '../process/version.ts';
+import type { RescueFlags } from '../run/maintenance.ts';
+import type { GuideFlags } from '../run/rescue.ts';
 import { setRunner } from './set-runner.ts';
 
 const load = () => import('../run/maintenance.ts');
@@ -24,18 +26,57 @@ const confirmationNote =
 export function createRescueCommand(): Command {
   const addMembers = (text: string, previous: readonly string[] = []) => [...previous, ...splitCommaList(text)];
   const command = new Command('rescue')
-    .description('recover from a full database')
-    .argument('<problem>', 'nospace', asEnum(['nospace'])('rescue'))
-    .option('--without <members>', 'continue although these members are down (names or ids)', addMembers);
-  return configureAction(command, async () => (await load()).runRescue, {
-    examples: [['Free space and disarm the NOSPACE alarm', 'etcdoc rescue nospace']],
+    .description('recover from a full database, lost quorum or a lost member')
+    .argument('<problem>', 'nospace, quorum or member', asEnum(['nospace', 'quorum', 'member'])('rescue'))
+    .argument('[args...]', 'member: its name or id; quorum: data directories or snapshots to compare')
+    .option('--without <members>', 'nospace: continue although these members are down (names or ids)', addMembers)
+    .option('--from <path>', 'quorum: restore this snapshot or data directory instead of the newest data')
+    .option('--backups <dir>', 'quorum: the directory that contains the snapshots')
+    .option('--peer-url <urls>', 'member: its peer URL, if it is not in the member list', parsePeerUrls)
+    .option('--new-host', 'member: its host is new or was reinstalled');
+  return configureAction(command, async () => runRescue, {
+    examples: [
+      ['Free space and disarm the NOSPACE alarm', 'etcdoc rescue nospace'],
+      ['On a surviving host, show how to get quorum back', 'etcdoc rescue quorum'],
+      ['On a healthy host, show how to replace cp-2', 'etcdoc rescue member cp-2'],
+    ],
     notes: [
-      'The command finds what fills the database, compacts, defragments all members, disarms NOSPACE, verifies that writes work and estimates when the database will be full again. It deletes no key, and says so if the live data is too large.',
-      'If a member is down, it refuses and prints the command with --without. One more failure can then cost quorum.',
-      confirmationNote,
+      'quorum and member change nothing. They print the steps for your distribution and exit with 1 while steps remain. Run them again to verify each step.',
+      'nospace compacts, defragments all members, disarms NOSPACE and verifies that writes work. It deletes no key. If a member is down, it needs --without, and one more failure can then cost quorum. On a terminal it shows its plan and asks. Elsewhere it needs --yes.',
     ],
   });
 }
+
+async function runRescue(problem: string, args: readonly string[], flags: RescueFlags & GuideFlags): Promise<number> {
+  const owners = [
+    ['--without', flags.without, 'nospace'],
+    ['--yes', flags.yes, 'nospace'],
+    ['--from', flags.from, 'quorum'],
+    ['--backups', flags.backups, 'quorum'],
+    ['--peer-url', flags.peerUrl, 'member'],
+    ['--new-host', flags.newHost, 'member'],
+  ] as const;
+  for (const [flag, value, owner] of owners)
+    if (value !== undefined && owner !== problem)
+      throw new UsageError(flag, `it applies only to rescue ${owner}`, 'remove it');
+  if (problem === 'quorum') return (await import('../run/rescue.ts')).runRescueQuorum(args, flags);
+  const [name] = args;
+  if (problem === 'nospace') {
+    if (name !== undefined) throw new UsageError('rescue nospace', `unexpected argument "${name}"`, 'remove it');
+    return (await load()).runRescueNospace(flags);
+  }
+  if (!name || args.length > 1)
+    throw new UsageError('rescue member', 'it takes one name or id', 'for example: etcdoc rescue member cp-2');
+  return (await import('../run/rescue.ts')).runRescueMember(name, flags);
+}
+
+/** etcd requires a scheme and a port, and compares peer URLs as text. */
+const parsePeerUrls = (text: string): string[] =>
+  text.split(',').map((item) => {
+    const url = /^https?:\/\/(?:[\w.-]+|\[[\da-f:.]+\]):\d+(?=\/?$)/i.exec(item.trim())?.[0];
+    if (url !== undefined && URL.canParse(url)) return url;
+    throw new UsageError('--peer-url', `invalid URL "${item}"`, 'use a URL such as https://10.0.0.12:2380');
+  });
 
 export function createCompactCommand(): Command {
   const command = new Command('compact')

@@ -65,15 +65,13 @@ export async function runSnapshot(file: string, flags: SnapshotFlags): Promise<n
   });
 }
 
-export const rescuePlanners = { nospace: planRescue } as const;
-
 export type RescueFlags = ActionFlags & { readonly without?: readonly string[] | undefined };
 
-export const runRescue = (problem: keyof typeof rescuePlanners, flags: RescueFlags): Promise<number> =>
+export const runRescueNospace = (flags: RescueFlags): Promise<number> =>
   connectAndRun('rescue', flags, (view, disk, clusterFlags) =>
-    rescuePlanners[problem](view, disk, {
+    planRescue(view, disk, {
       without: flags.without?.flatMap((name) => resolveMember(view, name) ?? []),
-      command: `etcdoc rescue ${problem} ${clusterFlags}`.trimEnd(),
+      command: `etcdoc rescue nospace ${clusterFlags}`.trimEnd(),
     }),
   );
 

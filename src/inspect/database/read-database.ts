@@ -13,7 +13,9 @@ import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
 import { openRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { shorten } from '../../text/shorten.ts';
+import { tryParseJson } from '../../util/json.ts';
 import { findFileLock } from '../file-lock.ts';
+import { pickMemberFields } from '../member-fields.ts';
 import type { OnProgress } from '../progress.ts';
 import { createKeyStats } from './key-stats.ts';
 
@@ -79,7 +81,8 @@ function createContentCollector() {
     meta: (key, value) => Object.assign(meta, readMetaEntry(key, value)),
     members: (key, value) => {
       const { id, name, learner } = readMember(key, value);
-      members.push({ id: shorten(id), name: shorten(name), learner });
+      const { peerUrls = [], clientUrls = [] } = pickMemberFields(tryParseJson(value.toString('utf8')));
+      members.push({ id: shorten(id), name: shorten(name), learner, peerUrls, clientUrls });
     },
     alarm: (key) => alarms.push(readAlarm(key)),
     cluster: (key, value) => {

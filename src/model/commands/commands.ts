@@ -1,6 +1,6 @@
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { quoteShellArg } from '../../util/strings.ts';
-import { addRemark, type CommandStep, onHost, type Step, type SuggestedAction } from '../core/step.ts';
+import { addRemark, type CommandStep, onHost, prefixStep, type Step, type SuggestedAction } from '../core/step.ts';
 import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { buildHostStep, buildLogStep } from './distribution-profile.ts';
@@ -57,11 +57,9 @@ export type Commands = {
   readonly renewCertificates: Step;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
-  readonly stopEtcd: (member: CommandTarget) => Step;
-  /** Makes a host without data join through `peer`, where the distribution adds the member itself. */
-  readonly rejoin: (host: string, peer: CommandTarget | undefined) => readonly Step[];
-  /** The distribution's procedure for rebuilding the cluster from one member. Undefined if etcd's tools are used. */
-  readonly recovery: (survivor: CommandTarget) => RecoverySteps | undefined;
+  /** The guided recovery for when `condition` holds. `peerUrls` is needed for a member that is not listed by name. */
+  readonly rescueMember: (condition: string, name: string, peerUrls?: string) => CommandStep;
+  readonly rescueQuorum: (condition: string) => CommandStep;
   /** Whether etcdoc discovers the local member, and so needs no endpoint. */
   readonly discoversLocalMember: boolean;
   /** The hosts that etcdctl in this shell would reach through a proxy, and the variable that sets the proxy. */
@@ -69,8 +67,6 @@ export type Commands = {
   /** The command that exports the ETCDCTL_* variables. Undefined if they are already set or not needed. */
   readonly exports: string | undefined;
 };
-
-type RecoverySteps = { readonly save: readonly CommandStep[] | undefined; readonly steps: readonly Step[] };
 
 export type CommandContext = { readonly members: readonly MemberView[] } & Revisions;
 
@@ -96,7 +92,11 @@ export function createCommands(
     const [first = placeholderTarget] = addressable;
     const endpoints = [...new Set(addressable.flatMap((target) => getApiEndpoint(target) ?? []))];
     const flags = [...toEndpointFlags(quoteShellArg(endpoints.join())), ...extraFlags];
-    if (profile.etcdctl) return { command: `${profile.etcdctl(flags, first, connection)} ${args}` };
+    if (profile.etcdctl)
+      return {
+        ...(profile.needsLocalPod && { where: 'on a host where etcd is running' }),
+        command: `${profile.etcdctl(flags, first, connection)} ${args}`,
+      };
     const proxied = listProxiedHosts(connection.proxy, endpoints).join();
     const noProxy = proxied === '' ? '' : `NO_PROXY=${quoteShellArg(proxied)} `;
     const variables = noProxy + formatEtcdctlEnv([...flags, ...toFlagsWithPassword(connection, endpoints)]);
@@ -160,6 +160,7 @@ export function createCommands(
     return { ...etcdoc(args, remark), action, byHand };
   }
 
+  const toGuide = (condition: string, args: string) => prefixStep(condition, etcdoc(`rescue ${args}`), ', ');
   const buildManualCleanup = () => [...buildManualCompact(), ...buildManualDefrag()];
   const buildManualDisarm = () => [
     addRemark(buildMemberCommand(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
@@ -212,17 +213,9 @@ export function createCommands(
         : step,
     renewCertificates: profile.certRenewal,
     addsMembers: profile.addsMembers,
-    stopEtcd: (member) =>
-      profile.rejoin ? onHost(member, profile.rejoin.stopCommand, 'stops its etcd') : `Stop etcd on ${member.label}`,
-    rejoin: (host, peer) =>
-      profile.rejoin?.join(host, peer) ?? [
-        `Join ${host} to the cluster as a new node. The distribution adds the member`,
-      ],
-    recovery: (survivor) =>
-      profile.recovery && {
-        save: profile.recovery.save?.(survivor),
-        steps: profile.recovery.steps(survivor, connection),
-      },
+    rescueMember: (condition, name, peerUrls) =>
+      toGuide(condition, `member ${quoteShellArg(name)}${peerUrls ? ` --peer-url ${quoteShellArg(peerUrls)}` : ''}`),
+    rescueQuorum: (condition) => toGuide(condition, 'quorum'),
     discoversLocalMember: distribution !== undefined,
     proxied:
       connection.proxy && proxiedHosts.length > 0

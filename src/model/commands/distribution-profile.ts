@@ -1,7 +1,6 @@
 import { type CommandStep, onHost, type Step } from '../core/step.ts';
 import type { CommandTarget } from './endpoint.ts';
 import type { ConnectionSettings, EtcdctlCommand, EtcdctlFlag } from './etcdctl.ts';
-import type { RecoveryProcedure, RejoinProcedure } from './recovery.ts';
 
 /** How a distribution runs etcd, which determines the suggested commands. Discovered paths override the defaults. */
 export type DistributionProfile = {
@@ -25,8 +24,22 @@ export type DistributionProfile = {
   readonly backups?: BackupLocations | undefined;
   /** The distribution's own snapshot command. */
   readonly snapshot?: ((target: CommandTarget) => CommandStep) | undefined;
-  readonly recovery?: RecoveryProcedure | undefined;
-  readonly rejoin?: RejoinProcedure | undefined;
+  /** The systemd unit that runs only etcd. */
+  readonly unit?: string | undefined;
+  /** Selects the steps in `model/recovery/procedures`, or refers to a guide. By default, etcd's own tools are used. */
+  readonly recovery?:
+    | 'kubeadm'
+    | 'rke2'
+    | 'k3s'
+    | 'k0s'
+    | 'talos'
+    | 'openshift'
+    | { readonly guide: string }
+    | undefined;
+  /** Matches the compressed backups that the distribution restores as they are. */
+  readonly restorableArchive?: RegExp | undefined;
+  /** How the distribution's installer sets up a replacement host. */
+  readonly newHostHint?: string | undefined;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
   /** Whether etcd serves only this distribution's Kubernetes and is upgraded with it. */
@@ -39,6 +52,8 @@ export type DistributionProfile = {
   readonly etcdctl?:
     | ((flags: readonly EtcdctlFlag[], member: CommandTarget, connection: ConnectionSettings) => string)
     | undefined;
+  /** Whether that invocation needs a running etcd container on the same host. */
+  readonly needsLocalPod?: boolean | undefined;
   readonly lacksEtcdctl?: boolean | undefined;
   /** Translates an etcdctl command to the distribution's own tool. */
   readonly nativeCommand?:
@@ -57,6 +72,9 @@ export type BackupLocations = {
   /** Explains where the backups are if they are not on this host. */
   readonly remoteHint?: string | undefined;
 };
+
+/** Where the recovery steps keep the manifest of a static pod while it is stopped. */
+export const getStoppedManifest = (manifest: string): string => `${manifest.replace('/manifests/', '/')}.stopped`;
 
 export function buildHostStep(profile: DistributionProfile, kind: 'log' | 'state', target: CommandTarget): CommandStep {
   const command = kind === 'state' ? profile.statusCommand : (profile.logCommand ?? buildLogCommand(profile.logs[0]));

@@ -9,16 +9,6 @@ import {
   formatEtcdctlEnv,
   formatEtcdctlFlags,
 } from './etcdctl.ts';
-import {
-  createRancherJoin,
-  createRancherRecovery,
-  k0sJoin,
-  k0sRecovery,
-  kubeadmJoin,
-  openShiftRecovery,
-  referToGuide,
-  talosRecovery,
-} from './recovery.ts';
 
 /** Common backup directories, for distributions that define none. */
 const backupDirs = [
@@ -32,9 +22,9 @@ export const showExpiryStep: Step = {
   command: 'openssl x509 -enddate -noout -in FILE',
 };
 
-/** Runs etcdctl in a static pod, whose image has no shell. */
+/** Runs etcdctl in a static pod, whose image has no shell. Unlike kubectl, crictl needs no API server. */
 const execInPod =
-  (kubectl: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
+  (crictl: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
   (flags: readonly EtcdctlFlag[], _: CommandTarget, connection: ConnectionSettings): string => {
     // The pod mounts the certificates at the same paths as on the host.
     const directory = connection.ca?.slice(0, connection.ca.lastIndexOf('/')) ?? defaultDir;
@@ -43,7 +33,8 @@ const execInPod =
       ['cert', quoteShellArg(`${directory}/${pair}.crt`)],
       ['key', quoteShellArg(`${directory}/${pair}.key`)],
     ] as const;
-    return `${kubectl(connection)} -n kube-system exec etcd-$(hostname) -- etcdctl ${formatEtcdctlFlags([...files, ...flags])}`;
+    const container = `$(${crictl(connection)} ps -q --label io.kubernetes.container.name=etcd --label io.kubernetes.pod.namespace=kube-system)`;
+    return `${crictl(connection)} exec ${container} etcdctl ${formatEtcdctlFlags([...files, ...flags])}`;
   };
 
 const kubeadm: DistributionProfile = {
@@ -54,11 +45,14 @@ const kubeadm: DistributionProfile = {
   certRenewal: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
   addsMembers: true,
   bundlesEtcd: true,
-  etcdctl: execInPod(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
+  recovery: 'kubeadm',
+  needsLocalPod: true,
+  etcdctl: execInPod(() => 'crictl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
 };
 
 const createServiceProfile = (name: string, unit = 'etcd'): DistributionProfile => ({
   name,
+  unit,
   logs: [{ unit }],
   statusCommand: `systemctl status ${unit}`,
   certRenewal: showExpiryStep,
@@ -87,15 +81,27 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
   },
   backups: { directories: [], siblingDirectory: 'snapshots' },
   snapshot: () => ({ command: `${id} etcd-snapshot save` }),
-  recovery: createRancherRecovery(id, unit),
-  rejoin: createRancherJoin(id, unit),
+  recovery: id,
+  restorableArchive: /\.zip$/,
   addsMembers: true,
   bundlesEtcd: true,
 });
 
+/** Derives the `data-dir` of RKE2 or K3s from etcd's data directory. */
+export const getRancherRoot = (id: 'k3s' | 'rke2', dataDir: string | undefined): string =>
+  dataDir?.replace(/\/server\/db\/etcd\/?$/, '') ?? `/var/lib/rancher/${id}`;
+
 /** RKE2 keeps its binaries in a directory that is not on the PATH. */
-const rke2Kubectl = ({ dataDir }: ConnectionSettings) =>
-  `${quoteShellArg(`${dataDir?.replace(/\/server\/db\/etcd\/?$/, '') ?? '/var/lib/rancher/rke2'}/bin/kubectl`)} --kubeconfig /etc/rancher/rke2/rke2.yaml`;
+const toRke2Path = ({ dataDir }: ConnectionSettings, path: string) =>
+  quoteShellArg(`${getRancherRoot('rke2', dataDir)}/${path}`);
+const rke2Crictl = (connection: ConnectionSettings) =>
+  `${toRke2Path(connection, 'bin/crictl')} --config ${toRke2Path(connection, 'agent/etc/crictl.yaml')}`;
+
+const kubespray = {
+  bundlesEtcd: true,
+  newHostHint:
+    "kubespray's recover-control-plane.yml can set up a new host. Run it only while the cluster has quorum, because otherwise it deletes the survivor's data",
+};
 
 /** The member is named after its node. A label that is not a valid node name never goes into a command. */
 const toNodeName = ({ label }: CommandTarget) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
@@ -115,17 +121,19 @@ function toTalosCommand(
 export const distributionProfiles = {
   rke2: {
     ...createRancherProfile('RKE2', 'rke2', 'rke2-server'),
-    kubectl: rke2Kubectl,
-    etcdctl: execInPod(rke2Kubectl, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
+    kubectl: (connection) => `${toRke2Path(connection, 'bin/kubectl')} --kubeconfig /etc/rancher/rke2/rke2.yaml`,
+    needsLocalPod: true,
+    etcdctl: execInPod(rke2Crictl, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
   },
   k3s: { ...createRancherProfile('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
-  kubeadm: { ...kubeadm, rejoin: kubeadmJoin },
+  kubeadm,
   minikube: { ...kubeadm, name: 'minikube', certRenewal: 'Run minikube start, which renews expired certificates' },
   kind: { ...kubeadm, name: 'kind' },
   'eks-anywhere': {
     ...kubeadm,
     name: 'EKS Anywhere on Bottlerocket',
     manifest: undefined,
+    recovery: { guide: 'Restore etcd as the guide of EKS Anywhere describes for Bottlerocket' },
     statusCommand: genericProfile.statusCommand,
     certRenewal: { where: 'on the admin machine', command: 'eksctl anywhere renew certificates -f FILE' },
   },
@@ -140,15 +148,15 @@ export const distributionProfiles = {
     // `k0s backup` writes to the working directory.
     backups: { directories: [...backupDirs, '/root'] },
     snapshot: () => ({ command: 'k0s backup', remark: 'writes to this directory, including the certificate keys' }),
-    recovery: k0sRecovery,
-    rejoin: k0sJoin,
+    recovery: 'k0s',
+    restorableArchive: /k0s_backup.*\.tar\.gz$/,
     addsMembers: true,
     bundlesEtcd: true,
     kubectl: () => 'k0s kubectl',
     lacksEtcdctl: true,
   },
-  kubespray: { ...createServiceProfile('kubespray'), bundlesEtcd: true },
-  'kubespray-events': { ...createServiceProfile('kubespray (events)', 'etcd-events'), bundlesEtcd: true },
+  kubespray: { ...createServiceProfile('kubespray'), ...kubespray },
+  'kubespray-events': { ...createServiceProfile('kubespray (events)', 'etcd-events'), ...kubespray },
   etcdadm: createServiceProfile('etcdadm'),
   openshift: {
     name: 'OpenShift',
@@ -156,13 +164,19 @@ export const distributionProfiles = {
     statusCommand: "crictl ps -a --name '^etcd$'",
     certRenewal: { where: 'the etcd operator renews them; check its status', command: 'oc get clusteroperator etcd' },
     backups: {
-      directories: ['/home/core/assets/backup', '/home/core/backup', '/etc/kubernetes/cluster-backup', ...backupDirs],
+      directories: [
+        '/home/core/assets/backup',
+        '/home/core/backup',
+        '/etc/kubernetes/cluster-backup',
+        '/var/lib/etcd-auto-backup',
+        ...backupDirs,
+      ],
       remoteHint: 'OpenShift writes them to one control-plane host, possibly another one',
     },
     snapshot: (target) => ({
       command: `oc debug node/${toNodeName(target)} -- chroot /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup`,
     }),
-    recovery: openShiftRecovery,
+    recovery: 'openshift',
     addsMembers: true,
     bundlesEtcd: true,
     kubectl: () => 'oc',
@@ -173,6 +187,7 @@ export const distributionProfiles = {
   },
   microshift: {
     ...createServiceProfile('MicroShift', 'microshift-etcd.scope'),
+    recovery: { guide: 'Restore a backup as the guide of MicroShift describes' },
     bundlesEtcd: true,
     certRenewal: 'Restart MicroShift, which renews them: systemctl restart microshift',
     kubectl: () => 'oc --kubeconfig /var/lib/microshift/resources/kubeadmin/kubeconfig',
@@ -191,7 +206,7 @@ export const distributionProfiles = {
       directories: [],
       remoteHint: "etcd-manager writes them to the cluster's backup store, not to this host",
     },
-    recovery: referToGuide('etcd-manager restores a backup from its store, which can be older'),
+    recovery: { guide: 'Let etcd-manager restore a backup from its store, as the guide of kOps describes' },
     addsMembers: true,
     bundlesEtcd: true,
     lacksEtcdctl: true,
@@ -209,7 +224,7 @@ export const distributionProfiles = {
     },
     backups: { directories: [], remoteHint: 'talosctl writes them to the host where you run it' },
     snapshot: (target) => ({ command: buildTalosctl(target, 'etcd snapshot backup.db') }),
-    recovery: talosRecovery,
+    recovery: 'talos',
     addsMembers: true,
     bundlesEtcd: true,
     lacksEtcdctl: true,
@@ -217,7 +232,7 @@ export const distributionProfiles = {
   },
   'k8s-snap': {
     ...createServiceProfile('Canonical Kubernetes', 'snap.k8s.etcd'),
-    recovery: referToGuide('k8sd has its own database, which lost quorum with the same nodes'),
+    recovery: { guide: "Follow Canonical's guide for quorum loss, because the database of k8sd lost the same nodes" },
     addsMembers: true,
     bundlesEtcd: true,
     kubectl: () => 'k8s kubectl',

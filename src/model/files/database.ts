@@ -25,6 +25,14 @@ export type Checksum = 'right' | 'wrong' | 'none';
 /** The facts from the meta pages, length and checksum, which are all that streaming a database reveals. */
 export type DatabaseOutline = Pick<DatabaseSummary, 'fileBytes' | 'neededBytes' | 'pageBytes' | 'checksum' | 'metas'>;
 
+export type StoredMember = {
+  readonly id: string;
+  readonly name: string;
+  readonly learner: boolean;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+};
+
 /** Describes a database or snapshot, without any values. The field names are part of `inspect -o json`. */
 export type DatabaseSummary = {
   readonly fileBytes: number;
@@ -48,7 +56,7 @@ export type DatabaseSummary = {
   readonly term?: number | undefined;
   readonly storageVersion?: string | undefined;
   readonly clusterVersion?: string | undefined;
-  readonly members: readonly { readonly id: string; readonly name: string; readonly learner: boolean }[];
+  readonly members: readonly StoredMember[];
   readonly alarms: readonly string[];
   /** Live keys (TOTAL KEYS in `etcdutl snapshot status` since 3.6). Undefined if there are too many to track. */
   readonly keys: number | undefined;

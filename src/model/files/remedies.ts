@@ -1,4 +1,3 @@
-import { formatInteger } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { Step } from '../core/step.ts';
 import type { DatabaseSummary } from './database.ts';
@@ -7,7 +6,7 @@ import type { WalSummary } from './wal.ts';
 /** Returns the recovery steps for a member whose files are unusable. */
 export const adviseMemberRecovery = (wal: WalSummary | undefined, database?: DatabaseSummary): readonly Step[] => [
   'copy these files before you do anything else',
-  ...(isOnlyVoter(wal, database) ? adviseRestore(database) : adviseReplacement(wal?.memberId)),
+  ...(isOnlyVoter(wal, database) ? [restoreStep] : listReplacementSteps(wal?.memberId)),
 ];
 
 export function isOnlyVoter(wal: WalSummary | undefined, database: DatabaseSummary | undefined): boolean {
@@ -23,30 +22,15 @@ export function isOnlyVoter(wal: WalSummary | undefined, database: DatabaseSumma
   return voters.length === 1 && (wal?.memberId === undefined || voters[0]?.id === wal.memberId);
 }
 
-function adviseRestore(database: DatabaseSummary | undefined): readonly Step[] {
-  const isIntact = database?.faults.count === 0 && database.fileBytes >= database.neededBytes;
-  return [
-    { where: 'these files list no other voter, so find the newest backup', command: 'etcdoc diagnose backup' },
-    ...(isIntact
-      ? [
-          `if no backup is newer than revision ${formatInteger(database.revision)}, use member/snap/db as FILE, with --skip-hash-check`,
-        ]
-      : []),
-    {
-      command: 'etcdutl snapshot restore FILE --data-dir NEW-DIR',
-      remark: "add the member's --name, --initial-cluster and --initial-advertise-peer-urls; later writes are lost",
-    },
-    'put NEW-DIR in place of the data directory, start etcd and restart its clients',
-  ];
-}
+const restoreStep: Step = {
+  where: 'these files list no other voter, so on its host',
+  command: 'etcdoc rescue quorum',
+  remark: 'compares them with the backups, and prints the restore steps',
+};
 
-const adviseReplacement = (id = 'ID'): readonly Step[] => [
-  {
-    where: 'if the other members have quorum',
-    command: `etcdctl member remove ${quoteShellArg(id)}`,
-    remark: 'then empty the data directory and add the member again',
-  },
-  'without quorum, start the members whose files are intact; restore a snapshot only if too few remain, and first take a new one from a member that still responds',
+const listReplacementSteps = (id = 'NAME'): readonly Step[] => [
+  { where: 'if the other members have quorum, on one of them', command: `etcdoc rescue member ${quoteShellArg(id)}` },
+  { where: 'otherwise', command: 'etcdoc rescue quorum' },
 ];
 
 export const damagedSnapshotSteps: readonly Step[] = [

@@ -1,3 +1,4 @@
+import { getStoppedManifest } from '../../../model/commands/distribution-profile.ts';
 import type { DistributionId } from '../../../model/commands/distributions.ts';
 import {
   absentOutcome,
@@ -18,10 +19,13 @@ import { parseClientEndpoints, pickReachableUrls, splitUrls } from '../urls.ts';
 
 const etcdManifest = '/etc/kubernetes/manifests/etcd.yaml';
 
-/** kubeadm: the command line in the manifest of a static pod. */
+/** kubeadm: the command line in the manifest of a static pod, which a recovery moves away to stop etcd. */
 export const kubeadm: DistributionProbe = {
   id: 'kubeadm',
-  probe: (host) => [{ path: etcdManifest, outcome: evaluateManifest(host, etcdManifest) }],
+  probe: (host) =>
+    dropAbsent(
+      [etcdManifest, getStoppedManifest(etcdManifest)].map((path) => ({ path, outcome: evaluateManifest(host, path) })),
+    ).slice(0, 1),
 };
 
 /** minikube: kubeadm's manifest, with its own certificate directory. */

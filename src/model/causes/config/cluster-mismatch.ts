@@ -15,7 +15,7 @@ import { listUnavailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
-import { formatJoinFlags, listMemberAddSteps, listNodeJoinSteps } from '../members/join-steps.ts';
+import { adviseMemberAdd, formatJoinFlags } from '../members/join-steps.ts';
 
 /** Some endpoints belong to another cluster. The advice picks a side only if the intended cluster is certain. */
 export const clusterMismatch: CauseDefinition = {
@@ -110,7 +110,6 @@ function explainDisplacedMember(
   const { details } = other ?? {};
   const { healthy, needed } = context.view.quorum;
   const isEmpty = isCertain && details !== undefined && isNeverWritten(details);
-  const voter = pickLeaderOrVoter(context.view);
   return {
     about: member,
     confidence: 'high',
@@ -126,14 +125,9 @@ function explainDisplacedMember(
     against: 'not down: it responds with a different cluster id',
     steps: [
       `Restart ${member.label} with its original data directory. Check --data-dir and whether the disk is mounted`,
-      ...(isEmpty && voter && healthy >= needed
-        ? [
-            'Only if that data is permanently lost, remove the member. The others keep quorum:',
-            context.commands.etcdctl(voter, 'member remove', member.id),
-            adviseWipe(member.sample.endpoint),
-            ...listMemberAddSteps(context, member.sample.name, member.sample.peerUrls),
-          ]
-        : [adviseKeepingData(details)]),
+      isEmpty && healthy >= needed
+        ? context.commands.rescueMember('only if that data is permanently lost', member.label)
+        : adviseKeepingData(details),
     ],
   };
 }
@@ -150,11 +144,11 @@ function listJoinSteps(
   listed: MemberView | undefined,
 ): readonly Optional<Step>[] {
   const { name = '', peerUrls = [] } = cluster;
-  const wipe = adviseWipe(endpoint);
-  if (listed === undefined)
-    return [`If it should be a member of this cluster: ${wipe}`, ...listMemberAddSteps(context, name, peerUrls)];
-  if (context.commands.addsMembers) return [wipe, ...listNodeJoinSteps(context)];
-  return [wipe, `Start it again with ${formatJoinFlags(context, listed, name)}`];
+  if (listed === undefined || context.commands.addsMembers)
+    return [
+      adviseMemberAdd(context, 'if it should be a member of this cluster', name, listed?.sample.peerUrls ?? peerUrls),
+    ];
+  return [adviseWipe(endpoint), `Start it again with ${formatJoinFlags(context, listed, name)}`];
 }
 
 /** A cluster that has been written to can be in use, even if it was started by mistake. */

@@ -12,7 +12,7 @@ import type { EndpointSample } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
-import { listMemberAddSteps } from '../members/join-steps.ts';
+import { adviseMemberAdd } from '../members/join-steps.ts';
 import { explainExit, withExitReason } from '../members/server-log-evidence.ts';
 
 /** No member responds at some configured endpoints. Either the list is wrong or the cluster has dropped members. */
@@ -89,7 +89,7 @@ function explainSoleVoter(context: CauseContext, voter: MemberView, unlisted: re
       'Remove that flag: with it, the member drops all other members at every start',
       commands.etcdoc('snapshot backup.db', undefined, voter),
       first && detail(commands.logs(first)),
-      `Only if ${label} has all the data you need, move the data directories of the other nodes aside and add them one at a time`,
+      `Only if ${label} has all the data you need, add the other nodes again, one at a time`,
       ...listReAddSteps(context, voter, first?.sample.endpoint ?? ''),
     ],
   };
@@ -101,9 +101,8 @@ function listReAddSteps(context: CauseContext, voter: MemberView, endpoint: stri
   const [voterHost = '', host = ''] = [peerUrl, endpoint].map(parseUrlHost);
   const canReplaceHost =
     voterHost !== host && quoteShellArg(host) === host && ![voterHost, host].some((name) => name.includes(':'));
-  return listMemberAddSteps(context, '', canReplaceHost ? [peerUrl.replace(`//${voterHost}`, `//${host}`)] : []).map(
-    detail,
-  );
+  const urls = canReplaceHost ? [peerUrl.replace(`//${voterHost}`, `//${host}`)] : [];
+  return [detail(adviseMemberAdd(context, 'for each of them', '', urls))];
 }
 
 const listErrors = (unlisted: readonly EndpointSample[]): PossibleCause['evidence'] =>

@@ -18,6 +18,7 @@ import { getFindings, getPeerConnections } from '../evidence.ts';
 import { type Exhaustion, findExhaustion } from '../host/exhaustion.ts';
 import { measureShortage } from '../host/shortage.ts';
 import { isReachableByPeersOnly } from '../network/partition.ts';
+import { adviseReplacement } from './join-steps.ts';
 import { withFailedReboot } from './node-maintenance.ts';
 import { describeDisconnects, describeMemberExits, explainCrashLoop, listCrashSteps } from './restart.ts';
 import { explainExit, withExitReason, withUnfinishedStart } from './server-log-evidence.ts';
@@ -83,9 +84,15 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
       !mayBeLooping && detail(disconnects),
     ],
     against: isPortClosed ? 'not frozen: its host refuses connections immediately' : undefined,
-    steps: mayBeLooping && !exhaustion ? listCrashSteps(context, member) : listStartSteps(context, member, exhaustion),
+    steps:
+      mayBeLooping && !exhaustion
+        ? listCrashSteps(context, member)
+        : [...listStartSteps(context, member, exhaustion), adviseIfGone(context, member, isRecent)],
   };
 }
+
+const adviseIfGone = ({ view, commands }: CauseContext, member: MemberView, isRecent: boolean) =>
+  !isRecent && adviseReplacement(view, commands, member, 'if its host is gone for good');
 
 function rateConfidence(isRecent: boolean, peersAgree: boolean): PossibleCause['confidence'] {
   if (isRecent) return 'low';
@@ -169,6 +176,7 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
       onHost(member, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T is stopped, D is waiting for the disk'),
       onHost(member, 'iostat -x 1 3; dmesg | tail'),
       'Kill and restart etcd only once the host is healthy',
+      adviseIfGone(context, member, isRecent),
     ],
   });
 }

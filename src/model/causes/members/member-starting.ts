@@ -65,7 +65,10 @@ export const memberStarting: CauseDefinition = {
         describeWait(context, first),
         first.peerPort?.certificate?.fitsHost === false ? describeCert(first) : detail(describeCert(first)),
       ],
-      steps: stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets),
+      steps: [
+        ...(stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets)),
+        !isOtherRunning && context.commands.rescueQuorum('if the other members cannot come back'),
+      ],
     };
     return stopped.length > 0 ? cause : addLoggedWarning(context, cause);
   },

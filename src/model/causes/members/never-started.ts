@@ -2,7 +2,6 @@ import { parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { isJustAdded } from '../../checks/members/membership.ts';
 import { areAllOnUnstartedHosts } from '../../checks/network/endpoints.ts';
-import { type Optional, prefixStep, type Step } from '../../core/step.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { Finding } from '../../view/finding.ts';
 import { findLeader } from '../../view/members.ts';
@@ -15,7 +14,7 @@ import {
   type PossibleCause,
   slowRequestChecks,
 } from '../cause-definition.ts';
-import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
+import { getFindings } from '../evidence.ts';
 import { blocksLearnersText, formatJoinFlags } from './join-steps.ts';
 
 export const neverStarted: CauseDefinition = {
@@ -65,27 +64,10 @@ function explainUnstarted(context: CauseContext, member: MemberView, finding: Fi
       commands.addsMembers
         ? `Let the host at ${urls} finish joining`
         : `Start etcd at ${urls} with --initial-cluster-state existing`,
-      ...(stopsWrites ? [flags, ...listNewClusterSteps(context)] : [adviseRemoval(context, member), detail(flags)]),
+      ...(stopsWrites
+        ? [flags, commands.rescueQuorum('only if etcd cannot run at that URL')]
+        : [findLeader(view.members) && commands.rescueMember('or, to remove it', id), detail(flags)]),
       detail(commands.logs(host, logRemark)),
     ],
   };
-}
-
-function adviseRemoval({ view, commands }: CauseContext, { id }: MemberView): Optional<Step> {
-  const leader = findLeader(view.members);
-  return leader && prefixStep('or, only if that member is not needed', commands.etcdctl(leader, 'member remove', id));
-}
-
-/** If only one voter has ever run, it has all the data and can continue alone. */
-function listNewClusterSteps({ view, commands }: CauseContext): readonly Optional<Step>[] {
-  const voter = pickLeaderOrVoter(view);
-  const started = view.members.filter(({ role }) => role !== 'unstarted' && role !== 'learner');
-  if (voter === undefined || started.length > 1) return [];
-  return [
-    `Only if etcd cannot run at that URL, back up the data and let ${voter.label} continue alone`,
-    commands.etcdoc('snapshot backup.db', undefined, voter),
-    ...(commands.recovery(voter)?.steps ?? [
-      `Start ${voter.label} once with --force-new-cluster, then remove the flag and restart it. It keeps its data`,
-    ]),
-  ];
 }

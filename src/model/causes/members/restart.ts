@@ -15,7 +15,7 @@ import {
 } from '../cause-definition.ts';
 import { describeReading, getFindings, getSoleMember } from '../evidence.ts';
 import { findExhaustion, suggestOomCheck } from '../host/exhaustion.ts';
-import { listRejoinSteps } from './join-steps.ts';
+import { adviseReplacement } from './join-steps.ts';
 
 export const restart: CauseDefinition = {
   id: 'restart',
@@ -87,7 +87,9 @@ export function listCrashSteps({ commands, view, moment }: CauseContext, member:
     commands.logs(member),
     onHost(member, 'df -h', 'on "no space left", free disk space'),
     suggestOomCheck(member, 'no error in the log suggests an OOM kill or a failed probe'),
-    ...(hasData ? [] : [dataLossHint, ...listRejoinSteps(view, commands, member)]),
+    ...(hasData
+      ? []
+      : [dataLossHint, adviseReplacement(view, commands, member, 'only if its data is permanently lost')]),
   ];
 }
 

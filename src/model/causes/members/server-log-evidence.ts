@@ -8,7 +8,7 @@ import type { LoggedExit } from '../../sample/auto-diagnostics.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
-import { listRejoinSteps } from './join-steps.ts';
+import { adviseReplacement } from './join-steps.ts';
 
 /** The reason why a member is down, according to the local server log. */
 export type ExitEvidence = {
@@ -177,13 +177,13 @@ const remediesByKind: Readonly<Record<string, Remedy>> = {
     reason: 'its data directory is empty or outdated',
     steps: [
       'Find its original data directory: check --data-dir and unmounted volumes',
-      ...(member && view.quorum.voters > 1 ? listRejoinSteps(view, commands, member) : []),
+      ...(member ? [adviseReplacement(view, commands, member, 'only if its data is permanently lost')] : []),
     ],
     coversRestart: true,
   }),
   removed: () => ({
     reason: 'it was removed from the cluster',
-    steps: ['To rejoin, move its data directory aside and add it as a new member through one of the others'],
+    steps: [onHost('to add it again, on a healthy member', 'etcdoc rescue member NAME')],
     coversRestart: true,
   }),
 };

@@ -4,7 +4,13 @@ import { type FailedTarget, isFailedTarget, listPolledTargets, localHostLabel } 
 import type { Optional, Step } from '../../core/step.ts';
 import type { ErrorKind } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type CauseContext, type CauseDefinition, downtimeChecks, type PossibleCause } from '../cause-definition.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  downtimeChecks,
+  type PossibleCause,
+} from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
 import { explainExit, withExitReason, withUnfinishedStart } from '../members/server-log-evidence.ts';
@@ -31,7 +37,7 @@ export const clusterUnreachable: CauseDefinition = {
     if (support.length === 0 || !failed.some(({ error }) => connectionErrors.has(error.kind))) return [];
     const failure = classifyFailure(failed);
     const exhausted = describeExhaustions(context, started);
-    return withLocalExit(context, failed, {
+    const cause = withLocalExit(context, failed, {
       confidence: failure === 'refused' ? 'medium' : 'low',
       severity: 'critical',
       headline: `${capitalize(describeUnreachable(context, failed))}.`,
@@ -46,6 +52,8 @@ export const clusterUnreachable: CauseDefinition = {
           ? [...exhausted.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
           : [...exhausted.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
     });
+    const rescue = failure !== 'dns' && context.commands.rescueQuorum('if too few members can come back');
+    return { ...cause, steps: [...cause.steps, detail(rescue)] };
   },
 };
 

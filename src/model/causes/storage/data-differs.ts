@@ -3,7 +3,6 @@ import { getDisarmCorruptArgs, isAlarmActive } from '../../view/alarms.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings, getSoleMember } from '../evidence.ts';
-import { listRejoinSteps } from '../members/join-steps.ts';
 
 /** Either etcd has raised the CORRUPT alarm and rejects writes, or only the revisions show the divergence. */
 export const dataDiffers: CauseDefinition = {
@@ -60,9 +59,9 @@ function explainDivergence(context: CauseContext): PossibleCause | [] {
     evidence: [positions.join(', ')],
     steps: [
       commands.etcdoc('diagnose hashkv', 'confirms which member differs'),
-      ...(outlier
-        ? listRejoinSteps(view, commands, outlier)
-        : ['Take a snapshot of each member before you replace any of them']),
+      outlier
+        ? commands.rescueMember('to replace it', outlier.label)
+        : 'Take a snapshot of each member before you replace any of them',
     ],
   };
 }

@@ -1,0 +1,153 @@
+import { resolve } from 'node:path';
+import type { LocalConnection } from '../../collector/wal/local-connection.ts';
+import {
+  compareMemberHashes,
+  findIntactBackups,
+  probeMembers,
+  sampleSettledView,
+} from '../../diagnostics/recovery/observe.ts';
+import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../diagnostics/recovery/read-files.ts';
+import { type LocalMember, readHostPrograms, readLocalMember } from '../../diagnostics/recovery/read-host.ts';
+import { findOwnRecord } from '../../model/recovery/data-file.ts';
+import { isRebuilt, listFormerMembers, type RescueFiles } from '../../model/recovery/evidence.ts';
+import type { RescueGuide } from '../../model/recovery/guide.ts';
+import { checkCluster } from '../../model/recovery/member-safety.ts';
+import { findMemberSubjects } from '../../model/recovery/member-subject.ts';
+import { sh } from '../../model/recovery/procedures/procedure.ts';
+import { planMemberRescue } from '../../model/recovery/rescue-member.ts';
+import { planQuorumRescue } from '../../model/recovery/rescue-quorum.ts';
+import { formatGuideJson, formatGuideText, guideExitCodes } from '../../report/rescue-guide.ts';
+import { raceAbort } from '../../system/deadline.ts';
+import { UsageError } from '../../text/errors.ts';
+import { joinLabelsWithCommas } from '../../util/format.ts';
+import type { ConnectionPlan } from '../options/connection-plan.ts';
+import { createConnector, readConnection } from '../options/read-connection.ts';
+import { requireDirectory } from '../options/readable-files.ts';
+import type { ActionFlags } from '../options/shared-flags.ts';
+import { runUntilSignal } from '../process/signals.ts';
+import { print } from '../process/standard-output.ts';
+import { openProgress } from './progress.ts';
+
+export type GuideFlags = ActionFlags & {
+  readonly from?: string | undefined;
+  readonly backups?: string | undefined;
+  readonly peerUrl?: readonly string[] | undefined;
+  readonly newHost?: boolean | undefined;
+};
+
+/** `paths` are further data directories or snapshots to compare. */
+export function runRescueQuorum(paths: readonly string[], flags: GuideFlags): Promise<number> {
+  const { backups, from } = flags;
+  if (backups !== undefined)
+    requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots');
+  return printGuide('quorum', flags, async ({ base, local, read, show, ...session }, signal) => {
+    const files = await readRescueFiles(read, local, paths, from);
+    const connection = pinLocalCluster(session.connection, files);
+    // Addresses in files from the command line are never contacted, because they can belong to any cluster.
+    const members = [...(files.local?.members ?? []), ...listFormerMembers({ ...files, from: undefined })];
+    show('checking the members ...');
+    const [view, probed] = await Promise.all([
+      sampleSettledView(connection),
+      probeMembers(connection, [...new Map(members.map((member) => [member.id, member])).values()]),
+    ]);
+    const evidence = { ...base, view, files, probed };
+    if (view?.quorum.state === 'ok') {
+      const isComparable = isRebuilt(files) && view.clusterId !== undefined;
+      const hashes = isComparable ? await compareMemberHashes({ view, connection }, signal) : undefined;
+      return planQuorumRescue({ ...evidence, hashes });
+    }
+    show('verifying backups ...');
+    const {
+      paths: [newest],
+      summary,
+    } = await findIntactBackups({ view, connection, backups }, signal);
+    return planQuorumRescue({ ...evidence, backup: newest === undefined ? summary : await read(newest) });
+  });
+}
+
+/** After a rebuild, the other endpoints can lead to the old cluster, which the poller would prefer for its size. */
+function pinLocalCluster(connection: LocalConnection, files: RescueFiles): LocalConnection {
+  if (!isRebuilt(files)) return connection;
+  const own = [files.local, files.work?.copy].flatMap((file) => findOwnRecord(file)?.clientUrls ?? []).slice(0, 1);
+  const isDiscovered = !connection.hasExplicitEndpoints && connection.distribution !== undefined;
+  return { ...connection, peers: undefined, endpoints: isDiscovered || own.length === 0 ? connection.endpoints : own };
+}
+
+export const runRescueMember = (name: string, flags: GuideFlags): Promise<number> =>
+  printGuide('member', flags, async ({ base, local, read, show, ...session }, signal) => {
+    const work = await readWorkFiles(read, local);
+    const files = { work, local: work && local && (await read(local.dataDir, local.walDir)), given: [] };
+    const connection = pinLocalCluster(session.connection, files);
+    show('checking the members ...');
+    const view = await sampleSettledView(connection);
+    const refusal = checkCluster({ ...base, view });
+    if (refusal !== undefined || view === undefined) return refusal as RescueGuide;
+
+    const toSnapshotPath = (dataDir = resolve('etcd')) => `${dataDir}-before-replacement.db`;
+    const evidence = {
+      ...base,
+      view,
+      isNewHost: flags.newHost === true,
+      snapshotPath: toSnapshotPath(local?.dataDir),
+      snapshot: await read(toSnapshotPath(local?.dataDir)),
+      formerMembers: listFormerMembers(files),
+      isRegrowing: isRebuilt(files),
+    };
+    const [subject, ...others] = findMemberSubjects(evidence, name, flags.peerUrl);
+    if (subject === undefined) {
+      const remedy = `use one of ${joinLabelsWithCommas(view.members)}, or pass --peer-url to add it`;
+      throw new UsageError(`unknown member ${name}`, remedy);
+    }
+    if (others.length > 0) throw new UsageError(`${name} matches several members`, 'use the member id');
+    const isServing = subject.listed?.sample.status?.learner === false;
+    const hashes = isServing ? await compareMemberHashes({ view, connection }, signal) : undefined;
+    return planMemberRescue({ ...evidence, hashes }, subject);
+  });
+
+type Session = Awaited<ReturnType<typeof openSession>>;
+
+async function printGuide(
+  problem: 'quorum' | 'member',
+  flags: GuideFlags,
+  makeGuide: (session: Session, signal: AbortSignal) => Promise<RescueGuide>,
+): Promise<number> {
+  const { plan } = await readConnection(flags, { isMaintenance: true });
+  return runUntilSignal(async (signal) => {
+    const progress = openProgress();
+    const planning = openSession(plan, flags, progress).then((session) => makeGuide(session, signal));
+    const guide = await raceAbort(signal, planning).finally(progress.clear);
+    await print(flags.output === 'json' ? formatGuideJson(problem, guide, Date.now()) : formatGuideText(guide));
+    return guideExitCodes[guide.result];
+  });
+}
+
+async function openSession(plan: ConnectionPlan, flags: GuideFlags, progress: ReturnType<typeof openProgress>) {
+  const connection = await createConnector(plan)();
+  const [local, programs] = await Promise.all([readLocalMember(connection), readHostPrograms()]);
+  const base = {
+    distribution: local ? local.distribution : plan.distribution,
+    connection: { ...plan.connection, dataDir: local?.host.dataDir },
+    flags: formatRerunFlags(plan, flags, local),
+    host: local?.host,
+    programs,
+  };
+  return {
+    base,
+    connection,
+    local,
+    read: createDataFileReader(plan.hostRoot, progress.trackRead),
+    show: progress.show,
+  };
+}
+
+/** What discovery learned from a process is gone once that process stops, so it is spelled out. */
+function formatRerunFlags(plan: ConnectionPlan, flags: GuideFlags, local: LocalMember | undefined): string {
+  const isProcess = local?.distribution === 'process';
+  const { ca, cert, key } = plan.tls;
+  const values = {
+    ...(isProcess && !plan.hasExplicitEndpoints && { endpoints: plan.endpoints.join(), cacert: ca, cert, key }),
+    ...((isProcess || flags.dataDir !== undefined) && { 'data-dir': local?.dataDir, 'wal-dir': local?.walDir }),
+  };
+  const args = Object.entries(values).flatMap(([name, value]) => (value ? sh`--${name} ${value}` : []));
+  return [plan.connection.envFlags, ...args].filter(Boolean).join(' ');
+}

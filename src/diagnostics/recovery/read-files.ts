@@ -1,0 +1,65 @@
+import { resolve } from 'node:path';
+import { isSameDataDir } from '../../collector/discovery/discover.ts';
+import { inspectPath } from '../../inspect/inspect.ts';
+import type { OnProgress } from '../../inspect/progress.ts';
+import { replayMembers } from '../../inspect/wal/replay-members.ts';
+import { tryStatPath } from '../../inspect/walk.ts';
+import { type DataFile, toDataFile } from '../../model/recovery/data-file.ts';
+import { getRescuePaths, type RescueFiles } from '../../model/recovery/evidence.ts';
+import { UsageError } from '../../text/errors.ts';
+import { type LocalMember, stripHostRoot } from './read-host.ts';
+
+/** Returns undefined if the path does not exist or has no etcd files. */
+export type ReadDataFile = (path: string, walDir?: string) => Promise<DataFile | undefined>;
+
+export const createDataFileReader =
+  (hostRoot: string | undefined, trackRead: (path: string) => OnProgress): ReadDataFile =>
+  async (path, walDir) => {
+    const ageSeconds = measureAge(path);
+    if (ageSeconds === undefined) return undefined;
+    const inspection = await inspectPath(resolve(path), { walDir, onProgress: trackRead(path) });
+    if (inspection === undefined) return undefined;
+    const file = toDataFile(inspection, ageSeconds, (other) => stripHostRoot(other, hostRoot));
+    // Only since 3.6, which also introduced the storage version, is the member list in the database reliable.
+    if (inspection.kind !== 'member' || (file.database?.storageVersion && file.members.length > 0)) return file;
+    const members = await replayMembers(inspection.member).catch(() => undefined);
+    return members?.length ? { ...file, members } : file;
+  };
+
+export async function readRescueFiles(
+  read: ReadDataFile,
+  member: LocalMember | undefined,
+  paths: readonly string[],
+  from: string | undefined,
+): Promise<RescueFiles> {
+  const local = member && (await read(member.dataDir, member.walDir));
+  const readArgument = async (path: string): Promise<DataFile> => {
+    const file = member && isSameDataDir(path, member.dataDir) ? local : await read(path);
+    if (file !== undefined) return file;
+    const problem = tryStatPath(path) ? 'it contains no etcd files' : 'no such file or directory';
+    throw new UsageError(path, problem, 'pass a data directory or a snapshot');
+  };
+  const given: DataFile[] = [];
+  for (const path of paths) given.push(await readArgument(path));
+  return {
+    local,
+    given,
+    from: from === undefined ? undefined : await readArgument(from),
+    work: await readWorkFiles(read, member),
+    restored: member && (await read(getRescuePaths(member.dataDir).restored)),
+  };
+}
+
+export async function readWorkFiles(read: ReadDataFile, member: LocalMember | undefined): Promise<RescueFiles['work']> {
+  if (member === undefined) return undefined;
+  const { workDir, snapshot } = getRescuePaths(member.dataDir);
+  const ageSeconds = measureAge(workDir);
+  return ageSeconds === undefined
+    ? undefined
+    : { ageSeconds, copy: await read(workDir), snapshot: await read(snapshot) };
+}
+
+function measureAge(path: string): number | undefined {
+  const stat = tryStatPath(path);
+  return stat && Math.max(0, Date.now() - stat.mtimeMs) / 1000;
+}

@@ -1,0 +1,122 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { parseShellVariables, readFlags } from '../../collector/discovery/command-line.ts';
+import { type RancherProduct, readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
+import { existsOnHost, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
+import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
+import { readUnit } from '../../collector/discovery/systemd/read-unit.ts';
+import { findQueriedEtcd, type LocalConnection } from '../../collector/wal/local-connection.ts';
+import type { DistributionId } from '../../model/commands/distributions.ts';
+import {
+  getRescuePaths,
+  type HostPrograms,
+  type RancherSetup,
+  type RescueHost,
+} from '../../model/recovery/evidence.ts';
+import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { UsageError } from '../../text/errors.ts';
+
+/** The local member. Its own `dataDir` and `walDir` include the host root. */
+export type LocalMember = {
+  readonly dataDir: string;
+  readonly walDir: string | undefined;
+  readonly distribution: DistributionId | undefined;
+  readonly host: RescueHost;
+};
+
+/** Printed commands run on the host, so their paths lose the `--host-root` prefix. */
+export function stripHostRoot(path: string, hostRoot = '/'): string {
+  const inside = relative(hostRoot, path);
+  return inside.startsWith('../') ? resolve(path) : join('/', inside);
+}
+
+export async function readLocalMember(connection: LocalConnection): Promise<LocalMember | undefined> {
+  const { hostRoot } = connection;
+  const { found } = await findQueriedEtcd(connection, undefined);
+  const hung = await runBlockingReads(() =>
+    found.flatMap(({ dataDir, walDir }) => [dataDir, walDir]).find((path) => path && !canBlockOn(path)),
+  );
+  if (hung) throw new UsageError(hung, 'its file system is not responding', "run this on another member's host");
+  const etcd =
+    found.length === 1 ? found[0] : found.find(({ dataDir }) => dataDir && existsSync(getRescuePaths(dataDir).workDir));
+  // A path through /proc leads into a container, and disappears when etcd stops.
+  if (etcd?.dataDir === undefined || stripHostRoot(etcd.dataDir, hostRoot).startsWith('/proc/')) return undefined;
+
+  const dataDir = resolve(etcd.dataDir).replace(/\/member$/, '');
+  const { walDir, distribution, pid, logs = [] } = etcd;
+  const entries = await listServerEntries(hostRoot, dataDir);
+  const settings = entries[0]?.server.settings ?? {};
+  const files = openHost(hostRoot);
+  const host: RescueHost = {
+    dataDir: stripHostRoot(dataDir, hostRoot),
+    walDir: walDir && stripHostRoot(walDir, hostRoot),
+    name: settings.name,
+    peerUrls: settings['initial-advertise-peer-urls']?.split(',') ?? [],
+    initialMembers: parseInitialCluster(settings['initial-cluster'] ?? ''),
+    pid,
+    // A process that was started by hand can be in any unit, such as that of sshd.
+    unit: logs.flatMap((log) => ('unit' in log && log.unit.includes('etcd') ? log.unit : []))[0],
+    envFile: entries.map(({ path }) => path).find((path) => setsCluster(files, path, settings['initial-cluster'])),
+    rancher: distribution === 'rke2' || distribution === 'k3s' ? readRancherSetup(files, distribution) : undefined,
+  };
+  return { dataDir, walDir, distribution, host };
+}
+
+function parseInitialCluster(text: string): RescueHost['initialMembers'] {
+  const pairs = [...text.matchAll(/([^,=\s][^,=]*)=([^,\s]+)/g)];
+  return [...Map.groupBy(pairs, ([, name = '']) => name)].map(([name, matches]) => ({
+    name,
+    peerUrls: matches.map(([, , url = '']) => url),
+  }));
+}
+
+/** Whether this environment file is the source of the effective --initial-cluster. */
+function setsCluster(files: HostFiles, path: string, initialCluster: string | undefined): boolean {
+  const { ETCD_INITIAL_CLUSTER, ETCD_CONFIG_FILE } = parseShellVariables(files.text(path) ?? '');
+  const usesConfig = ETCD_CONFIG_FILE || readFlags(readUnit(files, 'etcd.service')?.args ?? [])['config-file'];
+  return initialCluster !== undefined && ETCD_INITIAL_CLUSTER === initialCluster && !usesConfig;
+}
+
+function readRancherSetup(files: HostFiles, product: RancherProduct): RancherSetup {
+  const { config } = readRancherSettings(files, product);
+  const { args = [], environment = {} } =
+    readUnit(files, product === 'rke2' ? 'rke2-server.service' : 'k3s.service') ?? {};
+  const defaults = ['/usr/local/bin', '/usr/bin', '/opt/rke2/bin', '/opt/bin'].map((dir) => `${dir}/${product}`);
+  const program = [...args.slice(0, 1), ...defaults].find(
+    (path) => path.endsWith(`/${product}`) && existsOnHost(files, path),
+  );
+  return {
+    config,
+    binDir: program === undefined ? '' : `${dirname(program)}/`,
+    hasUnitSettings:
+      Object.keys(readFlags(args)).some((flag) => !['server', 'token', 'cluster-init'].includes(flag)) ||
+      Object.keys(environment).some((name) => /^(RKE2|K3S)_(?!URL$|TOKEN$)/.test(name)),
+    isProvisioned: existsOnHost(files, `${config}.d/50-rancher.yaml`),
+  };
+}
+
+/** Asks the installed etcd tools for their versions. sudo often drops /usr/local/bin from the PATH. */
+export async function readHostPrograms(): Promise<HostPrograms> {
+  const commands = ['etcdutl', '/usr/local/bin/etcdutl', 'etcdctl', '/usr/local/bin/etcdctl'];
+  const tools = (await Promise.all(commands.map(readToolVersion))).flat();
+  return {
+    hasEtcdctl: tools.some(({ command }) => command === 'etcdctl'),
+    // etcdctl 3.6 no longer restores snapshots.
+    restoreTools: tools.filter(({ command, version }) => command.endsWith('utl') || /^3\.[45]\./.test(version)),
+    arch: process.arch === 'x64' ? 'amd64' : process.arch,
+  };
+}
+
+async function readToolVersion(command: string): Promise<HostPrograms['restoreTools']> {
+  try {
+    const options = { timeout: 10_000, killSignal: 'SIGKILL', env: { PATH: process.env.PATH } } as const;
+    const version = /version: (3\.\d+\.\d+)/.exec(
+      (await promisify(execFile)(command, ['version'], options)).stdout,
+    )?.[1];
+    return version === undefined ? [] : [{ command, version }];
+  } catch {
+    return [];
+  }
+}

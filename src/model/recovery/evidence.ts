@@ -1,0 +1,113 @@
+import type { DistributionId } from '../commands/distributions.ts';
+import type { ConnectionSettings } from '../commands/etcdctl.ts';
+import type { Level } from '../core/severity.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import type { ClusterView } from '../view/view.ts';
+import { type DataFile, findOwnRecord, listNamedMembers } from './data-file.ts';
+
+/** What both rescue commands observe. */
+export type RescueEvidence = {
+  /** Undefined if no sample arrived in time. */
+  readonly view: ClusterView | undefined;
+  readonly distribution: DistributionId | undefined;
+  readonly connection: ConnectionSettings;
+  /** The flags with which a later run finds the same cluster and files, even while etcd is stopped. */
+  readonly flags: string;
+  /** Undefined unless a member's data directory on this host is known. */
+  readonly host: RescueHost | undefined;
+  readonly programs: HostPrograms;
+  readonly hashes?: HashComparison | undefined;
+};
+
+/** How the local member is set up. Paths are as the host's shell sees them. */
+export type RescueHost = {
+  readonly dataDir: string;
+  readonly walDir?: string | undefined;
+  readonly name?: string | undefined;
+  readonly peerUrls: readonly string[];
+  /** The members in --initial-cluster, which can be out of date. */
+  readonly initialMembers: readonly { readonly name: string; readonly peerUrls: readonly string[] }[];
+  readonly pid?: number | undefined;
+  /** The systemd unit of the process. */
+  readonly unit?: string | undefined;
+  /** Set if etcd takes its cluster settings from the ETCD_* variables in this file. */
+  readonly envFile?: string | undefined;
+  readonly rancher?: RancherSetup | undefined;
+};
+
+export type RancherSetup = {
+  readonly config: string;
+  /** The directory of the executable with a trailing slash, or '' if it is unknown. */
+  readonly binDir: string;
+  /** Whether the unit passes settings that a manual run would lack. */
+  readonly hasUnitSettings: boolean;
+  readonly isProvisioned: boolean;
+};
+
+export type HostPrograms = {
+  readonly hasEtcdctl: boolean;
+  /** The installed programs that can restore a snapshot. */
+  readonly restoreTools: readonly { readonly command: string; readonly version: string }[];
+  /** As in the names of etcd's release files. */
+  readonly arch: string;
+};
+
+export type HashComparison = {
+  readonly level: Level;
+  readonly summary: string;
+  /** By member id. Empty unless all returned hashes are comparable. */
+  readonly byMember: ReadonlyMap<string, number>;
+};
+
+/** The files that the steps of `rescue quorum` create. They are its only record of progress. */
+export const getRescuePaths = (dataDir: string) => ({
+  workDir: `${dataDir}-rescue`,
+  snapshot: `${dataDir}-rescue/snapshot.db`,
+  // On the data directory's file system, which is often a mount of its own, so that a rename installs it.
+  restored: `${dataDir}/restored`,
+});
+
+export type RescueFiles = {
+  readonly local?: DataFile | undefined;
+  /** Undefined if the work directory does not exist. */
+  readonly work?: WorkFiles | undefined;
+  readonly restored?: DataFile | undefined;
+  /** The paths on the command line, and that of --from. */
+  readonly given: readonly DataFile[];
+  readonly from?: DataFile | undefined;
+};
+
+type WorkFiles = {
+  readonly ageSeconds: number;
+  readonly copy?: DataFile | undefined;
+  readonly snapshot?: DataFile | undefined;
+};
+
+/** A member from a data directory, with the response at its client URL. */
+export type ProbedMember = MemberSample & { readonly clusterId?: string | undefined };
+
+export type QuorumEvidence = RescueEvidence & {
+  readonly files: RescueFiles;
+  readonly probed: readonly ProbedMember[];
+  /** The newest intact backup, or why there is none. */
+  readonly backup?: DataFile | string | undefined;
+};
+
+/** The members of the cluster before it was rebuilt. */
+export const listFormerMembers = ({ work, from }: RescueFiles) =>
+  listNamedMembers([work?.copy, work?.snapshot, from].find((file) => file?.members.length));
+
+/** Whether the local data directory belongs to a newer cluster than the data in the work directory. */
+export function isRebuilt(files: RescueFiles): boolean {
+  const { local, work } = files;
+  if (work === undefined || local?.wal?.memberId === undefined) return false;
+  const { memberId, clusterId } = local.wal;
+  const former = listFormerMembers(files);
+  const [before, now] = [former.find(({ id }) => id === memberId), findOwnRecord(local)];
+  // A second restore by RKE2 or K3s computes the same ids as the first, but renames the member.
+  if (work.copy && before?.name && now?.name && before.name !== now.name) return true;
+  const formerCluster = work.copy?.wal?.clusterId;
+  if (formerCluster !== undefined) return formerCluster !== clusterId;
+  const isAnyKept = former.some(({ id }) => local.members.some((member) => member.id === id));
+  return former.length > 0 && before === undefined && !isAnyKept;
+}

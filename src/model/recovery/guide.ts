@@ -1,0 +1,56 @@
+import { isPresent, type Optional, type Step } from '../core/step.ts';
+
+/** What `rescue quorum` and `rescue member` print. Each run derives it again from the cluster and the files. */
+export type RescueGuide = {
+  readonly result: 'done' | 'nothing' | 'planned' | 'refused' | 'unknown';
+  readonly headline: string;
+  readonly evidence?: readonly string[] | undefined;
+  /** What to try before the stages, or instead of them. */
+  readonly advice?: readonly Step[] | undefined;
+  /** Newest first. */
+  readonly sources?: readonly SourceRow[] | undefined;
+  readonly cautions?: readonly string[] | undefined;
+  readonly stages?: readonly Stage[] | undefined;
+  readonly notes?: readonly Step[] | undefined;
+  /** The command that verifies progress. */
+  readonly rerun?: string | undefined;
+};
+
+/** A copy of the data from which the cluster could be rebuilt. */
+export type SourceRow = {
+  readonly name: string;
+  readonly kind: 'member' | 'data-dir' | 'snapshot';
+  readonly index: number | undefined;
+  readonly revision: number | undefined;
+  readonly isChosen: boolean;
+  /** What choosing it loses, or why it cannot be used. */
+  readonly loss: string;
+};
+
+export type RebuildStageId = 'tool' | 'snapshot' | 'copy' | 'restore' | 'install' | 'start';
+
+type StageId =
+  | RebuildStageId
+  | ('change-host' | 'archive' | 'replay' | 'fence' | 'rejoin')
+  | ('remove' | 'unblock' | 'add' | 'join' | 'promote' | 'hash' | 'disarm');
+
+/** Steps with one result that etcdoc can observe. */
+export type Stage<Id extends StageId = StageId> = {
+  readonly id: Id;
+  readonly title: string;
+  readonly isDone: boolean;
+  readonly steps: readonly Step[];
+};
+
+export const createStage = <Id extends StageId>(
+  id: Id,
+  title: string,
+  steps: readonly Optional<Step>[],
+  isDone = false,
+): Stage<Id> => ({ id, title, isDone, steps: steps.filter(isPresent) });
+
+export const stopRescue = (
+  result: 'nothing' | 'refused' | 'unknown',
+  headline: string,
+  ...advice: readonly Optional<Step>[]
+): RescueGuide => ({ result, headline, advice: advice.filter(isPresent) });

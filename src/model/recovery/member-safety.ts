@@ -1,0 +1,121 @@
+import { isLoopback, parseUrlHost } from '../../util/address.ts';
+import { joinLabels, plural } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
+import { describeLock, isLockObsolete } from '../maintenance/lock.ts';
+import { findLargestGroup } from '../maintenance/peer-links.ts';
+import { explainIneligibility } from '../maintenance/voter-problems.ts';
+import { hasConnectedPeer, isUnobservable, lacksAddress } from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import { hasIssue } from '../view/member-state.ts';
+import { explainNoMember } from '../view/members.ts';
+import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import type { HashComparison, RescueEvidence } from './evidence.ts';
+import { type RescueGuide, stopRescue } from './guide.ts';
+import type { MemberEvidence } from './member-subject.ts';
+import { sh } from './procedures/procedure.ts';
+import { buildEtcdocCommand } from './shared-steps.ts';
+
+/** Any membership change needs quorum and a complete member list. */
+export function checkCluster(evidence: RescueEvidence): RescueGuide | undefined {
+  const { view, connection } = evidence;
+  const command = buildEtcdocCommand(evidence, 'rescue quorum');
+  if (view?.clusterId === undefined)
+    return stopRescue(
+      'unknown',
+      `${capitalize(explainNoMember(view, connection.endpoints ?? []))}.`,
+      'Run this command on the host of a healthy member',
+      { where: 'if there is none, or the cluster has only one member', command },
+    );
+  if (listUnqueriedVoters(view).length > 0)
+    return stopRescue('unknown', `${describeUnqueriedVoters(view)}.`, 'Remove --no-expand');
+  if (view.quorum.state === 'lost')
+    return stopRescue('refused', 'Quorum is lost, so no member can be removed or added.', { command });
+  if (view.quorum.state === 'ok') return undefined;
+  return stopRescue('unknown', 'It is unknown whether the cluster has quorum.', {
+    command: buildEtcdocCommand(evidence, 'check'),
+  });
+}
+
+/** A member that serves clients only on its own loopback counts if its peers are connected to it. */
+export function isParticipating({ members }: ClusterView, member: MemberView): boolean {
+  if (!lacksAddress(member.sample)) return explainIneligibility(member) === undefined;
+  return hasConnectedPeer(
+    members.map(({ sample }) => sample),
+    member.id,
+  );
+}
+
+/** The other voters that are healthy and can reach each other. */
+export const listHealthyOthers = (view: ClusterView, member: MemberView | undefined): readonly MemberView[] =>
+  findLargestGroup(
+    view.members.filter((other) => other !== member && isVoter(other) && isParticipating(view, other)),
+    view,
+  );
+
+/** Whether the other voters agree on a hash that this member does not have. */
+export function isHashOutlier(hashes: HashComparison | undefined, { id }: MemberView): boolean {
+  const own = hashes?.byMember.get(id);
+  const others = new Set([...(hashes?.byMember ?? [])].flatMap(([member, hash]) => (member === id ? [] : hash)));
+  return own !== undefined && others.size === 1 && !others.has(own);
+}
+
+export function checkRemoval(evidence: MemberEvidence, member: MemberView): RescueGuide | undefined {
+  const { view } = evidence;
+  const { label } = member;
+  const check = { command: buildEtcdocCommand(evidence, 'check') };
+  const others = view.members.filter((other) => other !== member && isVoter(other));
+  if (others.length === 0) return adviseOnlyVoter(evidence, member);
+  if (isUnobservable(member.sample) || hasIssue(member, 'defragmenting'))
+    return stopRescue('unknown', `${explainIneligibility(member)}, so it is possibly healthy.`, check);
+  const healthy = listHealthyOthers(view, member);
+  const needed = Math.floor(others.length / 2) + 1;
+  if (isVoter(member) && healthy.length < needed) {
+    const unhealthy = others.filter((other) => !healthy.includes(other));
+    const guide = stopRescue(
+      'refused',
+      `Removing ${label} is not safe: ${plural(healthy, '# healthy voter')} of ${others.length} would remain, and quorum needs ${needed}.`,
+      `Repair or replace ${joinLabels(unhealthy)} first`,
+      check,
+    );
+    const reasons = unhealthy.map((other) => explainIneligibility(other) ?? `${other.label} cannot reach its peers`);
+    return { ...guide, evidence: reasons };
+  }
+  const { lock } = view;
+  if (lock === undefined || lock.memberId === member.id || isLockObsolete(lock, view)) return undefined;
+  const { reason, release } = describeLock(lock, view);
+  return stopRescue('refused', `Another maintenance is in progress: ${reason}.`, release);
+}
+
+const adviseOnlyVoter = (evidence: RescueEvidence, { label }: MemberView): RescueGuide =>
+  stopRescue(
+    'refused',
+    `${label} is the only voter, so no other member has its data.`,
+    { where: 'save its data first', command: buildEtcdocCommand(evidence, 'snapshot backup.db') },
+    {
+      where: 'to restore a snapshot, on this host or a new one, stop etcd and run',
+      command: buildEtcdocCommand(evidence, 'rescue quorum --from backup.db'),
+    },
+    'If this host belongs to a larger cluster, it has created a second one. Run this command on one of the other hosts',
+  );
+
+/** Refuses to add a member that could not reach this cluster, or would collide with another member. */
+export function checkJoin(evidence: MemberEvidence, { peerUrls }: MemberSample): RescueGuide | undefined {
+  const { members } = evidence.view;
+  const owner = members.find(({ sample }) => sample.peerUrls.some((url) => peerUrls.includes(url)));
+  if (owner)
+    return stopRescue('refused', `${peerUrls.join()} is the peer URL of ${owner.label}.`, 'Pass another --peer-url', {
+      where: 'or replace that member',
+      command: buildEtcdocCommand(evidence, sh`rescue member ${owner.label}`),
+    });
+  const isLocal = (urls: readonly string[]) => urls.some((url) => isLoopback(parseUrlHost(url) ?? ''));
+  const other = members.find(({ sample }) => isLocal(sample.peerUrls) !== isLocal(peerUrls));
+  return (
+    other &&
+    stopRescue(
+      'refused',
+      `${peerUrls.join()} and ${other.sample.peerUrls.join()} (${other.label}) cannot reach each other from separate hosts.`,
+      'Use peer URLs that are not loopback addresses. To change that of a member, use etcdctl member update',
+    )
+  );
+}

@@ -1,0 +1,192 @@
+import { joinLabels, plural } from '../../util/format.ts';
+import { createCommands } from '../commands/commands.ts';
+import { isPresent, onHost, type Step } from '../core/step.ts';
+import { isHostUnreachable, isUnstarted, seesLeader } from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import { explainNoMember } from '../view/members.ts';
+import { describeUnqueriedVoters, listUnqueriedVoters } from '../view/quorum.ts';
+import { getRecoverableIndex, listNamedMembers } from './data-file.ts';
+import { isRebuilt, type QuorumEvidence } from './evidence.ts';
+import { type RescueGuide, stopRescue } from './guide.ts';
+import { type RescueTarget, sh } from './procedures/procedure.ts';
+import { pickProcedure } from './procedures/procedures.ts';
+import { planRebuild } from './rebuild.ts';
+import { planRegrowth } from './regrow.ts';
+import { buildEtcdocCommand, toRescueTarget, toUnpolledSample } from './shared-steps.ts';
+
+/** Decides whether the cluster has to be rebuilt, and how far that has come. */
+export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
+  const regrowth = isRebuilt(evidence.files) ? planRegrowth(evidence) : undefined;
+  if (regrowth !== undefined) return regrowth;
+  const members = listMembers(evidence).map((member) => toRescueTarget(evidence, member));
+  const stop =
+    findSecondCluster(evidence, members) ?? findQuorum(evidence, members) ?? findBlindSpot(evidence, members);
+  if (stop !== undefined) return stop;
+
+  const voters = members.filter(({ sample }) => !sample.learner);
+  const running = voters.filter(({ sample }) => isRunning(sample));
+  const needed = Math.floor(voters.length / 2) + 1;
+  const states = voters.map(({ label, sample }) => `${label} ${describeState(sample)}`);
+  if (running.length >= needed) return { ...refuseWhileRunning(evidence, running), evidence: states };
+
+  const missing = voters.filter((voter) => !running.includes(voter));
+  const advice = adviseStart(evidence, missing, needed - running.length);
+  const { local, from } = evidence.files;
+  if (voters.length === 1 && local?.isRestorable && local.wal && !local.isDamaged && from === undefined)
+    return stopRescue(
+      'refused',
+      'The only member is down, but its data is intact, so there is nothing to rebuild.',
+      ...advice,
+      'To go back to an older state instead, pass a snapshot with --from',
+    );
+  const isProven = missing.filter(({ sample }) => !isStopped(sample)).length < needed;
+  const plan = planRebuild(
+    evidence,
+    members,
+    members.filter(({ sample }) => isRunning(sample)),
+  );
+  const count = `${running.length} of ${plural(voters, '# voter')} ${isProven ? 'running' : 'reachable'}, ${needed} needed`;
+  return {
+    ...plan,
+    headline: `${isProven ? 'Quorum is lost' : 'No quorum is visible from here'}: ${count}. ${plan.headline}`.trimEnd(),
+    evidence: states,
+    advice: [...advice, ...(plan.advice ?? [])],
+  };
+}
+
+/** A restarted survivor serves no member list, so the files stand in for it. */
+function listMembers({ view, probed, files, backup }: QuorumEvidence): readonly MemberSample[] {
+  if (view?.clusterId !== undefined) return view.members.map(({ sample }) => sample);
+  const known = [files.local, ...files.given, files.work?.copy, files.from, typeof backup === 'object' && backup]
+    .filter(isPresent)
+    .filter(({ members }) => members.length > 0);
+  const related = known.filter(({ wal }) => wal !== undefined && wal.clusterId === known[0]?.wal?.clusterId);
+  const [newest = known[0]] = related.toSorted((a, b) => (getRecoverableIndex(b) ?? 0) - (getRecoverableIndex(a) ?? 0));
+  return listNamedMembers(newest)
+    .map((member) => probed.find(({ id }) => id === member.id) ?? toUnpolledSample(member))
+    .toSorted((a, b) => a.name.localeCompare(b.name));
+}
+
+/** A member that accepts connections is running, even if it then stays silent or rejects us. */
+function isRunning({ status, metrics, statusError }: MemberSample): boolean {
+  if (status !== undefined || metrics !== undefined) return true;
+  return (
+    !isHostUnreachable(statusError) && ['timeout', 'tls', 'auth', 'rpc', 'reset'].includes(statusError?.kind ?? '')
+  );
+}
+
+const isStopped = (member: MemberSample): boolean => member.statusError?.code === 'port-closed' || isUnstarted(member);
+
+function describeState(member: MemberSample): string {
+  const { status, statusError } = member;
+  if (status !== undefined) return 'responds, and sees no leader';
+  if (isUnstarted(member)) return `was added at ${member.peerUrls.join()}, but never started`;
+  if (statusError === undefined) return 'was not contacted';
+  if (!isRunning(member)) return isStopped(member) ? 'is not running' : `is unreachable: ${statusError.text}`;
+  return statusError.kind === 'timeout'
+    ? 'is running but serves no clients: it is waiting for its peers, or frozen'
+    : `is running, but its state is unknown: ${statusError.text}`;
+}
+
+function findSecondCluster({ view, files, probed }: QuorumEvidence, members: readonly RescueTarget[]) {
+  const own = files.local?.wal?.clusterId;
+  if (own !== undefined && view?.clusterId !== undefined && own !== view.clusterId)
+    return stopRescue(
+      'refused',
+      `${files.local?.path} belongs to cluster ${own}, but cluster ${view.clusterId} responds.`,
+      ...secondClusterAdvice,
+    );
+  const foreign = members.filter(
+    ({ sample }) =>
+      sample.statusError?.kind === 'cluster-mismatch' ||
+      probed.some(({ id, clusterId = own }) => id === sample.id && own !== undefined && clusterId !== own),
+  );
+  if (foreign.length === 0) return undefined;
+  return stopRescue('refused', `A different cluster responds on ${joinLabels(foreign)}.`, ...secondClusterAdvice);
+}
+
+const secondClusterAdvice = [
+  'If the cluster was already rebuilt there, keep etcd stopped on this host, and continue on that one',
+  'If that etcd lost its data and started empty, stop it and run this command again',
+];
+
+function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]): RescueGuide | undefined {
+  const { view, files } = evidence;
+  const samples = [...members, ...(view?.members ?? [])].map(({ sample }) => sample);
+  if (!samples.some(seesLeader)) return undefined;
+  if (view?.clusterId !== undefined && view.quorum.state !== 'ok')
+    return stopRescue('unknown', 'Too few voters respond, but one still sees a leader.', 'Run this command again');
+  if (files.from !== undefined)
+    return stopRescue(
+      'refused',
+      'The cluster has quorum, so a restore would create a second cluster.',
+      'To discard all writes since that snapshot, stop etcd on all members and run this command again',
+    );
+  const down = members.filter(({ sample }) => sample.statusError !== undefined && seesLeader(sample) !== true);
+  return stopRescue(
+    'nothing',
+    'The cluster has quorum. Do not restore anything.',
+    ...down.flatMap((member) => [
+      ...listStartSteps(evidence, [member]),
+      {
+        where: `only if ${member.label} cannot come back with its data`,
+        command: buildEtcdocCommand(evidence, sh`rescue member ${member.label}`),
+      },
+    ]),
+    { where: 'to compare the data of all members', command: buildEtcdocCommand(evidence, 'diagnose hashkv') },
+  );
+}
+
+function findBlindSpot({ view, files, connection }: QuorumEvidence, members: readonly RescueTarget[]) {
+  if (view && listUnqueriedVoters(view).length > 0)
+    return stopRescue('unknown', `${describeUnqueriedVoters(view)}.`, 'Remove --no-expand');
+  const unreadable = [files.local, files.work?.copy, ...files.given].find((file) => file?.isUnreadable);
+  if (unreadable)
+    return stopRescue('unknown', `${unreadable.path} cannot be read, so the newest data is unknown.`, 'Run as root', {
+      where: 'to see the error',
+      command: sh`etcdoc inspect ${unreadable.path}`,
+    });
+  if (members.length > 0) return undefined;
+  const guide = stopRescue(
+    'unknown',
+    'No member responds, and no usable data directory or backup was found.',
+    "Run this command as root on a member's host. If it does not find the data there, pass --data-dir",
+    'To compare copies of data directories or snapshots, pass their paths',
+  );
+  return { ...guide, evidence: [explainNoMember(view, connection.endpoints ?? [])] };
+}
+
+function refuseWhileRunning(evidence: QuorumEvidence, running: readonly RescueTarget[]): RescueGuide {
+  const isHidden = running.some(({ sample }) => sample.statusError && sample.statusError.kind !== 'timeout');
+  return stopRescue(
+    isHidden ? 'unknown' : 'refused',
+    `Enough voters are running (${joinLabels(running)}), so ${isHidden ? 'the cluster possibly has quorum' : 'quorum can return without a rebuild'}.`,
+    { where: 'to find the cause', command: buildEtcdocCommand(evidence, 'check') },
+    'Fix the network or the certificates, and restart any member that is frozen',
+    'If a member is beyond repair, stop it and run this command again',
+  );
+}
+
+function adviseStart(evidence: QuorumEvidence, missing: readonly RescueTarget[], count: number): Step[] {
+  const { local } = evidence.files;
+  const startable = missing.filter(({ sample }) => !(local?.isDamaged && sample.id === local.wal?.memberId));
+  const repair = local?.isDamaged
+    ? [{ where: 'check first whether the local data can be repaired', command: sh`etcdoc inspect ${local.path}` }]
+    : [];
+  if (startable.length < count) return repair;
+  const subset = count === 1 ? joinLabels(startable, 'or') : `${count} of ${joinLabels(startable)}`;
+  const names = count === startable.length ? joinLabels(startable) : subset;
+  return [
+    `Start etcd on ${names} with the existing data. Quorum then returns by itself, and nothing is lost`,
+    ...listStartSteps(evidence, startable),
+    ...repair,
+  ];
+}
+
+function listStartSteps(evidence: QuorumEvidence, members: readonly RescueTarget[]): Step[] {
+  const [first] = members;
+  const { service } = pickProcedure(evidence);
+  if (first === undefined) return [];
+  const logs = createCommands(evidence.distribution).logs(first);
+  return service ? [onHost(`on ${joinLabels(members, 'or')}`, service.start), logs] : [logs];
+}

@@ -1,0 +1,74 @@
+export type Installation = {
+  readonly dataDir: string;
+  readonly powerOn: string;
+  readonly listFiles: (settings: Record<string, string>) => Record<string, string>;
+};
+
+const rke2Data = '/var/lib/rancher/rke2/server/db/etcd';
+
+const toLines = (settings: Record<string, string>, format: (name: string, value: string) => string) =>
+  Object.entries(settings)
+    .map(([name, value]) => `${format(name, value)}\n`)
+    .join('');
+
+export const installations = {
+  systemd: {
+    dataDir: '/var/lib/etcd',
+    powerOn: 'systemctl start etcd',
+    listFiles: (settings) => ({
+      '/etc/systemd/system/etcd.service': '[Service]\nEnvironmentFile=/etc/default/etcd\nExecStart=/usr/bin/etcd\n',
+      '/etc/default/etcd': toLines(
+        settings,
+        (name, value) => `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${value}`,
+      ),
+    }),
+  },
+  kubeadm: {
+    dataDir: '/var/lib/etcd',
+    powerOn: 'setsid -f kubelet >> /var/lib/etcd.log 2>&1',
+    listFiles: (settings) => ({
+      '/etc/kubernetes/manifests/etcd.yaml': `spec:\n  containers:\n  - command:\n    - etcd\n${toLines(settings, (name, value) => `    - --${name}=${value}`)}`,
+    }),
+  },
+  rke2: {
+    dataDir: rke2Data,
+    powerOn: 'systemctl start rke2-server',
+    listFiles: (settings) => ({
+      '/etc/rancher/rke2/config.yaml': 'server: https://10.77.0.99:9345\n',
+      '/var/lib/rancher/rke2/server/token': 'lab\n',
+      [`${rke2Data}/config`]: toLines(settings, (name, value) => `${name}: ${value}`),
+    }),
+  },
+} satisfies Record<string, Installation>;
+
+/** Shell scripts in place of the programs that supervise etcd. etcd, etcdctl and etcdutl are real. */
+export const standIns = {
+  systemctl: `
+    case "$1" in
+    stop) pkill -x supervise; pkill -x etcd; while pgrep -x etcd > /dev/null; do sleep 0.1; done ;;
+    start) pgrep -x supervise > /dev/null || setsid -f supervise >> /var/lib/etcd.log 2>&1 ;;
+    esac`,
+  supervise: `
+    set -a
+    if [ -e /etc/default/etcd ]; then . /etc/default/etcd; else ETCD_CONFIG_FILE=${rke2Data}/config; fi
+    while :; do etcd; sleep 1; done`,
+  kubelet: `
+    while sleep 0.5; do
+      wanted=$(sed -n 's/^    - //p' /etc/kubernetes/manifests/etcd.yaml)
+      [ "$wanted" = "$running" ] && kill -0 $! && continue
+      pkill -x etcd; wait
+      running=$wanted
+      $running &
+    done`,
+  'rke2-killall.sh': 'systemctl stop rke2-server',
+  // Like RKE2, this restores with the hash check, an empty token and the old revision.
+  rke2: `
+    set -e
+    for flag; do case $flag in --cluster-reset-restore-path=*) file=\${flag#*=} ;; esac; done
+    mv ${rke2Data} ${rke2Data}-old-1
+    get() { sed -n "s/^$1: //p" ${rke2Data}-old-1/config; }
+    url=$(get initial-advertise-peer-urls)
+    etcdutl snapshot restore "$file" --data-dir ${rke2Data} --name "$(get name)" --initial-cluster-token= \\
+      --initial-cluster "$(get name)=$url" --initial-advertise-peer-urls "$url"
+    cp ${rke2Data}-old-1/config ${rke2Data}`,
+};
