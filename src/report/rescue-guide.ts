@@ -99,13 +99,21 @@ const formatStage = ({ title, steps, isDone }: Stage, state: string): string =>
 function formatSteps(steps: readonly Step[], indent: string): string {
   const formatOne = (step: Step) => {
     if (typeof step === 'string') return wrapParagraph(`${step}.`, indent);
-    const { where = 'here', remark, command } = step;
-    const intro = wrapParagraph(`${capitalize(where)}${remark === undefined ? '' : ` (${remark})`}:`, indent);
+    const { where, remark, command } = step;
+    const title = `${capitalize(where ?? 'run')}${remark === undefined ? '' : ` (${remark})`}:`;
+    const intro = wrapParagraph(title, indent);
     const lines = command.match(chainedCommand) ?? [];
-    return intro + lines.map((line) => wrapStep({ command: line }, `${indent}  `)).join('');
+    return (
+      intro +
+      lines
+        .map((line, index) =>
+          wrapStep({ command: line }, indent + (lines[index - 1]?.endsWith('; then ') ? '    ' : '  ')),
+        )
+        .join('')
+    );
   };
   return steps.map(formatOne).join('');
 }
 
-/** Matches up to and including the next unquoted `&&`, after which a shell continues on the next line. */
-const chainedCommand = /(?:'[^']*'|"[^"]*"|\\.|[^'"\\])+?(?:&& |$)/g;
+/** Matches up to and including the next unquoted `&&` or `then`, after which a shell continues on the next line. */
+const chainedCommand = /(?:'[^']*'|"[^"]*"|\\.|[^'"\\])+?(?:&& |; then |$)/g;

@@ -4,6 +4,7 @@ import { assessDatabase } from '../files/assess-database.ts';
 import type { DatabaseSummary, StoredMember } from '../files/database.ts';
 import { getReadableParts, type Inspection } from '../files/inspection.ts';
 import type { WalSummary } from '../files/wal.ts';
+import { compareNames } from '../view/members.ts';
 
 /** A data directory or a snapshot, as recovery sees it. */
 export type DataFile = {
@@ -64,10 +65,12 @@ const countEntries = ({ elections }: WalSummary, after: number, last: number): n
 
 /** Older 3.5 releases store no name for a member that joined later, so in a snapshot its host stands in for it. */
 export const listNamedMembers = (file: DataFile | undefined): readonly StoredMember[] =>
-  (file?.members ?? []).map((member) =>
-    member.name !== '' || file?.wal
-      ? member
-      : { ...member, learner: false, name: parseUrlHost(member.peerUrls[0] ?? '') ?? '' },
-  );
+  (file?.members ?? [])
+    .toSorted((a, b) => compareNames(a.name, b.name))
+    .map((member) =>
+      member.name !== '' || file?.wal
+        ? member
+        : { ...member, learner: false, name: parseUrlHost(member.peerUrls[0] ?? '') ?? '' },
+    );
 
 export const findOwnRecord = (file: DataFile | undefined) => file?.members.find(({ id }) => id === file.wal?.memberId);

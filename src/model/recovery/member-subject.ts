@@ -22,7 +22,11 @@ export type MemberSubject = { readonly sample: MemberSample; readonly listed: Me
 /** Returns all matches: none if the name is unknown and has no peer URL, and several if it is ambiguous. */
 export function findMemberSubjects(evidence: MemberEvidence, name: string, urls?: readonly string[]): MemberSubject[] {
   const { view, snapshot, formerMembers, host } = evidence;
-  const toSubject = (listed: MemberView) => ({ listed, sample: listed.sample });
+  // A member that has not started has no name, but its address can identify its node.
+  const toSubject = (listed: MemberView) => {
+    const { sample } = listed;
+    return { listed, sample: sample.name === '' && sample.node?.name === name ? { ...sample, name } : sample };
+  };
   const findListed = (text: string) =>
     selectMembersByName(view.members, text, ({ id, label, sample }) => ({ id, label, node: sample.node?.name }));
   const named = findListed(name);

@@ -131,9 +131,9 @@ function listDataCautions(
       `The data of ${joinLabels(unseen)} was not compared and can be newer. If it is still readable, pass a copy of each data directory as an argument.`,
     typeof backup === 'string' && files.from === undefined && `No backup was compared: ${backup}.`,
     unapplied > 0 &&
-      `The database of ${name} lacks ${formatEntries(unapplied)}. A restore loses them unless etcd applies them first.`,
+      `The database of ${name} lacks ${formatEntries(unapplied)}. A restore reads only the database, so etcd has to apply its WAL first.`,
     uncommitted > 0 &&
-      `A restore drops ${formatEntries(uncommitted)} that ${name} did not see committed. The old leader could have acknowledged them. To list them, use etcdoc entries.`,
+      `A restore drops ${formatEntries(uncommitted)} that ${name} did not see committed. The old leader could have acknowledged such writes. To list them, use etcdoc entries.`,
     file?.database?.alarms.includes('CORRUPT') === true &&
       'The CORRUPT alarm is active, so this data can differ from that of the other members.',
   ].filter(isPresent);

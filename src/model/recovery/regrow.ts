@@ -88,8 +88,7 @@ function listMissingVoters(evidence: QuorumEvidence, view: ClusterView | undefin
     a.label === b.label || a.sample.peerUrls.some((url) => b.sample.peerUrls.includes(url));
   return (voters.length >= former.length ? [] : former)
     .map((member) => toRescueTarget(evidence, toUnpolledSample(member)))
-    .filter((member) => !voters.some((voter) => isSame(voter, member)))
-    .toSorted((a, b) => a.label.localeCompare(b.label));
+    .filter((member) => !voters.some((voter) => isSame(voter, member)));
 }
 
 type Regrowth = {
@@ -118,8 +117,8 @@ function listStages(evidence: QuorumEvidence, { host, view, self, missing }: Reg
   return [
     files.work?.copy && createStage('copy', `Copy the old data to ${files.work.copy.path}`, [], true),
     createStage('install', 'Restore the data as a new cluster', [], true),
-    revived.length > 0 && createFenceStage(evidence, revived),
     createStage('start', `Start etcd on ${self.label}`, start, view !== undefined),
+    revived.length > 0 && createFenceStage(evidence, revived),
     listFormerMembers(files).length > 1 && createStage('rejoin', rejoinTitle, rejoin, missing.length === 0),
     createHashStage(evidence, view !== undefined && missing.length === 0),
   ].filter(isPresent);
@@ -145,7 +144,7 @@ export function describeClientRestart({ distribution, view }: RescueEvidence, is
   const isKubernetes = getDistributionProfile(distribution).bundlesEtcd || view?.controlPlane !== undefined;
   if (isBumped)
     return isKubernetes
-      ? 'The restore raised the revision, so Kubernetes components reload their caches and need no restart'
+      ? 'The restore raised the revision, so Kubernetes components reload their caches without a restart. Restart any controller that still acts on stale data'
       : 'The restore raised the revision, so old watches fail with "compacted". Restart any client that does not handle that, or that checks the cluster ID';
   const clients = isKubernetes
     ? 'every kube-apiserver, kube-controller-manager, kube-scheduler, kubelet and operator'

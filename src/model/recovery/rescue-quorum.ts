@@ -3,7 +3,7 @@ import { createCommands } from '../commands/commands.ts';
 import { isPresent, onHost, type Step } from '../core/step.ts';
 import { isHostUnreachable, isUnstarted, seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { explainNoMember } from '../view/members.ts';
+import { explainNoMember, sortMembers } from '../view/members.ts';
 import { describeUnqueriedVoters, listUnqueriedVoters } from '../view/quorum.ts';
 import { getRecoverableIndex, listNamedMembers } from './data-file.ts';
 import { isRebuilt, type QuorumEvidence } from './evidence.ts';
@@ -56,15 +56,15 @@ export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
 
 /** A restarted survivor serves no member list, so the files stand in for it. */
 function listMembers({ view, probed, files, backup }: QuorumEvidence): readonly MemberSample[] {
-  if (view?.clusterId !== undefined) return view.members.map(({ sample }) => sample);
+  if (view?.clusterId !== undefined) return sortMembers(view.members).map(({ sample }) => sample);
   const known = [files.local, ...files.given, files.work?.copy, files.from, typeof backup === 'object' && backup]
     .filter(isPresent)
     .filter(({ members }) => members.length > 0);
   const related = known.filter(({ wal }) => wal !== undefined && wal.clusterId === known[0]?.wal?.clusterId);
   const [newest = known[0]] = related.toSorted((a, b) => (getRecoverableIndex(b) ?? 0) - (getRecoverableIndex(a) ?? 0));
-  return listNamedMembers(newest)
-    .map((member) => probed.find(({ id }) => id === member.id) ?? toUnpolledSample(member))
-    .toSorted((a, b) => a.name.localeCompare(b.name));
+  return listNamedMembers(newest).map(
+    (member) => probed.find(({ id }) => id === member.id) ?? toUnpolledSample(member),
+  );
 }
 
 /** A member that accepts connections is running, even if it then stays silent or rejects us. */
@@ -185,8 +185,8 @@ function adviseStart(evidence: QuorumEvidence, missing: readonly RescueTarget[],
 
 function listStartSteps(evidence: QuorumEvidence, members: readonly RescueTarget[]): Step[] {
   const [first] = members;
-  const { service } = pickProcedure(evidence);
+  const { service, revive = service?.start } = pickProcedure(evidence);
   if (first === undefined) return [];
   const logs = createCommands(evidence.distribution).logs(first);
-  return service ? [onHost(`on ${joinLabels(members, 'or')}`, service.start), logs] : [logs];
+  return revive ? [onHost(`on ${joinLabels(members, 'or')}`, revive), logs] : [logs];
 }

@@ -76,6 +76,7 @@ const staticPods = {
 /** An existing host rejoins through its manifest, because some kubeadm releases have no phase that joins only etcd. */
 export const kubeadmProcedure: RecoveryProcedure = {
   service: staticPods,
+  revive: 'systemctl start kubelet',
   rebuild: (context) => rebuildWithEtcdutl(context, staticPods),
   addsMember: (isNewHost) => isNewHost,
   join: ({ target, via, host = { dataDir: '/var/lib/etcd' }, initialCluster, isNewHost }) => {
@@ -99,7 +100,7 @@ export const kubeadmProcedure: RecoveryProcedure = {
       moveDataAside(host),
       staticPods.start,
     );
-    return [onHost(target, command, 'an unedited manifest can create a second cluster')];
+    return [onHost(target, command, 'edits the manifest, which could otherwise create a second cluster')];
   },
 };
 

@@ -14,6 +14,8 @@ export type RescueTarget = CommandTarget & { readonly sample: MemberSample };
 export type RecoveryProcedure = {
   /** Commands that stop and start etcd on a host. They are safe to repeat. */
   readonly service?: { readonly stop: string; readonly start: string } | undefined;
+  /** Starts an etcd that failed by itself, if that differs from `service.start`. */
+  readonly revive?: string | undefined;
   /** The stages that create a cluster of one member. */
   readonly rebuild: (context: RebuildContext) => readonly Stage<RebuildStageId>[];
   /** Defaults to `member remove`. */
