@@ -1,5 +1,6 @@
 import { gatewayWriter } from '../../model/sample/writes-sample.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
+import { type CborSelection, isCbor, readCborFields } from './cbor-fields.ts';
 import { isSecretKey, type KeyScope } from './keys.ts';
 import { type ProtobufObject, readProtobufObject } from './object-envelope.ts';
 import {
@@ -58,18 +59,19 @@ export function createAuthorFinder(isServerName?: IsServerName): typeof findAuth
 }
 
 const openBrace = 0x7b;
-/** JSON has to be parsed in full, which is too slow for a large custom resource. */
-const maxJsonBytes = 512 * 1024;
+/** JSON and CBOR have to be scanned in full, which is too slow for a large custom resource. */
+const maxScannedBytes = 512 * 1024;
 
 const noAuthor: Authorship = {};
 
-/** Reads protobuf, or JSON for custom resources. An unreadable value has no author. */
+/** Reads protobuf, or JSON and CBOR for custom resources. An unreadable value has no author. */
 export function readAuthorship(value: Uint8Array): Authorship {
   try {
     const stored = readProtobufObject(value);
     if (stored !== undefined) return readProtobufAuthorship(stored);
-    if (value[0] === openBrace && value.length <= maxJsonBytes)
-      return readJsonAuthorship(JSON.parse(decodeUtf8(value)));
+    if (value.length > maxScannedBytes) return noAuthor;
+    if (value[0] === openBrace) return readJsonAuthorship(JSON.parse(decodeUtf8(value)));
+    if (isCbor(value)) return readJsonAuthorship(Object(readCborFields(value, authorshipFields)));
   } catch {
     // A non-Kubernetes value that happens to start like an object.
   }
@@ -144,6 +146,15 @@ type JsonObject = {
     readonly managedFields?: readonly { readonly manager?: unknown; readonly time?: unknown }[];
   };
   readonly kind?: unknown;
+};
+
+const authorshipFields: CborSelection = {
+  kind: {},
+  metadata: {
+    deletionTimestamp: {},
+    ownerReferences: { kind: {}, name: {} },
+    managedFields: { manager: {}, time: {} },
+  },
 };
 
 function readJsonAuthorship({ kind, metadata }: JsonObject): Authorship {

@@ -1,12 +1,8 @@
 import { decodeFirst, encode, type TagDecoder } from 'cborg';
+import { cborMagic } from '../../collector/etcd-files/cbor-fields.ts';
 import { isRecord } from '../../util/json.ts';
 
 // In the API server's CBOR for custom resources, all strings and keys are byte strings.
-
-/** The self-described CBOR tag. */
-const magic = Buffer.from([0xd9, 0xd9, 0xf7]);
-
-export const isCbor = (value: Uint8Array): boolean => magic.equals(value.subarray(0, magic.length));
 
 /** Tag 22 marks bytes that are base64 in JSON. */
 const tags: Readonly<Record<number, TagDecoder>> = {
@@ -16,11 +12,11 @@ const tags: Readonly<Record<number, TagDecoder>> = {
 /** Returns the first item as a JSON value, and its length in bytes. Throws if it is malformed. */
 export function readCbor(bytes: Uint8Array): { readonly value: unknown; readonly length: number } {
   const options = { useMaps: true, tags, allowUndefined: false, allowNaN: false, allowInfinity: false };
-  const [value, rest] = decodeFirst(bytes.subarray(magic.length), options);
+  const [value, rest] = decodeFirst(bytes.subarray(cborMagic.length), options);
   return { value: toJsonValue(value), length: bytes.length - rest.length };
 }
 
-export const writeCbor = (value: unknown): Uint8Array => Buffer.concat([magic, encode(toCborValue(value))]);
+export const writeCbor = (value: unknown): Uint8Array => Buffer.concat([cborMagic, encode(toCborValue(value))]);
 
 function toJsonValue(value: unknown): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value).toString();

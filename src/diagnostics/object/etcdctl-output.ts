@@ -1,9 +1,10 @@
 import { BinaryReader } from '@bufbuild/protobuf/wire';
+import { isCbor } from '../../collector/etcd-files/cbor-fields.ts';
 import { isProtobufObject } from '../../collector/etcd-files/object-envelope.ts';
 import type { KeyWithValue } from '../../collector/transport/grpc/etcd-client.ts';
 import { decodeText } from '../../system/input/text.ts';
 import { isRecord } from '../../util/json.ts';
-import { isCbor, readCbor } from './cbor.ts';
+import { readCbor } from './cbor.ts';
 import { decodePrintable, parseGoJson } from './values.ts';
 
 /** `key` is undefined for a bare value. Revisions and the lease are set only if the source has them. */

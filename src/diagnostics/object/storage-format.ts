@@ -1,7 +1,8 @@
+import { isCbor } from '../../collector/etcd-files/cbor-fields.ts';
 import { type ObjectEnvelope, readObjectEnvelope } from '../../collector/etcd-files/object-envelope.ts';
 import type { ObjectEncoding } from '../../model/core/diagnostic.ts';
 import { isRecord } from '../../util/json.ts';
-import { isCbor, readCbor, writeCbor } from './cbor.ts';
+import { readCbor, writeCbor } from './cbor.ts';
 import { decodeProtobufObject } from './protobuf/decode.ts';
 import { newestKubernetesMinor } from './protobuf/definitions.ts';
 import { encodeProtobufObject } from './protobuf/encode.ts';
