@@ -15,6 +15,8 @@ const kubernetesPrefixes = ['/registry/', '/kubernetes.io/', '/openshift.io/'];
 
 /** Maps storage paths to kubectl's resource names where they differ. */
 const resourceNames: Readonly<Record<string, string>> = {
+  controllers: 'replicationcontrollers',
+  ingress: 'ingresses',
   minions: 'nodes',
   'services/specs': 'services',
   'services/endpoints': 'endpoints',
@@ -40,8 +42,6 @@ const storagePaths: Readonly<Record<string, string>> = {
   ...Object.fromEntries(Object.entries(resourceNames).map(([stored, name]) => [name, stored])),
   apiservices: 'apiregistration.k8s.io/apiservices',
   customresourcedefinitions: 'apiextensions.k8s.io/customresourcedefinitions',
-  ingresses: 'ingress',
-  replicationcontrollers: 'controllers',
 };
 
 /** kubectl's short names for the built-in resources. */

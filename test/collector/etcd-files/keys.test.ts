@@ -3,6 +3,8 @@ import { parseKeyScope } from '../../../src/collector/etcd-files/keys.ts';
 
 test.each([
   ['/registry/pods/default/web-1', 'pods', 'default'],
+  ['/registry/controllers/shop/web', 'replicationcontrollers', 'shop'],
+  ['/registry/ingress/shop/web', 'ingresses', 'shop'],
   ['/registry/minions/w-01', 'nodes', undefined],
   ['/registry/services/specs/kube-system/kube-dns', 'services', 'kube-system'],
   ['/registry/services/endpoints/kube-system/kube-dns', 'endpoints', 'kube-system'],
