@@ -12,7 +12,7 @@ import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
 import { evaluatePod } from '../containers.ts';
 import { evaluateRead, evaluateSettings, resolveEtcdSettings } from '../evaluate-settings.ts';
-import { existsOnHost, type HostFiles } from '../host-files.ts';
+import { existsOnHost, globHostFiles, type HostFiles } from '../host-files.ts';
 import { readProcessOwner, withOwner } from '../process-owner.ts';
 import { findProcesses, openProcessRoot } from '../processes.ts';
 import { parseClientEndpoints, pickReachableUrls, splitUrls } from '../urls.ts';
@@ -88,11 +88,36 @@ const evaluateManager = (host: HostFiles, path: string, port: number): Discovery
     const flags = readFlags(splitShellArgs(args));
     // Only etcd-manager resolves the names in these URLs, but its etcd listens on every address.
     const ports = splitUrls(flags['client-urls']?.replaceAll('__name__', 'localhost')).map((url) => url.port);
-    const settings = { 'listen-metrics-urls': pickReachableUrls(environment.ETCD_LISTEN_METRICS_URLS).join(',') };
-    const endpoints = [`https://127.0.0.1:${ports[0] || port}`];
+    const clientPort = Number(ports[0] || port);
+    const dataDir = findManagedDataDir(host, clientPort);
+    const settings = {
+      'listen-metrics-urls': pickReachableUrls(environment.ETCD_LISTEN_METRICS_URLS).join(','),
+      ...(dataDir && { 'data-dir': dataDir }),
+    };
+    const endpoints = [`https://127.0.0.1:${clientPort}`];
     const pairs = [toClientPair(`${kopsPki}/etcd-client`)];
     return evaluateSettings(host, settings, { endpoints, ca: `${kopsPki}/etcd-ca.crt`, pairs });
   });
+
+/** Where etcd-manager mounts a cluster's volume. The last is for volumes that it does not attach itself. */
+const managerVolumes = ['/mnt/*', '/mnt/disks/*', '/mnt/disks/*/mnt'];
+
+/**
+ * The data is in `data/TOKEN` on the cluster's volume. The volume's `state` file is protobuf with the current token and
+ * the members' URLs. Returns undefined unless exactly one directory matches.
+ */
+function findManagedDataDir(host: HostFiles, clientPort: number): string | undefined {
+  const clientUrl = new RegExp(`:${clientPort}(?!\\d)`);
+  const volumes = managerVolumes.flatMap((pattern) => globHostFiles(host, pattern));
+  const matches = volumes.flatMap((volume) => {
+    const state = host.text(`${volume}/state`) ?? '';
+    if (!clientUrl.test(state)) return [];
+    // The tag of cluster_token=5, then its length.
+    const isCurrent = (token: string) => state.includes(`\x2a${String.fromCharCode(token.length)}${token}`);
+    return host.list(`${volume}/data`).flatMap((token) => (isCurrent(token) ? `${volume}/data/${token}` : []));
+  });
+  return matches.length === 1 ? matches[0] : undefined;
+}
 
 const apiserverName = 'kube-apiserver';
 
