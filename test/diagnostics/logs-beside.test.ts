@@ -22,11 +22,11 @@ const ofEtcd = (rest: string, level = 'info') => `{"level":"${level}","ts":"${ag
 const quiet = ofEtcd('"msg":"quiet"');
 
 /** On the files of a host of kubeadm, or on a file with these lines. */
-async function run(lines?: readonly string[], diagnostic = logsDiagnostic) {
+async function run(lines?: readonly string[], diagnostic = logsDiagnostic, dataDir?: string) {
   write(join(root, '/var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'), `${quiet}\n`);
   const file = lines && join(root, 'named.log');
   if (file !== undefined) write(file, `${lines?.join('\n')}\n`);
-  const location = { root, distribution: 'kubeadm', clientPorts: [] } as const;
+  const location = { root, dataDir, distribution: 'kubeadm', clientPorts: [] } as const;
   return (
     await runAll(diagnostic, {
       ...fakeContext(healthyView()),
@@ -79,6 +79,28 @@ describe('the exit reason', () => {
     link(container);
     write(join(root, containerd), text);
     expect(await run()).toMatchObject({ verdict: 'ok', data: { endings } });
+  });
+
+  test('is read from a moved RKE2 data-dir', async () => {
+    link('etcd');
+    write(join(root, containerd.replace('/var/lib/', '/data/rke2/agent/')), status(137, 'OOMKilled'));
+    const result = await run(undefined, logsDiagnostic, join(root, '/data/rke2/server/db/etcd'));
+    expect(result?.summary).toMatch(/^OOM killed once; /);
+  });
+
+  test.each([
+    ['k3s', 'k3s.service - Lightweight Kubernetes', 'warning'],
+    ['k3s', 'Lightweight Kubernetes', 'warning'],
+    ['k0scontroller', 'k0s - Zero Friction Kubernetes', 'warning'],
+    ['etcd', 'etcd', 'warning'],
+    ['etcd', 'Etcd Server', 'warning'],
+    ['etcd', 'etcd - highly-available key value store', 'warning'],
+    ['snap.k8s.etcd', 'Service for snap application k8s.etcd', 'warning'],
+    ['etcd', 'etcd backup', 'critical'],
+    ['etcd', 'etcd-backup.service - etcd', 'critical'],
+  ])('of %s, followed by "Started %s.", is %s', async (unit, description, verdict) => {
+    const exit = systemd(60, `${unit}.service: Main process exited, code=exited, status=1/FAILURE`);
+    expect(await run([exit, systemd(50, `Started ${description}.`)])).toMatchObject({ verdict });
   });
 
   test('exit code 137 is not reported as OOM without kernel evidence', async () => {

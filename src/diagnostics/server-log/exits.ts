@@ -183,7 +183,13 @@ export function describeServerExit(exit: ServerExit): string {
 
 /** Units whose main process is etcd or embeds it. Excludes units such as `etcd-backup` and `etcdoc`. */
 const etcdUnit =
-  /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
+  /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.(?:etcd|k8s)\.etcd|snap\.microk8s\.daemon-etcd)$/;
+/**
+ * systemd can name a started unit by its description alone. Only the known descriptions count, because the start of
+ * a unit such as "etcd backup" would hide that etcd is down.
+ */
+const startedByDescription =
+  /^Started (?:etcd(?: server| service| docker wrapper|(?: - highly-available)? key[- ]value store)?|Lightweight Kubernetes|k0s - Zero Friction Kubernetes|Service for snap application (?:etcd\.|k8s\.|microk8s\.daemon-)etcd)\.$/i;
 const unitName = /(?<![\w@.-])([\w@.-]{1,120})\.(?:service|scope)\b/;
 
 const kindsByResult = new Map<string, LogKind>([
@@ -247,6 +253,7 @@ export function parseServiceEvent(line: OtherLine, units: readonly string[] = []
   }
   // Between fork and exec, systemd logs as `(etcd)`.
   if (program !== undefined && !/^(?:systemd(?:-journald?)?$|\()/.test(program)) return undefined;
+  if (startedByDescription.test(text)) return { type: 'start' };
   if (!text.includes('.service') && !text.includes('.scope')) return undefined;
   const head = text.slice(0, 500);
   const [full = '', unit = ''] = unitName.exec(head) ?? [];

@@ -1,8 +1,9 @@
+import { join, relative } from 'node:path';
 import { globHostFiles, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getNested, tryParseJson } from '../../util/json.ts';
 import { maxDateMs } from '../../util/time.ts';
-import type { Progress } from '../diagnostic.ts';
+import type { EtcdLocation, Progress } from '../diagnostic.ts';
 import { classifyExitCode, type ExitReport, exitKinds, type OtherLine, parseServiceEvent } from './exits.ts';
 import { getLogLocations } from './find-logs.ts';
 import { findJournal } from './journal.ts';
@@ -23,7 +24,7 @@ export async function* readHostExits(
   const since = resolveLocalSince(log);
   const host = openHost(location.root);
   const ids = getLogLocations(location).flatMap((logLocation) => listContainerIds(host, logLocation));
-  const reports = ids.map((id) => readContainerExit(host, id));
+  const reports = ids.map((id) => readContainerExit(host, location, id));
   for (const report of reports) if (typeof report === 'object' && (report.at ?? since) >= since) onReport(report);
   const denied = reports.includes('denied') ? ['Only root can read the exit status of the etcd container.'] : [];
   const onKernelLine = (line: OtherLine) => {
@@ -74,9 +75,15 @@ const runtimes = [
   },
 ];
 
+/** RKE2 keeps the state of containerd and etcd under one `data-dir`, which can be moved. */
+function listRuntimes({ root, dataDir = root }: EtcdLocation) {
+  const [, base] = /^(.*)\/server\/db\/etcd$/.exec(join('/', relative(root, dataDir))) ?? [];
+  return base === undefined ? runtimes : [defineContainerd(`${base}/agent/containerd`), ...runtimes];
+}
+
 /** Returns undefined if the container is still running or no runtime has its state. */
-function readContainerExit(host: HostFiles, id: string): ExitReport | 'denied' | undefined {
-  const files = runtimes.map(({ file, read }) => ({ found: host.read(file(id)), read }));
+function readContainerExit(host: HostFiles, location: EtcdLocation, id: string): ExitReport | 'denied' | undefined {
+  const files = listRuntimes(location).map(({ file, read }) => ({ found: host.read(file(id)), read }));
   for (const { found, read } of files)
     if (found.state === 'text') return statusToReport(read(tryParseJson(found.text)), id);
   return files.some(({ found }) => found.state === 'denied') ? 'denied' : undefined;
