@@ -9,7 +9,7 @@ import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import { guardReader, type NodeReaders } from './node-cache.ts';
-import { decodeObjectName, type ReadValues } from './node-keys.ts';
+import { decodeObjectName, openShiftPrefix, type ReadValues } from './node-keys.ts';
 import { createNodeRoles } from './node-roles.ts';
 import { deniedBackoffMs } from './read-nodes.ts';
 
@@ -122,6 +122,12 @@ async function readComponentLeases(
   }
   for (const kind of ['scheduler', 'controller-manager'] as const)
     await readKind(kind, { key: Buffer.from(`${leasePrefix}/kube-${kind}`), limit: 1 });
+  // OpenShift's scheduler holds its lease in its own namespace.
+  if (prefix === openShiftPrefix && !leases.has(`${leasePrefix}/kube-scheduler`))
+    await readKind('scheduler', {
+      key: Buffer.from(`${prefix}/leases/openshift-kube-scheduler/kube-scheduler`),
+      limit: 1,
+    });
   return { readAt, leases, hasUnreadable };
 }
 

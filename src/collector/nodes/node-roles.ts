@@ -6,9 +6,9 @@ import { decodeObjectName, type ReadValues, toNodeKey, toNodeRange } from './nod
 
 /**
  * The first role that a member's node has applies. RKE2, K3s and RKE have a separate etcd role, and their control plane
- * nodes need not run a member.
+ * nodes need not run a member. An OpenShift arbiter runs a member without the rest of the control plane.
  */
-const memberRoles = [['etcd'], ['control-plane', 'master']] as const;
+const memberRoles = [['etcd'], ['control-plane', 'master', 'arbiter']] as const;
 
 /** The first read fetches several pages, for one-shot commands. Later reads fetch one each, to avoid bursts. */
 const initialPages = 4;

@@ -7,11 +7,11 @@ import { viewOf } from '../../model/checks/check-findings.ts';
 import { beginning, idOf, threeAt } from '../../model/samples.ts';
 
 /** The keys of an etcd of the members a, b and c, of which those in `onNodes` have a node; `at` takes a sample at a second. */
-function kubernetes(onNodes = 'abc', hasAllMembers = true) {
+function kubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry') {
   const keys = new Map<string, { value: Uint8Array; modRevision: bigint }>();
   const state = { revision: 1000n, calls: 0, fails: false };
   const put = (key: string, value: Uint8Array) =>
-    keys.set(`/registry/${key}`, { value, modRevision: ++state.revision });
+    keys.set(`${prefix}/${key}`, { value, modRevision: ++state.revision });
   const read: ReadValues = async ({ key, end, limit, minModRevision = 0n }) => {
     state.calls += 1;
     if (state.fails) throw new Error('too many requests');
@@ -30,12 +30,12 @@ function kubernetes(onNodes = 'abc', hasAllMembers = true) {
       kvs: kvs.slice(0, limit),
     };
   };
-  const add = createControlPlane('/registry', hasAllMembers);
+  const add = createControlPlane(prefix, hasAllMembers);
   const members = Object.fromEntries([...onNodes].map((name) => [name, { node: {} }]));
   return {
     state,
     put,
-    remove: (key: string) => keys.delete(`/registry/${key}`),
+    remove: (key: string) => keys.delete(`${prefix}/${key}`),
     hold: (name: string, held: HeldLease) => put(`leases/kube-system/${name}`, encodeHeldLease(name, held)),
     nodes: (names: Iterable<string>, ...roles: string[]) => {
       for (const name of names) put(`minions/${name}`, encodeNode(name, 'ready', { roles }));
@@ -43,6 +43,13 @@ function kubernetes(onNodes = 'abc', hasAllMembers = true) {
     at: async (seconds: number) => viewOf([await add(threeAt(seconds, members), new Map([[idOf('a'), read]]))]),
   };
 }
+
+test('an OpenShift arbiter is expected to run a member', async () => {
+  const { nodes, at } = kubernetes();
+  nodes('ab', 'control-plane', 'master');
+  nodes('c', 'arbiter');
+  expect((await at(0)).controlPlane?.roleNodes?.names).toEqual(['a', 'b', 'c']);
+});
 
 describe('the leases', () => {
   const holder = 'cp-2_0b0c1f1e-7c0a-4f5e-9d55-3c1f6f0a8e11';
@@ -69,6 +76,15 @@ describe('the leases', () => {
       ...{ leadsSince: '2026-11-21T13:00:00.000Z', renewedAt: '2026-11-21T13:59:59.000Z' },
     });
   });
+
+  test.each(['openshift-kube-scheduler', 'kube-system'])(
+    "are found in %s under OpenShift's prefix",
+    async (namespace) => {
+      const { put, at } = kubernetes('abc', true, '/kubernetes.io');
+      put(`leases/${namespace}/kube-scheduler`, encodeHeldLease('kube-scheduler', leader(beginning)));
+      expect((await at(0)).controlPlane?.components).toMatchObject([{ kind: 'scheduler', host: 'cp-2', lives: true }]);
+    },
+  );
 
   test.each([-600_000, 600_000])('are evaluated by their renewals when a clock is off by %i ms', async (off) => {
     const { hold, at } = kubernetes();
