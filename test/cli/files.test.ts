@@ -57,7 +57,10 @@ describe('the clipboard', () => {
     expect([message, written.length]).toEqual(['copied if the terminal allows it', 1]);
   });
 
-  test('is not flooded', () => expect(buildClipboardSequence('x'.repeat(100_000), {})).toBeUndefined());
+  test('gets a sequence of at most 100,000 bytes', () => {
+    expect(buildClipboardSequence('x'.repeat(74_994), {})).toHaveLength(100_000);
+    expect(buildClipboardSequence('x'.repeat(74_995), {})).toBeUndefined();
+  });
 });
 
 describe('recording', () => {

@@ -1,8 +1,8 @@
 import { cleanLines } from '../../text/clean.ts';
 import type { Environment } from './environment.ts';
 
-/** The longest OSC 52 payload that terminals accept. */
-const maxBase64Length = 74_994;
+/** The longest OSC 52 sequence that terminals commonly accept. */
+const maxSequenceLength = 100_000;
 
 /** Returns a status message. By default tmux ignores OSC 52 from programs, so its buffer is set directly. */
 export async function copyToClipboard(
@@ -29,8 +29,8 @@ async function loadTmuxBuffer(text: string, env: Environment): Promise<boolean> 
 /** Builds the OSC 52 sequence, wrapped for tmux or screen. Returns undefined if the text is too long. */
 export function buildClipboardSequence(text: string, env: Environment): string | undefined {
   const base64 = Buffer.from(cleanLines(text), 'utf8').toString('base64');
-  if (base64.length > maxBase64Length) return undefined;
   const sequence = `\x1b]52;c;${base64}\x07`;
+  if (sequence.length > maxSequenceLength) return undefined;
   // tmux accepts the plain sequence with set-clipboard on, and the wrapped one with allow-passthrough on.
   if (env.TMUX) return `${sequence}\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;
   if (env.STY) return (sequence.match(/[\s\S]{1,76}/g) ?? []).map((part) => `\x1bP${part}\x1b\\`).join('');
