@@ -27,6 +27,10 @@ test('the final stage has no RUN step and uses a non-root user', () => {
   expect(of('COPY')).toEqual(['--from=build /image/ /']);
 });
 
+test('the image has a UTF-8 locale', () => {
+  expect(final?.body).toContainEqual(expect.objectContaining({ name: 'ENV', text: 'LANG=C.UTF-8' }));
+});
+
 test('the build context contains only the files that the build copies', () => {
   const [all, ...kept] = ignored;
   expect(all).toBe('*');
