@@ -1,4 +1,4 @@
-# Tests, builds and publishes a release and an image for a tag such as v1.2.3. Each step also runs on plain Debian 12.
+# Tests, builds and publishes a release and an image for a tag such as v1.2.3. Each command also runs on plain Debian 12.
 name: release
 on:
   push:
@@ -25,11 +25,26 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
       - name: Trust the checkout, which belongs to another user than this container's
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Check the tag against the version and the changelog
+        run: scripts/release.sh "$GITHUB_REF_NAME" --notes
+      - name: Install Go, which builds etcd 3.6 and 3.7 for the tests
+        uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: test/lab/servers/3.7/go.mod
+          cache: false
+      - name: Install micromamba, which provides kube-apiserver for the tests
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
       - name: Install the tools of a release
         run: apt-get update && apt-get install -y --no-install-recommends buildah gh rpm
       - run: .ci/run
       - run: npm run package
-      - run: scripts/release.sh "$GITHUB_REF_NAME"
+      - run: scripts/release.sh "$GITHUB_REF_NAME" --dry-run
       - run: buildah login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
       - name: Push the image
         run: scripts/push-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
+      # This is the only step that cannot be repeated, so it comes last.
+      - name: Publish the release
+        run: scripts/release.sh "$GITHUB_REF_NAME"
