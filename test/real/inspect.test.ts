@@ -3,10 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
 import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
+import { pause, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 
@@ -44,6 +45,12 @@ const inspected = async (path: string) => {
   return { code, ...JSON.parse(stdout).files[0] };
 };
 
+/** etcd commits to its database after it has responded, and a database that changes during a read gets no verdict. */
+function freezeFiles(): void {
+  pause(member);
+  onTestFinished(() => resume(member));
+}
+
 test('snapshot details match etcdctl and etcd', async () => {
   const { code, database, judgement } = await inspected(snapshot);
   const status = JSON.parse(await etcdctl('snapshot', 'status', snapshot, '-w', 'json'));
@@ -68,6 +75,7 @@ test('snapshot details match etcdctl and etcd', async () => {
 });
 
 test('reports a database that etcd has open as in use', async () => {
+  freezeFiles();
   const { judgement } = await inspected(join(member.dataDir, 'member/snap/db'));
   expect(judgement.notes[0].text).toContain(`Process ${member.pid} has it open`);
 });
@@ -100,6 +108,9 @@ test('--follow prints writes as they arrive, without values', async () => {
 });
 
 test('reports a member that kept running as newer than its snapshot', async () => {
+  // The commit index of a write reaches the WAL only with the next write.
+  for (const value of ['1', '2']) await member.api.put('/registry/pods/shop/late', value);
+  freezeFiles();
   const { stdout, code } = await runProgram(['inspect', snapshot, member.dataDir]);
   expect(code).toBe(0);
   expect(stdout.replace(/\s+/g, ' ')).toContain(`${member.dataDir} has the newest data`);
