@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { slowReadSeconds } from '../../src/model/metrics/evaluate-query.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { killChild } from '../lab/children.ts';
 import { toLabConnection } from '../lab/connection.ts';
@@ -69,6 +70,10 @@ describe('a healthy cluster', () => {
   test('costs one Status and scrape per member per tick, one member list and no raft entries', async () => {
     const cluster = await clusterOf({ members: 3, version: '3.7' });
     const one = polling(toLabConnection(cluster), { intervalSeconds: 0.5, linearizableEverySeconds: 1 });
+    // The lock and the nodes are read once, after the first scrape, and a slow first read is repeated at once.
+    await one.until('the first reads', ({ members }) =>
+      members.some(({ linearizable }) => (linearizable?.seconds ?? Number.POSITIVE_INFINITY) <= slowReadSeconds),
+    );
     const first = await one.until('all members', allFull(3));
     const started = one.samples.indexOf(first);
     await one.until('ten more ticks', () => one.samples.length >= started + 12);
@@ -87,8 +92,8 @@ describe('a healthy cluster', () => {
     for (const per of increase('Status')) expect(Math.abs(per - 10)).toBeLessThanOrEqual(1);
     expect(Math.abs(increase('MemberList').reduce((a, b) => a + b) - 10)).toBeLessThanOrEqual(1);
     const ranges = increase('Range').reduce((a, b) => a + b);
-    // One a second, however long ten ticks have taken here.
-    expect(ranges).toBeLessThanOrEqual(((last?.mono ?? 0) - first.mono) / 1000 + 2);
+    // One a second until the last scrape has ended, one at the start, and one that was in flight then.
+    expect(ranges).toBeLessThanOrEqual(((one.arrivals[started + 10] ?? 0) - first.mono) / 1000 + 2);
     expect(ranges).toBeGreaterThanOrEqual(3);
     expect(increase('Alarm')).toEqual([0, 0, 0]);
     // But for the entry with which a leader begins, should a busy machine make the members elect one.
