@@ -8,9 +8,11 @@ const args = process.argv.slice(2);
 // Fast path for scripts. Loading the argument parser and the streams would take most of the run time.
 if (args.length === 1 && /^(-V|--version)$/.test(args[0] ?? '') && printSync(`${version}\n`)) process.exit();
 
-// This flag is internal. etcdoc starts itself with it to read a network or FUSE file system.
+// These flags are internal. etcdoc starts itself with them to read a network or FUSE file system, or to scan backups.
 if (args.length === 1 && args[0] === '--file-helper')
   await (await import('../system/guarded-fs/helper-process.ts')).runHelper();
+if (args.length === 1 && args[0] === '--backup-helper')
+  await (await import('../diagnostics/backup/scan-process.ts')).runBackupHelper();
 
 ignoreStreamErrors();
 ignoreHangUpWithoutTerminal();

@@ -1,4 +1,4 @@
-import { hostname, uptime } from 'node:os';
+import { uptime } from 'node:os';
 import { openMemberPage } from '../collector/peer-daemons/member-page.ts';
 import type { OpenFeed } from '../loop/feed.ts';
 import { createSession, type Session, type SessionOptions } from '../loop/session.ts';
@@ -8,7 +8,7 @@ import type { ClusterView } from '../model/view/view.ts';
 import { formatCheckReport } from '../report/check-text.ts';
 import { errorMessage } from '../text/errors.ts';
 import { isDue } from '../util/time.ts';
-import { type DaemonConfig, toDaemonSettings } from './configuration.ts';
+import { type DaemonConfig, getDaemonNodeName, toDaemonSettings } from './configuration.ts';
 import { createDaemon } from './daemon.ts';
 import { createDaemonLog, type DaemonLogEntry } from './log/daemon-log.ts';
 import type { LineSink } from './log/line-queue.ts';
@@ -25,7 +25,7 @@ export function assembleDaemon(
 ) {
   const active = { configuration };
   const { listen, tlsCertFile } = configuration.settings;
-  const node = process.env.NODE_NAME || hostname();
+  const node = getDaemonNodeName();
   const log = createDaemonLog(sink, node, () => active.configuration.settings);
   // Keep running if stdout closes, because /metrics and the outputs still work.
   process.stdout.on('error', log.end);
@@ -56,11 +56,13 @@ export function assembleDaemon(
     getOutputCounts: outputs.getCounts,
   });
   const periodicReport = createPeriodicReport();
+  const logBackupGap = createBackupGapLog((text) => log.message('warn', 'ETCD_BACKUP', text));
   const sessions = createSessions({
     monitor: {
       push: (sample) => {
         const view = daemon.addSample(sample);
         memberPage.update(sample, daemon.state.localId);
+        logBackupGap(view);
         const entry = periodicReport.takeDue(view, sample.mono, active.configuration);
         if (entry) log.writeEntry(entry);
         return view;
@@ -72,6 +74,17 @@ export function assembleDaemon(
     },
   });
   return { active, daemon, sessions, outputs, memberPage, log, peers };
+}
+
+/** Logs each new reason why backups in a known directory are not checked, because no alert reports that. */
+function createBackupGapLog(write: (text: string) => void) {
+  let logged: string | undefined;
+  return ({ backups, unmeasured }: ClusterView): void => {
+    if (backups?.scannedAt === undefined) return;
+    const reason = unmeasured?.find(({ check }) => check === 'backup-age')?.text;
+    if (reason !== undefined && reason !== logged) write(`the backup age is unknown: ${reason}`);
+    logged = reason;
+  };
 }
 
 /** How long to wait for the in-flight calls of a stopped session. */

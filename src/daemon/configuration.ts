@@ -1,3 +1,5 @@
+import { hostname } from 'node:os';
+import { resolve } from 'node:path';
 import type { Connection } from '../collector/transport/connection.ts';
 import type { OpenFeed } from '../loop/feed.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
@@ -22,6 +24,14 @@ export function toDaemonSettings({ settings, thresholds, plan }: DaemonConfig): 
   return { ...settings, thresholds, distribution: plan.distribution, connection: plan.connection };
 }
 
+export const getDaemonNodeName = (): string => process.env.NODE_NAME || hostname();
+
+/** Disabling the check stops the scans, unless the user named a directory and so still wants the metric. */
+export function toBackupWatch({ settings: { backups }, thresholds }: Pick<DaemonConfig, 'settings' | 'thresholds'>) {
+  if (backups === undefined && thresholds?.checks?.['backup-age'] === false) return undefined;
+  return { directory: backups && resolve(backups), host: getDaemonNodeName() };
+}
+
 type ConfigPart = {
   readonly name: string;
   readonly select: (configuration: DaemonConfig) => unknown;
@@ -44,6 +54,7 @@ const parts: readonly ConfigPart[] = [
   { name: 'thresholds', select: ({ thresholds }) => thresholds ?? null },
   { name: 'connection', select: ({ plan }) => plan },
   { name: 'outputs', select: ({ outputs }) => outputs },
+  { name: 'backups', select: toBackupWatch },
   reloadable('rules', 'rules'),
   reloadable('scope', 'scope'),
   reloadable('interval', 'intervalSeconds'),

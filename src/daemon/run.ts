@@ -133,7 +133,7 @@ async function applyConfig(read: () => Promise<DaemonConfig>, components: Daemon
   const changes = diffConfigs(active.configuration, next);
   const { applied } = changes;
   // Open the new feed and outputs before closing the old ones, which stay in use on failure.
-  const feed = applied.includes('connection') ? await next.openFeed() : undefined;
+  const feed = applied.includes('connection') || applied.includes('backups') ? await next.openFeed() : undefined;
   try {
     if (applied.includes('outputs')) outputs.open(next.outputs, daemon.state);
   } catch (error) {
@@ -143,7 +143,7 @@ async function applyConfig(read: () => Promise<DaemonConfig>, components: Daemon
   active.configuration = mergeReloadable(active.configuration, next);
   daemon.reconfigure(toDaemonSettings(active.configuration));
   if (feed) {
-    daemon.resetLocalId();
+    if (applied.includes('connection')) daemon.resetLocalId();
     sessions.replaceWith(async () => feed);
   } else if (applied.includes('interval')) sessions.setInterval(intervalSeconds);
   return changes;

@@ -5,6 +5,7 @@ import type { ServerLogLocation } from '../model/commands/distribution-profile.t
 import type { DistributionId } from '../model/commands/distributions.ts';
 import type { DiagnosticEntry, DiagnosticEvent, DiagnosticResult, LoadSize } from '../model/core/diagnostic.ts';
 import { formatStep, isPresent, type Optional, type Step } from '../model/core/step.ts';
+import type { CheckThresholds } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { waitAtMost } from '../system/deadline.ts';
 import type { KeyspaceBaseline } from './keyspace/baseline.ts';
@@ -36,6 +37,7 @@ export type HostInput = {
   readonly log: LogSelection;
   /** The value of --backups. */
   readonly backups?: string | undefined;
+  readonly backupThresholds?: CheckThresholds | undefined;
 };
 
 export type HostContext = HostInput & Pick<DiagnosticContext, 'confirmed' | 'signal'>;

@@ -4,6 +4,7 @@ import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../collec
 import { findWalOwner } from '../collector/wal/wal-files.ts';
 import { type AskUser, type ConsentPrompt, type GuardedRun, requireConsent } from '../model/core/consent.ts';
 import type { DiagnosticEvent } from '../model/core/diagnostic.ts';
+import type { CheckThresholds } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { toDisposable } from '../system/disposable.ts';
 import { canBlockOn, runBlockingReads } from '../system/guarded-fs/guarded-fs.ts';
@@ -27,6 +28,8 @@ export type DiagnosticInput = {
   readonly log?: LogSelection | undefined;
   readonly load?: LoadOptions | undefined;
   readonly backups?: string | undefined;
+  /** Defaults to those of the view. */
+  readonly backupThresholds?: CheckThresholds | undefined;
   readonly baseline?: KeyspaceBaseline | undefined;
 };
 
@@ -45,7 +48,14 @@ export async function prepareDiagnostic(
 }
 
 async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promise<GuardedRun<DiagnosticRun>> {
-  const { connection, log = {}, load = {}, backups, baseline } = options;
+  const {
+    connection,
+    log = {},
+    load = {},
+    backups,
+    backupThresholds = options.view?.backupThresholds,
+    baseline,
+  } = options;
   if (diagnostic.needs === 'nothing')
     return { prompt: undefined, run: (signal) => streamEvents(diagnostic, diagnostic.run({ signal })) };
   const view = options.view?.members.length ? options.view : undefined;
@@ -57,7 +67,7 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
       const result = Promise.resolve(partial ?? concludeUnknown(location.problem));
       return { prompt: undefined, run: () => streamEvents(diagnostic, result) };
     }
-    const input: HostInput = { view, location, log, backups };
+    const input: HostInput = { view, location, log, backups, backupThresholds };
     const text = await diagnostic.getPrompt?.(input);
     const confirmed = text !== undefined;
     const run: DiagnosticRun = (signal) => streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal }));

@@ -92,7 +92,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
 
   function deriveView(moment: Moment): ClusterView {
     const number = moment.sampleNumber;
-    const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds?.customMetrics);
+    const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds);
     const commands = createCommands(options.distribution, options.connection, facts);
     const currentAlerts = alertLists.at(number)?.value ?? [];
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.

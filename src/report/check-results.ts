@@ -31,7 +31,7 @@ export function listCheckResults(view: ClusterView, disabled: ReadonlyMap<CheckI
         ? [toUnreachable(check, findDenialReason(view))]
         : reported;
     const state = deriveCheckState(check.id, view, unmeasured);
-    const notApplicable = state === 'pass' ? check.notApplicable?.(view.members) : undefined;
+    const notApplicable = state === 'pass' ? check.notApplicable?.(view.members, view) : undefined;
     return notApplicable === undefined
       ? { check, state, unmeasured }
       : { check, state: 'off', unmeasured, offReason: notApplicable };

@@ -103,7 +103,7 @@ function getTextKind(path: readonly string[], schema: unknown): TextKind {
   const key = path.findLast((part) => !/^\d+$/.test(part)) ?? '';
   if (key === 'password') return 'password';
   if (key === 'user' || key === 'username') return 'user';
-  return /_(file|dir|root)$/.test(key) ? 'path' : 'text';
+  return /_(file|dir|root)$|^backups$/.test(key) ? 'path' : 'text';
 }
 
 const canAccept = (schema: unknown, type: typeof z.ZodArray | typeof z.ZodString): boolean =>

@@ -1,4 +1,4 @@
-import type { DaemonConfig } from '../../daemon/configuration.ts';
+import { type DaemonConfig, toBackupWatch } from '../../daemon/configuration.ts';
 import { type OutputsConfig, outputIds } from '../../daemon/outputs/outputs.ts';
 import type { ServeSettings } from '../../daemon/state/settings.ts';
 import { createLiveFeed } from '../../loop/feed.ts';
@@ -20,7 +20,8 @@ export async function readDaemonConfig(flags: ServeFlags): Promise<DaemonConfig 
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
   const connection = { ...plan.connection, user: plan.user?.name, proxy: undefined };
   const daemonPlan = { ...plan, connection, daemons: resolvePeerDaemons(plan, settings) };
-  const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich: autoDiagnose() });
+  const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }));
+  const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
   return { settings, plan: daemonPlan, openFeed, thresholds, outputs };
 }
 
@@ -53,6 +54,7 @@ export function readServeSettings(
     keyFrom: raw.tlsKeyFile?.from,
     tokenFrom: raw.tokenFile?.from,
     peers: parseSetting(raw, 'peers'),
+    backups: parseSetting(raw, 'backups'),
   };
 }
 

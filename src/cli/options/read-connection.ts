@@ -1,5 +1,6 @@
 import { resolveSrv } from 'node:dns/promises';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
+import type { BackupWatch } from '../../diagnostics/auto/watch-backups.ts';
 import type { OpenEnricher } from '../../loop/feed.ts';
 import { readShellProxy } from '../../model/commands/proxy.ts';
 import { listCustomFamilies } from '../../model/metrics/custom-metrics.ts';
@@ -134,6 +135,6 @@ function toUrls(scheme: string, result: PromiseSettledResult<readonly SrvRecord[
 
 /** Adds the automatic diagnostics to a live feed. See `createAutoDiagnostics` for `waitMs`. */
 export const autoDiagnose =
-  (waitMs = 0): OpenEnricher =>
+  (waitMs = 0, backups?: BackupWatch): OpenEnricher =>
   async (connection) =>
-    (await import('../../diagnostics/auto/auto-diagnostics.ts')).createAutoDiagnostics(connection, waitMs);
+    (await import('../../diagnostics/auto/auto-diagnostics.ts')).createAutoDiagnostics(connection, waitMs, backups);

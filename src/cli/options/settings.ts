@@ -168,6 +168,10 @@ const daemonSettings = {
     help: 'DNS name of all daemon hosts, so that only one reports cluster alerts even without a member list',
     parser: asHostName,
   },
+  backups: {
+    flag: '--backups <dir>',
+    help: 'alert if this directory has no recent snapshot; discovered on K3s and RKE2',
+  },
 } as const satisfies Record<string, SettingSpec>;
 
 /** Flags, variables, config keys and help are all generated from these definitions. */

@@ -9,6 +9,7 @@ import { createWindowFeed, maxResponseMs } from '../../loop/feed.ts';
 import { sampleFeed } from '../../loop/measure.ts';
 import type { AskUser } from '../../model/core/consent.ts';
 import type { DiagnosticResult, LoadSize } from '../../model/core/diagnostic.ts';
+import { getBackupThresholds } from '../../model/metrics/thresholds.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
 import { type FailOn, levelsToExitCode } from '../../model/summary/verdict.ts';
 import { explainNoMember } from '../../model/view/members.ts';
@@ -82,6 +83,7 @@ export async function runDiagnoseCommand(
       log: { files: logFiles, since: flags.since, isClusterImplicit: logFiles !== undefined && !isExplicit },
       load: { size: flags.load, seconds: flags.duration },
       backups: flags.backups,
+      backupThresholds: getBackupThresholds(thresholds),
       baseline,
     };
     const prompt = createTerminalPrompt(flags.yes === true, cancelled);

@@ -7,6 +7,7 @@ import type {
   LoggedWarning,
   UnfinishedStart,
 } from '../../model/sample/auto-diagnostics.ts';
+import type { BackupFile, BackupSample } from '../../model/sample/backup-sample.ts';
 import {
   type CaFile,
   caFlags,
@@ -152,12 +153,29 @@ const keyspace = z.object({
   inUseBytes: zUnsigned,
 } satisfies FieldSchemas<KeyspaceSample>);
 
+const backupFile = z.object({ at: zTime, text: zText } satisfies FieldSchemas<BackupFile>);
+const backups = z.object({
+  scannedAt: zTime.optional(),
+  directory: zText.optional(),
+  host: zText.optional(),
+  isExplicit: z.boolean().optional(),
+  isScheduled: z.boolean().optional(),
+  scheduleSeconds: zSeconds.optional(),
+  usesS3: z.boolean().optional(),
+  createdAt: zTime.optional(),
+  intactAt: zTime.optional(),
+  unverified: backupFile.optional(),
+  rejected: backupFile.optional(),
+  problem: zText.optional(),
+} satisfies FieldSchemas<BackupSample>);
+
 export const autoDiagnosticsSchema = z.object({
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
   warnings: z.array(warning).optional(),
   starts: z.array(start).optional(),
   keyspace: keyspace.optional(),
+  backups: backups.optional(),
 } satisfies FieldSchemas<AutoDiagnostics>);
 
 const certificate = z.object({

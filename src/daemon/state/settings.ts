@@ -38,4 +38,6 @@ export type ServeSettings = {
   readonly tokenFrom?: string | undefined;
   /** A DNS name that resolves to the hosts of all daemons. */
   readonly peers: string | undefined;
+  /** The snapshot directory, if the user named one. */
+  readonly backups?: string | undefined;
 };

@@ -3,6 +3,7 @@ import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
+import { type BackupWatch, watchBackups } from './watch-backups.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchExits, watchStalls } from './watch-log.ts';
 import type { Watcher } from './watcher.ts';
@@ -13,11 +14,12 @@ const timeoutMs = 10_000;
  * Runs cheap diagnostics in the background when a sample calls for them, and adds their results to later samples.
  * `waitMs` is for commands that exit after a few samples: each sample but the first waits that long from its start.
  */
-export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 0) {
+export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 0, backups?: BackupWatch) {
   const { connection, findServers } = createLocalServers(baseConnection);
   const watchers = [watchExits(findServers), watchStalls(findServers), watchKeyspace(connection)];
   const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();
+  if (backups !== undefined) watchers.push(watchBackups(backups, findServers, closing.signal));
   let isFirst = true;
 
   const run = async (watcher: Watcher, sample: ClusterSample) => {

@@ -1,10 +1,12 @@
+import { describeBackupAge, findBackupAgeBreach } from '../../model/checks/storage/backup-age.ts';
 import { type Level, levelRank } from '../../model/core/severity.ts';
 import { summarizeNames } from '../../model/files/archive.ts';
+import type { CheckThresholds } from '../../model/metrics/thresholds.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
 import { hasSnapshotName, type SnapshotSearch } from './find-snapshots.ts';
-import { type BackupSettings, findMaxCronGap } from './settings.ts';
-import type { CheckedSnapshot, NonSnapshot } from './verify-backup.ts';
+import { type BackupSettings, findScheduleGap } from './settings.ts';
+import { type CheckedSnapshot, isFromOtherCluster, type NonSnapshot } from './verify-backup.ts';
 
 export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   /** Newest first. */
@@ -17,6 +19,7 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   /** Where the distribution stores its backups, if not on this host. */
   readonly elsewhere: string | undefined;
   readonly settings: BackupSettings | undefined;
+  readonly thresholds: CheckThresholds | undefined;
   /** The device ID of etcd's data directory. */
   readonly dataDevice: number | undefined;
   readonly view: ClusterView | undefined;
@@ -60,22 +63,17 @@ function explainNoneIntact(evidence: BackupEvidence): BackupProblem {
   return critical(`no snapshot was found ${where}`);
 }
 
-const daySeconds = 86_400;
-/** The tolerated delay of a scheduled snapshot. */
-const graceSeconds = 3600;
-
 /** Each rule checks the newest intact snapshot. */
 const rules: readonly Rule[] = [
-  ({ settings, checked, at }, { changedAt }) => {
-    const gap = settings?.schedule === undefined ? undefined : findMaxCronGap(settings.schedule);
-    const maxAge = gap === undefined ? daySeconds : gap + graceSeconds;
-    const age = (at - changedAt) / 1000;
-    if (age <= maxAge) return undefined;
-    const fresh = checked.find((file) => file.state === 'unread' && (at - file.changedAt) / 1000 <= maxAge);
+  ({ settings, thresholds, checked, at }, { changedAt }) => {
+    const gap = findScheduleGap(settings);
+    const findBreach = (time: number) => findBackupAgeBreach((at - time) / 1000, gap, thresholds);
+    const [age, breach] = [(at - changedAt) / 1000, findBreach(changedAt)];
+    if (breach === undefined) return undefined;
+    const fresh = checked.find((file) => file.state === 'unread' && findBreach(file.changedAt) === undefined);
     if (fresh !== undefined)
       return unknown(`${fresh.path} was not verified, and the newest verified snapshot is ${formatDuration(age)} old`);
-    const planned = gap === undefined ? '' : `, and one is due every ${formatDuration(gap)}`;
-    return warning(`the newest intact snapshot is ${formatDuration(age)} old${planned}`);
+    return { level: breach.severity, text: describeBackupAge(age, gap) };
   },
   ({ checked: [first] }) =>
     first?.state === 'damaged' ? warning('the newest snapshot is damaged; only an older one is intact') : undefined,
@@ -85,8 +83,8 @@ const rules: readonly Rule[] = [
   },
   ({ view }, { database, changedAt }) => {
     if (view === undefined || database === undefined || database.members.length === 0) return undefined;
-    const isMember = database.members.some(({ id }) => view.members.some((member) => member.id === id));
-    if (!isMember)
+    const [savedIds = [], memberIds] = [database, view].map(({ members }) => members.map(({ id }) => id));
+    if (isFromOtherCluster(savedIds, memberIds))
       return warning(
         `the newest intact snapshot is from another cluster: none of its members (${database.members.map(({ name, id }) => name || id).join(', ')}) is in this one`,
       );

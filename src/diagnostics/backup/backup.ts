@@ -1,5 +1,3 @@
-import { dirname, join } from 'node:path';
-import { openHost } from '../../collector/discovery/host-files.ts';
 import { tryStatPath } from '../../inspect/walk.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
@@ -9,16 +7,10 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { formatBytes, formatDuration, formatInteger, orDash } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
-import {
-  type Conclusion,
-  createProgress,
-  type Diagnostic,
-  type EtcdLocation,
-  type HostContext,
-} from '../diagnostic.ts';
+import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation } from '../diagnostic.ts';
 import { assessBackups, type BackupEvidence } from './assess-backups.ts';
 import { findSnapshots } from './find-snapshots.ts';
-import { type BackupSettings, readBackupSettings } from './settings.ts';
+import { type BackupSettings, listBackupDirs, readBackupSettings } from './settings.ts';
 import { type CheckedSnapshot, type NonSnapshot, verifyBackup } from './verify-backup.ts';
 
 const maxChecked = 5;
@@ -66,6 +58,7 @@ export const backupDiagnostic: Diagnostic = {
       explicitDir: backups,
       elsewhere,
       settings,
+      thresholds: context.backupThresholds,
       dataDevice: location.dataDir === undefined ? undefined : tryStatPath(location.dataDir)?.dev,
       view,
       at: Date.now(),
@@ -73,23 +66,6 @@ export const backupDiagnostic: Diagnostic = {
     return concludeBackup(evidence, location);
   },
 };
-
-/** `isDedicated` means that the directories hold only etcd backups. */
-function listBackupDirs({ location, backups }: Pick<HostContext, 'location' | 'backups'>, settings?: BackupSettings) {
-  if (backups !== undefined) return { directories: [backups], isDedicated: true };
-  const host = openHost(location.root);
-  if (settings?.directory !== undefined) return { directories: [host.path(settings.directory)], isDedicated: true };
-  const { directories, siblingDirectory } = getBackupLocations(location.distribution);
-  if (siblingDirectory !== undefined)
-    return { directories: [join(dirname(getDataDir(location)), siblingDirectory)], isDedicated: true };
-  // When etcdctl runs in etcd's pod, the data directory is the only place it can write to.
-  const dataDirs = location.dataDir === undefined ? [] : [location.dataDir];
-  return { directories: [...directories.map(host.path), ...dataDirs], isDedicated: false };
-}
-
-/** Falls back to the default of K3s and RKE2, whose snapshots remain even if etcd cannot be discovered. */
-const getDataDir = ({ root, dataDir, distribution }: EtcdLocation): string =>
-  dataDir ?? openHost(root).path(`/var/lib/rancher/${distribution}/server/db/etcd`);
 
 function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Conclusion {
   const { checked, uncheckedCount, directories, settings, view, at } = evidence;

@@ -1,9 +1,12 @@
+import { dirname, join } from 'node:path';
 import { readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
+import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { shorten } from '../../text/shorten.ts';
+import { parseDuration } from '../../util/duration.ts';
 import { getOwn } from '../../util/json.ts';
 import { hourMs } from '../../util/time.ts';
-import type { EtcdLocation } from '../diagnostic.ts';
+import type { EtcdLocation, HostContext } from '../diagnostic.ts';
 
 /** The snapshot settings of K3s or RKE2. S3 credentials are never read. */
 export type BackupSettings = {
@@ -35,6 +38,30 @@ export function readBackupSettings({ root, distribution }: EtcdLocation): Backup
   };
 }
 
+/** `isDedicated` means that the directories hold only etcd backups. */
+export function listBackupDirs(
+  { location, backups }: Pick<HostContext, 'location' | 'backups'>,
+  settings?: BackupSettings,
+) {
+  if (backups !== undefined) return { directories: [backups], isDedicated: true };
+  const host = openHost(location.root);
+  if (settings?.directory !== undefined) return { directories: [host.path(settings.directory)], isDedicated: true };
+  const { directories, siblingDirectory } = getBackupLocations(location.distribution);
+  if (siblingDirectory !== undefined)
+    return { directories: [join(dirname(getDataDir(location)), siblingDirectory)], isDedicated: true };
+  // When etcdctl runs in etcd's pod, the data directory is the only place it can write to.
+  const dataDirs = location.dataDir === undefined ? [] : [location.dataDir];
+  return { directories: [...directories.map(host.path), ...dataDirs], isDedicated: false };
+}
+
+/** Falls back to the default of K3s and RKE2, whose snapshots remain even if etcd cannot be discovered. */
+const getDataDir = ({ root, dataDir, distribution }: EtcdLocation): string =>
+  dataDir ?? openHost(root).path(`/var/lib/rancher/${distribution}/server/db/etcd`);
+
+/** The longest time between two scheduled snapshots in seconds, if it is known. */
+export const findScheduleGap = (settings: BackupSettings | undefined): number | undefined =>
+  settings?.schedule === undefined ? undefined : findMaxCronGap(settings.schedule);
+
 const cronMacros: Readonly<Record<string, string>> = {
   '@hourly': '0 * * * *',
   '@daily': '0 0 * * *',
@@ -44,7 +71,28 @@ const cronMacros: Readonly<Record<string, string>> = {
 };
 
 /** The longest gap between two cron runs in seconds, accurate to an hour. Undefined if it cannot be determined. */
-export function findMaxCronGap(schedule: string): number | undefined {
+export function findMaxCronGap(expression: string): number | undefined {
+  const schedule = normalizeCron(expression);
+  if (!schedule.startsWith('@every ')) return findMaxFieldGap(schedule);
+  const ms = parseDuration(schedule.slice('@every '.length)) ?? 0;
+  return ms > 0 && ms <= searchedHours * hourMs ? ms / 1000 : undefined;
+}
+
+const weekdayNames = 'sun mon tue wed thu fri sat'.split(' ');
+const monthNames = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
+
+/** Drops the time zone, and replaces `?` and the names of weekdays and months. */
+const normalizeCron = (expression: string): string =>
+  expression
+    .replace(/^(?:CRON_)?TZ=\S+\s+/, '')
+    .replaceAll('?', '*')
+    .toLowerCase()
+    .replace(/\b[a-z]{3}\b/g, (name) => {
+      if (weekdayNames.includes(name)) return `${weekdayNames.indexOf(name)}`;
+      return monthNames.includes(name) ? `${monthNames.indexOf(name) + 1}` : name;
+    });
+
+function findMaxFieldGap(schedule: string): number | undefined {
   const [minute, hour, day, month, weekday, extra] = (getOwn(cronMacros, schedule) ?? schedule).trim().split(/\s+/);
   if (minute === undefined || weekday === undefined || extra !== undefined) return undefined;
   const hours = parseField(hour, 0, 23);

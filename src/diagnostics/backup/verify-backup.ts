@@ -6,6 +6,7 @@ import { type CommandStep, prefixStep } from '../../model/core/step.ts';
 import { listArchiveNotes, summarizeNames } from '../../model/files/archive.ts';
 import { assessInspection } from '../../model/files/assess.ts';
 import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
+import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { formatBytes } from '../../util/format.ts';
 import type { SnapshotCandidate } from './find-snapshots.ts';
@@ -17,6 +18,8 @@ type SnapshotStatus = {
   readonly reason?: string | undefined;
   /** The reason as a step, with the command that opens the file. */
   readonly fix?: CommandStep | undefined;
+  /** The code of the I/O error that ended the read. Another attempt can succeed. */
+  readonly readError?: string | undefined;
   readonly checksum?: Checksum | undefined;
   /** Undefined if the snapshot was only streamed, or not read at all. */
   readonly database?: DatabaseSummary | undefined;
@@ -33,20 +36,25 @@ export async function verifyBackup(
   snapshot: SnapshotCandidate,
   timeoutMs: number,
   cancel: AbortSignal,
+  maxMemoryBytes?: number,
 ): Promise<Verification> {
   if (timeoutMs <= 0) return checkTruncation(snapshot);
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), timeoutMs);
   const signal = AbortSignal.any([cancel, timeout.signal]);
   try {
-    return assessFile(snapshot.path, await readSnapshot(snapshot.path, { signal }));
+    return assessFile(snapshot.path, await readSnapshot(snapshot.path, { signal, maxMemoryBytes }));
   } catch (error) {
     if (signal.aborted) return checkTruncation(snapshot);
-    return { state: 'unread', reason: `not verified: ${describeFileError(error)}` };
+    return { state: 'unread', reason: `not verified: ${describeFileError(error)}`, readError: getErrnoCode(error) };
   } finally {
     clearTimeout(timer);
   }
 }
+
+/** A snapshot stores no cluster ID, so its members identify the cluster. False if either list is unknown. */
+export const isFromOtherCluster = (savedIds: readonly string[], memberIds: readonly string[] | undefined): boolean =>
+  memberIds !== undefined && savedIds.length > 0 && !savedIds.some((id) => memberIds.includes(id));
 
 function checkTruncation({ path, bytes }: SnapshotCandidate): SnapshotStatus {
   const [meta] = readMetas(readFirstPages(path) ?? Buffer.alloc(0));

@@ -25,6 +25,8 @@ import {
 export type UnpackOptions = {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: OnProgress | undefined;
+  /** A larger database is streamed, even if more memory is available. */
+  readonly maxMemoryBytes?: number | undefined;
   /** Called before streaming a database that does not fit in memory. Throw to abort. */
   readonly onTooLarge?: ((bytes: number, unpackCommand: string) => void) | undefined;
   /** Lets the caller see the files in the same pass. */
@@ -73,7 +75,7 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   };
   const scan: ArchiveScan = { names: { snapshots: [], unopenable: [], other: [] }, walFiles: 0 };
   // Shared by all databases in an archive, because one is not yet freed when the next is read.
-  const budget = { bytes: getMemoryBudget() };
+  const budget = { bytes: getMemoryBudget(options.maxMemoryBytes) };
   try {
     const files = openInputFiles(path, { signal, onRead });
     for await (const file of options.tap?.(files) ?? files) {
@@ -192,10 +194,10 @@ async function splitHead(bytes: AsyncIterable<Buffer>, signal: AbortSignal | und
 }
 
 /** The bytes of database to keep in memory. etcdoc often runs next to an etcd that needs the rest. */
-function getMemoryBudget(): number {
+function getMemoryBudget(maxBytes = 128 * 2 ** 20): number {
   // Not every runtime applies the container limit to `availableMemory`. `constrainedMemory` is 0 without a limit.
   const available = Math.min(process.availableMemory(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
-  return clamp(available / 4, 8 * 2 ** 20, 128 * 2 ** 20);
+  return clamp(available / 4, 8 * 2 ** 20, maxBytes);
 }
 
 /** Consumes the stream. Pages need random access, so this buffers either the whole database or only its root page. */

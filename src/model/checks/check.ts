@@ -35,7 +35,7 @@ export type Check = CheckTraits & {
    */
   readonly unmeasured?: ClusterEvaluator<UnmeasuredSubject> | undefined;
   /** Returns the reason if the check can never apply to these members. It then counts as disabled, not passed. */
-  readonly notApplicable?: ((members: readonly MemberView[]) => string | undefined) | undefined;
+  readonly notApplicable?: ((members: readonly MemberView[], facts: Facts) => string | undefined) | undefined;
   /** Whether the member or cluster cannot be measured now, in which case its alert keeps its state. */
   readonly isInconclusive?: ((facts: Facts, member: MemberView | undefined) => boolean) | undefined;
   /** Overrides the default event text for a cleared alert. `after` is a phrase such as "after 40s". */
@@ -160,6 +160,8 @@ export const sharedRemedies = {
   'member-down': "Check the member's process, log and network. Do not stop another voter.",
   'file-system-hung':
     "Check the disk, server or FUSE daemon behind the mount, and the kernel log (dmesg). Keep etcd's data on a local disk.",
+  'backup-age':
+    'Take a snapshot now, then check the backup job, its free disk space and that etcdoc can read its directory.',
   'quorum-lost':
     'Start the missing voters first. Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it.',
   'leader-changes':

@@ -37,6 +37,7 @@ import { accessDeniedCheck } from './security/access-denied.ts';
 import { peerCertificateCheck } from './security/peer-certificate.ts';
 import { certExpiryCheck, clientUrlCheck } from './security/tls.ts';
 import { alarmCorruptCheck, alarmNospaceCheck, alarmUnknownCheck } from './storage/alarms.ts';
+import { backupAgeCheck } from './storage/backup-age.ts';
 import { compactionCheck, fragmentationCheck, growthForecastCheck } from './storage/database-size.ts';
 import { diskSpaceCheck, fileSystemHungCheck } from './storage/file-system.ts';
 import { defragInFlightCheck, snapshotInFlightCheck } from './storage/in-flight.ts';
@@ -98,6 +99,7 @@ export const checks: readonly Check[] = [
   certExpiryCheck,
   peerCertificateCheck,
   restartRiskCheck,
+  backupAgeCheck,
   clockSkewCheck,
   nodeRolesCheck,
   largeQuotaCheck,

@@ -77,6 +77,7 @@ export const checkIds = [
   'election-timeout',
   'force-new-cluster',
   'file-system-hung',
+  'backup-age',
 ] as const;
 
 /** The check for a threshold that the config sets on a metric, such as `limit-watchers`. */

@@ -44,6 +44,9 @@ export function getLevelOverrides(thresholds: Thresholds | undefined): LevelOver
   return Object.fromEntries(changed.map((metric) => [metric, getLevels(metric)]));
 }
 
+export const getBackupThresholds = (thresholds: Thresholds | undefined): CheckThresholds | undefined =>
+  thresholds?.checks?.['backup-age'] || undefined;
+
 export const hasThresholds = (levels: Levels | undefined): boolean =>
   levels?.warning !== undefined || levels?.critical !== undefined;
 

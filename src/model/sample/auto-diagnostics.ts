@@ -1,3 +1,5 @@
+import type { BackupSample } from './backup-sample.ts';
+
 /** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
 export type AutoDiagnostics = {
   /** Multi-second fdatasync calls in the log of the local member, oldest first. */
@@ -9,6 +11,7 @@ export type AutoDiagnostics = {
   /** Each local etcd that is running but has not started raft yet. */
   readonly starts?: readonly UnfinishedStart[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;
+  readonly backups?: BackupSample | undefined;
 };
 
 /** `at` is the end of the stall, in wall ms. */

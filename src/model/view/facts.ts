@@ -12,7 +12,7 @@ import { createMetricContext, type MetricContext } from '../metrics/evaluation.t
 import { readMetric, withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
 import { findSilentPairs } from '../metrics/silent-links.ts';
-import type { LevelsLookup } from '../metrics/thresholds.ts';
+import { getBackupThresholds, type LevelsLookup, type Thresholds } from '../metrics/thresholds.ts';
 import { getAccess, getUniqueLabel, hasNoData, hasResponded, isLearner, isUnstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -38,8 +38,9 @@ export function deriveFacts(
   moment: Moment,
   getLevels: LevelsLookup,
   windowSeconds: number,
-  customMetrics?: CustomMetrics,
+  thresholds?: Thresholds,
 ): Facts {
+  const customMetrics = thresholds?.customMetrics;
   const { sample } = moment;
   const alarms = deriveAlarms(sample);
   const leader = deriveLeadership(moment);
@@ -82,6 +83,8 @@ export function deriveFacts(
     unpolled: sample.unasked,
     lock: sample.reservation,
     lockProblem: sample.lockProblem,
+    backups: sample.diagnostics?.backups,
+    backupThresholds: getBackupThresholds(thresholds),
     explicitEndpoints: sample.given,
     writes: deriveWrites(moment, getWritesWindow(windowSeconds)),
     controlPlane: sample.controlPlane && deriveControlPlane(sample.controlPlane),

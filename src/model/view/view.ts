@@ -7,9 +7,10 @@ import type { WritesState } from '../history/write-availability.ts';
 import type { CustomMetrics, Readings } from '../metrics/custom-metrics.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import type { SilentPair } from '../metrics/silent-links.ts';
-import type { AlertDelays, LevelOverrides } from '../metrics/thresholds.ts';
+import type { AlertDelays, CheckThresholds, LevelOverrides } from '../metrics/thresholds.ts';
 import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
+import type { BackupSample } from '../sample/backup-sample.ts';
 import type { EndpointSample, LockProblem, MaintenanceLock, MemberSample, UnpolledMember } from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
@@ -28,6 +29,7 @@ export type ClusterView = {
   readonly rules?: RuleSetId | undefined;
   /** Threshold overrides from the config file. */
   readonly levelOverrides?: LevelOverrides | undefined;
+  readonly backupThresholds?: CheckThresholds | undefined;
   readonly alertDelays?: AlertDelays | undefined;
   /** The metrics that the config file defines. Each member has readings for them. */
   readonly customMetrics?: CustomMetrics | undefined;
@@ -61,6 +63,8 @@ export type ClusterView = {
   readonly unpolled?: readonly UnpolledMember[] | undefined;
   readonly lock?: MaintenanceLock | undefined;
   readonly lockProblem?: LockProblem | undefined;
+  /** Set only in the daemon, and only if a backup directory is known. */
+  readonly backups?: BackupSample | undefined;
   readonly explicitEndpoints?: readonly string[] | undefined;
   /** Undefined if no member's WAL can be read. */
   readonly writes?: WritesView | undefined;

@@ -1,6 +1,7 @@
 import { getReading, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { anySeesLeader, getMemberLabel, lacksAddress, seesLeader } from '../../model/sample/access.ts';
+import { getBackupAgeSeconds } from '../../model/sample/backup-sample.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import { isQuorumUnobservable } from '../../model/view/quorum.ts';
@@ -18,6 +19,9 @@ export function buildViewFamilies(view: ClusterView, options: { isStale?: boolea
     ...buildClusterFamilies(view),
     ...buildWriteFamilies(view.writes),
     ...buildMemberFamilies(view),
+    gaugeFamily('etcdoc_backup_age_seconds', "Age of the newest intact snapshot in this daemon's backup directory.", [
+      [{ directory: view.backups?.directory ?? '' }, getBackupAgeSeconds(view.backups, view.at)],
+    ]),
     ...buildVerdictFamilies(view),
   ];
 }

@@ -15,10 +15,13 @@ type Response = {
 const idleTimeoutMs = 120_000;
 
 /** The executable contains its script, and Node.js needs the script as an argument. `cli/main.ts` handles the flag. */
-const getHelperArgs = () => [...(process.versions.bun ? [] : process.argv.slice(1, 2)), '--file-helper'];
+export const getHelperArgs = (kind: 'file' | 'backup') => [
+  ...(process.versions.bun ? [] : process.argv.slice(1, 2)),
+  `--${kind}-helper`,
+];
 
 /** Starts a helper process. Resolves to undefined if it cannot start. After `onExit`, all its calls fail. */
-export async function startHelper(onExit: () => void, args = getHelperArgs()): Promise<FileCalls | undefined> {
+export async function startHelper(onExit: () => void, args = getHelperArgs('file')): Promise<FileCalls | undefined> {
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'ignore'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   child.on('error', () => child.stdout.push(null));

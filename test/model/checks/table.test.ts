@@ -14,6 +14,7 @@ const withoutMetrics: readonly CheckId[] = [
   'peer-certificate',
   'disk-space',
   'file-system-hung',
+  'backup-age',
   'same-name',
   'quorum-lost',
   'quorum-margin',

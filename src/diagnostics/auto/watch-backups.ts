@@ -1,0 +1,60 @@
+import { getBackupLocations } from '../../model/commands/distributions.ts';
+import type { BackupSample } from '../../model/sample/backup-sample.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import { findFileSystem } from '../../system/guarded-fs/file-systems.ts';
+import { errorMessage } from '../../text/errors.ts';
+import type { BackupScanner } from '../backup/scan-process.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
+import type { FindServers } from './local-servers.ts';
+import type { Watcher } from './watcher.ts';
+
+export type BackupWatch = {
+  /** The value of --backups. */
+  readonly directory: string | undefined;
+  readonly host: string;
+};
+
+/** Whichever comes first. Both are the same at the daemon's default interval. */
+const scanEvery = { samples: 20, seconds: 300 };
+
+/** Scans the directory that the user named, or the distribution's own. Guessed directories do not count. */
+export function watchBackups(
+  { directory, host }: BackupWatch,
+  findServers: FindServers,
+  closing: AbortSignal,
+): Watcher {
+  const isExplicit = directory !== undefined;
+  // A pending result keeps the alert firing across a reload.
+  let backups: BackupSample | undefined = { isExplicit };
+  let local: { readonly clusterId: string | undefined; readonly location: EtcdLocation | undefined } | undefined;
+  let scanner: BackupScanner | undefined;
+  let lastRunMono = Number.NEGATIVE_INFINITY;
+
+  const scan = async (sample: ClusterSample): Promise<BackupSample | undefined> => {
+    const { clusterId, members, unasked = [] } = sample;
+    // A search reads all processes, so it is repeated only for a new cluster.
+    if (local === undefined || (clusterId !== undefined && clusterId !== local.clusterId))
+      local = { clusterId, location: (await findServers(sample))[0]?.location };
+    const { location = { root: '/', clientPorts: [] } } = local;
+    if (!isExplicit && !hasOwnBackupDirectory(location)) return undefined;
+    scanner ??= (await import('../backup/scan-process.ts')).createBackupScanner(closing);
+    const memberIds = clusterId === undefined ? undefined : [...members, ...unasked].map(({ id }) => id);
+    return scanner({ location, backups: directory, memberIds });
+  };
+
+  return {
+    observe: ({ mono, intervalSeconds }) =>
+      mono - lastRunMono >= 1000 * Math.min(scanEvery.samples * intervalSeconds, scanEvery.seconds),
+    async run(sample) {
+      lastRunMono = sample.mono;
+      const result = await scan(sample).catch((error): BackupSample => ({ problem: errorMessage(error) }));
+      const path = result?.directory ?? directory;
+      const isShared = path !== undefined && findFileSystem(path).isRemote;
+      backups = result && { ...result, scannedAt: sample.at, directory: path, isExplicit, ...(!isShared && { host }) };
+    },
+    report: () => backups && { backups },
+  };
+}
+
+const hasOwnBackupDirectory = ({ distribution, dataDir }: EtcdLocation): boolean =>
+  dataDir !== undefined && getBackupLocations(distribution).siblingDirectory !== undefined;

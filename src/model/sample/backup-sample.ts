@@ -1,0 +1,32 @@
+/** The daemon's last scan of the snapshot directory. Times are wall ms. */
+export type BackupSample = {
+  /** Undefined while the first scan is running. */
+  readonly scannedAt?: number | undefined;
+  readonly directory?: string | undefined;
+  /** The daemon's host. Undefined if the directory is on a network file system, which hosts share. */
+  readonly host?: string | undefined;
+  /** The user named the directory. */
+  readonly isExplicit?: boolean | undefined;
+  /** The distribution is known to take snapshots on a schedule. */
+  readonly isScheduled?: boolean | undefined;
+  /** The longest gap between two scheduled snapshots. */
+  readonly scheduleSeconds?: number | undefined;
+  readonly usesS3?: boolean | undefined;
+  /** When the local member was created, or else the directory. The first snapshot is due one period later. */
+  readonly createdAt?: number | undefined;
+  /** The modification time of this cluster's newest intact snapshot. */
+  readonly intactAt?: number | undefined;
+  /** The newest file that could be a newer intact snapshot, such as an encrypted one. */
+  readonly unverified?: BackupFile | undefined;
+  /** The newest file that is known not to be one. */
+  readonly rejected?: BackupFile | undefined;
+  /** Why the directory was not searched completely. */
+  readonly problem?: string | undefined;
+};
+
+/** `text` names the file and what is wrong with it. */
+export type BackupFile = { readonly at: number; readonly text: string };
+
+/** The clock of a file server can be slightly ahead. */
+export const getBackupAgeSeconds = (backups: BackupSample | undefined, at: number): number | undefined =>
+  backups?.intactAt === undefined ? undefined : Math.max(0, at - backups.intactAt) / 1000;
