@@ -7,6 +7,7 @@ import { probeMetrics, requestMetrics } from '../../src/model/metrics/registry/r
 import { databaseMetrics, diskMetrics } from '../../src/model/metrics/registry/storage.ts';
 import type { MetricId } from '../../src/model/metrics/registry.ts';
 import { legacyCauseIds } from '../../src/model/view/cause.ts';
+import { backupAgePanel } from './backup-panel.ts';
 import {
   clusterMatcher,
   criticalSteps,
@@ -39,7 +40,7 @@ export const buildDashboardRows = (): readonly DashboardRow[] => [
   metricsRow('Disk', diskMetrics, { w: 12, h: 8 }),
   metricsRow('Consensus', raftMetrics),
   metricsRow('Peer network', networkMetrics, undefined, [peerRttPanel]),
-  metricsRow('Database', databaseMetrics),
+  metricsRow('Database', databaseMetrics, undefined, [backupAgePanel]),
   collapse(metricsRow('Requests', requestMetrics)),
   collapse(metricsRow('etcd process', processMetrics)),
   collapse(metricsRow('Probes from etcdoc', probeMetrics)),
