@@ -385,6 +385,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: hung file system."
             description: Check the disk, server or FUSE daemon behind the mount, and the kernel log (dmesg). Keep etcd's data on a local disk.
+        - alert: EtcdBackupAge
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="backup-age", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: no recent backup."
+            description: Take a snapshot now, then check the backup job, its free disk space and that etcdoc can read its directory.
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:
