@@ -84,7 +84,7 @@ const otherFlags = new Set([
   ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
   ...['--max-txn-ops', '--auth-token-ttl', '--grpc-keepalive-min-time'],
   // what etcd had in earlier releases: --enable-v2 is read up to its digit
-  ...['--enable-v', '--proxy', '--log-output', '--log-package-levels', '--logger'],
+  ...['--enable-v', '--proxy', '--log-output', '--log-package-levels', '--logger', '--next-cluster-version-compatible'],
   // kube-apiserver
   ...['--etcd-compaction-interval', '--etcd-servers', '--v'],
   // etcdctl, journalctl, crictl, kubectl

@@ -17,6 +17,7 @@ import {
   evaluateConditions,
 } from '../checks/config/conditions.ts';
 import { type BugCategory, findKnownBugs, oldestSupportedVersion } from '../checks/config/known-bugs.ts';
+import { findUpgradeGuide, getDistributionUpgrade, type UpgradeGuide } from '../checks/config/upgrade-facts.ts';
 import { type DistributionId, getDistributionProfile } from '../commands/distributions.ts';
 import { compareVersions, toMinorVersion } from '../sample/versions.ts';
 import type { Finding } from '../view/finding.ts';
@@ -24,7 +25,11 @@ import { findDowngradeTarget } from '../view/version-direction.ts';
 import type { ClusterView } from '../view/view.ts';
 
 /** `owner` is the name of the distribution that bundles this etcd, if any. */
-type Cluster = { readonly conditions: ClusterConditions; readonly owner?: string | undefined };
+type Cluster = {
+  readonly conditions: ClusterConditions;
+  readonly owner?: string | undefined;
+  readonly distribution: DistributionId | undefined;
+};
 
 type AdviceOptions = {
   readonly distribution?: DistributionId | undefined;
@@ -32,72 +37,15 @@ type AdviceOptions = {
   readonly brief?: boolean | undefined;
 };
 
-/** The preparation for an upgrade from one minor release to the next. */
-type UpgradeGuide = {
-  readonly date: string;
-  readonly from: string;
-  readonly to: string;
-  /** The oldest patch release that is safe to upgrade from. */
-  readonly minVersion?: readonly [version: string, reason: string] | undefined;
-  readonly steps: readonly UpgradeStep[];
-  readonly source: string;
-};
-
-type UpgradeStep = {
-  /** The step is omitted if this condition is false, and prefixed with "if ..." if it is unknown. */
-  readonly when?: ClusterCondition | undefined;
-  readonly text: string;
-};
-
-/** Newest first, from etcd's upgrade guides and changelogs. The claims about flags were tested. */
-const upgradeGuides: readonly UpgradeGuide[] = [
-  {
-    date: '2026-07-08',
-    from: '3.6',
-    to: '3.7',
-    minVersion: ['3.6.11', 'earlier releases are not known to work with 3.7'],
-    steps: [
-      {
-        text: 'replace all --experimental-* settings, because etcd 3.7 does not start with these flags and ignores them in variables and in its config file',
-      },
-    ],
-    source: 'etcd.io/docs/v3.7/upgrades/upgrade_3_7',
-  },
-  {
-    date: '2025-12-21',
-    from: '3.5',
-    to: '3.6',
-    minVersion: ['3.5.26', 'upgrading from earlier releases can bring removed members back'],
-    steps: [
-      {
-        when: 'v2',
-        text: 'remove these flags and verify that etcdutl check v2store (3.5.32 or later) finds nothing, or etcd 3.6 does not start',
-      },
-    ],
-    source: 'etcd.io/docs/v3.6/upgrades/upgrade_3_6, etcd.io/blog/2025/zombie_members_upgrade',
-  },
-  {
-    date: '2021-06-15',
-    from: '3.4',
-    to: '3.5',
-    steps: [
-      {
-        text: 'replace --debug, --log-output, --log-package-levels and --logger=capnslog if they are set, because etcd 3.5 does not start with them',
-      },
-      {
-        when: 'users',
-        text: 'plan to stop all members, because 3.4 and 3.5 cannot run side by side with authentication',
-      },
-    ],
-    source: 'etcd.io/docs/v3.5/upgrades/upgrade_3_5',
-  },
-];
-
 /** Adds findings on known bugs and the next upgrade. Only for one-off reports: the screen would show them for years. */
 export function addUpgradeAdvice(view: ClusterView, { distribution, brief = false }: AdviceOptions = {}): ClusterView {
   if (view.rules !== undefined) return view;
   const { bundlesEtcd = false, name } = getDistributionProfile(distribution);
-  const cluster = { conditions: evaluateConditions(view, bundlesEtcd), owner: bundlesEtcd ? name : undefined };
+  const cluster = {
+    conditions: evaluateConditions(view, distribution),
+    distribution,
+    owner: bundlesEtcd ? name : undefined,
+  };
   const bugs = view.versions.flatMap((version) => reportKnownBugs(version, cluster, brief));
   return { ...view, findings: [...view.findings, ...(brief ? [] : reportNextUpgrade(view, cluster)), ...bugs] };
 }
@@ -112,28 +60,31 @@ function reportNextUpgrade(view: ClusterView, cluster: Cluster): Finding[] {
   if (lowest === undefined || highest === undefined || hasAdvisory || findDowngradeTarget(view) !== undefined)
     return [];
   if (toMinorVersion(lowest) !== toMinorVersion(highest)) return [];
-  const guide = upgradeGuides.find(({ from }) => from === toMinorVersion(lowest));
-  const steps = guide === undefined ? [] : listUpgradeSteps(guide, lowest, cluster.conditions);
+  const guide = findUpgradeGuide(lowest);
+  const steps = guide === undefined ? [] : listUpgradeSteps(guide, lowest, cluster);
   if (guide === undefined || steps.length === 0) return [];
   const { to, source, date } = guide;
-  const remedy =
+  const upgrade =
     cluster.owner === undefined
-      ? `Then upgrade to the latest ${to} (${findLatestPatch(to)} or later).`
-      : `Then upgrade ${cluster.owner}, which bundles etcd.`;
+      ? `upgrade to the latest ${to} (${findLatestPatch(to)} or later)`
+      : `upgrade ${cluster.owner}, which bundles etcd`;
+  const remedy = `Verify with etcdoc check --upgrade-to ${to}, then ${upgrade}.`;
   return [toFinding({ text: `before upgrading to ${to}: ${steps.join('; ')}`, remedy, source: `${source} (${date})` })];
 }
 
-function listUpgradeSteps(guide: UpgradeGuide, lowest: string, conditions: ClusterConditions): string[] {
+function listUpgradeSteps(guide: UpgradeGuide, lowest: string, { conditions, owner, distribution }: Cluster): string[] {
   const [required, reason] = guide.minVersion ?? [];
-  const first =
-    required === undefined || compareVersions(lowest, required) >= 0
-      ? []
-      : [`upgrade all members to ${required} or later, because ${reason}`];
+  const advised = owner === undefined ? (guide.recommendedVersion ?? required) : required;
+  const isBefore = (version: string | undefined) => version !== undefined && compareVersions(lowest, version) < 0;
+  const minimum = advised === required ? '' : ` (at least ${required})`;
+  const detail = isBefore(required) ? `${minimum}, because ${reason}` : ', as etcd recommends';
+  const first = isBefore(advised) ? [`upgrade all members to ${advised} or later${detail}`] : [];
+  const note = getDistributionUpgrade(distribution).notes?.[guide.to];
   const others = guide.steps.flatMap(({ when, text }) => {
     if (when === undefined || conditions[when] === true) return text;
     return conditions[when] === false ? [] : `if ${describeCondition(when)}: ${text}`;
   });
-  return [...first, ...others];
+  return [...first, ...others, ...(note === undefined ? [] : [`note that ${note}`])];
 }
 
 /** Reports the known bugs of a release, or that it is newer than the advisories. */

@@ -12,9 +12,9 @@ const granted = 'etcd_debugging_lease_granted_total';
 const renewed = 'etcd_debugging_lease_renewed_total';
 
 /** The conditions of a cluster of three, of which `a` to `c` are as given. */
-function found(members: Parameters<typeof threeAt>[1], ofDistribution?: boolean) {
+function found(members: Parameters<typeof threeAt>[1], distribution?: 'kubeadm') {
   const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, members));
-  return evaluateConditions(view, ofDistribution);
+  return evaluateConditions(view, distribution);
 }
 const every = (plan: MemberPlan) => ({ a: plan, b: plan, c: plan });
 const shows = (over: Parameters<typeof pageAfter>[1]) => every({ page: pageAfter(0, over) });
@@ -59,6 +59,6 @@ test.each([...fixturePages])('the metrics page of etcd %s reveals users and leas
 test('conditions that depend on etcd flags are unknown unless a distribution sets them', () => {
   for (const condition of ['v2', 'otherClients', 'revokedCertificates'] as const) {
     expect(found({})[condition]).toBeUndefined();
-    expect(found({}, true)[condition]).toBe(false);
+    expect(found({}, 'kubeadm')[condition]).toBe(false);
   }
 });

@@ -31,9 +31,9 @@ test('reports 3.6 prerequisites once, with source and date, without degrading he
     {
       ...{ check: 'version-advisory', severity: 'info', subject: 'cluster' },
       text: expect.stringMatching(
-        /^before upgrading to 3\.6: upgrade all members to 3\.5\.26 or later, because .*check v2store/,
+        /^before upgrading to 3\.6: upgrade all members to 3\.5\.32 or later \(at least 3\.5\.26\), because .*v2 data/,
       ),
-      remedy: 'Then upgrade to the latest 3.6 (3.6.17 or later).',
+      remedy: 'Verify with etcdoc check --upgrade-to 3.6, then upgrade to the latest 3.6 (3.6.17 or later).',
       source: expect.stringMatching(/zombie_members_upgrade \(2025-12-21\)$/),
     },
   ]);
@@ -51,6 +51,7 @@ test('the brief form counts known bugs and shows the worst', () => {
 test.each([
   ['3.4.23', '3.5', '--log-output'],
   ['3.5.30', '3.6', '--enable-v2'],
+  ['3.5.30', '3.6', '3.5.32 or later, as etcd recommends'],
   ['3.5.37', '3.6', '--enable-v2'],
   ['3.6.10', '3.7', '3.6.11 or later'],
   ['3.6.17', '3.7', '--experimental-*'],
@@ -70,10 +71,12 @@ test.each([
 ])('no advice: %s', (_, view) => expect(advised(view)).toEqual([]));
 
 test('advises upgrading the distribution that bundles etcd, and omits flags that it never sets', () => {
-  expect(advised(all('3.5.30'), 'rke2')).toEqual([]);
+  expect(advised(all('3.5.30'), 'kubeadm')).toEqual([]);
+  expect(advised(all('3.5.26'), 'rke2')[0]?.text).toMatch(/3\.6: note that RKE2 .* v1\.33\.11$/);
+  expect(advised(all('3.5.30'), 'kubespray')[0]?.text).toContain('ETCD_ENABLE_V2');
   const [advice] = advised(all('3.5.16'), 'rke2');
   expect(advice?.text).not.toContain('--enable-v2');
-  expect(advice?.remedy).toBe('Then upgrade RKE2, which bundles etcd.');
+  expect(advice?.remedy).toBe('Verify with etcdoc check --upgrade-to 3.6, then upgrade RKE2, which bundles etcd.');
   const [faults] = known(all('3.5.16'), 'kubeadm');
   expect(faults?.remedy).toBe('Upgrade kubeadm to a release with etcd 3.5.37 or later.');
   expect(faults?.text).not.toMatch(/Kubernetes|--client-crl-file/);

@@ -3,6 +3,7 @@ import { compareVersions, toMinorVersion } from '../../sample/versions.ts';
 import { affectsVersion, type KnownBug } from './bug.ts';
 import { type ClusterConditions, canConditionsApply } from './conditions.ts';
 import { bugCategories, oldestSupportedVersion } from './known-bugs.ts';
+import { minUpgradeVersions } from './upgrade-facts.ts';
 
 /** A known bug in a release or an upgrade path that endangers data or the cluster, and so raises an alert. */
 export type Advisory = KnownBug & {
@@ -26,25 +27,26 @@ export function isNewerThanAdvisories(version: string): boolean {
 
 const pre34Remedy = `Take a snapshot, then upgrade one minor release at a time, each to its latest patch, to at least ${toMinorVersion(oldestSupportedVersion)}.`;
 
+const { '3.6': minFor36, '3.7': minFor37 } = minUpgradeVersions;
+
 /** Newest first. Age alone is no reason to list a release. */
 export const advisories: readonly Advisory[] = [
   {
     date: '2026-07-08',
-    releases: [['3.6.0', '3.6.11']],
+    releases: [['3.6.0', minFor37]],
     minPeerVersion: '3.7.0',
     severity: 'warning',
-    text: 'a rolling upgrade to 3.7 from a release before 3.6.11 is not known to work',
-    remedy: 'Stop upgrading to 3.7. Upgrade the remaining members to 3.6.11 or later first.',
+    text: `a rolling upgrade to 3.7 from a release before ${minFor37} is not known to work`,
+    remedy: `Stop upgrading to 3.7. Upgrade the remaining members to ${minFor37} or later first.`,
     source: 'etcd.io/docs/v3.7/upgrades/upgrade_3_7',
   },
   {
     date: '2025-12-21',
-    releases: [['3.0.0', '3.5.26']],
+    releases: [['3.0.0', minFor36]],
     minPeerVersion: '3.6.0',
     severity: 'warning',
-    text: 'an upgrade to 3.6 from a release before 3.5.26 can bring removed members back and stop the cluster',
-    remedy:
-      'Stop upgrading to 3.6. Upgrade the remaining members to 3.5.26 or later first, and verify that they are healthy.',
+    text: `an upgrade to 3.6 from a release before ${minFor36} can bring removed members back and stop the cluster`,
+    remedy: `Stop upgrading to 3.6. Upgrade the remaining members to ${minFor36} or later first, and verify that they are healthy.`,
     source: 'etcd.io/blog/2025/zombie_members_upgrade',
   },
   {
@@ -53,7 +55,7 @@ export const advisories: readonly Advisory[] = [
     minPeerVersion: '3.6.0',
     severity: 'warning',
     text: 'an upgrade to 3.6 from a release before 3.5.20 can turn promoted voters back into learners and fail',
-    remedy: 'Stop upgrading to 3.6. Upgrade the remaining members to 3.5.26 or later first.',
+    remedy: `Stop upgrading to 3.6. Upgrade the remaining members to ${minFor36} or later first.`,
     source: 'etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue',
   },
   {

@@ -1,9 +1,10 @@
+import { type DistributionId, getDistributionProfile } from '../../commands/distributions.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { ClusterView, MemberView } from '../../view/view.ts';
+import { getDistributionUpgrade } from './upgrade-facts.ts';
 
 type Membership = Pick<ClusterView, 'members' | 'quorum'>;
-/** `isManaged` means that a Kubernetes distribution runs this etcd for its own use only. */
-type ClusterInfo = Membership & { readonly isManaged: boolean };
+type ClusterInfo = Membership & { readonly distribution: DistributionId | undefined };
 
 type ConditionDefinition = {
   /** Shown to the user when the condition cannot be evaluated. */
@@ -13,7 +14,8 @@ type ConditionDefinition = {
 };
 
 /** For conditions that depend on etcd's flags or clients. They cannot be observed, but no distribution meets them. */
-const ruleOutIfManaged = ({ isManaged }: ClusterInfo): boolean | undefined => (isManaged ? false : undefined);
+const ruleOutIfManaged = ({ distribution }: ClusterInfo): boolean | undefined =>
+  getDistributionProfile(distribution).bundlesEtcd ? false : undefined;
 
 /** The preconditions that a known bug or an upgrade step can have. */
 const definitions = {
@@ -37,7 +39,10 @@ const definitions = {
     isMet: (cluster) => (usesTls(cluster) === false ? false : ruleOutIfManaged(cluster)),
   },
   otherClients: { description: 'clients other than Kubernetes write to the cluster', isMet: ruleOutIfManaged },
-  v2: { description: 'etcd was ever started with --enable-v2 or --proxy*', isMet: ruleOutIfManaged },
+  v2: {
+    description: 'etcd was ever started with --enable-v2, ETCD_ENABLE_V2 or --proxy*',
+    isMet: ({ distribution }) => (getDistributionUpgrade(distribution).lacksV2 ? false : undefined),
+  },
 } as const satisfies Readonly<Record<string, ConditionDefinition>>;
 
 export type ClusterCondition = keyof typeof definitions;
@@ -50,8 +55,8 @@ export const describeCondition = (condition: ClusterCondition): string => defini
 /** Which conditions a cluster meets. Undefined means unknown. */
 export type ClusterConditions = Readonly<Partial<Record<ClusterCondition, boolean | undefined>>>;
 
-export const evaluateConditions = ({ members, quorum }: Membership, isManaged = false): ClusterConditions =>
-  Object.fromEntries(conditionNames.map((name) => [name, definitions[name].isMet({ members, quorum, isManaged })]));
+export const evaluateConditions = ({ members, quorum }: Membership, distribution?: DistributionId): ClusterConditions =>
+  Object.fromEntries(conditionNames.map((name) => [name, definitions[name].isMet({ members, quorum, distribution })]));
 
 /** Whether every condition is true or unknown. */
 export const canConditionsApply = (when: readonly ClusterCondition[] = [], conditions: ClusterConditions = {}) =>
