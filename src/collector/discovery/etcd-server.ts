@@ -16,17 +16,27 @@ export type EtcdServer = {
   readonly logFiles: readonly string[];
   /** All settings by flag name, without the host root. They can include credentials, so never print them whole. */
   readonly settings: Readonly<Record<string, string>>;
+  readonly sources?: SettingsBySource | undefined;
   /** Set only if the settings come from a process. */
   readonly pid?: number | undefined;
 };
 
-type ServerOptions = { readonly endpoints?: readonly string[] | undefined; readonly sameNetwork?: boolean | undefined };
+/** The settings by how etcd receives them, each keyed by flag name. A source is missing if it is unused or unread. */
+export type SettingsBySource = {
+  readonly [source in 'flags' | 'environment' | 'configFile']?: Readonly<Record<string, string>> | undefined;
+};
+
+type ServerOptions = {
+  readonly sources?: SettingsBySource | undefined;
+  readonly endpoints?: readonly string[] | undefined;
+  readonly sameNetwork?: boolean | undefined;
+};
 
 /** Returns undefined for empty settings, which mean that only a client's configuration was found. */
 export function toEtcdServer(
   host: HostFiles,
   settings: Readonly<Record<string, string>>,
-  { endpoints, sameNetwork = true }: ServerOptions,
+  { endpoints, sameNetwork = true, sources }: ServerOptions,
 ): EtcdServer | undefined {
   if (Object.keys(settings).length === 0) return undefined;
   const { 'data-dir': dataDir, 'wal-dir': walDir } = settings;
@@ -36,6 +46,7 @@ export function toEtcdServer(
     advertiseUrls: splitUrls(settings['advertise-client-urls']),
     sameNetwork,
     settings,
+    sources,
     ...(dataDir?.startsWith('/') && { dataDir: host.path(dataDir) }),
     ...(walDir?.startsWith('/') && { walDir: host.path(walDir) }),
     logFiles: outputs.filter((path) => path.startsWith('/')).map(host.path),

@@ -9,7 +9,7 @@ import {
   toFailedOutcome,
 } from './candidate.ts';
 import { type ClientPair, listSiblingPairs, pickClientPair } from './client-pairs.ts';
-import { type EtcdServer, toEtcdServer } from './etcd-server.ts';
+import { type EtcdServer, type SettingsBySource, toEtcdServer } from './etcd-server.ts';
 import { existsOnHost, type HostFiles } from './host-files.ts';
 import { pickReachableUrls, splitUrls, toConnectableUrl } from './urls.ts';
 import { readHostYaml, toFlagValues } from './yaml-values.ts';
@@ -18,10 +18,11 @@ import { readHostYaml, toFlagValues } from './yaml-values.ts';
 export type EtcdSettings = Readonly<Record<string, string>>;
 
 export type SettingsRead =
-  | { readonly state: 'settings'; readonly settings: EtcdSettings }
+  | { readonly state: 'settings'; readonly settings: EtcdSettings; readonly sources: SettingsBySource }
   | { readonly state: 'none'; readonly outcome: DiscoveryOutcome };
 
 type EvaluateOptions = {
+  readonly sources?: SettingsBySource | undefined;
   /** The distribution's client certificates, which are tried before those next to the server certificate. */
   readonly pairs?: readonly ClientPair[] | undefined;
   /** Endpoints and CA to use instead of those in etcd's settings. */
@@ -90,7 +91,9 @@ function resolveConnection(
 
 /** Like `evaluateSettings`, but passes on a failure to read the settings. */
 export function evaluateRead(host: HostFiles, read: SettingsRead, options?: EvaluateOptions): DiscoveryOutcome {
-  return read.state === 'none' ? read.outcome : evaluateSettings(host, read.settings, options);
+  return read.state === 'none'
+    ? read.outcome
+    : evaluateSettings(host, read.settings, { ...options, sources: read.sources });
 }
 
 type LabeledPath = readonly [label: string, path: string | undefined];
@@ -158,19 +161,24 @@ const nonEmpty = (text: string | undefined): string | undefined => (text === '' 
 export function resolveEtcdSettings(
   host: HostFiles,
   flags: EtcdSettings,
-  environment: Readonly<Record<string, string>> = {},
+  environment?: Readonly<Record<string, string>>,
   toHostPath: (path: string) => string = (path) => path,
 ): SettingsRead {
-  const file = nonEmpty(flags['config-file'] ?? environment.ETCD_CONFIG_FILE);
+  const file = nonEmpty(flags['config-file'] ?? environment?.ETCD_CONFIG_FILE);
   if (file !== undefined && !existsOnHost(host, toHostPath(file)))
     return { state: 'none', outcome: toMissingConfig(toHostPath(file)) };
+  const variables = environment && fromEnvironment(environment);
   const read: SettingsRead =
     file === undefined
-      ? { state: 'settings', settings: { ...fromEnvironment(environment), ...flags } }
+      ? { state: 'settings', settings: { ...variables, ...flags }, sources: { environment: variables } }
       : readEtcdConfigFile(host, toHostPath(file));
   if (read.state === 'none') return { ...read, outcome: markConfigured(read.outcome) };
   const { name = 'default' } = read.settings;
-  return { state: 'settings', settings: mapPaths({ 'data-dir': `${name}.etcd`, ...read.settings }, toHostPath) };
+  return {
+    state: 'settings',
+    settings: mapPaths({ 'data-dir': `${name}.etcd`, ...read.settings }, toHostPath),
+    sources: { ...read.sources, flags },
+  };
 }
 
 /** Reads an etcd config file, which is YAML keyed by flag name. */
@@ -184,7 +192,8 @@ export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead 
   });
   // An empty string selects the default.
   const settings = Object.entries(toFlagValues(Object.fromEntries(entries))).filter(([, value]) => value !== '');
-  return { state: 'settings', settings: Object.fromEntries(settings) };
+  const configFile = Object.fromEntries(settings);
+  return { state: 'settings', settings: configFile, sources: { configFile } };
 }
 
 /** In a config file, etcd reads these flags only from its two TLS sections. */

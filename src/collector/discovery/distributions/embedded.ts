@@ -54,6 +54,7 @@ function probeEmbedded(
   const caRead = host.read(ca);
   if (caRead.state !== 'text') return { path: ca, outcome: toFailedOutcome(ca, caRead) };
   const running = directory === undefined ? undefined : findTrustedEtcd(host, directory);
+  const commandLine = running === undefined ? flags : readFlags(running.args);
   const settings = {
     'listen-client-urls': 'https://127.0.0.1:2379',
     'data-dir': dataDir,
@@ -62,9 +63,9 @@ function probeEmbedded(
     'peer-cert-file': `${peer}.crt`,
     'trusted-ca-file': ca,
     'peer-trusted-ca-file': ca,
-    ...(running === undefined ? flags : readFlags(running.args)),
+    ...commandLine,
   };
-  const outcome = evaluateSettings(host, settings, { pairs: [toClientPair(client)] });
+  const outcome = evaluateSettings(host, settings, { pairs: [toClientPair(client)], sources: { flags: commandLine } });
   return { path: running === undefined ? ca : `/proc/${running.pid}/cmdline`, outcome };
 }
 

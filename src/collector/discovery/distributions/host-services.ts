@@ -126,7 +126,7 @@ function evaluateUnit(host: HostFiles, unit: SystemdUnit, container: ContainerRu
   // The file with the real address is missing, so the default address would be a guess.
   if (missing !== undefined && !read.settings['listen-client-urls'])
     return markConfigured(toMissingOutcome(`the environment file ${missing}`));
-  return evaluateSettings(host, container?.publishPorts(read.settings) ?? read.settings);
+  return evaluateSettings(host, container?.publishPorts(read.settings) ?? read.settings, { sources: read.sources });
 }
 
 export const configFile: DistributionProbe = {

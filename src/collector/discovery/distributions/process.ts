@@ -1,7 +1,7 @@
 import { isAbsolute, join } from 'node:path';
 import type { DiscoveryOutcome, DistributionProbe, ProbedLocation } from '../candidate.ts';
 import { readFlags } from '../command-line.ts';
-import { type EtcdSettings, evaluateSettings, resolveEtcdSettings } from '../evaluate-settings.ts';
+import { type EtcdSettings, evaluateRead, resolveEtcdSettings } from '../evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { isUntrusted, readProcessOwner, withOwner } from '../process-owner.ts';
 import { findProcesses, isInSameNamespace, openProcessRoot, type Process, readEtcdEnvironment } from '../processes.ts';
@@ -42,7 +42,7 @@ function evaluateProcess(host: HostFiles, process: Process): DiscoveryOutcome {
   }
   const sameNetwork = isInSameNamespace(host, process.pid, 'net');
   const owner = readProcessOwner(host, process, effective.settings['data-dir']);
-  const outcome = withOwner(owner, evaluateSettings(files, effective.settings, { sameNetwork }));
+  const outcome = withOwner(owner, evaluateRead(files, effective, { sameNetwork }));
   return outcome.server === undefined ? outcome : { ...outcome, server: { ...outcome.server, pid: process.pid } };
 }
 

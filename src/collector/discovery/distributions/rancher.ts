@@ -9,7 +9,7 @@ import {
 } from '../candidate.ts';
 import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { evaluateSettings, readEtcdConfigFile, toMissingConfig } from '../evaluate-settings.ts';
+import { evaluateRead, evaluateSettings, readEtcdConfigFile, toMissingConfig } from '../evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { readUnit } from '../systemd/read-unit.ts';
 import { parseClientEndpoints } from '../urls.ts';
@@ -61,7 +61,7 @@ function probeCertificates(host: HostFiles, dataDir: string): ProbedLocation {
 
 function evaluateEmbedded(host: HostFiles, path: string, dataDir: string, name: string): DiscoveryOutcome {
   const read = readEtcdConfigFile(host, path);
-  if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: listPairs(dataDir) });
+  if (read.state === 'settings') return evaluateRead(host, read, { pairs: listPairs(dataDir) });
   if (read.outcome.state !== 'absent') return read.outcome;
   if (existsOnHost(host, `${dataDir}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
   if (existsOnHost(host, `${dataDir}/server`))
