@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
 import { evaluateConditions } from '../../src/model/checks/config/conditions.ts';
+import { isFlagAccepted, versionedFlags } from '../../src/model/checks/config/etcd-flags.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../lab/binaries.ts';
@@ -21,6 +22,8 @@ test.for<[EtcdVersion, string, RegExp]>([
   ['3.5', '--log-package-levels=raft=INFO', /flag provided but not defined/],
   ['3.5', '--logger=capnslog', /capnslog is removed/],
   ['3.6', '--enable-v2=false', /flag provided but not defined/],
+  ['3.6', '--v2-deprecation=not-yet', /invalid value/],
+  ['3.6', '--feature-gates=PriorityRequest=true', /unrecognized feature gate/],
   ['3.6', '--proxy=off', /flag provided but not defined/],
   ['3.7', '--experimental-initial-corrupt-check', /flag provided but not defined/],
   ['3.7', '--experimental-compact-hash-check-time=1m', /flag provided but not defined/],
@@ -33,6 +36,30 @@ test.for<[EtcdVersion, string, RegExp]>([
   const { status, stderr, stdout } = spawnSync(binary.etcd, flags, { encoding: 'utf8', timeout: 20_000 });
   expect(status).toBeGreaterThan(0);
   expect(stderr + stdout).toMatch(says);
+});
+
+test('the flag table agrees with the binaries', async () => {
+  const binaries = await Promise.all(filterTestable('3.4', '3.5', '3.6', '3.7').map(resolveEtcdBinary));
+  const names = versionedFlags.filter((flag) => !flag.includes('='));
+  const documented = binaries.map(({ etcd }) => {
+    const { stdout, stderr } = spawnSync(etcd, ['--help'], { encoding: 'utf8' });
+    return [...(stdout + stderr).matchAll(/^\s+--([a-z][a-z\d-]+)/gm)].map((match) => match[1] ?? '');
+  });
+  const candidates = [...new Set([...names, ...documented.flat()])];
+  // The help omits some flags and has others that do not exist. Only flags that it leaves in doubt are tried.
+  const doubtful = candidates.filter(
+    (flag) => names.includes(flag) || !documented.every((list) => list.includes(flag)),
+  );
+  expect(doubtful.length).toBeGreaterThan(50);
+  for (const flag of doubtful) {
+    const accepted = binaries.map(({ etcd, version }, index) => {
+      const isDocumented = documented[index]?.includes(flag);
+      if (names.includes(flag) && isDocumented === isFlagAccepted(flag, version)) return isDocumented;
+      return !spawnSync(etcd, ['--version', `--${flag}=1`], { encoding: 'utf8' }).stderr.includes('not defined');
+    });
+    if (names.includes(flag) || accepted.includes(true))
+      expect.soft(accepted, flag).toEqual(binaries.map(({ version }) => isFlagAccepted(flag, version)));
+  }
 });
 
 test.for<EtcdVersion>(['3.4', '3.5', '3.6', '3.7'])('etcd %s shows whether it has users', async (version, { skip }) => {

@@ -8,7 +8,7 @@ import {
 } from '../../model/core/option-values.ts';
 import { formatIds } from '../../report/format-id.ts';
 import { addHelp } from '../options/help.ts';
-import { asCount, asEnum, asSeconds, asSpeed, asTime } from '../options/parsers.ts';
+import { asCount, asEnum, asEtcdVersion, asSeconds, asSpeed, asTime } from '../options/parsers.ts';
 import { addFlags } from '../options/read-settings.ts';
 import { daemonKeys } from '../options/settings.ts';
 import {
@@ -63,6 +63,12 @@ const createRulesOption = () => createEnumOption('--rules <set>', 'alert rule se
 
 export function createCheckCommand(): Command {
   const quick = new Option('--quick', 'take a single sample: quorum, leader, alarms and sizes, but no rates');
+  const upgradeTo = new Option(
+    '--upgrade-to <version>',
+    'check whether it is safe to upgrade or downgrade to this etcd version',
+  )
+    .argParser(asEtcdVersion('--upgrade-to'))
+    .conflicts(['quick', 'canDrain', 'rules', 'failOn']);
   const command = new Command('check')
     .description('check the cluster once and print a report')
     .addOption(createOutputOption())
@@ -74,6 +80,8 @@ export function createCheckCommand(): Command {
     .option('--can-drain <member>', 'check whether a member (name, node, id or all) is safe to take down now')
     .option('--wait <time>', 'with --can-drain, wait up to this long for a yes, such as 10m', asSeconds(1)('--wait'))
     .option('--write-test', 'with --can-drain, send test writes that change nothing, to verify the disks')
+    .addOption(upgradeTo)
+    .option('--backups <dir>', 'with --upgrade-to, the snapshot directory; discovered by default')
     .option('-v, --verbose', 'show all details and the result of every check')
     .addOption(new Option('--brief', 'print at most 23 lines (the default on a terminal)').conflicts('verbose'))
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto')
@@ -84,15 +92,20 @@ export function createCheckCommand(): Command {
       ['Check the cluster of this node', 'etcdoc check'],
       ['Get a report that fits on one screen', 'watch etcdoc check --brief'],
       ['Wait until cp-2 is safe to take down', 'etcdoc check --can-drain cp-2 --wait 10m'],
+      ['Check whether the cluster is ready for etcd 3.6', 'sudo etcdoc check --upgrade-to 3.6'],
     ],
     notes: [
       'A voter that sees no leader while others do is watched for a few more seconds, because it could be an election.',
       'With --can-drain, the leader gets a yes only after etcdoc move-leader. With --wait, interim answers go to stderr and the last one sets the exit code.',
       'A hung disk shows only when something is written. Without two writes in 15 seconds, --can-drain answers UNKNOWN. --write-test then deletes a nonexistent key a few times. Members without metrics report no uptime and are watched for a minute first.',
+      "Run --upgrade-to as root on a member's host, so that it can read that member's settings and data.",
     ],
     exitCodes: [
-      ['0', 'healthy (including warnings and a planned reboot, unless --fail-on warning); with --can-drain, yes'],
-      ['1', 'a finding at or above --fail-on; with --can-drain, no or not yet'],
+      [
+        '0',
+        'healthy (including warnings and a planned reboot, unless --fail-on warning); with --can-drain or --upgrade-to, yes',
+      ],
+      ['1', 'a finding at or above --fail-on; with --can-drain or --upgrade-to, no or not yet'],
       ['2', 'invalid usage or configuration, or an unknown member'],
       ['3', 'unknown, or the result could not be written; 1 with --once'],
     ],

@@ -49,6 +49,22 @@ export const asCount: SettingParser<number> = (from) => (text) => {
   return Number(text);
 };
 
+/** Parses `3.6`, `v3.6.5` or an image tag such as `3.6.5-0`. Keeps a suffix only if it marks a pre-release. */
+export const asEtcdVersion: SettingParser<string> = (from) => (text) => {
+  const match = /^v?(\d{1,3})\.(\d{1,3})(?:\.x|\.(\d{1,4})([-+][\w.+-]{1,40})?)?$/.exec(text.toLowerCase());
+  if (match === null)
+    throw new UsageError(from, `invalid version "${text}"`, 'use an etcd version, such as 3.6 or 3.6.5');
+  const [, major, minor, patch, suffix = ''] = match;
+  if (Number(major) < 3)
+    throw new UsageError(
+      from,
+      `${text} is not an etcd 3 version`,
+      'for a Kubernetes, RKE2 or K3s release, pass the etcd version from its release notes, such as 3.6.5',
+    );
+  const numbers = [major, minor, patch].filter((part) => part !== undefined).map(Number);
+  return numbers.join('.') + (/^-(alpha|beta|rc)/.test(suffix) ? suffix : '');
+};
+
 export const asEnum =
   <const T extends string>(choices: readonly T[]): SettingParser<T> =>
   (from) =>

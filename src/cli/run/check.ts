@@ -8,7 +8,7 @@ import type { MonitorOptions } from '../../model/monitor.ts';
 import { listDisabledChecks } from '../../model/rules/rule-sets.ts';
 import { hasConnectedPeer } from '../../model/sample/access.ts';
 import { assessCluster, type ExitCode, type FailOn, needsMoreSamples } from '../../model/summary/verdict.ts';
-import type { ClusterView } from '../../model/view/view.ts';
+import { blankView, type ClusterView } from '../../model/view/view.ts';
 import { formatCheckJson } from '../../report/check-json.ts';
 import { formatBriefReport, formatCheckReport, formatQuickReport } from '../../report/check-text.ts';
 import { colorizeReport } from '../../report/colorize.ts';
@@ -25,14 +25,17 @@ import type { DrainFlags } from './can-drain.ts';
 import { shouldUseColor } from './color.ts';
 import { openCheckProgress, openProgress } from './progress.ts';
 import { createQuickFeed } from './quick-feed.ts';
+import type { UpgradeFlags } from './upgrade-to.ts';
 
 export type CheckFlags = ConnectionFlags &
-  DrainFlags & {
+  DrainFlags &
+  UpgradeFlags & {
     readonly window: number;
     readonly quick?: boolean | undefined;
     readonly failOn: FailOn;
     readonly once?: boolean | undefined;
     readonly canDrain?: string | undefined;
+    readonly upgradeTo?: string | undefined;
     readonly rules: RulesOption;
     readonly verbose?: boolean | undefined;
     readonly brief?: boolean | undefined;
@@ -60,7 +63,8 @@ export async function runCheckCommand(flags: CheckFlags): Promise<number> {
 }
 
 function dispatch(context: CheckContext): Promise<ExitCode> {
-  const { canDrain, quick } = context.flags;
+  const { canDrain, upgradeTo, quick } = context.flags;
+  if (upgradeTo !== undefined) return runUpgradeTo(context, upgradeTo);
   if (canDrain !== undefined) return runCanDrain(context, canDrain);
   return quick ? runQuickCheck(context) : runFullCheck(context);
 }
@@ -85,11 +89,28 @@ async function runCanDrain(context: CheckContext, member: string): Promise<ExitC
   return printResult(context, await measureWindow(context, drainCheck), drainCheck.printAnswer);
 }
 
+async function runUpgradeTo(context: CheckContext, target: string): Promise<ExitCode> {
+  const { flags, plan } = context;
+  const report = (await import('./upgrade-to.ts')).createUpgradeReporter(target, flags, plan);
+  const isNeeded = (latest: ClusterView) =>
+    confirmProblems.isNeeded(latest) || latest.members.some(({ sample }) => sample.peerTls?.state === 'pending');
+  const { view, samples } = await measureWindow(context, { extension: { ...confirmProblems, isNeeded } });
+  // Scripts get an answer under `upgrade` even without a sample.
+  return printResult(
+    context,
+    { view: view ?? { ...blankView, at: Date.now(), windowSeconds: flags.window }, samples },
+    report,
+  );
+}
+
 async function createContext(flags: CheckFlags): Promise<CheckContext> {
   const drainFlag = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
   if (drainFlag && (flags.canDrain === undefined || flags.replay !== undefined))
     throw new UsageError(drainFlag, 'it needs --can-drain on a live cluster', 'remove it');
-  const { plan, thresholds } = await readConnection(flags, { isMaintenance: flags.canDrain !== undefined });
+  if (flags.backups !== undefined && (flags.upgradeTo === undefined || flags.replay !== undefined))
+    throw new UsageError('--backups', 'it needs --upgrade-to on a live cluster', 'remove it');
+  const isMaintenance = flags.canDrain !== undefined || flags.upgradeTo !== undefined;
+  const { plan, thresholds } = await readConnection(flags, { isMaintenance });
   const windowSeconds = flags.quick ? 0 : flags.window;
   const settings: MonitorOptions = {
     windowSeconds,

@@ -56,7 +56,8 @@ export function parseStartFlags(page: string): StartFlags | undefined {
   };
 }
 
-function parseCmdline(page: string): readonly string[] {
+/** The command line on a `/debug/vars` page, or an empty list for any other text. */
+export function parseCmdline(page: string): readonly string[] {
   const vars = tryParseJson(page);
   return isRecord(vars) && Array.isArray(vars.cmdline) ? vars.cmdline.map(String) : [];
 }

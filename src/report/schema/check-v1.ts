@@ -179,6 +179,37 @@ const writes = z.strictObject({
     .describe('busiest first, at most 20'),
 });
 
+const upgrade = z.strictObject({
+  answer: z
+    .enum(['yes', 'no', 'unknown'])
+    .describe('whether it is safe to move the members to the target, one at a time'),
+  target: z.string().describe('the release that was checked; a minor release stands for its latest known patch'),
+  direction: z.enum(['upgrade', 'downgrade', 'none']).nullable(),
+  reasons: z.array(
+    z.strictObject({
+      id: openEnum(['skipped-minor', 'min-patch', 'removed-flag', 'v2-keys', 'health', 'alarm', 'learner']),
+      answer: z.enum(['no', 'unknown', 'note']).describe('a note does not change the answer'),
+      text: z.string().min(1),
+      remedy: z.string().nullable(),
+    }),
+  ),
+  members: z.array(
+    z.strictObject({
+      id,
+      name: z.string(),
+      version: z.string().nullable(),
+      flags: openEnum(['checked', 'not-needed', 'unchecked']),
+      sources: z
+        .array(z.strictObject({ kind: openEnum(['flag', 'variable', 'config-key']), from: z.string() }))
+        .describe('the settings that were read, and the file, process or URL that led to them'),
+      v2Data: openEnum(['checked', 'inferred', 'not-needed', 'unchecked']),
+    }),
+  ),
+  backup: z
+    .strictObject({ path: z.string().nullable(), ageSeconds: number, problem: z.string().nullable() })
+    .describe('the newest intact snapshot on this host; it does not change the answer'),
+});
+
 const drain = z.strictObject({
   member: id,
   name: z.string(),
@@ -212,6 +243,7 @@ export const checkV1 = z.strictObject({
   unmeasured: z.array(unmeasured).describe('checks that could not run, and why; they never count as passed'),
   notices: texts.describe('problems of etcdoc itself, such as an unreadable file'),
   maintenance: z.array(drain),
+  upgrade: upgrade.optional().describe('only with --upgrade-to'),
   writes: writes.nullable().describe('writers; null if no WAL can be read'),
   controlPlane: controlPlane
     .nullable()

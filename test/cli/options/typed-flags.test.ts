@@ -44,6 +44,24 @@ test('an empty flag is kept if ignoring it would change or widen what the comman
   expect(() => planOf(['--endpoints', ' '])).toThrow('there is nothing to query');
 });
 
+test.each([
+  ['3.6', '3.6'],
+  [' V3.6.5', '3.6.5'],
+  ['3.6.x', '3.6'],
+  ['3.6.4-0', '3.6.4'],
+  ['v3.5.26-k3s1', '3.5.26'],
+  ['3.7.0-rc.0', '3.7.0-rc.0'],
+])('--upgrade-to %s means %s', (text, upgradeTo) => {
+  expect(flagsOf('check', '--upgrade-to', text)).toMatchObject({ upgradeTo });
+});
+
+test('--upgrade-to rejects anything but an etcd version', () => {
+  for (const text of ['', '3', 'latest', '3.6.5.1', '3,6'])
+    expect(() => flagsOf('check', '--upgrade-to', text)).toThrow('invalid version');
+  for (const text of ['1.34', 'v1.33.11+rke2r1'])
+    expect(() => flagsOf('check', '--upgrade-to', text)).toThrow('Kubernetes, RKE2 or K3s');
+});
+
 test('trims spaces and carriage returns, except in passwords and etcd keys', () => {
   expect(flagsOf('check', '--window', ' 1d\r', '-o', 'JSON ', '--password', ' a ')).toMatchObject({
     window: 86_400,

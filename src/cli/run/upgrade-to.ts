@@ -1,0 +1,89 @@
+import type { LocalConnection } from '../../collector/wal/local-connection.ts';
+import { backupDiagnostic } from '../../diagnostics/backup/backup.ts';
+import { prepareDiagnostic } from '../../diagnostics/run.ts';
+import { collectUpgradeEvidence } from '../../inspect/upgrade/collect-evidence.ts';
+import type { DiagnosticResult } from '../../model/core/diagnostic.ts';
+import { assessUpgrade, resolveUpgradeTarget } from '../../model/maintenance/upgrade/gate.ts';
+import type { ExitCode } from '../../model/summary/verdict.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { buildCheckReport } from '../../report/check-json.ts';
+import { adjustExitCode, type ReportOptions } from '../../report/report-options.ts';
+import { formatUpgradeAnswer, toUpgradeJson, type UpgradeBackup } from '../../report/upgrade-report.ts';
+import { formatJson, redactUrls } from '../../text/clean.ts';
+import { errorMessage } from '../../text/errors.ts';
+import { getNested, isRecord } from '../../util/json.ts';
+import type { ConnectionPlan } from '../options/connection-plan.ts';
+import { createConnector } from '../options/read-connection.ts';
+import { requireDirectory } from '../options/readable-files.ts';
+import { print } from '../process/standard-output.ts';
+import { openProgress } from './progress.ts';
+
+export type UpgradeFlags = {
+  readonly backups?: string | undefined;
+  readonly replay?: string | undefined;
+  readonly output: 'text' | 'json';
+};
+
+const exitCodes = { yes: 0, no: 1, unknown: 3 } as const;
+
+/** `check --upgrade-to VERSION`: the returned function reads what the samples lack, and prints the answer. */
+export function createUpgradeReporter(
+  requested: string,
+  { backups, replay, output }: UpgradeFlags,
+  plan: ConnectionPlan,
+) {
+  if (backups !== undefined)
+    requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots');
+
+  async function readHosts(view: ClusterView) {
+    if (replay !== undefined) return { evidence: undefined, backup: withoutBackup('not available in replay') };
+    const connection = await createConnector(plan)();
+    const progress = openProgress();
+    try {
+      progress.show('reading settings and data ...');
+      const evidence = await collectUpgradeEvidence(view, resolveUpgradeTarget(requested, view.versions), connection);
+      progress.show('verifying backups ...');
+      return { evidence, backup: await findBackup(view, connection, backups) };
+    } finally {
+      progress.clear();
+    }
+  }
+
+  return async (view: ClusterView, options: ReportOptions): Promise<ExitCode> => {
+    const { evidence, backup } = await readHosts(view);
+    const assessment = assessUpgrade(view, requested, { ...options, evidence });
+    const exitCode = adjustExitCode(exitCodes[assessment.answer], options);
+    const report =
+      output === 'json'
+        ? formatJson({ ...buildCheckReport(view, options), exitCode, upgrade: toUpgradeJson(assessment, backup) }, 2)
+        : formatUpgradeAnswer(assessment, backup);
+    await print(redactUrls(report));
+    return exitCode;
+  };
+}
+
+/** Backups often live on other hosts, so the result never changes the answer. */
+async function findBackup(view: ClusterView, connection: LocalConnection, backups: string | undefined) {
+  try {
+    const run = await prepareDiagnostic(backupDiagnostic, { view, connection, backups }, async () => false);
+    for await (const event of run?.(new AbortController().signal) ?? [])
+      if (event.kind === 'result') return toBackup(event.result);
+    return withoutBackup('not checked');
+  } catch (error) {
+    return withoutBackup(`not checked: ${errorMessage(error)}`);
+  }
+}
+
+function toBackup({ verdict, summary, data }: DiagnosticResult): UpgradeBackup {
+  const snapshots = getNested(data, 'snapshots');
+  if (!Array.isArray(snapshots)) return withoutBackup('not checked; pass the snapshot directory with --backups');
+  const intact = snapshots.filter(isRecord).find(({ state }) => state === 'whole');
+  if (intact === undefined) return withoutBackup(summary);
+  return {
+    path: String(intact.path),
+    ageSeconds: Number(intact.ageSeconds),
+    problem: verdict === 'ok' ? null : summary,
+  };
+}
+
+const withoutBackup = (problem: string): UpgradeBackup => ({ path: null, ageSeconds: null, problem });

@@ -1,0 +1,110 @@
+import { basename } from 'node:path';
+import { readFlags } from '../../collector/discovery/command-line.ts';
+import type { EtcdSettings } from '../../collector/discovery/evaluate-settings.ts';
+import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
+import { createScraper } from '../../collector/metrics/scrape.ts';
+import { parseCmdline } from '../../collector/poll/start-flags.ts';
+import { openTlsStore } from '../../collector/transport/tls-store.ts';
+import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../../collector/wal/local-connection.ts';
+import { type DataLocation, findWalOwner } from '../../collector/wal/wal-files.ts';
+import { pickVersionedFlags, type SettingKind } from '../../model/checks/config/etcd-flags.ts';
+import type { UpgradeEvidence } from '../../model/maintenance/upgrade/context.ts';
+import { needsV2Check } from '../../model/maintenance/upgrade/v2-rules.ts';
+import type { MemberSample } from '../../model/sample/sample.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { errorMessage } from '../../text/errors.ts';
+import { readV2Leftovers } from './v2-leftovers.ts';
+
+/** `values` can hold credentials, and must not leave this file. */
+type RawSettings = {
+  readonly kind: SettingKind;
+  readonly from: string;
+  readonly values: EtcdSettings;
+  readonly isRunning: boolean;
+};
+
+type PageReader = (url: string) => Promise<string | undefined>;
+
+/** Reads each member's command line, and the settings and data of the members on this host. Keyed by member id. */
+export async function collectUpgradeEvidence(view: ClusterView, target: string, connection: LocalConnection) {
+  const { dialTimeoutMs, commandTimeoutMs, hostRoot } = connection;
+  const done = new AbortController();
+  const scraper = createScraper({
+    tls: openTlsStore(connection.tls),
+    dialTimeoutMs,
+    families: new Set(),
+    signal: done.signal,
+  });
+  const readPage: PageReader = (url) => scraper.readText(url, commandTimeoutMs).catch(() => undefined);
+  const samples = view.members.map(({ sample }) => sample);
+  const needsV2 = view.versions.some((version) => needsV2Check(version, target));
+  const responses = await Promise.all(samples.map((member) => queryMember(member, samples, needsV2, readPage)));
+  scraper.drop();
+  done.abort();
+  const locations = await locateMembers(connection, view.clusterId);
+  const evidence = new Map<string, UpgradeEvidence>();
+  for (const [index, { id, status }] of samples.entries()) {
+    const [location, response] = [locations.get(id), responses[index]];
+    const all = [...(location ? await readLocalSettings(hostRoot, location) : []), ...(response?.settings ?? [])];
+    const effective = all.filter(({ values }) => values['config-file'] === undefined);
+    const running = effective.find(({ isRunning, values }) => isRunning && values['snapshot-count']);
+    evidence.set(id, {
+      settings: all.map(({ kind, from, values }) => ({ kind, from, flags: pickVersionedFlags(values) })),
+      snapshotCount: Number(running?.values['snapshot-count']) || undefined,
+      servesV2: response?.servesV2 || effective.some(({ values }) => /^(1|t|true)$/i.test(values['enable-v2'] ?? '')),
+      ...(location && needsV2 && (await readData(location, Number(status?.appliedIndex ?? 0)))),
+    });
+  }
+  return evidence;
+}
+
+const readData = (location: DataLocation, appliedIndex: number) =>
+  readV2Leftovers(location, appliedIndex).then(
+    (data) => ({ data }),
+    (error: unknown) => ({ dataProblem: errorMessage(error) }),
+  );
+
+/** The ids in the WAL decide to which member a directory belongs. */
+async function locateMembers(connection: LocalConnection, clusterId: string | undefined) {
+  const { found } = await findQueriedEtcd(connection, clusterId);
+  const locations = new Map<string, DataLocation>();
+  for (const location of found.flatMap((etcd) => toDataLocation(etcd) ?? [])) {
+    const owner = await findWalOwner(location);
+    if (owner !== undefined && owner.clusterId === clusterId) locations.set(owner.memberId, location);
+  }
+  return locations;
+}
+
+async function readLocalSettings(hostRoot: string | undefined, { dataDir }: DataLocation): Promise<RawSettings[]> {
+  return (await listServerEntries(hostRoot, dataDir)).flatMap(({ path: from, server: { pid, sources = {} } }) => {
+    const { flags = {}, environment, configFile } = sources;
+    const isRunning = pid !== undefined;
+    // A file without flags says nothing about the command line, which a wrapper script can build.
+    const hasCommandLine = isRunning || Object.keys(flags).length > 0;
+    const toSettings = (kind: SettingKind, values: EtcdSettings | undefined) =>
+      values === undefined ? [] : [{ kind, from, values, isRunning }];
+    return [
+      ...toSettings('flag', hasCommandLine ? flags : undefined),
+      ...toSettings('variable', environment),
+      ...toSettings('config-key', configFile),
+    ];
+  });
+}
+
+/** With `--listen-client-http-urls`, the pages are on the port that serves the metrics instead of the endpoint. */
+async function queryMember(member: MemberSample, members: readonly MemberSample[], needsV2: boolean, read: PageReader) {
+  const { id, name, endpoint, status, metrics } = member;
+  if (status === undefined || members.some((other) => other.id !== id && other.endpoint === endpoint)) return undefined;
+  const metricsBase = metrics?.relay === undefined ? metrics?.from.replace(/\/metrics$/, '') : undefined;
+  for (const base of new Set([endpoint, metricsBase ?? endpoint])) {
+    const from = `${base}/debug/vars`;
+    const [program = '', ...args] = parseCmdline((await read(from)) ?? '');
+    const values = readFlags(args);
+    // The page can come from a program that embeds or proxies etcd, or from another member behind a load balancer.
+    const isServer = basename(program).startsWith('etcd') && (args[0] ?? '-').startsWith('-');
+    if (!isServer || (values['config-file'] === undefined && (values.name ?? name) !== name)) continue;
+    const settings: RawSettings[] = [{ kind: 'flag', from, values, isRunning: true }];
+    return { settings, servesV2: needsV2 && (await read(`${base}/v2/stats/self`)) !== undefined };
+  }
+  return undefined;
+}

@@ -1,0 +1,106 @@
+import { joinLabels, joinNames } from '../../../util/format.ts';
+import {
+  findFlagReplacement,
+  getSettingEffect,
+  isFlagAccepted,
+  type SettingKind,
+  versionedFlags,
+} from '../../checks/config/etcd-flags.ts';
+import { getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
+import { getDistributionProfile } from '../../commands/distributions.ts';
+import {
+  liveCheckRemedy,
+  type UpgradeContext,
+  type UpgradeMember,
+  type UpgradeRule,
+  upgradeReasons,
+} from './context.ts';
+
+const { no, unknown, note } = upgradeReasons;
+
+export const flagRules: readonly UpgradeRule[] = [checkRemovedSettings, checkFlagCoverage];
+
+/** Whether the member's command line, where any unknown flag is fatal, was checked. */
+export function getFlagCoverage(
+  { version, settings }: UpgradeMember,
+  { target, distribution }: UpgradeContext,
+): 'checked' | 'not-needed' | 'unchecked' {
+  const { usesConfigFile } = getDistributionUpgrade(distribution);
+  if (settings.some(({ kind }) => kind === 'flag' || usesConfigFile)) return 'checked';
+  return losesFlags(version, target) && !usesConfigFile ? 'unchecked' : 'not-needed';
+}
+
+const losesFlags = (version: string, target: string) =>
+  versionedFlags.some((flag) => isFlagAccepted(flag, version) && !isFlagAccepted(flag, target));
+
+type SettingUse = {
+  readonly member: UpgradeMember;
+  readonly kind: SettingKind;
+  readonly flag: string;
+  readonly from: string;
+};
+
+function checkRemovedSettings(context: UpgradeContext) {
+  const uses = context.members.flatMap((member) =>
+    member.settings.flatMap(({ kind, from, flags }) => flags.map((flag): SettingUse => ({ member, kind, flag, from }))),
+  );
+  // A setting that the running release already ignores changes nothing.
+  const removed = uses.filter(
+    ({ member, kind, flag }) =>
+      !isFlagAccepted(flag, context.target) &&
+      (isFlagAccepted(flag, member.version) || getSettingEffect(flag, kind, context.target) === 'fatal'),
+  );
+  const groups = Map.groupBy(removed, ({ kind, flag }) => formatSetting(flag, kind));
+  return [...groups.values()].map((group) => group[0] && explainSetting(group[0], group, context));
+}
+
+function explainSetting({ flag, kind }: SettingUse, uses: readonly SettingUse[], context: UpgradeContext) {
+  const { target, distribution } = context;
+  const members = [...new Set(uses.map(({ member }) => member))];
+  const files = [...new Set(uses.map(({ from }) => from))].filter((from) => /^\/(?!proc\/)/.test(from));
+  const setting = `${formatSetting(flag, kind)}, which is set on ${joinLabels(members)}${files.length > 0 ? ` (${joinNames(files)})` : ''}`;
+  const replacement = findFlagReplacement(flag, [target, ...members.map(({ version }) => version)]);
+  const change = replacement === undefined ? 'remove it' : `replace it with ${formatSetting(replacement, kind)}`;
+  const { bundlesEtcd, name } = getDistributionProfile(distribution);
+  const { userFlags, ownFlags } = getDistributionUpgrade(distribution);
+  const remedy = `${change}${userFlags ? ` (also under ${userFlags}, if it is there)` : ''}, and restart one member at a time`;
+  const ifCustom = `if you added it to the settings of ${name}, ${change}`;
+  const effect = getSettingEffect(flag, kind, target);
+  if (effect === 'ignored')
+    return note('ignored-setting', `${target} ignores ${setting}`, bundlesEtcd ? ifCustom : change);
+  if (effect === 'breaks-peers')
+    return no('removed-flag', `${target} ignores ${setting}, so peer TLS can fail`, remedy);
+  const text = `${target} does not start with ${setting}`;
+  if (ownFlags?.includes(flag))
+    return note(
+      'distribution-flag',
+      `${text}; upgrading ${name} replaces it, unlike changing only etcd's image`,
+      ifCustom,
+    );
+  if (!bundlesEtcd || userFlags !== undefined || kind !== 'flag') return no('removed-flag', text, remedy);
+  return unknown('removed-flag', `${text}; ${name} rewrites its own flags, but keeps those that you added`, ifCustom);
+}
+
+function formatSetting(flag: string, kind: SettingKind): string {
+  if (kind === 'flag') return `--${flag}`;
+  if (kind === 'config-key') return `the config key ${flag}`;
+  return `ETCD_${flag.replace(/^[^=]+/, (name) => name.toUpperCase().replaceAll('-', '_'))}`;
+}
+
+function checkFlagCoverage(context: UpgradeContext) {
+  const unchecked = context.members.filter((member) => getFlagCoverage(member, context) === 'unchecked');
+  const remedy = context.isReplay ? liveCheckRemedy : 'run this check as root on each of those hosts';
+  const text = `the command line of ${joinLabels(unchecked)} could not be read`;
+  const partial = context.members.filter(
+    (member) =>
+      !unchecked.includes(member) &&
+      losesFlags(member.version, context.target) &&
+      member.settings.every(({ kind }) => kind === 'flag'),
+  );
+  const caveat = `the environment and config file of ${joinLabels(partial)} were not read (etcd ignores unknown names in both)`;
+  return [
+    unchecked.length > 0 && unknown('flags-unchecked', text, remedy),
+    partial.length > 0 &&
+      note('settings-unread', caveat, 'run this check as root on each host that is configured differently'),
+  ];
+}
