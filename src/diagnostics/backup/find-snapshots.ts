@@ -48,8 +48,10 @@ function* searchAll(directories: readonly string[], options: SearchOptions): Gen
     const isForEtcd = (path: string) =>
       isDedicated || backupName.test(join(basename(directory), relative(directory, path)));
     const shouldEnter = ({ path, name, stat, depth }: WalkEntry): boolean => {
-      // etcd's live database is not a backup.
-      const isInUse = (name === 'member' && depth === 1) || (stat.ino === memberDir?.ino && stat.dev === memberDir.dev);
+      // Neither etcd's live database nor what a recovery leaves next to it is a backup.
+      const isInUse =
+        (/^(member(\.old-\d+)?|restored(\.old-\d+)?)$/.test(name) && depth === 1) ||
+        (stat.ino === memberDir?.ino && stat.dev === memberDir.dev);
       // A general backup directory can contain whole file systems.
       const isRelevant = depth === 1 || isForEtcd(path) || /^\d/.test(name);
       const isSkipped = isInUse || !isRelevant || name === '.metadata';

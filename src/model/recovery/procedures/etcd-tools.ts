@@ -81,10 +81,14 @@ export const kubeadmProcedure: RecoveryProcedure = {
   addsMember: (isNewHost) => isNewHost,
   join: ({ target, via, host = { dataDir: '/var/lib/etcd' }, initialCluster, isNewHost }) => {
     if (isNewHost) {
-      const key = '"$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"';
+      const printJoinCommand = chainCommands(
+        'key=$(kubeadm certs certificate-key)',
+        'kubeadm init phase upload-certs --upload-certs --certificate-key "$key"',
+        'kubeadm token create --print-join-command --certificate-key "$key"',
+      );
       return [
         onHost(via, sh`kubectl --kubeconfig /etc/kubernetes/admin.conf delete node ${target.label} --ignore-not-found`),
-        onHost(via, `kubeadm token create --print-join-command --certificate-key ${key}`),
+        onHost(via, printJoinCommand),
         `Run the printed kubeadm join command on ${target.label}`,
       ];
     }
