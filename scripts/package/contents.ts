@@ -26,7 +26,7 @@ export type Release = { readonly version: string; readonly date: Date; readonly 
 /** The user documentation in docs/. Developer pages are not shipped. */
 const pages = [
   ...['actions.md', 'checks.md', 'connecting.md', 'containers.md', 'daemon.md', 'kubernetes.md'],
-  ...['keys.md', 'limits.md', 'maintenance.md', 'objects.md', 'recording.md', 'screen.md'],
+  ...['keys.md', 'limits.md', 'maintenance.md', 'objects.md', 'recording.md', 'recovery.md', 'screen.md', 'upgrades.md'],
 ];
 
 const root = join(import.meta.dirname, '../..');

@@ -129,8 +129,10 @@ function createJoinContext(
 }
 
 /** A path that contains the local member's name is different on another host. */
-const hasSamePaths = ({ name = '', dataDir, walDir = '', unit = '' }: RescueHost, targetName: string): boolean =>
-  name === targetName || ![dataDir, walDir, unit].some((text) => name !== '' && text.includes(name));
+function hasSamePaths({ name = '', dataDir, walDir = '', unit = '' }: RescueHost, targetName: string): boolean {
+  const toWords = (text: string) => ` ${text.replace(/[^a-z\d]+/gi, ' ')} `;
+  return name === '' || name === targetName || !toWords([dataDir, walDir, unit].join()).includes(toWords(name));
+}
 
 /** `member` is undefined once it has been removed. */
 function listRemovalStages(evidence: MemberEvidence, context: JoinContext, member: MemberView | undefined): Stage[] {

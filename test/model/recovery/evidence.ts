@@ -1,0 +1,95 @@
+import { expect } from 'vitest';
+import type { DatabaseSummary } from '../../../src/model/files/database.ts';
+import type { WalSummary } from '../../../src/model/files/wal.ts';
+import type { DataFile } from '../../../src/model/recovery/data-file.ts';
+import type { QuorumEvidence, RescueEvidence, RescueFiles } from '../../../src/model/recovery/evidence.ts';
+import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
+import { findMemberSubjects, type MemberEvidence } from '../../../src/model/recovery/member-subject.ts';
+import { planMemberRescue } from '../../../src/model/recovery/rescue-member.ts';
+import { planQuorumRescue } from '../../../src/model/recovery/rescue-quorum.ts';
+import { type MemberPlans, viewAfter } from '../causes/views.ts';
+import { idOf, type MemberPlan, memberOf } from '../samples.ts';
+
+export const clusterId = 'cdf818194e3a8c32';
+
+export const host = { dataDir: '/srv/etcd', name: 'a', peerUrls: ['https://a:2380'], initialMembers: [] };
+
+export const programs = { hasEtcdctl: false, restoreTools: [{ command: 'etcdutl', version: '3.5.26' }], arch: 'amd64' };
+
+const base: RescueEvidence = { view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs };
+
+export const viewWith = (members: ReturnType<MemberPlans>) => viewAfter(30, () => members);
+
+type FileOptions = Partial<Omit<DataFile, 'database' | 'wal'>> & {
+  database?: Partial<DatabaseSummary>;
+  wal?: Partial<WalSummary>;
+  names?: string;
+};
+
+/** A snapshot of the members a, b and c. Its revision equals its raft index. */
+export const snapshotAt = (
+  index: number,
+  { database, wal: _, names = 'abc', ...rest }: FileOptions = {},
+): DataFile => ({
+  ...{ path: '/backup/etcd.db', databasePath: '/backup/etcd.db', ageSeconds: 600 },
+  ...{ isRestorable: true, isDamaged: false, isUnreadable: false, isPacked: false },
+  members: [...names].map((name) => {
+    const { id, learner, peerUrls, clientUrls } = memberOf(name, {}, 0);
+    return { id, name, learner, peerUrls, clientUrls };
+  }),
+  database: { index, revision: index, alarms: [], checksum: 'right', clusterVersion: '3.5.0', ...database } as never,
+  ...rest,
+});
+
+export function dataDirOf(name: string, index: number, options: FileOptions = {}): DataFile {
+  const { path = name === 'a' ? host.dataDir : `/mnt/${name}`, database, wal } = options;
+  return {
+    ...snapshotAt(index, {
+      ...options,
+      path,
+      databasePath: `${path}/member/snap/db`,
+      database: { checksum: 'none', ...database },
+    }),
+    wal: { clusterId, memberId: idOf(name), committed: index, last: index, elections: [], ...wal } as never,
+  };
+}
+
+/** A member without a plan is not running. */
+export const probe = (plans: Record<string, MemberPlan & { clusterId?: string }> = {}) =>
+  [...'abc'].map((name) => ({
+    ...memberOf(name, plans[name] ?? { status: false }, 0),
+    clusterId: plans[name]?.clusterId,
+  }));
+
+/** By default, all members are stopped, and a is local. */
+export const planQuorum = (files: Partial<RescueFiles> = {}, changes: Partial<QuorumEvidence> = {}): RescueGuide =>
+  planQuorumRescue({
+    ...base,
+    probed: probe(),
+    ...changes,
+    files: { local: dataDirOf('a', 100), given: [], ...files },
+  });
+
+export function planMember(
+  members: ReturnType<MemberPlans>,
+  changes: Partial<MemberEvidence> = {},
+  [name, peerUrl]: readonly [string, string?] = ['c'],
+): RescueGuide {
+  const defaults = {
+    isNewHost: false,
+    snapshotPath: '/srv/before.db',
+    snapshot: undefined,
+    formerMembers: [],
+    isRegrowing: false,
+  };
+  const evidence = { ...base, ...defaults, view: viewWith(members), ...changes };
+  const [subject = expect.fail()] = findMemberSubjects(evidence, name, peerUrl ? [peerUrl] : undefined);
+  return planMemberRescue(evidence, subject);
+}
+
+export const nextOf = ({ result, stages }: RescueGuide): string => stages?.find(({ isDone }) => !isDone)?.id ?? result;
+
+export const commandsOf = ({ stages = [] }: RescueGuide): string[] =>
+  stages
+    .flatMap(({ steps, isDone }) => (isDone ? [] : steps))
+    .flatMap((step) => (typeof step === 'string' ? [] : step.command));

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { idOf } from '../samples.ts';
+import { commandsOf, nextOf, planMember, snapshotAt, viewWith } from './evidence.ts';
+
+const unstarted = { name: '', clientUrls: [], status: false, page: false } as const;
+const learner = { ...unstarted, learner: true };
+const byUrl = ['c', 'https://c:2380'] as const;
+const lock = { action: 'defrag', by: 'admin', since: 0, phase: 'running' } as const;
+
+function withHashes(hashes: Record<string, number>) {
+  const level = new Set(Object.values(hashes)).size > 1 ? 'critical' : 'ok';
+  const byMember = new Map(Object.entries(hashes).map(([name, hash]) => [idOf(name), hash]));
+  return { hashes: { level, summary: 'compared', byMember } } as const;
+}
+
+test.each<[string, string, ...Parameters<typeof planMember>]>([
+  ['c is down', 'snapshot', { c: 'down' }],
+  ['the snapshot exists', 'remove', { c: 'down' }, { snapshot: snapshotAt(100) }],
+  ['the snapshot is old', 'snapshot', { c: 'down' }, { snapshot: snapshotAt(100, { ageSeconds: 86_400 }) }],
+  ['c was removed', 'add', { c: 'gone' }, { snapshot: snapshotAt(100) }],
+  ['c was added', 'join', { c: learner }, {}, byUrl],
+  ['c was added and matches a node', 'join', { c: { ...learner, node: { name: 'c' } } }],
+  ['c was added as a voter', 'snapshot', { c: unstarted }, {}, byUrl],
+  ['c has joined', 'promote', { c: { learner: true } }],
+  ['c has the same data', 'done', {}, withHashes({ a: 1, b: 1, c: 1 })],
+  ['c was not compared', 'unknown', {}],
+  ['c has different data', 'snapshot', {}, withHashes({ a: 1, b: 1, c: 2 })],
+  ['b has different data', 'refused', {}, withHashes({ a: 1, b: 2, c: 1 })],
+  ['c differs and b is down', 'refused', { b: 'down' }, withHashes({ a: 1, c: 2 })],
+  ['c rejects our user', 'unknown', { c: { status: false, page: false, error: 'auth' } }],
+  ['an action holds the lock', 'refused', {}, { view: { ...viewWith({ c: 'down' }), lock } }],
+  ['a is alone', 'refused', { b: 'gone', c: 'gone' }, {}, ['a']],
+  ['there is another learner', 'unblock', { b: learner, c: 'gone' }, {}, byUrl],
+  ['the URL is taken', 'refused', { c: 'gone' }, {}, ['c', 'https://b:2380']],
+  ['the URL is a loopback address', 'refused', { c: 'gone' }, {}, ['c', 'https://127.0.0.1:2380']],
+])('%s: %s', (_, expected, ...input) => expect(nextOf(planMember(...input))).toBe(expected));
+
+test('the snapshot never comes from the diverged member', () => {
+  const [snapshot] = commandsOf(planMember({}, withHashes({ a: 1, b: 1, c: 2 })));
+  expect(snapshot).toMatch(/^ETCDCTL_ENDPOINTS=https:\/\/a:2379 .* --no-expand$/);
+});
+
+test('RKE2 recognizes a member that rejoined with another suffix', () => {
+  const evidence = { distribution: 'rke2', ...withHashes({ a: 1, b: 1, c: 1 }) } as const;
+  expect(nextOf(planMember({ c: { name: 'c-22222222' } }, evidence, ['c-11111111', 'https://c:2380']))).toBe('done');
+});

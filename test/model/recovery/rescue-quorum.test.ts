@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
+import { commandsOf, dataDirOf, nextOf, planQuorum, probe, programs, snapshotAt, viewWith } from './evidence.ts';
+
+const waiting = { status: false, error: 'timeout' } as const;
+const work = { ageSeconds: 60, copy: dataDirOf('a', 100, { path: '/srv/etcd-rescue' }) };
+const rebuiltAt = (revision: number, names = 'a') =>
+  dataDirOf('a', 1, { names, database: { revision }, wal: { clusterId: 'new' } });
+const damaged = dataDirOf('a', 100, { isDamaged: true, isRestorable: false });
+
+test.each<[string, string, ...Parameters<typeof planQuorum>]>([
+  ['all members are stopped', 'copy'],
+  ['the local member is cut off from a majority', 'nothing', {}, { probed: probe({ a: waiting, b: {}, c: {} }) }],
+  ['a majority waits for its peers', 'refused', {}, { probed: probe({ a: waiting, b: waiting }) }],
+  [
+    'a member rejects our certificate',
+    'unknown',
+    {},
+    { probed: probe({ a: waiting, b: { status: false, error: 'tls' } }) },
+  ],
+  ['another host has rebuilt the cluster', 'refused', {}, { probed: probe({ b: { clusterId: 'new' } }) }],
+  ['--from is given despite quorum', 'refused', { from: snapshotAt(50) }, { view: viewWith({}) }],
+  ['quorum returned after the copy', 'nothing', { work }, { view: viewWith({}) }],
+  ['another member is still running', 'fence', {}, { probed: probe({ b: waiting }) }],
+  ['the data cannot be read', 'unknown', { local: dataDirOf('a', 100, { isUnreadable: true }) }],
+  ['nothing is known', 'unknown', { local: undefined }],
+  ['the only copy is damaged', 'refused', { local: damaged }],
+  ['the only backup is foreign', 'refused', { local: damaged }, { backup: snapshotAt(50, { names: 'xyz' }) }],
+  ['the backup is compressed', 'refused', { from: snapshotAt(50, { isPacked: true }) }],
+  ['entries and revisions disagree', 'unknown', { given: [dataDirOf('b', 90, { database: { revision: 500 } })] }],
+  ['the database is behind the WAL', 'replay', { local: dataDirOf('a', 100, { wal: { committed: 105 } }) }],
+  ["another member's WAL is ahead", 'change-host', { given: [dataDirOf('b', 90, { wal: { committed: 105 } })] }],
+  ['no member is local', 'change-host', { local: undefined, given: [dataDirOf('b', 90)] }, { host: undefined }],
+  ['etcdutl is missing', 'tool', {}, { programs: { ...programs, restoreTools: [] } }],
+  ['etcdutl is too old', 'tool', { local: dataDirOf('a', 100, { database: { clusterVersion: '3.7.0' } }) }],
+  ['the copy exists', 'restore', { work }],
+  ['etcd runs again after the copy', 'copy', { work }, { probed: probe({ a: waiting }) }],
+  ['the copy is outdated', 'archive', { work, local: dataDirOf('a', 120) }],
+  ['other data was restored', 'restore', { work, restored: rebuiltAt(1_000_000_050) }],
+  ['the data was restored', 'install', { work, restored: rebuiltAt(1_000_000_100) }],
+  ['the restored data is in place', 'start', { work, local: rebuiltAt(1_000_000_100) }],
+  ['etcd started empty', 'refused', { work, local: rebuiltAt(1) }],
+  ['the rebuilt cluster lost quorum too', 'archive', { work, local: rebuiltAt(1_000_000_200, 'abc') }],
+])('%s: %s', (_, expected, ...input) => expect(nextOf(planQuorum(...input))).toBe(expected));
+
+const getChosen = ({ sources }: RescueGuide) => sources?.find(({ isChosen }) => isChosen)?.name;
+
+test('the newest data wins, and the others say what they lose', () => {
+  const guide = planQuorum({ given: [dataDirOf('b', 130)] }, { backup: snapshotAt(40) });
+  expect(guide.sources?.map(({ loss }) => loss)).toEqual([
+    'the newest known data',
+    'loses 30 entries (30 revisions)',
+    '10m00s old; loses 90 entries (90 revisions)',
+  ]);
+  expect(commandsOf(guide).join()).toContain('snapshot restore /mnt/b/member/snap/db');
+  expect(guide.rerun).toBe('etcdoc rescue quorum --from /mnt/b');
+});
+
+test('a backup wins over a member that has been down for longer', () =>
+  expect(getChosen(planQuorum({}, { backup: snapshotAt(500) }))).toBe('/backup/etcd.db'));
+
+test('a removed member is never chosen', () =>
+  expect(getChosen(planQuorum({ given: [dataDirOf('b', 130, { names: 'ac' })] }))).toBe('a (/srv/etcd)'));
+
+test.each([
+  ['3.4.26', false],
+  ['3.4.27', true],
+  ['3.5.9', false],
+  ['3.5.10', true],
+])('a restore with %s raises the revision: %s', (version, raises) => {
+  const local = dataDirOf('a', 100, { database: { clusterVersion: version } });
+  const guide = planQuorum({ local }, { programs: { ...programs, restoreTools: [{ command: 'etcdctl', version }] } });
+  expect(commandsOf(guide).join().includes('--bump-revision')).toBe(raises);
+});
