@@ -98,9 +98,9 @@ const formatStage = ({ title, steps, isDone }: Stage, state: string): string =>
 /** A command gets lines of its own, so that it can be selected and pasted as a whole. */
 function formatSteps(steps: readonly Step[], indent: string): string {
   const formatOne = (step: Step) => {
-    if (typeof step === 'string') return wrapParagraph(`${step}.`, indent);
+    if (typeof step === 'string') return wrapParagraph(capitalize(step) + (step.endsWith('.') ? '' : '.'), indent);
     const { where, remark, command } = step;
-    const title = `${capitalize(where ?? 'run')}${remark === undefined ? '' : ` (${remark})`}:`;
+    const title = `${capitalize(where ?? 'run here')}${remark === undefined ? '' : ` (${remark})`}:`;
     const intro = wrapParagraph(title, indent);
     const lines = command.match(chainedCommand) ?? [];
     return (

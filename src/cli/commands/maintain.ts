@@ -32,7 +32,7 @@ export function createRescueCommand(): Command {
     .option('--without <members>', 'nospace: continue although these members are down (names or ids)', addMembers)
     .option('--from <path>', 'quorum: restore this snapshot or data directory instead of the newest data')
     .option('--backups <dir>', 'quorum: the directory that contains the snapshots')
-    .option('--peer-url <urls>', 'member: its peer URL, if it is not in the member list', parsePeerUrls)
+    .option('--peer-url <urls>', 'the peer URL of the member to add or restore, if it is unknown', parsePeerUrls)
     .option('--new-host', 'member: its host is new or was reinstalled');
   return configureAction(command, async () => runRescue, {
     examples: [
@@ -53,12 +53,12 @@ async function runRescue(problem: string, args: readonly string[], flags: Rescue
     ['--yes', flags.yes, 'nospace'],
     ['--from', flags.from, 'quorum'],
     ['--backups', flags.backups, 'quorum'],
-    ['--peer-url', flags.peerUrl, 'member'],
+    ['--peer-url', flags.peerUrl, 'member', 'quorum'],
     ['--new-host', flags.newHost, 'member'],
   ] as const;
-  for (const [flag, value, owner] of owners)
-    if (value !== undefined && owner !== problem)
-      throw new UsageError(flag, `it applies only to rescue ${owner}`, 'remove it');
+  for (const [flag, value, ...problems] of owners)
+    if (value !== undefined && !problems.some((owner) => owner === problem))
+      throw new UsageError(flag, `it applies only to rescue ${problems.join(' and ')}`, 'remove it');
   if (problem === 'quorum') return (await import('../run/rescue.ts')).runRescueQuorum(args, flags);
   const [name] = args;
   if (problem === 'nospace') {

@@ -1,23 +1,23 @@
 import { resolve } from 'node:path';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import {
-  compareMemberHashes,
-  findIntactBackups,
-  probeMembers,
-  sampleSettledView,
-} from '../../diagnostics/recovery/observe.ts';
+import { compareMemberHashes, findNewestBackup, probeMembers } from '../../diagnostics/recovery/observe.ts';
 import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../diagnostics/recovery/read-files.ts';
 import { type LocalMember, readHostPrograms, readLocalMember } from '../../diagnostics/recovery/read-host.ts';
-import { findOwnRecord } from '../../model/recovery/data-file.ts';
+import { createWindowFeed } from '../../loop/feed.ts';
+import { sampleFeed } from '../../loop/measure.ts';
+import { timings } from '../../model/core/timings.ts';
+import { findOwnRecord, listNamedMembers } from '../../model/recovery/data-file.ts';
 import { isRebuilt, listFormerMembers, type RescueFiles } from '../../model/recovery/evidence.ts';
 import type { RescueGuide } from '../../model/recovery/guide.ts';
-import { checkCluster } from '../../model/recovery/member-safety.ts';
+import { checkCluster, explainNoMemberList } from '../../model/recovery/member-safety.ts';
 import { findMemberSubjects } from '../../model/recovery/member-subject.ts';
 import { sh } from '../../model/recovery/procedures/procedure.ts';
 import { planMemberRescue } from '../../model/recovery/rescue-member.ts';
 import { planQuorumRescue } from '../../model/recovery/rescue-quorum.ts';
+import type { ClusterView } from '../../model/view/view.ts';
 import { formatGuideJson, formatGuideText, guideExitCodes } from '../../report/rescue-guide.ts';
 import { raceAbort } from '../../system/deadline.ts';
+import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import { joinLabelsWithCommas } from '../../util/format.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
@@ -36,32 +36,38 @@ export type GuideFlags = ActionFlags & {
 };
 
 /** `paths` are further data directories or snapshots to compare. */
-export function runRescueQuorum(paths: readonly string[], flags: GuideFlags): Promise<number> {
+export async function runRescueQuorum(paths: readonly string[], flags: GuideFlags): Promise<number> {
   const { backups, from } = flags;
   if (backups !== undefined)
-    requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots');
+    await runBlockingReads(() =>
+      requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots'),
+    );
   return printGuide('quorum', flags, async ({ base, local, read, show, ...session }, signal) => {
     const files = await readRescueFiles(read, local, paths, from);
     const connection = pinLocalCluster(session.connection, files);
-    // Addresses in files from the command line are never contacted, because they can belong to any cluster.
-    const members = [...(files.local?.members ?? []), ...listFormerMembers({ ...files, from: undefined })];
     show('checking the members ...');
-    const [view, probed] = await Promise.all([
-      sampleSettledView(connection),
-      probeMembers(connection, [...new Map(members.map((member) => [member.id, member])).values()]),
-    ]);
-    const evidence = { ...base, view, files, probed };
+    const stored = [...(files.local?.members ?? []), ...listFormerMembers(files)];
+    const [view, probed] = await Promise.all([sampleSettledView(connection), probeMembers(connection, stored)]);
+    const evidence = { ...base, view, files, probed, peerUrls: flags.peerUrl };
     if (view?.quorum.state === 'ok') {
       const isComparable = isRebuilt(files) && view.clusterId !== undefined;
       const hashes = isComparable ? await compareMemberHashes({ view, connection }, signal) : undefined;
       return planQuorumRescue({ ...evidence, hashes });
     }
     show('verifying backups ...');
-    const {
-      paths: [newest],
-      summary,
-    } = await findIntactBackups({ view, connection, backups }, signal);
-    return planQuorumRescue({ ...evidence, backup: newest === undefined ? summary : await read(newest) });
+    const found = await findNewestBackup(
+      {
+        view,
+        connection: local ? { ...connection, searchLocal: async () => ({ found: [local] }) } : connection,
+        backups,
+      },
+      signal,
+    );
+    const backup = found.path === undefined ? undefined : await read(found.path);
+    // A host without data knows its peers only from what it is about to restore. They can still have quorum.
+    const others = local && stored.length === 0 ? [files.from, ...files.given, backup].flatMap(listNamedMembers) : [];
+    const all = [...probed, ...(await probeMembers(connection, others))];
+    return planQuorumRescue({ ...evidence, probed: all, backup: backup ?? found.summary });
   });
 }
 
@@ -80,16 +86,17 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
     const connection = pinLocalCluster(session.connection, files);
     show('checking the members ...');
     const view = await sampleSettledView(connection);
+    if (view?.clusterId === undefined) return explainNoMemberList({ ...base, view });
     const refusal = checkCluster({ ...base, view });
-    if (refusal !== undefined || view === undefined) return refusal as RescueGuide;
+    if (refusal !== undefined) return refusal;
 
-    const toSnapshotPath = (dataDir = resolve('etcd')) => `${dataDir}-before-replacement.db`;
+    const snapshotPath = `${(base.programs.isRoot && local?.dataDir) || resolve('etcd')}-before-replacement.db`;
     const evidence = {
       ...base,
       view,
       isNewHost: flags.newHost === true,
-      snapshotPath: toSnapshotPath(local?.dataDir),
-      snapshot: await read(toSnapshotPath(local?.dataDir)),
+      snapshotPath,
+      snapshot: await read(snapshotPath),
       formerMembers: listFormerMembers(files),
       isRegrowing: isRebuilt(files),
     };
@@ -103,6 +110,19 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
     const hashes = isServing ? await compareMemberHashes({ view, connection }, signal) : undefined;
     return planMemberRescue({ ...evidence, hashes }, subject);
   });
+
+const windowSeconds = 1;
+
+/** Keeps sampling through an election, so that it is not mistaken for an outage. */
+function sampleSettledView(connection: LocalConnection): Promise<ClusterView | undefined> {
+  const { commandTimeoutMs } = connection;
+  const feed = createWindowFeed(async () => connection, windowSeconds, commandTimeoutMs);
+  const extension = {
+    isNeeded: ({ clusterId, quorum }: ClusterView) => clusterId !== undefined && quorum.state === 'unknown',
+    maxMs: timings.failoverSeconds * 1000,
+  };
+  return sampleFeed(feed, { windowSeconds, samples: 2, timeoutMs: 2 * commandTimeoutMs, extension });
+}
 
 type Session = Awaited<ReturnType<typeof openSession>>;
 

@@ -2,44 +2,22 @@ import { toSampleError } from '../../collector/transport/etcd-error.ts';
 import { createEtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
 import { createClientContext } from '../../collector/transport/member-clients.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import { createWindowFeed } from '../../loop/feed.ts';
-import { sampleFeed } from '../../loop/measure.ts';
 import type { DiagnosticResult } from '../../model/core/diagnostic.ts';
-import { timings } from '../../model/core/timings.ts';
-import type { DatabaseSummary } from '../../model/files/database.ts';
+import type { StoredMember } from '../../model/files/database.ts';
 import type { HashComparison, ProbedMember } from '../../model/recovery/evidence.ts';
 import { toUnpolledSample } from '../../model/recovery/shared-steps.ts';
-import type { ClusterView } from '../../model/view/view.ts';
 import { toDisposable } from '../../system/disposable.ts';
-import { isLoopback, parseUrlHost } from '../../util/address.ts';
+import { getUrlPort, isLoopback, parseUrlHost } from '../../util/address.ts';
 import { backupDiagnostic } from '../backup/backup.ts';
 import type { Diagnostic } from '../diagnostic.ts';
 import { hashKvDiagnostic } from '../hashkv.ts';
 import { type DiagnosticInput, prepareDiagnostic } from '../run.ts';
 
-const windowSeconds = 1;
-
-/** Keeps sampling through an election, so that it is not mistaken for an outage. */
-export function sampleSettledView(connection: LocalConnection): Promise<ClusterView | undefined> {
-  const { commandTimeoutMs } = connection;
-  const feed = createWindowFeed(async () => connection, windowSeconds, commandTimeoutMs);
-  const extension = {
-    isNeeded: ({ clusterId, quorum }: ClusterView) => clusterId !== undefined && quorum.state === 'unknown',
-    maxMs: timings.failoverSeconds * 1000,
-  };
-  return sampleFeed(feed, { windowSeconds, samples: 2, timeoutMs: 2 * commandTimeoutMs, extension });
-}
-
 /** Requests Status at each member's client URL, whichever cluster responds there. */
-export const probeMembers = (
-  connection: LocalConnection,
-  members: DatabaseSummary['members'],
-): Promise<ProbedMember[]> =>
+export const probeMembers = (connection: LocalConnection, members: readonly StoredMember[]): Promise<ProbedMember[]> =>
   Promise.all(
-    members.map(toUnpolledSample).map(async (member) => {
-      const isLocal = (url: string) => isLoopback(parseUrlHost(url) ?? '');
-      // The loopback URL of a remote member would lead to the local one.
-      const endpoint = member.clientUrls.find((url) => !isLocal(url) || member.peerUrls.some(isLocal));
+    [...new Map(members.map((member) => [member.id, member])).values()].map(toUnpolledSample).map(async (member) => {
+      const endpoint = pickClientUrl(member, members);
       if (endpoint === undefined) return member;
       try {
         using client = toDisposable(createEtcdClient(endpoint, createClientContext(connection)));
@@ -51,6 +29,20 @@ export const probeMembers = (
     }),
   );
 
+function pickClientUrl({ name, clientUrls, peerUrls }: StoredMember, members: readonly StoredMember[]) {
+  const isLocal = (url: string) => isLoopback(parseUrlHost(url) ?? '');
+  if (peerUrls.some(isLocal) || name === '') return clientUrls[0];
+  // The loopback URL of a remote member would lead to the local one.
+  if (clientUrls.length > 0) return clientUrls.find((url) => !isLocal(url));
+  // Snapshots of older 3.5 releases lack the client URLs of members that joined later.
+  const [example, peer] = [members.flatMap((member) => member.clientUrls), peerUrls].map(([url = '']) =>
+    URL.parse(url),
+  );
+  return example && peer && !isLocal(example.href)
+    ? `${example.protocol}//${peer.hostname}:${getUrlPort(example)}`
+    : undefined;
+}
+
 type MemberHash = { readonly member: string; readonly hash?: number; readonly compactRevision?: string };
 
 export async function compareMemberHashes(input: DiagnosticInput, signal: AbortSignal): Promise<HashComparison> {
@@ -61,11 +53,11 @@ export async function compareMemberHashes(input: DiagnosticInput, signal: AbortS
   return { level: verdict, summary, byMember };
 }
 
-/** Returns the paths of the newest intact backups, and the diagnostic's summary. */
-export async function findIntactBackups(input: DiagnosticInput, signal: AbortSignal) {
+/** Returns the path of the newest intact backup, and the diagnostic's summary. */
+export async function findNewestBackup(input: DiagnosticInput, signal: AbortSignal) {
   const { summary, data } = await runDiagnostic(backupDiagnostic, input, signal);
   const { snapshots = [] } = (data ?? {}) as { snapshots?: readonly { path: string; state: string }[] };
-  return { summary, paths: snapshots.flatMap(({ path, state }) => (state === 'whole' ? path : [])) };
+  return { summary, path: snapshots.find(({ state }) => state === 'whole')?.path };
 }
 
 async function runDiagnostic(

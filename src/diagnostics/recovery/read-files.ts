@@ -1,4 +1,5 @@
-import { resolve } from 'node:path';
+import { existsSync, readlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { isSameDataDir } from '../../collector/discovery/discover.ts';
 import { inspectPath } from '../../inspect/inspect.ts';
 import type { OnProgress } from '../../inspect/progress.ts';
@@ -6,6 +7,7 @@ import { replayMembers } from '../../inspect/wal/replay-members.ts';
 import { tryStatPath } from '../../inspect/walk.ts';
 import { type DataFile, toDataFile } from '../../model/recovery/data-file.ts';
 import { getRescuePaths, type RescueFiles } from '../../model/recovery/evidence.ts';
+import { tryOr } from '../../system/try-or.ts';
 import { UsageError } from '../../text/errors.ts';
 import { type LocalMember, stripHostRoot } from './read-host.ts';
 
@@ -52,11 +54,22 @@ export async function readRescueFiles(
 
 export async function readWorkFiles(read: ReadDataFile, member: LocalMember | undefined): Promise<RescueFiles['work']> {
   if (member === undefined) return undefined;
-  const { workDir, snapshot } = getRescuePaths(member.dataDir);
-  const ageSeconds = measureAge(workDir);
-  return ageSeconds === undefined
-    ? undefined
-    : { ageSeconds, copy: await read(workDir), snapshot: await read(snapshot) };
+  const paths = getRescuePaths(member.dataDir);
+  const ageSeconds = measureAge(paths.workDir);
+  if (ageSeconds === undefined) return undefined;
+  const copy = await read(paths.workDir);
+  // The copy keeps the modification time, though not every file system or cp keeps fractions of a second.
+  const [current, copied] = [member.dataDir, paths.workDir].map((dir) => tryStatPath(`${dir}/member/snap/db`)?.mtimeMs);
+  const link = tryOr(() => readlinkSync(paths.source), undefined);
+  const source = link?.startsWith('/') ? ((await read(join(member.hostRoot, link))) ?? (await read(link))) : copy;
+  return {
+    ageSeconds,
+    copy,
+    isCopyStale: current !== undefined && copied !== undefined && Math.abs(current - copied) >= 1000,
+    hasReplayed: existsSync(paths.beforeReplay),
+    snapshot: await read(paths.snapshot),
+    source: link === undefined ? undefined : source,
+  };
 }
 
 function measureAge(path: string): number | undefined {

@@ -5,10 +5,10 @@ import { promisify } from 'node:util';
 import { parseShellVariables, readFlags } from '../../collector/discovery/command-line.ts';
 import { type RancherProduct, readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { existsOnHost, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
-import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
+import { type LocalEtcdSearch, listServerEntries } from '../../collector/discovery/local-etcd.ts';
 import { readUnit } from '../../collector/discovery/systemd/read-unit.ts';
 import { findQueriedEtcd, type LocalConnection } from '../../collector/wal/local-connection.ts';
-import type { DistributionId } from '../../model/commands/distributions.ts';
+import { type DistributionId, getRancherRoot } from '../../model/commands/distributions.ts';
 import {
   getRescuePaths,
   type HostPrograms,
@@ -17,9 +17,11 @@ import {
 } from '../../model/recovery/evidence.ts';
 import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
+import { quoteShellArg } from '../../util/strings.ts';
 
 /** The local member. Its own `dataDir` and `walDir` include the host root. */
 export type LocalMember = {
+  readonly hostRoot: string;
   readonly dataDir: string;
   readonly walDir: string | undefined;
   readonly distribution: DistributionId | undefined;
@@ -33,14 +35,18 @@ export function stripHostRoot(path: string, hostRoot = '/'): string {
 }
 
 export async function readLocalMember(connection: LocalConnection): Promise<LocalMember | undefined> {
-  const { hostRoot } = connection;
+  const { hostRoot = '/' } = connection;
   const { found } = await findQueriedEtcd(connection, undefined);
   const hung = await runBlockingReads(() =>
     found.flatMap(({ dataDir, walDir }) => [dataDir, walDir]).find((path) => path && !canBlockOn(path)),
   );
   if (hung) throw new UsageError(hung, 'its file system is not responding', "run this on another member's host");
-  const etcd =
-    found.length === 1 ? found[0] : found.find(({ dataDir }) => dataDir && existsSync(getRescuePaths(dataDir).workDir));
+  const has = (toPath: (dataDir: string) => string) =>
+    found.find(({ dataDir }) => dataDir && existsSync(toPath(dataDir)));
+  const isIdle =
+    !connection.hasExplicitEndpoints && found.every(({ pid }) => pid === undefined) && !has((dataDir) => dataDir);
+  const [wiped] = isIdle ? findWipedServers(openHost(hostRoot)) : [];
+  const etcd = wiped ?? (found.length === 1 ? found[0] : has((dataDir) => getRescuePaths(dataDir).workDir));
   // A path through /proc leads into a container, and disappears when etcd stops.
   if (etcd?.dataDir === undefined || stripHostRoot(etcd.dataDir, hostRoot).startsWith('/proc/')) return undefined;
 
@@ -61,8 +67,22 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
     envFile: entries.map(({ path }) => path).find((path) => setsCluster(files, path, settings['initial-cluster'])),
     rancher: distribution === 'rke2' || distribution === 'k3s' ? readRancherSetup(files, distribution) : undefined,
   };
-  return { dataDir, walDir, distribution, host };
+  return { hostRoot, dataDir, walDir, distribution, host };
 }
+
+/** RKE2 and K3s keep etcd's config in its data directory, so discovery misses a server that has lost it. */
+const findWipedServers = (files: HostFiles): LocalEtcdSearch['found'] =>
+  (['rke2', 'k3s'] as const).flatMap((distribution) => {
+    const { settings } = readRancherSettings(files, distribution);
+    const server = `${settings['data-dir'] || getRancherRoot(distribution, undefined)}/server`;
+    const usesOtherStore =
+      settings['datastore-endpoint'] ||
+      settings['disable-etcd'] === 'true' ||
+      existsOnHost(files, `${server}/db/state.db`);
+    return existsOnHost(files, `${server}/token`) && !usesOtherStore
+      ? { distribution, dataDir: files.path(`${server}/db/etcd`) }
+      : [];
+  });
 
 function parseInitialCluster(text: string): RescueHost['initialMembers'] {
   const pairs = [...text.matchAll(/([^,=\s][^,=]*)=([^,\s]+)/g)];
@@ -74,9 +94,13 @@ function parseInitialCluster(text: string): RescueHost['initialMembers'] {
 
 /** Whether this environment file is the source of the effective --initial-cluster. */
 function setsCluster(files: HostFiles, path: string, initialCluster: string | undefined): boolean {
-  const { ETCD_INITIAL_CLUSTER, ETCD_CONFIG_FILE } = parseShellVariables(files.text(path) ?? '');
+  const {
+    ETCD_INITIAL_CLUSTER,
+    ETCD_INITIAL_ADVERTISE_PEER_URLS: urls,
+    ETCD_CONFIG_FILE,
+  } = parseShellVariables(files.text(path) ?? '');
   const usesConfig = ETCD_CONFIG_FILE || readFlags(readUnit(files, 'etcd.service')?.args ?? [])['config-file'];
-  return initialCluster !== undefined && ETCD_INITIAL_CLUSTER === initialCluster && !usesConfig;
+  return urls !== undefined && initialCluster !== undefined && ETCD_INITIAL_CLUSTER === initialCluster && !usesConfig;
 }
 
 function readRancherSetup(files: HostFiles, product: RancherProduct): RancherSetup {
@@ -101,7 +125,11 @@ function readRancherSetup(files: HostFiles, product: RancherProduct): RancherSet
 export async function readHostPrograms(): Promise<HostPrograms> {
   const commands = ['etcdutl', '/usr/local/bin/etcdutl', 'etcdctl', '/usr/local/bin/etcdctl'];
   const tools = (await Promise.all(commands.map(readToolVersion))).flat();
+  const isOnPath = (process.env.PATH ?? '').split(':').some((directory) => existsSync(join(directory, 'etcdoc')));
+  const self = [process.execPath, ...(process.versions.bun ? [] : process.argv.slice(1, 2))];
   return {
+    etcdoc: isOnPath ? 'etcdoc' : self.map(quoteShellArg).join(' '),
+    isRoot: process.getuid?.() === 0,
     hasEtcdctl: tools.some(({ command }) => command === 'etcdctl'),
     // etcdctl 3.6 no longer restores snapshots.
     restoreTools: tools.filter(({ command, version }) => command.endsWith('utl') || /^3\.[45]\./.test(version)),

@@ -11,6 +11,8 @@ export type DataFile = {
   /** Absolute paths on the host. They are equal for a snapshot. */
   readonly path: string;
   readonly databasePath: string;
+  /** The path for another run of etcdoc, which includes any host root. */
+  readonly argument: string;
   readonly database?: DatabaseSummary | undefined;
   readonly wal?: WalSummary | undefined;
   readonly members: readonly StoredMember[];
@@ -31,6 +33,7 @@ export function toDataFile(inspection: Inspection, ageSeconds: number, toHostPat
   const isIntact = (database && member ? assessDatabase(database).level : level) !== 'critical';
   return {
     path: toHostPath(inspection.path),
+    argument: inspection.path,
     databasePath: toHostPath(member?.paths ? `${member.paths.snap}/db` : inspection.path),
     database,
     wal,

@@ -45,6 +45,9 @@ export type RancherSetup = {
 };
 
 export type HostPrograms = {
+  /** The command that runs this program, which is often not on the PATH. */
+  readonly etcdoc: string;
+  readonly isRoot: boolean;
   readonly hasEtcdctl: boolean;
   /** The installed programs that can restore a snapshot. */
   readonly restoreTools: readonly { readonly command: string; readonly version: string }[];
@@ -63,6 +66,9 @@ export type HashComparison = {
 export const getRescuePaths = (dataDir: string) => ({
   workDir: `${dataDir}-rescue`,
   snapshot: `${dataDir}-rescue/snapshot.db`,
+  beforeReplay: `${dataDir}-rescue/before-replay`,
+  // A symbolic link to the data that was restored.
+  source: `${dataDir}-rescue/source`,
   // On the data directory's file system, which is often a mount of its own, so that a rename installs it.
   restored: `${dataDir}/restored`,
 });
@@ -80,6 +86,10 @@ export type RescueFiles = {
 type WorkFiles = {
   readonly ageSeconds: number;
   readonly copy?: DataFile | undefined;
+  /** Whether etcd has written to its database since the copy. */
+  readonly isCopyStale?: boolean | undefined;
+  readonly hasReplayed?: boolean | undefined;
+  readonly source?: DataFile | undefined;
   readonly snapshot?: DataFile | undefined;
 };
 
@@ -88,14 +98,16 @@ export type ProbedMember = MemberSample & { readonly clusterId?: string | undefi
 
 export type QuorumEvidence = RescueEvidence & {
   readonly files: RescueFiles;
+  /** The value of --peer-url. */
+  readonly peerUrls?: readonly string[] | undefined;
   readonly probed: readonly ProbedMember[];
   /** The newest intact backup, or why there is none. */
   readonly backup?: DataFile | string | undefined;
 };
 
 /** The members of the cluster before it was rebuilt. */
-export const listFormerMembers = ({ work, from }: RescueFiles) =>
-  listNamedMembers([work?.copy, work?.snapshot, from].find((file) => file?.members.length));
+export const listFormerMembers = ({ work }: RescueFiles) =>
+  listNamedMembers([work?.copy, work?.snapshot, work?.source].find((file) => file?.members.length));
 
 /** Whether the local data directory belongs to a newer cluster than the data in the work directory. */
 export function isRebuilt(files: RescueFiles): boolean {

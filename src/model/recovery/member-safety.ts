@@ -1,5 +1,5 @@
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
-import { joinLabels, plural } from '../../util/format.ts';
+import { joinLabels } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { describeLock, isLockObsolete } from '../maintenance/lock.ts';
 import { findLargestGroup } from '../maintenance/peer-links.ts';
@@ -12,21 +12,26 @@ import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/q
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { HashComparison, RescueEvidence } from './evidence.ts';
 import { type RescueGuide, stopRescue } from './guide.ts';
-import type { MemberEvidence } from './member-subject.ts';
+import type { ReplacementEvidence } from './member-subject.ts';
 import { sh } from './procedures/procedure.ts';
-import { buildEtcdocCommand } from './shared-steps.ts';
+import { buildEtcdocCommand, findAccessDenial } from './shared-steps.ts';
+
+export const explainNoMemberList = (evidence: RescueEvidence): RescueGuide =>
+  findAccessDenial(evidence) ??
+  stopRescue(
+    'unknown',
+    `${capitalize(explainNoMember(evidence.view, evidence.connection.endpoints ?? []))}.`,
+    'Run this command on the host of a healthy member',
+    {
+      where: 'if there is none, or the cluster has only one member',
+      command: buildEtcdocCommand(evidence, 'rescue quorum'),
+    },
+  );
 
 /** Any membership change needs quorum and a complete member list. */
-export function checkCluster(evidence: RescueEvidence): RescueGuide | undefined {
-  const { view, connection } = evidence;
+export function checkCluster(evidence: RescueEvidence & { readonly view: ClusterView }): RescueGuide | undefined {
+  const { view } = evidence;
   const command = buildEtcdocCommand(evidence, 'rescue quorum');
-  if (view?.clusterId === undefined)
-    return stopRescue(
-      'unknown',
-      `${capitalize(explainNoMember(view, connection.endpoints ?? []))}.`,
-      'Run this command on the host of a healthy member',
-      { where: 'if there is none, or the cluster has only one member', command },
-    );
   if (listUnqueriedVoters(view).length > 0)
     return stopRescue('unknown', `${describeUnqueriedVoters(view)}.`, 'Remove --no-expand');
   if (view.quorum.state === 'lost')
@@ -60,7 +65,7 @@ export function isHashOutlier(hashes: HashComparison | undefined, { id }: Member
   return own !== undefined && others.size === 1 && !others.has(own);
 }
 
-export function checkRemoval(evidence: MemberEvidence, member: MemberView): RescueGuide | undefined {
+export function checkRemoval(evidence: ReplacementEvidence, member: MemberView): RescueGuide | undefined {
   const { view } = evidence;
   const { label } = member;
   const check = { command: buildEtcdocCommand(evidence, 'check') };
@@ -74,9 +79,13 @@ export function checkRemoval(evidence: MemberEvidence, member: MemberView): Resc
     const unhealthy = others.filter((other) => !healthy.includes(other));
     const guide = stopRescue(
       'refused',
-      `Removing ${label} is not safe: ${plural(healthy, '# healthy voter')} of ${others.length} would remain, and quorum needs ${needed}.`,
-      `Repair or replace ${joinLabels(unhealthy)} first`,
+      `Removing ${label} is not safe: ${healthy.length}/${others.length} remaining voters would be healthy, and quorum needs ${needed}.`,
+      `Repair ${joinLabels(unhealthy)} first`,
       check,
+      {
+        where: `if that is impossible, stop etcd on ${joinLabels([member, ...unhealthy])}, and on a healthy member run`,
+        command: buildEtcdocCommand(evidence, 'rescue quorum'),
+      },
     );
     const reasons = unhealthy.map((other) => explainIneligibility(other) ?? `${other.label} cannot reach its peers`);
     return { ...guide, evidence: reasons };
@@ -100,7 +109,7 @@ const adviseOnlyVoter = (evidence: RescueEvidence, { label }: MemberView): Rescu
   );
 
 /** Refuses to add a member that could not reach this cluster, or would collide with another member. */
-export function checkJoin(evidence: MemberEvidence, { peerUrls }: MemberSample): RescueGuide | undefined {
+export function checkJoin(evidence: ReplacementEvidence, { peerUrls }: MemberSample): RescueGuide | undefined {
   const { members } = evidence.view;
   const owner = members.find(({ sample }) => sample.peerUrls.some((url) => peerUrls.includes(url)));
   if (owner)

@@ -5,7 +5,7 @@ import type { DataFile } from './data-file.ts';
 import type { RescueEvidence } from './evidence.ts';
 import { toStableName, toUnpolledSample } from './shared-steps.ts';
 
-export type MemberEvidence = RescueEvidence & {
+export type ReplacementEvidence = RescueEvidence & {
   readonly view: ClusterView;
   readonly isNewHost: boolean;
   /** The snapshot of the first stage. It also remembers the member after its removal. */
@@ -20,7 +20,11 @@ export type MemberEvidence = RescueEvidence & {
 export type MemberSubject = { readonly sample: MemberSample; readonly listed: MemberView | undefined };
 
 /** Returns all matches: none if the name is unknown and has no peer URL, and several if it is ambiguous. */
-export function findMemberSubjects(evidence: MemberEvidence, name: string, urls?: readonly string[]): MemberSubject[] {
+export function findMemberSubjects(
+  evidence: ReplacementEvidence,
+  name: string,
+  urls?: readonly string[],
+): MemberSubject[] {
   const { view, snapshot, formerMembers, host } = evidence;
   // A member that has not started has no name, but its address can identify its node.
   const toSubject = (listed: MemberView) => {

@@ -1,6 +1,6 @@
 import { joinLabels, plural } from '../../util/format.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
-import { isPresent, type Optional, onHost } from '../core/step.ts';
+import { isPresent, type Optional, onHost, type Step } from '../core/step.ts';
 import { isUnstarted } from '../sample/access.ts';
 import { countUnapplied, countUncommitted, type DataFile, findOwnRecord, getFileRevision } from './data-file.ts';
 import { getRescuePaths, isRebuilt, type QuorumEvidence, type RescueFiles, type RescueHost } from './evidence.ts';
@@ -8,7 +8,7 @@ import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.t
 import { revisionBump } from './procedures/etcd-tools.ts';
 import { chainCommands, createWorkDir, moveAside, type RescueTarget, sh } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
-import { createFenceStage, describeClientRestart, warnAboutOldMembers } from './regrow.ts';
+import { createFenceStage, describeClientRestart, formatRejoinTitle, warnAboutOldMembers } from './regrow.ts';
 import {
   buildEtcdocCommand,
   buildSnapshotCommand,
@@ -16,7 +16,7 @@ import {
   toRescueTarget,
   toUnpolledSample,
 } from './shared-steps.ts';
-import { type DataSource, findContradiction, listDataSources, toSourceRows } from './sources.ts';
+import { checkSource, type DataSource, listDataSources, toSourceRows } from './sources.ts';
 
 /** Picks the data, and lists the stages that create a new cluster from it. The headline adds to that of the outage. */
 export function planRebuild(
@@ -30,17 +30,23 @@ export function planRebuild(
     members.map(({ sample }) => sample),
   );
   const source = sources.find(({ file, problem }) => (from ? file?.path === from.path : problem === undefined));
-  const refusal = checkSource(evidence, source, sources);
+  const refusal = source && checkSource(evidence, source, sources);
   if (source === undefined || refusal !== undefined)
     return { ...(refusal ?? noData), sources: toSourceRows(sources, undefined) };
 
   const hasShell = getDistributionProfile(evidence.distribution).wrapCommand === undefined;
-  const self = hasShell ? findSelf(evidence, members) : members.find(({ sample }) => sample === source.member);
   const host = hasShell ? evidence.host : { dataDir: '/var/lib/etcd', peerUrls: [], initialMembers: [] };
   const guide = { result: 'planned', headline: '', sources: toSourceRows(sources, source) } as const;
   const cautions = listDataCautions(evidence, members, sources, source);
-  if (host === undefined || self === undefined || (hasShell && !canRestoreHere(source, from)))
+  if (host === undefined || (hasShell && !canRestoreHere(source, from)))
     return { ...guide, cautions, stages: [createChangeHostStage(evidence, source)] };
+  const self = hasShell
+    ? findSelf(evidence, members)
+    : (members.find(({ sample }) => sample === source.member) ??
+      findSelf(evidence, members) ??
+      running[0] ??
+      members[0]);
+  if (self === undefined) return { ...guide, ...unknownMember };
 
   const isOther = ({ sample }: RescueTarget) => sample.id !== self.sample.id && !isUnstarted(sample);
   const [others, stillRunning] = [members.filter(isOther), running.filter(isOther)];
@@ -51,37 +57,33 @@ export function planRebuild(
     cautions: [...cautions, ...warnAboutOldMembers(others)],
     stages: [
       ...listStages(evidence, { host, self, source, stillRunning, isRunning, hasShell }),
-      ...(others.length > 0 ? [createStage('rejoin', `Add ${joinLabels(others)} again, one at a time`, [])] : []),
+      ...(others.length > 0 ? [createStage('rejoin', `${formatRejoinTitle(others)} (etcdoc rescue member)`, [])] : []),
       createHashStage(evidence, false),
     ],
     // Without a shell there is no work directory, so a later run cannot tell that a restore took place.
-    notes: hasShell ? [] : [describeClientRestart(evidence, false)],
-    rerun: buildEtcdocCommand(evidence, pinned ? sh`rescue quorum --from ${pinned.path}` : 'rescue quorum'),
+    notes: [adviseUncommitted(evidence, source.file), !hasShell && describeClientRestart(evidence, false)].filter(
+      isPresent,
+    ),
+    rerun: buildRerun(evidence, pinned),
   };
 }
 
 const noData = stopRescue(
   'refused',
   'No usable copy of the data was found here.',
-  'Run this command on the other hosts, or pass a snapshot with --from or its directory with --backups',
+  'Run this command on the other hosts, or search a directory with --backups',
+  'To restore a snapshot even if it is from another cluster, pass it with --from',
 );
 
-function checkSource(evidence: QuorumEvidence, source: DataSource | undefined, sources: readonly DataSource[]) {
-  if (source === undefined) return undefined;
-  const { file, name } = source;
-  if (file && !file.isRestorable)
-    return stopRescue('refused', `${name} cannot be restored.`, { command: sh`etcdoc inspect ${file.path}` });
-  if (file?.isPacked && !getDistributionProfile(evidence.distribution).restorableArchive?.test(file.path))
-    return stopRescue('refused', `${name} is compressed or an archive.`, 'Unpack it, and pass the result with --from');
-  const other = evidence.files.from ? undefined : findContradiction(source, sources);
-  return (
-    other &&
-    stopRescue(
-      'unknown',
-      `${other.name} has a higher revision than ${name} without more entries, so one of them was restored or has diverged.`,
-      'Decide which data is correct, and pass its data directory or snapshot with --from',
-    )
-  );
+const unknownMember = stopRescue(
+  'unknown',
+  'It is unknown which member runs on this host.',
+  'Pass its peer URL with --peer-url. If its WAL has a separate directory, pass that with --wal-dir',
+);
+
+function buildRerun(evidence: QuorumEvidence, from: DataFile | undefined): string {
+  const args = [from && sh`--from ${from.argument}`, evidence.peerUrls && sh`--peer-url ${evidence.peerUrls.join()}`];
+  return buildEtcdocCommand(evidence, ['rescue quorum', ...args.filter(isPresent)].join(' '));
 }
 
 /** Another member's data is best restored on its own host, where etcd can first apply the rest of its WAL. */
@@ -92,13 +94,16 @@ const canRestoreHere = ({ isLocal, file, kind }: DataSource, from: DataFile | un
 function findSelf(evidence: QuorumEvidence, members: readonly RescueTarget[]): RescueTarget | undefined {
   const { host, files } = evidence;
   const record = findOwnRecord(files.local);
+  const urls = evidence.peerUrls ?? host?.peerUrls ?? [];
   const listed =
     members.find(({ sample }) => sample.id === files.local?.wal?.memberId) ??
-    members.find(({ sample }) => sample.name === host?.name) ??
+    members.find(({ sample }) => sample.peerUrls.some((url) => urls.includes(url))) ??
+    members.find(({ label, sample }) => sample.name === host?.name || label === host?.name) ??
     (members.length === 1 ? members[0] : undefined);
   const sample = listed?.sample ?? toUnpolledSample(record ?? {});
-  const [name, peerUrls] = [host?.name ?? sample.name, host?.peerUrls.length ? host.peerUrls : sample.peerUrls];
-  return name && peerUrls.length > 0 ? toRescueTarget(evidence, { ...sample, name, peerUrls }) : undefined;
+  // etcd replaces the name with its own --name when it starts.
+  const [name, peerUrls] = [host?.name ?? (sample.name || 'restored'), urls.length > 0 ? urls : sample.peerUrls];
+  return peerUrls.length > 0 ? toRescueTarget(evidence, { ...sample, name, peerUrls }) : undefined;
 }
 
 function createChangeHostStage(evidence: QuorumEvidence, { member, file, kind }: DataSource): Stage {
@@ -111,11 +116,16 @@ function createChangeHostStage(evidence: QuorumEvidence, { member, file, kind }:
       isSnapshot ? sh`etcdoc rescue quorum --from ${file.path}` : 'etcdoc rescue quorum',
       'as root; add --data-dir DIR if it does not find the member',
     ),
+    kind === 'data-dir' &&
+      file && {
+        where: `or, if etcd runs from ${file.path} on this host`,
+        command: buildEtcdocCommand(evidence, 'rescue quorum') + sh` --data-dir ${file.argument}`,
+      },
   ]);
 }
 
 function listDataCautions(
-  { backup, files }: QuorumEvidence,
+  { backup, files, programs, host }: QuorumEvidence,
   members: readonly RescueTarget[],
   sources: readonly DataSource[],
   { file, name, kind }: DataSource,
@@ -127,16 +137,24 @@ function listDataCautions(
   const uncommitted = file ? countUncommitted(file) : 0;
   const formatEntries = (count: number) => plural(count, '# WAL entry', '# WAL entries');
   return [
+    host && !programs.isRoot && `The steps write next to ${host.dataDir}, which usually needs root.`,
     unseen.length > 0 &&
       `The data of ${joinLabels(unseen)} was not compared and can be newer. If it is still readable, pass a copy of each data directory as an argument.`,
     typeof backup === 'string' && files.from === undefined && `No backup was compared: ${backup}.`,
-    unapplied > 0 &&
-      `The database of ${name} lacks ${formatEntries(unapplied)}. A restore reads only the database, so etcd has to apply its WAL first.`,
+    unapplied > 0 && `The database of ${name} lacks ${formatEntries(unapplied)}. A restore reads only the database.`,
     uncommitted > 0 &&
-      `A restore drops ${formatEntries(uncommitted)} that ${name} did not see committed. The old leader could have acknowledged such writes. To list them, use etcdoc entries.`,
-    file?.database?.alarms.includes('CORRUPT') === true &&
-      'The CORRUPT alarm is active, so this data can differ from that of the other members.',
+      `A restore drops ${formatEntries(uncommitted)} that ${name} did not see committed. The old leader could have acknowledged such writes.`,
   ].filter(isPresent);
+}
+
+function adviseUncommitted({ programs }: QuorumEvidence, file: DataFile | undefined): Optional<Step> {
+  if (file === undefined || countUncommitted(file) === 0) return undefined;
+  const first = Math.max(file.wal?.committed ?? 0, file.database?.index ?? 0) + 1;
+  return {
+    where: 'before the restore, list the uncommitted entries',
+    command: programs.etcdoc + sh` entries ${file.argument} --from-index ${String(first)}`,
+    remark: 'add -o json --show-value to save their values',
+  };
 }
 
 type Rebuild = {
@@ -192,7 +210,7 @@ function listStages(evidence: QuorumEvidence, rebuild: Rebuild): Stage[] {
       })
       .map((stage) => (stage.id === 'restore' ? { ...stage, isDone: isRestored } : stage)),
   ];
-  const replay = isCopied ? undefined : createReplayStage(evidence, rebuild);
+  const replay = isSaved || (files.work?.hasReplayed && isCopied) ? undefined : createReplayStage(evidence, rebuild);
   // Later commands are withheld, so that nobody stops etcd again before it has applied its WAL.
   const rest = stages.filter(isPresent).map((stage) => (replay ? { ...stage, steps: [] } : stage));
   return replay ? [replay, ...rest] : rest;
@@ -203,24 +221,21 @@ function createReplayStage(evidence: QuorumEvidence, { self, host, source, isRun
   const { file, isLocal } = source;
   if (!isLocal || !hasShell || !file || file.isDamaged || isRunning || countUnapplied(file) === 0) return undefined;
   const { service } = pickProcedure(evidence);
-  const copy = `${getRescuePaths(host.dataDir).workDir}/before-replay`;
+  const copy = getRescuePaths(host.dataDir).beforeReplay;
   return createStage('replay', `Start etcd on ${self.label} once, so that it applies its WAL`, [
     onHost(self, chainCommands(createWorkDir(host), sh`cp -aLT ${host.dataDir}/member ${copy}`, service?.start)),
     service === undefined && `Start etcd on ${self.label} with the same settings as before`,
-    sh`If it cannot start, continue without those entries with --from ${copy}`,
+    sh`If it cannot start, give up those entries with --from ${copy}/snap/db`,
   ]);
 }
 
-/** The work directory is from an earlier recovery, or the member received entries after it was copied. */
+/** The work directory is from an earlier recovery, or its copy is stale or damaged. */
 function isWorkOutdated(files: RescueFiles): boolean {
   const { local, work } = files;
-  if (isRebuilt(files)) return true;
-  if (!local?.isRestorable || work?.copy === undefined) return false;
-  const { copy } = work;
   return (
-    !copy.isRestorable ||
-    copy.database?.index !== local.database?.index ||
-    getFileRevision(copy) !== getFileRevision(local)
+    isRebuilt(files) ||
+    work?.isCopyStale === true ||
+    (local?.isRestorable === true && work?.copy?.isRestorable === false)
   );
 }
 

@@ -1,4 +1,4 @@
-import { formatInteger, joinLabels, plural } from '../../util/format.ts';
+import { formatInteger, joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, onHost } from '../core/step.ts';
@@ -17,16 +17,22 @@ import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.t
 import { revisionBump } from './procedures/etcd-tools.ts';
 import { moveAside, type RescueTarget, sh } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
-import { buildEtcdocCommand, createHashStage, toRescueTarget, toUnpolledSample } from './shared-steps.ts';
+import {
+  buildEtcdocCommand,
+  createDisarmStage,
+  createHashStage,
+  toRescueTarget,
+  toUnpolledSample,
+} from './shared-steps.ts';
 
 /** An outage that is found later than this after the copy is a new one. */
 const maxRestoreSeconds = 86_400;
 
-/** The stages after the restore. Returns undefined if the rebuilt cluster has failed again. */
+/** The stages after the restore. Returns undefined if the rebuilt cluster has to be rebuilt again. */
 export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined {
   const { files, host } = evidence;
-  const { local, work, from } = files;
-  if (host === undefined || local === undefined || work === undefined) return undefined;
+  const { local, work } = files;
+  if (host === undefined || local === undefined || work === undefined || asksForOtherData(files)) return undefined;
   const hasQuorum = evidence.view?.quorum.state === 'ok' && evidence.view.clusterId === local.wal?.clusterId;
   const view = hasQuorum ? evidence.view : undefined;
   const isAlone = local.members.filter(({ learner }) => !learner).length === 1;
@@ -48,26 +54,28 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
     stages,
     notes: [
       view && describeClientRestart(evidence, now - before >= revisionBump),
-      view &&
-        view.alarms.length > 0 && { where: 'an alarm is still active', command: buildEtcdocCommand(evidence, 'check') },
       isDone && onHost(self, moveAside(workDir), 'ends this recovery'),
       isDone && 'Take a new backup. Then delete the directories named *.old-*, which contain all keys and values',
     ].filter(isPresent),
-    rerun: isDone
-      ? undefined
-      : buildEtcdocCommand(evidence, from ? sh`rescue quorum --from ${from.path}` : 'rescue quorum'),
+    rerun: isDone ? undefined : buildEtcdocCommand(evidence, 'rescue quorum'),
   };
 }
 
+const asksForOtherData = ({ from, local, work }: RescueFiles): boolean =>
+  from !== undefined && work?.source !== undefined && from.path !== work.source.path && from.path !== local?.path;
+
 const findOriginal = ({ from, local, work }: RescueFiles) =>
-  from && from.path !== local?.path ? from : [work?.copy, work?.snapshot].find((file) => file?.isRestorable);
+  [work?.source, from === local ? undefined : from, work?.copy, work?.snapshot].find((file) => file?.isRestorable);
+
+export const formatRejoinTitle = (members: readonly RescueTarget[]): string =>
+  `Add ${joinLabels(members) || 'the other members'} again${members.length > 1 ? ', one at a time' : ''}`;
 
 function formatHeadline(view: ClusterView | undefined, stages: readonly Stage[]): string {
   if (view === undefined) return 'The data is restored, but the new cluster does not respond yet.';
   if (stages.some(({ id }) => id === 'fence')) return 'Quorum is back, but the old cluster is running too.';
   const { healthy, voters } = view.quorum;
   const state = stages.every(({ isDone }) => isDone) ? 'The cluster is recovered' : 'Quorum is back';
-  return `${state}: ${healthy} of ${plural(voters, '# voter')} up.`;
+  return `${state}: ${healthy}/${voters} voters up.`;
 }
 
 function refuseMissingData({ dataDir }: RescueHost, now: number, before: number): RescueGuide {
@@ -112,14 +120,14 @@ function listStages(evidence: QuorumEvidence, { host, view, self, missing }: Reg
   const rejoin = missing.map(({ label, sample }) => ({
     command: buildEtcdocCommand(evidence, sh`rescue member ${label} --peer-url ${sample.peerUrls.join()}`),
   }));
-  const rejoinTitle =
-    missing.length > 0 ? `Add ${joinLabels(missing)} again, one at a time` : 'Add the other members again';
   return [
     files.work?.copy && createStage('copy', `Copy the old data to ${files.work.copy.path}`, [], true),
     createStage('install', 'Restore the data as a new cluster', [], true),
     createStage('start', `Start etcd on ${self.label}`, start, view !== undefined),
     revived.length > 0 && createFenceStage(evidence, revived),
-    listFormerMembers(files).length > 1 && createStage('rejoin', rejoinTitle, rejoin, missing.length === 0),
+    view && createDisarmStage(evidence, view),
+    listFormerMembers(files).length > 1 &&
+      createStage('rejoin', formatRejoinTitle(missing), rejoin, missing.length === 0),
     createHashStage(evidence, view !== undefined && missing.length === 0),
   ].filter(isPresent);
 }

@@ -4,17 +4,24 @@ import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, type Optional } from '../core/step.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
 import { compareVersions } from '../sample/versions.ts';
-import { isAlarmActive } from '../view/alarms.ts';
 import { isStarting } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { RescueHost } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
 import { checkJoin, checkRemoval, isHashOutlier, isParticipating, listHealthyOthers } from './member-safety.ts';
-import type { MemberEvidence, MemberSubject } from './member-subject.ts';
+import type { MemberSubject, ReplacementEvidence } from './member-subject.ts';
 import { type JoinContext, type RescueTarget, sh } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
-import { buildEtcdocCommand, buildSnapshotCommand, createHashStage, toRescueTarget } from './shared-steps.ts';
+import {
+  buildEtcdocCommand,
+  buildEtcdocCommandVia,
+  buildSnapshotCommand,
+  createDisarmStage,
+  createHashStage,
+  formatMemberPairs,
+  toRescueTarget,
+} from './shared-steps.ts';
 
 /** The member is removed first and returns as a learner, so no stage raises the number of voters that must be up. */
 const phases = ['remove', 'add', 'join', 'promote', 'verify'] as const;
@@ -24,7 +31,7 @@ type Phase = (typeof phases)[number];
 const maxSnapshotAgeSeconds = 3600;
 
 /** Plans the replacement of one member in a cluster that has quorum. */
-export function planMemberRescue(evidence: MemberEvidence, subject: MemberSubject): RescueGuide {
+export function planMemberRescue(evidence: ReplacementEvidence, subject: MemberSubject): RescueGuide {
   const { view, isNewHost } = evidence;
   const { listed, sample } = subject;
   const target = toRescueTarget(evidence, sample);
@@ -47,17 +54,25 @@ export function planMemberRescue(evidence: MemberEvidence, subject: MemberSubjec
   const rerun = hasName ? rescue(target.label) + (isNewHost ? ' --new-host' : '') : sh`rescue member ${sample.id}`;
   return {
     result: isDone ? 'done' : 'planned',
-    headline: `${target.label} ${describePhase(evidence, phase, listed)}. ${view.quorum.healthy} of ${plural(view.quorum.voters, '# voter')} up, ${view.quorum.needed} needed.`,
+    headline: `${target.label} ${describePhase(evidence, phase, listed)}. ${view.quorum.healthy}/${view.quorum.voters} voters up, ${view.quorum.needed} needed.`,
     cautions: listed && phase === 'remove' ? listRemovalCautions(evidence, listed) : [],
     stages,
     notes: hasName
       ? listHostNotes(evidence, phase)
       : [{ where: 'to add it again, with its --name as NAME', command: buildEtcdocCommand(evidence, rescue('NAME')) }],
-    rerun: isDone ? undefined : buildEtcdocCommand(evidence, rerun),
+    rerun: isDone ? undefined : buildRerun(evidence, context, rerun),
   };
 }
 
-function findPhase({ view, hashes }: MemberEvidence, { listed, sample }: MemberSubject): Phase {
+/** The member that is being replaced cannot stay the only endpoint. */
+function buildRerun(evidence: ReplacementEvidence, { target, via }: JoinContext, args: string): string {
+  const { connection, host } = evidence;
+  const isLocal = host?.name !== undefined && host.name === target.sample.name;
+  if (!isLocal && connection.endpoints?.join() !== target.sample.endpoint) return buildEtcdocCommand(evidence, args);
+  return buildEtcdocCommandVia(evidence, args + (isLocal ? sh` --data-dir ${host.dataDir}` : ''), via);
+}
+
+function findPhase({ view, hashes }: ReplacementEvidence, { listed, sample }: MemberSubject): Phase {
   if (listed === undefined) return 'add';
   if (listed.role === 'unstarted') return isVoter(listed) || sample.name === '' ? 'remove' : 'join';
   if (!isVoter(listed))
@@ -67,7 +82,7 @@ function findPhase({ view, hashes }: MemberEvidence, { listed, sample }: MemberS
   return isParticipating(view, listed) && !isHashOutlier(hashes, listed) ? 'verify' : 'remove';
 }
 
-function describePhase({ hashes }: MemberEvidence, phase: Phase, listed: MemberView | undefined): string {
+function describePhase({ hashes }: ReplacementEvidence, phase: Phase, listed: MemberView | undefined): string {
   if (listed === undefined) return 'is not in the member list';
   if (phase === 'join') return 'was added as a learner and has not started yet';
   if (phase === 'promote') return 'has joined as a learner';
@@ -75,7 +90,7 @@ function describePhase({ hashes }: MemberEvidence, phase: Phase, listed: MemberV
   return findVoterProblem(listed)?.text ?? 'is unhealthy';
 }
 
-function concludeReplacement(evidence: MemberEvidence, member: MemberView): RescueGuide {
+function concludeReplacement(evidence: ReplacementEvidence, member: MemberView): RescueGuide {
   const { view, hashes } = evidence;
   const { label } = member;
   if (view.quorum.voters === 1) return checkRemoval(evidence, member) ?? stopRescue('nothing', `${label} is up.`);
@@ -87,23 +102,21 @@ function concludeReplacement(evidence: MemberEvidence, member: MemberView): Resc
       : `${label} is a running voter, but not all members could be compared.`;
     return stopRescue(differs ? 'refused' : 'unknown', headline, ...hash.steps);
   }
-  const disarm =
-    isAlarmActive(view, 'CORRUPT') &&
-    createStage('disarm', 'Disarm the CORRUPT alarm', [{ command: buildEtcdocCommand(evidence, 'disarm corrupt') }]);
+  const disarm = createDisarmStage(evidence, view);
   return {
     result: disarm ? 'planned' : 'done',
-    headline: `${label} is a running voter with the same data as the others. It needs no replacement.`,
+    headline: `${label} is a running voter with the same data as the others.`,
     stages: [hash, disarm].filter(isPresent),
     notes: [
       evidence.isRegrowing
         ? { where: 'continue the recovery', command: buildEtcdocCommand(evidence, 'rescue quorum') }
-        : 'To replace it anyway, prepare it with etcdoc drain-ready, stop it and run this command again',
+        : 'To replace a healthy member, prepare it with etcdoc drain-ready, stop it and run this command again',
     ],
   };
 }
 
 function createJoinContext(
-  evidence: MemberEvidence,
+  evidence: ReplacementEvidence,
   { listed, sample }: MemberSubject,
   via: RescueTarget,
 ): JoinContext {
@@ -113,17 +126,12 @@ function createJoinContext(
   const isInstalled = programs.hasEtcdctl && getDistributionProfile(distribution).wrapCommand === undefined;
   const { etcdctl } = isInstalled ? createCommands(undefined, connection, view) : commands;
   const members = [...view.members.filter((member) => member !== listed).map((member) => member.sample), sample];
-  // etcd identifies its peers by URL, so their names only have to be unique.
-  const toName = (member: typeof sample) =>
-    member === sample || (member.name && members.every((other) => other === member || other.name !== member.name))
-      ? member.name
-      : member.id;
   return {
     target: toRescueTarget(evidence, sample),
     via,
     host: host && hasSamePaths(host, sample.name) ? host : undefined,
     commands: { ...commands, etcdctl },
-    initialCluster: members.flatMap((member) => member.peerUrls.map((url) => `${toName(member)}=${url}`)).join(),
+    initialCluster: formatMemberPairs(members, sample),
     isNewHost,
   };
 }
@@ -135,7 +143,11 @@ function hasSamePaths({ name = '', dataDir, walDir = '', unit = '' }: RescueHost
 }
 
 /** `member` is undefined once it has been removed. */
-function listRemovalStages(evidence: MemberEvidence, context: JoinContext, member: MemberView | undefined): Stage[] {
+function listRemovalStages(
+  evidence: ReplacementEvidence,
+  context: JoinContext,
+  member: MemberView | undefined,
+): Stage[] {
   const { target, via, commands } = context;
   const title = `Remove ${target.label} from the cluster`;
   if (member === undefined) return target.sample.id === '' ? [] : [createStage('remove', title, [], true)];
@@ -152,7 +164,12 @@ function listRemovalStages(evidence: MemberEvidence, context: JoinContext, membe
   ];
 }
 
-function listJoinStages(evidence: MemberEvidence, context: JoinContext, phase: Phase, listed?: MemberView): Stage[] {
+function listJoinStages(
+  evidence: ReplacementEvidence,
+  context: JoinContext,
+  phase: Phase,
+  listed?: MemberView,
+): Stage[] {
   const { target, via, commands, isNewHost } = context;
   const { label, sample } = target;
   const procedure = pickProcedure(evidence);
@@ -163,7 +180,7 @@ function listJoinStages(evidence: MemberEvidence, context: JoinContext, phase: P
   const leader = evidence.view.members.find((member) => member.role === 'leader' && member.sample.status) ?? via;
   const promote = listed && isPast('add') && commands.etcdctl(leader, 'member promote', listed.id);
   const isJoining =
-    isAutomatic && phase === 'join' && 'If it is already joining, wait instead: it has to copy the database';
+    isAutomatic && phase !== 'remove' && 'If you have already done this, wait. Joining can take several minutes';
   const unblock = isPast('add') ? undefined : createUnblockStage(evidence, listed);
   const stages: Optional<Stage>[] = [
     !isAutomatic &&
@@ -186,7 +203,7 @@ function listJoinStages(evidence: MemberEvidence, context: JoinContext, phase: P
 }
 
 /** etcd allows one learner by default, and older releases add no member while a voter is down. */
-function createUnblockStage(evidence: MemberEvidence, listed: MemberView | undefined): Stage | undefined {
+function createUnblockStage(evidence: ReplacementEvidence, listed: MemberView | undefined): Stage | undefined {
   const { view } = evidence;
   const blockers = view.members.filter(
     (member) => member !== listed && (!isVoter(member) || (!canAddWhileDown(view) && !isParticipating(view, member))),
@@ -195,14 +212,17 @@ function createUnblockStage(evidence: MemberEvidence, listed: MemberView | undef
   return createStage(
     'unblock',
     `Make ${joinLabels(blockers)} ${plural(blockers, 'a healthy voter or remove it', 'healthy voters or remove them')}, or etcd rejects a new member`,
-    blockers.map(({ label }) => ({ command: buildEtcdocCommand(evidence, sh`rescue member ${label}`) })),
+    blockers.map(({ label, role, sample }) => ({
+      ...(role === 'unstarted' && { where: `finish adding the member at ${sample.peerUrls.join()}, or remove it` }),
+      command: buildEtcdocCommand(evidence, sh`rescue member ${label}`),
+    })),
   );
 }
 
 const canAddWhileDown = ({ versions: [oldest = ''] }: ClusterView): boolean =>
   compareVersions(oldest, compareVersions(oldest, '3.6.0') < 0 ? '3.5.30' : '3.6.11') >= 0;
 
-function listRemovalCautions({ view, hashes }: MemberEvidence, member: MemberView): string[] {
+function listRemovalCautions({ view, hashes }: ReplacementEvidence, member: MemberView): string[] {
   const voters = view.quorum.voters - Number(isVoter(member));
   const spare = listHealthyOthers(view, member).length - (Math.floor(voters / 2) + 1);
   const { label, role, sample } = member;
@@ -219,7 +239,7 @@ function listRemovalCautions({ view, hashes }: MemberEvidence, member: MemberVie
   ].filter(isPresent);
 }
 
-function listHostNotes({ isNewHost, distribution }: MemberEvidence, phase: Phase): string[] {
+function listHostNotes({ isNewHost, distribution }: ReplacementEvidence, phase: Phase): string[] {
   if (phase !== 'remove' && phase !== 'add') return [];
   return [
     !isNewHost &&

@@ -1,4 +1,4 @@
-import { joinLabels, plural } from '../../util/format.ts';
+import { joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { isPresent, onHost, type Step } from '../core/step.ts';
 import { isHostUnreachable, isUnstarted, seesLeader } from '../sample/access.ts';
@@ -12,11 +12,17 @@ import { type RescueTarget, sh } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
 import { planRebuild } from './rebuild.ts';
 import { planRegrowth } from './regrow.ts';
-import { buildEtcdocCommand, toRescueTarget, toUnpolledSample } from './shared-steps.ts';
+import {
+  buildEtcdocCommand,
+  findAccessDenial,
+  formatMemberPairs,
+  toRescueTarget,
+  toUnpolledSample,
+} from './shared-steps.ts';
 
 /** Decides whether the cluster has to be rebuilt, and how far that has come. */
 export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
-  const regrowth = isRebuilt(evidence.files) ? planRegrowth(evidence) : undefined;
+  const regrowth = isRebuilt(evidence.files) ? (findAccessDenial(evidence) ?? planRegrowth(evidence)) : undefined;
   if (regrowth !== undefined) return regrowth;
   const members = listMembers(evidence).map((member) => toRescueTarget(evidence, member));
   const stop =
@@ -30,7 +36,7 @@ export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
   if (running.length >= needed) return { ...refuseWhileRunning(evidence, running), evidence: states };
 
   const missing = voters.filter((voter) => !running.includes(voter));
-  const advice = adviseStart(evidence, missing, needed - running.length);
+  const advice = adviseStart(evidence, members, missing, needed - running.length);
   const { local, from } = evidence.files;
   if (voters.length === 1 && local?.isRestorable && local.wal && !local.isDamaged && from === undefined)
     return stopRescue(
@@ -39,17 +45,20 @@ export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
       ...advice,
       'To go back to an older state instead, pass a snapshot with --from',
     );
-  const isProven = missing.filter(({ sample }) => !isStopped(sample)).length < needed;
+  const unverified = missing.filter(({ sample }) => !isStopped(sample));
+  const isProven = unverified.length < needed;
+  const partition = `Confirm that etcd is stopped on ${joinLabels(unverified)}. If it is only unreachable from here, a restore creates a second cluster.`;
   const plan = planRebuild(
     evidence,
     members,
     members.filter(({ sample }) => isRunning(sample)),
   );
-  const count = `${running.length} of ${plural(voters, '# voter')} ${isProven ? 'running' : 'reachable'}, ${needed} needed`;
+  const count = `${running.length}/${voters.length} voters ${isProven ? 'running' : 'reachable'}, ${needed} needed`;
   return {
     ...plan,
     headline: `${isProven ? 'Quorum is lost' : 'No quorum is visible from here'}: ${count}. ${plan.headline}`.trimEnd(),
     evidence: states,
+    cautions: [...(isProven ? [] : [partition]), ...(plan.cautions ?? [])],
     advice: [...advice, ...(plan.advice ?? [])],
   };
 }
@@ -106,7 +115,7 @@ function findSecondCluster({ view, files, probed }: QuorumEvidence, members: rea
 }
 
 const secondClusterAdvice = [
-  'If the cluster was already rebuilt there, keep etcd stopped on this host, and continue on that one',
+  'If the cluster was already rebuilt there, stop the old members, and run this command on the rebuilt one',
   'If that etcd lost its data and started empty, stop it and run this command again',
 ];
 
@@ -167,9 +176,33 @@ function refuseWhileRunning(evidence: QuorumEvidence, running: readonly RescueTa
   );
 }
 
-function adviseStart(evidence: QuorumEvidence, missing: readonly RescueTarget[], count: number): Step[] {
+function adviseStart(
+  evidence: QuorumEvidence,
+  members: readonly RescueTarget[],
+  missing: readonly RescueTarget[],
+  count: number,
+): Step[] {
   const { local } = evidence.files;
-  const startable = missing.filter(({ sample }) => !(local?.isDamaged && sample.id === local.wal?.memberId));
+  const unstarted = missing.find(({ sample }) => isUnstarted(sample));
+  if (unstarted && count === 1) {
+    const joining = { ...unstarted.sample, name: 'NAME' };
+    const cluster = formatMemberPairs(
+      members.map(({ sample }) => (sample === unstarted.sample ? joining : sample)),
+      joining,
+    );
+    return [
+      sh`Start an empty etcd with --name=NAME --initial-advertise-peer-urls=${joining.peerUrls.join()} --initial-cluster-state=existing --initial-cluster=${cluster}. Quorum then returns, and nothing is lost`,
+      ...adviseStart(
+        evidence,
+        members,
+        missing.filter(({ sample }) => !isUnstarted(sample)),
+        count,
+      ),
+    ];
+  }
+  const lacksData = ({ sample }: RescueTarget) =>
+    local ? local.isDamaged && sample.id === local.wal?.memberId : sample.name === evidence.host?.name;
+  const startable = missing.filter((member) => !isUnstarted(member.sample) && !lacksData(member));
   const repair = local?.isDamaged
     ? [{ where: 'check first whether the local data can be repaired', command: sh`etcdoc inspect ${local.path}` }]
     : [];
@@ -188,5 +221,5 @@ function listStartSteps(evidence: QuorumEvidence, members: readonly RescueTarget
   const { service, revive = service?.start } = pickProcedure(evidence);
   if (first === undefined) return [];
   const logs = createCommands(evidence.distribution).logs(first);
-  return revive ? [onHost(`on ${joinLabels(members, 'or')}`, revive), logs] : [logs];
+  return revive ? [onHost(members.length > 1 ? 'on those hosts' : first, revive), logs] : [logs];
 }

@@ -1,9 +1,12 @@
 import { formatDuration, plural } from '../../util/format.ts';
+import { getDistributionProfile } from '../commands/distributions.ts';
 import { getMemberLabel } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { type DataFile, findOwnRecord, getFileRevision, getRecoverableIndex } from './data-file.ts';
+import { isAlarmActive } from '../view/alarms.ts';
+import { countUnapplied, type DataFile, findOwnRecord, getFileRevision, getRecoverableIndex } from './data-file.ts';
 import type { QuorumEvidence } from './evidence.ts';
-import type { SourceRow } from './guide.ts';
+import { type SourceRow, stopRescue } from './guide.ts';
+import { sh } from './procedures/procedure.ts';
 
 export type DataSource = Omit<SourceRow, 'isChosen' | 'loss'> & {
   readonly file?: DataFile | undefined;
@@ -61,12 +64,44 @@ function findFileProblem(file: DataFile, members: readonly MemberSample[]): stri
   if (listed.length > 0 && !listed.some(({ id }) => isMember(id)))
     return 'it is from another cluster, or from before a restore';
   if (file.wal === undefined) return undefined;
-  if (listed.length === 0) return 'it is empty';
+  // The first leader of a cluster is elected in term 2.
+  const hasJoined = file.database?.revision !== 0 || file.wal.elections.some(({ term }) => term > 1);
+  if (listed.length === 0 || !hasJoined) return 'it is empty';
   return findOwnRecord(file) && isMember(file.wal.memberId) ? undefined : 'its member was removed';
 }
 
+/** Returns why the plan cannot go on with this source, if there is a reason. */
+export function checkSource(evidence: QuorumEvidence, source: DataSource, sources: readonly DataSource[]) {
+  const { file, name, isLocal, member } = source;
+  const { recovery, restorableArchive } = getDistributionProfile(evidence.distribution);
+  const isExplicit = evidence.files.from !== undefined;
+  if (file && !file.isRestorable)
+    return stopRescue('refused', `${name} cannot be restored.`, { command: sh`etcdoc inspect ${file.argument}` });
+  if (file?.isPacked && !restorableArchive?.test(file.path))
+    return stopRescue('refused', `${name} is compressed or an archive.`, 'Unpack it, and pass the result with --from');
+  if (file && !file.isPacked && !isLocal && recovery === 'k0s')
+    return stopRescue('refused', `k0s cannot restore ${name}.`, 'Pass an archive of k0s backup with --from');
+  if (file && isExplicit && !isLocal && !file.isDamaged && countUnapplied(file) > 0)
+    return stopRescue(
+      'refused',
+      `The database of ${name} is behind its WAL, and a restore reads only the database.`,
+      'Start an etcd on that directory once and stop it, or run this command on the host of that member',
+      'To give up those entries instead, pass its member/snap/db with --from',
+    );
+  if (isExplicit) return undefined;
+  const decide = 'Decide which data is correct, and pass its data directory or snapshot with --from';
+  if (
+    file?.database?.alarms.includes('CORRUPT') ||
+    (member?.status && evidence.view && isAlarmActive(evidence.view, 'CORRUPT'))
+  )
+    return stopRescue('unknown', 'The CORRUPT alarm is active, so the newest data can be wrong.', decide);
+  const other = findContradiction(source, sources);
+  const reason = `has a higher revision than ${name} without more entries, so one of them was restored or has diverged`;
+  return other && stopRescue('unknown', `${other.name} ${reason}.`, decide);
+}
+
 /** More entries never give a lower revision, unless a restore reset the raft index or a member has diverged. */
-export const findContradiction = (best: DataSource, sources: readonly DataSource[]): DataSource | undefined =>
+const findContradiction = (best: DataSource, sources: readonly DataSource[]): DataSource | undefined =>
   sources.find(
     (other) =>
       other.problem === undefined &&

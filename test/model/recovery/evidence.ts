@@ -4,21 +4,27 @@ import type { WalSummary } from '../../../src/model/files/wal.ts';
 import type { DataFile } from '../../../src/model/recovery/data-file.ts';
 import type { QuorumEvidence, RescueEvidence, RescueFiles } from '../../../src/model/recovery/evidence.ts';
 import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
-import { findMemberSubjects, type MemberEvidence } from '../../../src/model/recovery/member-subject.ts';
+import { findMemberSubjects, type ReplacementEvidence } from '../../../src/model/recovery/member-subject.ts';
 import { planMemberRescue } from '../../../src/model/recovery/rescue-member.ts';
 import { planQuorumRescue } from '../../../src/model/recovery/rescue-quorum.ts';
 import { type MemberPlans, viewAfter } from '../causes/views.ts';
 import { idOf, type MemberPlan, memberOf } from '../samples.ts';
 
-export const clusterId = 'cdf818194e3a8c32';
+const clusterId = 'cdf818194e3a8c32';
 
 export const host = { dataDir: '/srv/etcd', name: 'a', peerUrls: ['https://a:2380'], initialMembers: [] };
 
-export const programs = { hasEtcdctl: false, restoreTools: [{ command: 'etcdutl', version: '3.5.26' }], arch: 'amd64' };
+export const programs = {
+  etcdoc: 'etcdoc',
+  isRoot: true,
+  hasEtcdctl: false,
+  restoreTools: [{ command: 'etcdutl', version: '3.5.26' }],
+  arch: 'amd64',
+};
 
 const base: RescueEvidence = { view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs };
 
-export const viewWith = (members: ReturnType<MemberPlans>) => viewAfter(30, () => members);
+export const viewWith = (members: ReturnType<MemberPlans>) => viewAfter(10, () => members);
 
 type FileOptions = Partial<Omit<DataFile, 'database' | 'wal'>> & {
   database?: Partial<DatabaseSummary>;
@@ -38,6 +44,7 @@ export const snapshotAt = (
     return { id, name, learner, peerUrls, clientUrls };
   }),
   database: { index, revision: index, alarms: [], checksum: 'right', clusterVersion: '3.5.0', ...database } as never,
+  argument: rest.path ?? '/backup/etcd.db',
   ...rest,
 });
 
@@ -72,7 +79,7 @@ export const planQuorum = (files: Partial<RescueFiles> = {}, changes: Partial<Qu
 
 export function planMember(
   members: ReturnType<MemberPlans>,
-  changes: Partial<MemberEvidence> = {},
+  changes: Partial<ReplacementEvidence> = {},
   [name, peerUrl]: readonly [string, string?] = ['c'],
 ): RescueGuide {
   const defaults = {

@@ -35,7 +35,28 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
   ['etcdutl is too old', 'tool', { local: dataDirOf('a', 100, { database: { clusterVersion: '3.7.0' } }) }],
   ['the copy exists', 'restore', { work }],
   ['etcd runs again after the copy', 'copy', { work }, { probed: probe({ a: waiting }) }],
-  ['the copy is outdated', 'archive', { work, local: dataDirOf('a', 120) }],
+  ['the copy is outdated', 'archive', { work: { ...work, isCopyStale: true } }],
+  ['the copy is behind the WAL', 'replay', { work, local: dataDirOf('a', 100, { wal: { committed: 105 } }) }],
+  ['--from is behind its WAL', 'refused', { from: dataDirOf('b', 90, { wal: { committed: 105 } }) }],
+  ['the data is marked as corrupt', 'unknown', { local: dataDirOf('a', 100, { database: { alarms: ['CORRUPT'] } }) }],
+  ['the local member never joined', 'refused', { local: dataDirOf('a', 3, { database: { revision: 0 } }) }],
+  ['k0s gets a plain snapshot', 'refused', { from: snapshotAt(50) }, { distribution: 'k0s' }],
+  [
+    'Talos gets a snapshot',
+    'copy',
+    { local: undefined, from: snapshotAt(50) },
+    { distribution: 'talos', host: undefined },
+  ],
+  [
+    '--from names other data than was restored',
+    'archive',
+    { work: { ...work, source: work.copy }, local: rebuiltAt(1_000_000_100), from: snapshotAt(50) },
+  ],
+  [
+    'an older snapshot was restored on purpose',
+    'start',
+    { work: { ...work, source: snapshotAt(50) }, local: rebuiltAt(50) },
+  ],
   ['other data was restored', 'restore', { work, restored: rebuiltAt(1_000_000_050) }],
   ['the data was restored', 'install', { work, restored: rebuiltAt(1_000_000_100) }],
   ['the restored data is in place', 'start', { work, local: rebuiltAt(1_000_000_100) }],
@@ -71,4 +92,10 @@ test.each([
   const local = dataDirOf('a', 100, { database: { clusterVersion: version } });
   const guide = planQuorum({ local }, { programs: { ...programs, restoreTools: [{ command: 'etcdctl', version }] } });
   expect(commandsOf(guide).join().includes('--bump-revision')).toBe(raises);
+});
+
+test('the recovery is not done while a restored alarm blocks writes', () => {
+  const status = { revision: 1_000_000_100n, errors: ['memberID:1 alarm:NOSPACE '] };
+  const view = { ...viewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'new' };
+  expect(nextOf(planQuorum({ work, local: rebuiltAt(1_000_000_100) }, { view }))).toBe('disarm');
 });

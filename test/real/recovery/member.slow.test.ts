@@ -10,6 +10,9 @@ describe.concurrent('rescue member', () => {
     await using machines = await startMachines({ version });
     const { expectNext, follow, readKeys } = createOperator(machines, 'm2');
     await machines.powerOff('m1');
+    const { stages } = await expectNext('etcdoc rescue member m1', 'snapshot');
+    const join = stages.find(({ id }) => id === 'join')?.steps[0]?.command ?? '';
+    expect(await machines.tryOn('m2', join)).toMatchObject({ code: 1, stdout: 'This is not the host of m1\n' });
     await follow('etcdoc rescue member m1', ...replacement);
     await expectNext('etcdoc rescue member m1', 'done');
     expect(await readKeys('m1')).toBe(await readKeys('m2'));

@@ -66,14 +66,32 @@ describe.concurrent('rescue quorum on a distribution', () => {
     expect((await expectNext(rescue, 'rejoin')).notes[0]?.text).toContain('restart every kube-apiserver');
   });
 
+  test('restores a backup on a wiped RKE2 server only if the others have no quorum', async () => {
+    await using machines = await startMachines({ version: '3.5', installation: 'rke2' });
+    const { expectNext } = createOperator(machines, 'm1');
+    const snapshots = `${machines.dataDir}/../snapshots`;
+    await machines.on(
+      'm1',
+      `mkdir ${snapshots} && etcdctl get joined && etcdctl snapshot save ${snapshots}/etcd-snapshot-1`,
+    );
+    await machines.on('m1', `rke2-killall.sh && rm -r ${machines.dataDir}`);
+    await expectNext(rescue, 'nothing');
+    await Promise.all(['m2', 'm3'].map(machines.powerOff));
+    await expectNext(`${rescue} --peer-url http://10.77.0.11:2380`, 'copy');
+  });
+
   test('recovers writes that are only in the WAL', async () => {
     await using machines = await startMachines({ version: '3.5' });
-    const { follow, readKeys } = createOperator(machines, 'm1');
+    const { expectNext, follow, readKeys } = createOperator(machines, 'm1');
     const database = `${machines.dataDir}/member/snap/db`;
     await machines.on('m1', `systemctl stop etcd && cp ${database} /var/lib/older && systemctl start etcd`);
     const keys = await loseQuorum(machines, 'running');
     await machines.on('m1', `systemctl stop etcd && cp /var/lib/older ${database}`);
-    await follow(rescue, 'replay', 'copy', 'restore', 'install', 'start');
+    await follow(rescue, 'replay', 'copy', 'restore');
+    const install = (await expectNext(rescue, 'install')).stages.find(({ id }) => id === 'install')?.steps[0]?.command;
+    await machines.on('m1', `printf '%4096s' >> ${database} && touch -d '+1 minute' ${database}`);
+    expect((await machines.tryOn('m1', install ?? '')).code, 'a stale copy must not be installed').toBe(1);
+    await follow(rescue, 'archive', 'copy', 'install', 'start');
     expect(await readKeys('m1')).toBe(keys);
   });
 

@@ -11,8 +11,10 @@ import {
   type JoinContext,
   moveAside,
   moveDataAside,
+  prepareInstall,
   type RebuildContext,
   type RecoveryProcedure,
+  requireHost,
   runIfExists,
   sh,
 } from './procedure.ts';
@@ -47,10 +49,13 @@ function listPlainJoinSteps(context: JoinContext, service: Service): Optional<St
   if (service && host?.envFile && !/["$`\\]/.test(initialCluster)) {
     const variable = `ETCD_INITIAL_CLUSTER=${initialCluster.includes(' ') ? `"${initialCluster}"` : initialCluster}`;
     const configure = sh`printf '\\n%s\\n' ${variable} ETCD_INITIAL_CLUSTER_STATE=existing >> ${host.envFile}`;
-    const exists = sh`ls ${host.envFile}`;
+    const isTarget = sh`grep ^ETCD_INITIAL_ADVERTISE_PEER_URLS= ${host.envFile} | grep -qF ${peerUrls[0] ?? ''}`;
     return [
       install,
-      onHost(target, chainCommands(exists, service.stop, configure, moveDataAside(host), service.start)),
+      onHost(
+        target,
+        chainCommands(requireHost(target, isTarget), service.stop, configure, moveDataAside(host), service.start),
+      ),
     ];
   }
   const flags = sh`--initial-cluster-state=existing --initial-cluster=${initialCluster}`;
@@ -58,7 +63,16 @@ function listPlainJoinSteps(context: JoinContext, service: Service): Optional<St
     install,
     `Configure etcd on ${target.label} with ${flags} (${warning})`,
     service && host
-      ? onHost(target, chainCommands('systemctl daemon-reload', service.stop, moveDataAside(host), service.start))
+      ? onHost(
+          target,
+          chainCommands(
+            requireHost(target),
+            'systemctl daemon-reload',
+            service.stop,
+            moveDataAside(host),
+            service.start,
+          ),
+        )
       : `Stop etcd on ${target.label}, move its data directory and any separate WAL directory aside, and start it`,
   ];
 }
@@ -96,8 +110,7 @@ export const kubeadmProcedure: RecoveryProcedure = {
     const value = initialCluster.replace(/[\\&|]/g, '\\$&');
     const edit = `s|^( *- )--initial-cluster=.*|\\1--initial-cluster=${value}\\n\\1--initial-cluster-state=existing|`;
     const command = chainCommands(
-      // This fails on any other host, before anything is stopped.
-      sh`grep -sqE -e ${`--name=${target.sample.name}$`} ${etcdManifest} ${manifest}`,
+      requireHost(target, sh`grep -sqE -e ${`--name=${target.sample.name}$`} ${etcdManifest} ${manifest}`),
       staticPods.stop,
       sh`sed -i -E -e /--initial-cluster-state=/d -e ${edit} ${manifest}`,
       sh`grep -e --initial-cluster-state=existing ${manifest}`,
@@ -126,6 +139,7 @@ function rebuildWithEtcdutl(context: RebuildContext, service: Service): Stage<Re
   ];
   const install = chainCommands(
     sh`ls ${restored}/member/wal`,
+    prepareInstall(context),
     sh`chown -R "$(stat -Lc %u:%g ${dataDir})" ${restored}`,
     moveDataAside(host),
     walDir && sh`mv -T ${restored}/member/wal ${walDir}`,

@@ -10,9 +10,11 @@ import {
   createWorkDir,
   moveAside,
   moveDataAside,
+  prepareInstall,
   type RebuildContext,
   type RecoveryProcedure,
   type RescueTarget,
+  requireHost,
   runIfExists,
   sh,
 } from './procedure.ts';
@@ -38,6 +40,7 @@ export const talosProcedure: RecoveryProcedure = {
       createStage('start', `Bootstrap etcd on ${self.label} from the copy`, [
         { command: buildTalosctl(self, bootstrap) },
         'Reinstall the lost nodes with their machine configuration. They join automatically',
+        { where: 'once they have joined', command: 'etcdoc diagnose hashkv' },
       ]),
     ];
   },
@@ -50,7 +53,7 @@ export const talosProcedure: RecoveryProcedure = {
 const listTalosWipeSteps = (node: RescueTarget): Step[] => [
   {
     command: buildTalosctl(node, 'get volumestatus ETCD'),
-    remark: 'if this shows a partition (Talos 1.14 and later), wipe ETCD instead of EPHEMERAL',
+    remark: 'since Talos 1.14 this can show a partition; then wipe ETCD instead of EPHEMERAL',
   },
   { command: buildTalosctl(node, 'reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL') },
 ];
@@ -83,7 +86,11 @@ export const openShiftProcedure: RecoveryProcedure = {
     return [
       commands.etcdctl(via, 'member remove', target.sample.id),
       !isNewHost &&
-        onHost(target, chainCommands(stop, moveDataAside({ dataDir: '/var/lib/etcd' })), 'if the host is up'),
+        onHost(
+          target,
+          chainCommands(requireHost(target), stop, moveDataAside({ dataDir: '/var/lib/etcd' })),
+          'if the host is up',
+        ),
     ];
   },
   join: ({ target: { label }, isNewHost }) => [
@@ -126,7 +133,10 @@ export const k0sProcedure: RecoveryProcedure = {
     return [
       copy,
       createStage('install', 'Restore the k0s backup', [
-        onHost(self, chainCommands(`tar -tzf ${archive} > /dev/null`, moveData, `k0s restore ${archive}`)),
+        onHost(
+          self,
+          chainCommands(`tar -tzf ${archive} > /dev/null`, prepareInstall(context), moveData, `k0s restore ${archive}`),
+        ),
       ]),
       createStage('start', `Start k0s on ${self.label}`, [onHost(self, 'k0s start')]),
     ];
@@ -139,8 +149,13 @@ export const k0sProcedure: RecoveryProcedure = {
   },
   join: ({ target, via, isNewHost }) => [
     !isNewHost && onHost(target, 'systemctl cat k0scontroller', 'note its flags'),
-    !isNewHost && onHost(target, 'k0s stop; k0s reset && reboot', 'deletes all k0s data on this host'),
-    onHost(via, '(umask 077 && k0s token create --role=controller --expiry=1h > /root/k0s-token)'),
+    !isNewHost &&
+      onHost(
+        target,
+        chainCommands(requireHost(target), 'systemctl stop k0scontroller', 'k0s reset', 'reboot'),
+        'deletes all k0s data on this host',
+      ),
+    onHost(via, '(umask 077; k0s token create --role=controller --expiry=1h > /root/k0s-token)'),
     `Copy /root/k0s-token to ${target.label}. Without a token it would create a second cluster`,
     onHost(target, 'k0s install controller --token-file /root/k0s-token && k0s start', 'add the original flags'),
   ],

@@ -1,3 +1,4 @@
+import { parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
 import type { CommandTarget } from '../../commands/endpoint.ts';
@@ -104,6 +105,21 @@ export function createCopyStage(context: RebuildContext, stop: string | undefine
     ],
     isCopied && !isRunning,
   );
+}
+
+/** Runs before the data is replaced. It fails if the copy is outdated, as with commands from an earlier run. */
+export const prepareInstall = ({ host, local, from }: RebuildContext): string =>
+  chainCommands(
+    local?.database && sh`cmp ${host.dataDir}/member/snap/db ${getCopiedDatabase(host)}`,
+    sh`ln -sfn ${from?.path ?? 'member'} ${getRescuePaths(host.dataDir).source}`,
+  );
+
+/** Fails on any other host, where the commands after it would stop a healthy member. */
+export function requireHost({ label, sample }: RescueTarget, test?: string): string {
+  const host = parseUrlHost(sample.peerUrls[0] ?? '') ?? '';
+  const address = /^[\d.]+$|:/.test(host) ? sh`${host}` : sh`$(getent ahosts ${host} | sed 's/ .*//;q')`;
+  const complain = sh`echo ${`This is not the host of ${label}`}`;
+  return `{ ${test ?? `ip -o address show to ${address} | grep -q .`} || ! ${complain}; }`;
 }
 
 export const getCopiedDatabase = ({ dataDir }: RescueHost): string =>

@@ -9,8 +9,10 @@ import {
   getCopiedDatabase,
   type JoinContext,
   moveAside,
+  prepareInstall,
   type RebuildContext,
   type RecoveryProcedure,
+  requireHost,
   runIfExists,
   sh,
   waitForExit,
@@ -68,7 +70,8 @@ function listResetStages(server: Server, context: RebuildContext): Stage<Rebuild
   const command = chainCommands(
     lacksHash && sh`cp ${database} ${file} && openssl dgst -sha256 -binary ${database} >> ${file}`,
     // The reset moves the data away before it validates the snapshot.
-    sh`etcdoc inspect ${file}`,
+    context.programs.etcdoc + sh` inspect ${file}`,
+    prepareInstall(context),
     reset.filter(isPresent).join(' '),
   );
   // The token decrypts the certificates in the snapshot.
@@ -78,6 +81,7 @@ function listResetStages(server: Server, context: RebuildContext): Stage<Rebuild
     createStage('install', 'Reset the cluster to one member with this data', [
       host.rancher?.hasUnitSettings === true &&
         onHost(self, `systemctl cat ${server.unit}`, 'give the reset the same flags and variables, except --server'),
+      from && 'If this host was reinstalled, add --token with the token of the old cluster',
       onHost(self, command),
       `If the reset fails, rename ${host.dataDir}-old-TIME back to ${host.dataDir} before any start`,
     ]),
@@ -85,13 +89,14 @@ function listResetStages(server: Server, context: RebuildContext): Stage<Rebuild
   ];
 }
 
-/** Without data, `server:` and a token, a server creates a new cluster. The first server usually has neither setting. */
+/** Without data, `server:` and a token, a server creates a new cluster. The first server usually sets neither. */
 function listJoinSteps(server: Server, { target, via, commands, isNewHost }: JoinContext): Optional<Step>[] {
   const { product, root, config } = server;
   const address = parseUrlHost(via.sample.peerUrls[0] ?? '') ?? via.label;
   const url = `https://${joinHostPort(address, product === 'rke2' ? 9345 : 6443)}`;
   const [token, dropIn, data] = [`${config}.token`, `${config}.d/zz-rejoin.yaml`, `${root}/server/db/etcd`];
   const command = chainCommands(
+    requireHost(target),
     sh`mkdir -p ${config}.d`,
     isNewHost ? sh`chmod 600 ${token}` : sh`cp -p ${root}/server/token ${token}`,
     sh`printf '%s\\n' ${`server: ${url}`} ${`token-file: ${token}`} > ${dropIn}`,
@@ -105,6 +110,7 @@ function listJoinSteps(server: Server, { target, via, commands, isNewHost }: Joi
     isNewHost && onHost(via, deleteNode, 'deletes the old node password'),
     isNewHost &&
       `Install the same ${product} release and configuration on ${target.label} and enable ${server.unit}, but do not start it. Copy ${root}/server/token from ${via.label} to ${token} there`,
+    !isNewHost && `If ${target.label} has created a cluster of its own, reinstall it and use --new-host instead`,
     product === 'k3s' && `If its unit has a --server flag, change that to ${url}, because it overrides the config file`,
     onHost(target, command, server.remark),
     `Once it has joined, set "server:" and the token in its regular configuration, and delete ${dropIn}`,
