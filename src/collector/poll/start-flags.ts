@@ -40,10 +40,13 @@ export function createStartFlags(readText: (url: string, timeoutMs: number) => P
 const hasDirectHttp = ({ id, endpoint, metrics }: MemberSample, members: readonly MemberSample[]): boolean =>
   metrics?.from === `${endpoint}/metrics` && members.every((other) => other.id === id || other.endpoint !== endpoint);
 
+export const isConfiguredByFlags = (flags: Readonly<Record<string, string>>): boolean =>
+  flags['config-file'] === undefined && flags['advertise-client-urls'] !== undefined;
+
 /** Returns undefined if etcd uses a config file, is configured only by its environment, or is embedded. */
 export function parseStartFlags(page: string): StartFlags | undefined {
   const flags = readFlags(parseCmdline(page));
-  if (flags['config-file'] !== undefined || flags['advertise-client-urls'] === undefined) return undefined;
+  if (!isConfiguredByFlags(flags)) return undefined;
   const parseMs = (name: string) => (/^[1-9]\d{0,8}$/.test(flags[name] ?? '') ? Number(flags[name]) : undefined);
   return {
     heartbeatMs: parseMs('heartbeat-interval'),

@@ -3,7 +3,7 @@ import { readFlags } from '../../collector/discovery/command-line.ts';
 import type { EtcdSettings } from '../../collector/discovery/evaluate-settings.ts';
 import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
 import { createScraper } from '../../collector/metrics/scrape.ts';
-import { parseCmdline } from '../../collector/poll/start-flags.ts';
+import { isConfiguredByFlags, parseCmdline } from '../../collector/poll/start-flags.ts';
 import { openTlsStore } from '../../collector/transport/tls-store.ts';
 import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../../collector/wal/local-connection.ts';
 import { type DataLocation, findWalOwner } from '../../collector/wal/wal-files.ts';
@@ -50,6 +50,7 @@ export async function collectUpgradeEvidence(view: ClusterView, target: string, 
     const running = effective.find(({ isRunning, values }) => isRunning && values['snapshot-count']);
     evidence.set(id, {
       settings: all.map(({ kind, from, values }) => ({ kind, from, flags: pickVersionedFlags(values) })),
+      isConfiguredElsewhere: response?.settings.some(({ values }) => !isConfiguredByFlags(values)),
       snapshotCount: Number(running?.values['snapshot-count']) || undefined,
       servesV2: response?.servesV2 || effective.some(({ values }) => /^(1|t|true)$/i.test(values['enable-v2'] ?? '')),
       ...(location && needsV2 && (await readData(location, Number(status?.appliedIndex ?? 0)))),

@@ -45,6 +45,7 @@ const set = (kind: SettingKind, name: string, value = 'true'): Case => ({
 });
 const noUsers = { page: { etcd_debugging_auth_revision: 1 } };
 const unread = { remote: { settings: [] } };
+const bare = { settings: [commandLine], isConfiguredElsewhere: true };
 const corruptCheck = 'experimental-initial-corrupt-check';
 const skipCheck = set('flag', 'v2-deprecation', 'write-only-skip-check');
 
@@ -87,6 +88,11 @@ test.each<[from: string, to: string, expected: string, Case]>([
 
   ['3.6.17', '3.7', 'unknown flags-unchecked', unread],
   ['3.6.17', '3.7', 'yes settings-unread', { remote: { settings: [commandLine] } }],
+  ['3.6.17', '3.7', 'yes settings-unread', { local: { settings: [commandLine] }, remote: { settings: [commandLine] } }],
+  ['3.6.17', '3.7', 'yes settings-unread', { remote: bare }],
+  ['3.6.17', '3.7', 'unknown settings-unread', { local: bare, remote: bare }],
+  ['3.6.17', '3.7', 'unknown settings-unread', { local: { settings: [] }, ...unread, distribution: 'rke2' }],
+  ['3.6.11', '3.6', 'yes', { local: bare, remote: bare }],
   ['3.6.11', '3.6', 'yes', unread],
   ['3.6.17', '3.7', 'no removed-flag', set('flag', corruptCheck)],
   ['3.6.17', '3.7', 'yes ignored-setting', set('variable', corruptCheck)],

@@ -8,6 +8,8 @@ import type { Facts } from '../../view/facts.ts';
 /** What was read about a member in addition to the samples. It holds no setting's value and no key. */
 export type UpgradeEvidence = {
   readonly settings: readonly SettingsSource[];
+  /** Its command line was read, and leaves the configuration to the environment or a config file. */
+  readonly isConfiguredElsewhere?: boolean | undefined;
   /** `--snapshot-count` of the running process, if it is known to be set. */
   readonly snapshotCount?: number | undefined;
   readonly servesV2?: boolean | undefined;

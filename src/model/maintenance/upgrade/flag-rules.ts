@@ -18,7 +18,7 @@ import {
 
 const { no, unknown, note } = upgradeReasons;
 
-export const flagRules: readonly UpgradeRule[] = [checkRemovedSettings, checkFlagCoverage];
+export const flagRules: readonly UpgradeRule[] = [checkRemovedSettings, checkFlagCoverage, checkUnreadSettings];
 
 /** Whether the member's command line, where any unknown flag is fatal, was checked. */
 export function getFlagCoverage(
@@ -91,16 +91,22 @@ function checkFlagCoverage(context: UpgradeContext) {
   const unchecked = context.members.filter((member) => getFlagCoverage(member, context) === 'unchecked');
   const remedy = context.isReplay ? liveCheckRemedy : 'run this check as root on each of those hosts';
   const text = `the command line of ${joinLabels(unchecked)} could not be read`;
-  const partial = context.members.filter(
+  return [unchecked.length > 0 && unknown('flags-unchecked', text, remedy)];
+}
+
+/** Hosts are usually configured alike, so one member's environment or config file stands for the others. */
+function checkUnreadSettings(context: UpgradeContext) {
+  const { members, target, distribution, isReplay } = context;
+  const wasRead = ({ settings }: UpgradeMember) => settings.some(({ kind }) => kind !== 'flag');
+  const unread = members.filter(
     (member) =>
-      !unchecked.includes(member) &&
-      losesFlags(member.version, context.target) &&
-      member.settings.every(({ kind }) => kind === 'flag'),
+      !wasRead(member) && losesFlags(member.version, target) && getFlagCoverage(member, context) !== 'unchecked',
   );
-  const caveat = `the environment and config file of ${joinLabels(partial)} were not read (etcd ignores unknown names in both)`;
-  return [
-    unchecked.length > 0 && unknown('flags-unchecked', text, remedy),
-    partial.length > 0 &&
-      note('settings-unread', caveat, 'run this check as root on each host that is configured differently'),
-  ];
+  if (unread.length === 0) return [];
+  const text = `the environment and config file of ${joinLabels(unread)} were not read`;
+  const holdsSettings =
+    getDistributionUpgrade(distribution).usesConfigFile || unread.some((member) => member.isConfiguredElsewhere);
+  if (holdsSettings && !members.some(wasRead))
+    return [unknown('settings-unread', text, isReplay ? liveCheckRemedy : "run this check as root on a member's host")];
+  return [note('settings-unread', text, 'run this check as root on each host that is configured differently')];
 }
