@@ -69,7 +69,6 @@ function toRow({ label, version = '-', flags, sources, v2Data }: UpgradeAssessme
 }
 
 function describeBackup({ path, ageSeconds, problem }: UpgradeBackup): string {
-  const newest =
-    ageSeconds === null ? [] : [`the newest intact snapshot is ${formatDuration(ageSeconds)} old (${path})`];
+  const newest = ageSeconds === null ? [] : [`${path} is intact and ${formatDuration(ageSeconds)} old`];
   return [...newest, ...(problem === null ? [] : [problem])].join('; ');
 }

@@ -135,7 +135,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     put('old.db', { ageHours: 50 });
     expect(await diagnose()).toMatchObject({ verdict: 'warning', summary: 'the newest intact snapshot is 2d02h old' });
     put('other.db', { of: 1 });
-    expect((await diagnose()).summary).toMatch(/^the newest intact snapshot is from another cluster/);
+    expect((await diagnose()).summary).toMatch(/ is from another cluster$/);
   });
 
   test('the suggested snapshot command works as printed', async () => {

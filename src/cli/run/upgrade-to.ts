@@ -2,6 +2,7 @@ import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import { backupDiagnostic } from '../../diagnostics/backup/backup.ts';
 import { prepareDiagnostic } from '../../diagnostics/run.ts';
 import { collectUpgradeEvidence } from '../../inspect/upgrade/collect-evidence.ts';
+import { describeBackupAge } from '../../model/checks/storage/backup-age.ts';
 import type { DiagnosticResult } from '../../model/core/diagnostic.ts';
 import { assessUpgrade, resolveUpgradeTarget } from '../../model/maintenance/upgrade/gate.ts';
 import type { ExitCode } from '../../model/summary/verdict.ts';
@@ -77,13 +78,11 @@ async function findBackup(view: ClusterView, connection: LocalConnection, backup
 function toBackup({ verdict, summary, data }: DiagnosticResult): UpgradeBackup {
   const snapshots = getNested(data, 'snapshots');
   if (!Array.isArray(snapshots)) return withoutBackup('not checked; pass the snapshot directory with --backups');
-  const intact = snapshots.filter(isRecord).find(({ state }) => state === 'whole');
-  if (intact === undefined) return withoutBackup(summary);
-  return {
-    path: String(intact.path),
-    ageSeconds: Number(intact.ageSeconds),
-    problem: verdict === 'ok' ? null : summary,
-  };
+  const newest = snapshots.filter(isRecord).find(({ path }) => path === getNested(data, 'newest'));
+  if (newest === undefined) return withoutBackup(summary);
+  const ageSeconds = Number(newest.ageSeconds);
+  const problem = summary.startsWith(describeBackupAge(ageSeconds, undefined)) ? 'a new snapshot is overdue' : summary;
+  return { path: String(newest.path), ageSeconds, problem: verdict === 'ok' ? null : problem };
 }
 
 const withoutBackup = (problem: string): UpgradeBackup => ({ path: null, ageSeconds: null, problem });

@@ -6,7 +6,7 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
 import { hasSnapshotName, type SnapshotSearch } from './find-snapshots.ts';
 import { type BackupSettings, findScheduleGap } from './settings.ts';
-import { type CheckedSnapshot, isFromOtherCluster, type NonSnapshot } from './verify-backup.ts';
+import { type CheckedSnapshot, findRejection, type NonSnapshot } from './verify-backup.ts';
 
 export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   /** Newest first. */
@@ -35,12 +35,26 @@ const critical = (text: string): BackupProblem => ({ level: 'critical', text });
 
 type Rule = (evidence: BackupEvidence, newest: CheckedSnapshot) => BackupProblem | undefined;
 
+type CheckedFiles = Pick<BackupEvidence, 'checked' | 'view' | 'at'>;
+
+/** The newest intact snapshot that counts as a backup of this cluster. */
+export const findNewestBackup = (files: CheckedFiles): CheckedSnapshot | undefined =>
+  files.checked.find((file) => file.state === 'whole' && explainRejection(file, files) === undefined);
+
+function explainRejection({ path, changedAt, database }: CheckedSnapshot, { view, at }: CheckedFiles) {
+  const members = view?.clusterId === undefined ? undefined : [...view.members, ...(view.unpolled ?? [])];
+  const [savedIds = [], memberIds] = [database?.members, members].map((list) => list?.map(({ id }) => id));
+  const rejection = findRejection(at - changedAt, savedIds, memberIds);
+  return rejection && warning(`${path} ${rejection}`);
+}
+
 /** Returns the problems, most severe first. */
 export function assessBackups(evidence: BackupEvidence): readonly BackupProblem[] {
-  const newest = evidence.checked.find(({ state }) => state === 'whole');
-  if (newest === undefined) return [explainNoneIntact(evidence)];
-  return rules
-    .flatMap((rule) => rule(evidence, newest) ?? [])
+  const intact = evidence.checked.find(({ state }) => state === 'whole');
+  if (intact === undefined) return [explainNoneIntact(evidence)];
+  const newest = findNewestBackup(evidence);
+  return [explainRejection(intact, evidence), ...rules.map((rule) => newest && rule(evidence, newest))]
+    .filter((problem) => problem !== undefined)
     .toSorted((a, b) => levelRank[b.level] - levelRank[a.level]);
 }
 
@@ -83,11 +97,6 @@ const rules: readonly Rule[] = [
   },
   ({ view }, { database, changedAt }) => {
     if (view === undefined || database === undefined || database.members.length === 0) return undefined;
-    const [savedIds = [], memberIds] = [database, view].map(({ members }) => members.map(({ id }) => id));
-    if (isFromOtherCluster(savedIds, memberIds))
-      return warning(
-        `the newest intact snapshot is from another cluster: none of its members (${database.members.map(({ name, id }) => name || id).join(', ')}) is in this one`,
-      );
     const isAhead = view.revision !== undefined && changedAt < view.at && database.revision > Number(view.revision);
     if (!isAhead) return undefined;
     return warning(

@@ -8,7 +8,7 @@ import { formatBytes, formatDuration, formatInteger, orDash } from '../../util/f
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation } from '../diagnostic.ts';
-import { assessBackups, type BackupEvidence } from './assess-backups.ts';
+import { assessBackups, type BackupEvidence, findNewestBackup } from './assess-backups.ts';
 import { findSnapshots } from './find-snapshots.ts';
 import { type BackupSettings, listBackupDirs, readBackupSettings } from './settings.ts';
 import { type CheckedSnapshot, type NonSnapshot, verifyBackup } from './verify-backup.ts';
@@ -40,12 +40,11 @@ export const backupDiagnostic: Diagnostic = {
     for (const snapshot of snapshots) {
       if (checked.length === maxChecked) break;
       yield createProgress(checked.length, total, `reading ${snapshot.path}`);
-      const hadIntact = checked.some(({ state }) => state === 'whole');
       const result = await verifyBackup(snapshot, deadline - performance.now(), signal);
       if (signal.aborted) return undefined;
       if (result.state === 'other') nonSnapshots.push({ ...snapshot, reason: result.reason });
       else checked.push({ ...snapshot, ...result });
-      if (!hadIntact && result.state === 'whole')
+      if (findNewestBackup({ checked, view, at: Date.now() }) !== undefined)
         deadline = Math.min(deadline, performance.now() + extraVerifySeconds * 1000);
     }
     const elsewhere = backups === undefined ? getBackupLocations(location.distribution).remoteHint : undefined;
@@ -70,7 +69,7 @@ export const backupDiagnostic: Diagnostic = {
 function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Conclusion {
   const { checked, uncheckedCount, directories, settings, view, at } = evidence;
   const [first, ...others] = assessBackups(evidence);
-  const intact = checked.find(({ state }) => state === 'whole');
+  const intact = findNewestBackup(evidence);
   return {
     verdict: first?.level ?? 'ok',
     summary:
@@ -94,6 +93,7 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
     data: {
       directories,
       snapshots: checked.map((snapshot) => toSnapshotData(snapshot, at)),
+      newest: intact?.path ?? null,
       more: uncheckedCount,
       notSearched: [...evidence.denied, ...evidence.partlySearched],
       settings: settings ?? null,

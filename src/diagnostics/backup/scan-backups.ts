@@ -5,11 +5,10 @@ import { tryStatPath } from '../../inspect/walk.ts';
 import type { BackupSample } from '../../model/sample/backup-sample.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { shorten } from '../../text/shorten.ts';
-import { hourMs } from '../../util/time.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 import { findSnapshots, type SnapshotCandidate } from './find-snapshots.ts';
 import { findScheduleGap, listBackupDirs, readBackupSettings } from './settings.ts';
-import { isFromOtherCluster, verifyBackup } from './verify-backup.ts';
+import { findRejection, verifyBackup } from './verify-backup.ts';
 
 export type ScanRequest = {
   readonly location: EtcdLocation;
@@ -127,14 +126,11 @@ function classifyFile(
 ): Pick<BackupSample, 'intactAt' | 'unverified' | 'rejected'> {
   const describe = (text: string) => ({ at, text: shorten(relative(directory, path) + text) });
   const ageMs = Date.now() - at;
-  // Such a file would look fresh for as long as its date lies ahead.
-  if (ageMs < -hourMs) return { rejected: describe(' is dated in the future') };
+  const rejection = findRejection(ageMs, state === 'whole' ? savedIds : [], memberIds);
+  if (rejection !== undefined) return { rejected: describe(` ${rejection}`) };
   if (state === 'unread') return { unverified: describe(`: ${reason}`) };
   if (state === 'other') return { rejected: describe(' is not a snapshot') };
-  if (state === 'whole')
-    return isFromOtherCluster(savedIds, memberIds)
-      ? { rejected: describe(' is from another cluster') }
-      : { intactAt: at };
+  if (state === 'whole') return { intactAt: at };
   if (ageMs > writingMs) return { rejected: describe(' is damaged') };
   // Older files decide if there are any. Otherwise a job that often writes damaged files would never raise the alert.
   return isOnlyFile ? { unverified: describe(' is still being written') } : {};

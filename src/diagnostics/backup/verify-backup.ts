@@ -9,6 +9,7 @@ import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { formatBytes } from '../../util/format.ts';
+import { hourMs } from '../../util/time.ts';
 import type { SnapshotCandidate } from './find-snapshots.ts';
 
 /** The states appear in JSON output: `whole` means intact, and `unread` means not verified. */
@@ -52,9 +53,14 @@ export async function verifyBackup(
   }
 }
 
-/** A snapshot stores no cluster ID, so its members identify the cluster. False if either list is unknown. */
-export const isFromOtherCluster = (savedIds: readonly string[], memberIds: readonly string[] | undefined): boolean =>
-  memberIds !== undefined && savedIds.length > 0 && !savedIds.some((id) => memberIds.includes(id));
+/** Why an intact snapshot does not count as a backup of the cluster with these members, if it does not. */
+export function findRejection(ageMs: number, savedIds: readonly string[], memberIds: readonly string[] | undefined) {
+  // Such a file would look fresh for as long as its date lies ahead.
+  if (ageMs < -hourMs) return 'is dated in the future';
+  // A snapshot stores no cluster ID, so its members identify the cluster.
+  const isForeign = memberIds !== undefined && savedIds.length > 0 && !savedIds.some((id) => memberIds.includes(id));
+  return isForeign ? 'is from another cluster' : undefined;
+}
 
 function checkTruncation({ path, bytes }: SnapshotCandidate): SnapshotStatus {
   const [meta] = readMetas(readFirstPages(path) ?? Buffer.alloc(0));

@@ -169,11 +169,17 @@ describe('the newest intact snapshot is flagged', () => {
     expect(await named()).toMatchObject({ verdict: 'warning', summary: 'the newest intact snapshot is 1d01h old' });
   });
 
-  test('when it is from another cluster', async () => {
-    write('mine/snapshot.db', snapshotOf(['abc', 'def']));
-    expect((await named()).summary).toBe(
-      'the newest intact snapshot is from another cluster: none of its members (of-abc, of-def) is in this one',
-    );
+  test.each([
+    ['from another cluster', snapshotOf(['abc', 'def']), 1],
+    ['dated in the future', whole, -48],
+  ])('when it is %s', async (reason, bytes, ageHours) => {
+    write('mine/snapshot.db', bytes, ageHours);
+    const summary = `${root}/mine/snapshot.db is ${reason}`;
+    expect(await named()).toMatchObject({ verdict: 'warning', summary, data: { newest: null } });
+    write('mine/older.db', whole, 30);
+    const result = await named();
+    expect(result).toMatchObject({ summary, data: { newest: `${root}/mine/older.db` } });
+    expect(result.notes).toContain('The newest intact snapshot is 1d06h old.');
   });
 
   test("when it is on etcd's disk", async () => {

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
@@ -96,6 +96,7 @@ withAllReleases('v2 requests and v2 keys stop 3.6 until the remedies are applied
 test('reads the unit and the backups on this host, and prints no value', async () => {
   const cluster = await start({ version: '3.4' });
   const snapshot = await saveSnapshot(cluster, 'backup.db');
+  utimesSync(snapshot, 1e9, 1e9);
   const unit = join(cluster.directory, 'etc/systemd/system/etcd.service');
   const dataDir = getFirst(cluster).dataDir.slice(cluster.directory.length);
   mkdirSync(dirname(unit), { recursive: true });
@@ -107,9 +108,13 @@ test('reads the unit and the backups on this host, and prints no value', async (
   const { reasons, backup } = await expectBlockers(cluster, '3.5', ['removed-flag'], flags);
   expect(reasons[0]?.text).toMatch(/--log-output.*etcd\.service/);
   expect(reasons.at(-1)).toMatchObject({ answer: 'note', text: expect.stringContaining('ignores ETCD_DEBUG') });
-  expect(backup).toMatchObject({ path: snapshot, ageSeconds: expect.any(Number) });
+  expect(backup).toMatchObject({
+    path: snapshot,
+    ageSeconds: expect.any(Number),
+    problem: 'a new snapshot is overdue',
+  });
   const { stdout } = await checkedText(...listFlags(cluster, '3.5'), ...flags);
-  expect(stdout).toMatch(/^NO: not safe to upgrade from 3\.4.*flags, environment.*Backup: the newest intact/s);
+  expect(stdout).toMatch(/^NO: not safe to upgrade from 3\.4.*flags, environment.*Backup:.*is\s+intact/s);
 
   const args = listFlags(cluster, '3.5').slice(0, -2);
   await cluster.stop();
