@@ -91,7 +91,7 @@ async function runCanDrain(context: CheckContext, member: string): Promise<ExitC
 
 async function runUpgradeTo(context: CheckContext, target: string): Promise<ExitCode> {
   const { flags, plan } = context;
-  const report = (await import('./upgrade-to.ts')).createUpgradeReporter(target, flags, plan);
+  const report = await (await import('./upgrade-to.ts')).createUpgradeReporter(target, flags, plan);
   const isNeeded = (latest: ClusterView) =>
     confirmProblems.isNeeded(latest) || latest.members.some(({ sample }) => sample.peerTls?.state === 'pending');
   const { view, samples } = await measureWindow(context, { extension: { ...confirmProblems, isNeeded } });

@@ -10,6 +10,7 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { buildCheckReport } from '../../report/check-json.ts';
 import { adjustExitCode, type ReportOptions } from '../../report/report-options.ts';
 import { formatUpgradeAnswer, toUpgradeJson, type UpgradeBackup } from '../../report/upgrade-report.ts';
+import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatJson, redactUrls } from '../../text/clean.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { getNested, isRecord } from '../../util/json.ts';
@@ -28,13 +29,15 @@ export type UpgradeFlags = {
 const exitCodes = { yes: 0, no: 1, unknown: 3 } as const;
 
 /** `check --upgrade-to VERSION`: the returned function reads what the samples lack, and prints the answer. */
-export function createUpgradeReporter(
+export async function createUpgradeReporter(
   requested: string,
   { backups, replay, output }: UpgradeFlags,
   plan: ConnectionPlan,
 ) {
   if (backups !== undefined)
-    requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots');
+    await runBlockingReads(() =>
+      requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots'),
+    );
 
   async function readHosts(view: ClusterView) {
     if (replay !== undefined) return { evidence: undefined, backup: withoutBackup('not available in replay') };
@@ -77,7 +80,7 @@ async function findBackup(view: ClusterView, connection: LocalConnection, backup
 
 function toBackup({ verdict, summary, data }: DiagnosticResult): UpgradeBackup {
   const snapshots = getNested(data, 'snapshots');
-  if (!Array.isArray(snapshots)) return withoutBackup('not checked; pass the snapshot directory with --backups');
+  if (!Array.isArray(snapshots)) return withoutBackup(`not checked: ${summary}`);
   const newest = snapshots.filter(isRecord).find(({ path }) => path === getNested(data, 'newest'));
   if (newest === undefined) return withoutBackup(summary);
   const ageSeconds = Number(newest.ageSeconds);

@@ -16,6 +16,8 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   readonly explicitDir: string | undefined;
   readonly uncheckedCount: number;
   readonly directories: readonly string[];
+  /** A directory that was not searched, because its file system is not responding. */
+  readonly hungDirectory: string | undefined;
   /** Where the distribution stores its backups, if not on this host. */
   readonly elsewhere: string | undefined;
   readonly settings: BackupSettings | undefined;
@@ -51,9 +53,12 @@ function explainRejection({ path, changedAt, database }: CheckedSnapshot, { view
 /** Returns the problems, most severe first. */
 export function assessBackups(evidence: BackupEvidence): readonly BackupProblem[] {
   const intact = evidence.checked.find(({ state }) => state === 'whole');
-  if (intact === undefined) return [explainNoneIntact(evidence)];
+  const { hungDirectory } = evidence;
+  const hang =
+    hungDirectory === undefined ? undefined : unknown(`the file system of ${hungDirectory} is not responding`);
+  if (intact === undefined) return [hang ?? explainNoneIntact(evidence)];
   const newest = findNewestBackup(evidence);
-  return [explainRejection(intact, evidence), ...rules.map((rule) => newest && rule(evidence, newest))]
+  return [hang, explainRejection(intact, evidence), ...rules.map((rule) => newest && rule(evidence, newest))]
     .filter((problem) => problem !== undefined)
     .toSorted((a, b) => levelRank[b.level] - levelRank[a.level]);
 }

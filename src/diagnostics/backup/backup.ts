@@ -4,6 +4,7 @@ import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts';
 import { summarizeNames } from '../../model/files/archive.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatBytes, formatDuration, formatInteger, orDash } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
@@ -28,7 +29,8 @@ export const backupDiagnostic: Diagnostic = {
   async *run(context) {
     const { location, backups, view, signal } = context;
     const settings = readBackupSettings(location);
-    const { directories, isDedicated } = listBackupDirs(context, settings);
+    const { directories: candidates, isDedicated } = listBackupDirs(context, settings);
+    const directories = await runBlockingReads(() => candidates.filter(canBlockOn));
     const search = findSnapshots(directories, { isDedicated, dataDir: location.dataDir, signal });
     const found = await search.catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
     if (found === undefined) return undefined;
@@ -53,6 +55,7 @@ export const backupDiagnostic: Diagnostic = {
       uncheckedCount: snapshots.length - checked.length - nonSnapshots.length,
       nonSnapshots,
       directories,
+      hungDirectory: candidates.find((path) => !directories.includes(path)),
       ...searched,
       explicitDir: backups,
       elsewhere,

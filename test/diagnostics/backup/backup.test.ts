@@ -3,9 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
 import type { EtcdLocation } from '../../../src/diagnostics/diagnostic.ts';
+import { findFileSystem } from '../../../src/system/guarded-fs/file-systems.ts';
 import { type Buckets, boltBytes } from '../../collector/etcd-files/write-bolt.ts';
 import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
 import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
@@ -191,6 +192,22 @@ describe('the newest intact snapshot is flagged', () => {
     });
     // Three servers of RKE2 have three of them.
     expect((await run({ dataDir: directory, distribution: 'rke2' }, join(root, 'mine'))).verdict).toBe('ok');
+  });
+});
+
+test('does not read a file system that is not responding', async () => {
+  write('snapshot.db', whole);
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  const blocked = Promise.withResolvers<void>();
+  onTestFinished(() => blocked.resolve());
+  findFileSystem(root)
+    .queue.run(root, () => blocked.promise)
+    .catch(() => {});
+  vi.advanceTimersByTime(2000);
+  vi.useRealTimers();
+  expect(await run({}, root)).toMatchObject({
+    verdict: 'unknown',
+    summary: `the file system of ${root} is not responding`,
   });
 });
 
