@@ -37,8 +37,9 @@ export type ScanEvent = {
   readonly isDone?: boolean;
 };
 
-/** Bounds the reads and the cache in a directory without a usable snapshot. */
-const maxFiles = 20;
+/** These bound the reads and the cache. Files that turn out to be something else count only towards `maxFiles`. */
+const maxSnapshots = 20;
+const maxFiles = 200;
 /** The scan shares the daemon's memory limit. A larger compressed snapshot is verified by its checksum alone. */
 const maxMemoryBytes = 32 * 2 ** 20;
 /** A damaged file that changed this recently is probably still being written. */
@@ -61,6 +62,7 @@ export async function* scanBackups(request: ScanRequest): AsyncGenerator<ScanEve
     Object.entries(request.verdicts).filter(([id]) => files.length === 0 || files.some((file) => file.id === id)),
   );
   let found: BackupSample = {};
+  let snapshotCount = 0;
   for (const file of files) {
     let verdict = verdicts[file.id];
     if (verdict === undefined) {
@@ -74,7 +76,8 @@ export async function* scanBackups(request: ScanRequest): AsyncGenerator<ScanEve
         backups.problem ??= shorten(`${relative(directory, file.path)}: ${result.reason}`);
     }
     found = { ...classifyFile(file, verdict, { ...request, directory, isOnlyFile: files.length === 1 }), ...found };
-    if (found.intactAt !== undefined) break;
+    if (verdict.state !== 'other') snapshotCount += 1;
+    if (found.intactAt !== undefined || snapshotCount === maxSnapshots) break;
   }
   yield { backups: { ...backups, ...found }, verdicts, isDone: true };
 }

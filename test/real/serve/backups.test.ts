@@ -135,6 +135,14 @@ describe('a scan', () => {
     expect([future.intactAt, future.rejected?.text]).toEqual([undefined, '1.db is dated in the future']);
   });
 
+  test('looks past other archives, but limits the reads of damaged snapshots', async () => {
+    const intactAt = write('etcd.db', snapshot, 3);
+    for (let index = 0; index < 21; index += 1) write(`${index}.yaml.gz`, gzipSync('kind: List\n'), 2);
+    expect(await scan()).toMatchObject({ intactAt });
+    for (let index = 0; index < 21; index += 1) write(`${index}.db`, '', 1);
+    expect(await scan()).toMatchObject({ reads: 20 });
+  });
+
   test('does not count a file that is being written or is encrypted', async () => {
     write('2.db', truncate(snapshot));
     expect((await scan()).unverified?.text).toBe('2.db is still being written');
