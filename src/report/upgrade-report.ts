@@ -45,9 +45,9 @@ const nextStep = 'take a snapshot, then run etcdoc drain-ready before each resta
 
 function describeAnswer({ answer, requested, target, versions, direction }: UpgradeAssessment): string {
   const release = requested === target ? target : `${requested} (checked as ${target})`;
-  if (direction === undefined) return `cannot check the change to ${release}`;
+  if (direction === undefined) return `cannot tell whether it is safe to move to ${requested}`;
   if (direction === 'none' && answer === 'yes') return `all members already run ${target}`;
-  const verdict = { yes: 'safe to', no: 'not safe to', unknown: 'not verified as safe to' }[answer];
+  const verdict = { yes: 'safe to', no: 'not safe to', unknown: 'cannot tell whether it is safe to' }[answer];
   if (direction === 'none') return `${verdict} restart the members with ${release}`;
   return `${verdict} ${direction} from ${joinNames(versions.filter((version) => version !== target))} to ${release}`;
 }
