@@ -1,8 +1,8 @@
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
+import type { BackupProblem } from '../../diagnostics/backup/assess-backups.ts';
 import { backupDiagnostic } from '../../diagnostics/backup/backup.ts';
 import { prepareDiagnostic } from '../../diagnostics/run.ts';
 import { collectUpgradeEvidence } from '../../inspect/upgrade/collect-evidence.ts';
-import { describeBackupAge } from '../../model/checks/storage/backup-age.ts';
 import type { DiagnosticResult } from '../../model/core/diagnostic.ts';
 import { assessUpgrade, resolveUpgradeTarget } from '../../model/maintenance/upgrade/gate.ts';
 import type { ExitCode } from '../../model/summary/verdict.ts';
@@ -13,7 +13,6 @@ import { formatUpgradeAnswer, toUpgradeJson, type UpgradeBackup } from '../../re
 import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatJson, redactUrls } from '../../text/clean.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { getNested, isRecord } from '../../util/json.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { createConnector } from '../options/read-connection.ts';
 import { requireDirectory } from '../options/readable-files.ts';
@@ -78,14 +77,19 @@ async function findBackup(view: ClusterView, connection: LocalConnection, backup
   }
 }
 
-function toBackup({ verdict, summary, data }: DiagnosticResult): UpgradeBackup {
-  const snapshots = getNested(data, 'snapshots');
-  if (!Array.isArray(snapshots)) return withoutBackup(`not checked: ${summary}`);
-  const newest = snapshots.filter(isRecord).find(({ path }) => path === getNested(data, 'newest'));
-  if (newest === undefined) return withoutBackup(summary);
-  const ageSeconds = Number(newest.ageSeconds);
-  const problem = summary.startsWith(describeBackupAge(ageSeconds, undefined)) ? 'a new snapshot is overdue' : summary;
-  return { path: String(newest.path), ageSeconds, problem: verdict === 'ok' ? null : problem };
+type BackupData = {
+  readonly snapshots: readonly { readonly path: string; readonly ageSeconds: number }[];
+  readonly newest: string | null;
+  readonly points: readonly BackupProblem[];
+};
+
+function toBackup({ summary, data }: DiagnosticResult): UpgradeBackup {
+  const { snapshots, newest, points = [] } = (data ?? {}) as Partial<BackupData>;
+  if (snapshots === undefined) return withoutBackup(`not checked: ${summary}`);
+  const snapshot = snapshots.find(({ path }) => path === newest);
+  if (snapshot === undefined) return withoutBackup(summary);
+  const problems = points.map(({ overdue, text }) => (overdue ? 'a new snapshot is overdue' : text));
+  return { path: snapshot.path, ageSeconds: snapshot.ageSeconds, problem: problems.join('; ') || null };
 }
 
 const withoutBackup = (problem: string): UpgradeBackup => ({ path: null, ageSeconds: null, problem });

@@ -29,7 +29,7 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   readonly at: number;
 };
 
-export type BackupProblem = { readonly level: Exclude<Level, 'ok'>; readonly text: string };
+export type BackupProblem = { readonly level: Exclude<Level, 'ok'>; readonly text: string; readonly overdue?: true };
 
 const unknown = (text: string): BackupProblem => ({ level: 'unknown', text });
 const warning = (text: string): BackupProblem => ({ level: 'warning', text });
@@ -92,7 +92,7 @@ const rules: readonly Rule[] = [
     const fresh = checked.find((file) => file.state === 'unread' && findBreach(file.changedAt) === undefined);
     if (fresh !== undefined)
       return unknown(`${fresh.path} was not verified, and the newest verified snapshot is ${formatDuration(age)} old`);
-    return { level: breach.severity, text: describeBackupAge(age, gap) };
+    return { level: breach.severity, text: describeBackupAge(age, gap), overdue: true };
   },
   ({ checked: [first] }) =>
     first?.state === 'damaged' ? warning('the newest snapshot is damaged; only an older one is intact') : undefined,

@@ -111,7 +111,7 @@ test('reads the unit and the backups on this host, and prints no value', async (
   expect(backup).toMatchObject({
     path: snapshot,
     ageSeconds: expect.any(Number),
-    problem: 'a new snapshot is overdue',
+    problem: expect.stringMatching(/^a new snapshot is overdue; .*same disk/),
   });
   const { stdout } = await checkedText(...listFlags(cluster, '3.5'), ...flags);
   expect(stdout).toMatch(/^NO: not safe to upgrade from 3\.4.*flags, environment.*Backup:.*is\s+intact/s);
