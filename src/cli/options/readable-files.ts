@@ -1,5 +1,5 @@
 import { accessSync, constants, statSync } from 'node:fs';
-import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
+import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { RawConnection, RawSetting } from './read-settings.ts';
 
@@ -54,4 +54,11 @@ export function getReadErrorHint(code: string | undefined): string {
   if (code === 'EISDIR') return 'it is a directory, pass a file';
   if (code === 'EFTYPE' || code === 'ENXIO') return 'it is not a regular file';
   return code ?? 'check the path';
+}
+
+export async function checkBackupsFlag(value: string | undefined): Promise<void> {
+  if (value === undefined) return;
+  await runBlockingReads(() =>
+    requireDirectory({ value, from: '--backups' }, 'the directory that contains the snapshots'),
+  );
 }

@@ -25,7 +25,7 @@ import { InputError } from '../../system/input/input-error.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
 import { createConnector, readConnection } from '../options/read-connection.ts';
-import { checkReadable, requireDirectory } from '../options/readable-files.ts';
+import { checkBackupsFlag, checkReadable } from '../options/readable-files.ts';
 import type { ConnectionFlags } from '../options/shared-flags.ts';
 import { createTerminalPrompt } from '../process/prompt.ts';
 import { runUntilSignal } from '../process/signals.ts';
@@ -61,8 +61,7 @@ export async function runDiagnoseCommand(
 ): Promise<number> {
   const file = flags.file === undefined ? undefined : await resolveFileFlag(requests, flags.file);
   const logFiles = flags.logFile?.flatMap(expandLogPath);
-  if (flags.backups !== undefined)
-    requireDirectory({ value: flags.backups, from: '--backups' }, 'the directory that contains the snapshots');
+  await checkBackupsFlag(flags.backups);
   const baseline = flags.compare === undefined ? undefined : await loadBaseline(flags.compare);
   const { plan, thresholds } = await readConnection(flags);
   const isExplicit = plan.hasExplicitEndpoints === true || plan.srv !== undefined;

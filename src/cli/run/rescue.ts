@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import { compareMemberHashes, findNewestBackup, probeMembers } from '../../diagnostics/recovery/observe.ts';
+import { compareMemberHashes, probeMembers, searchBackups } from '../../diagnostics/recovery/observe.ts';
 import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../diagnostics/recovery/read-files.ts';
 import { type LocalMember, readHostPrograms, readLocalMember } from '../../diagnostics/recovery/read-host.ts';
 import { createWindowFeed } from '../../loop/feed.ts';
@@ -17,12 +17,11 @@ import { planQuorumRescue } from '../../model/recovery/rescue-quorum.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatGuideJson, formatGuideText, guideExitCodes } from '../../report/rescue-guide.ts';
 import { raceAbort } from '../../system/deadline.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import { joinLabelsWithCommas } from '../../util/format.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { createConnector, readConnection } from '../options/read-connection.ts';
-import { requireDirectory } from '../options/readable-files.ts';
+import { checkBackupsFlag } from '../options/readable-files.ts';
 import type { ActionFlags } from '../options/shared-flags.ts';
 import { runUntilSignal } from '../process/signals.ts';
 import { print } from '../process/standard-output.ts';
@@ -38,10 +37,7 @@ export type GuideFlags = ActionFlags & {
 /** `paths` are further data directories or snapshots to compare. */
 export async function runRescueQuorum(paths: readonly string[], flags: GuideFlags): Promise<number> {
   const { backups, from } = flags;
-  if (backups !== undefined)
-    await runBlockingReads(() =>
-      requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots'),
-    );
+  await checkBackupsFlag(backups);
   return printGuide('quorum', flags, async ({ base, local, read, show, ...session }, signal) => {
     const files = await readRescueFiles(read, local, paths, from);
     const connection = pinLocalCluster(session.connection, files);
@@ -55,7 +51,7 @@ export async function runRescueQuorum(paths: readonly string[], flags: GuideFlag
       return planQuorumRescue({ ...evidence, hashes });
     }
     show('verifying backups ...');
-    const found = await findNewestBackup(
+    const found = await searchBackups(
       {
         view,
         connection: local ? { ...connection, searchLocal: async () => ({ found: [local] }) } : connection,

@@ -10,12 +10,11 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { buildCheckReport } from '../../report/check-json.ts';
 import { adjustExitCode, type ReportOptions } from '../../report/report-options.ts';
 import { formatUpgradeAnswer, toUpgradeJson, type UpgradeBackup } from '../../report/upgrade-report.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatJson, redactUrls } from '../../text/clean.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { createConnector } from '../options/read-connection.ts';
-import { requireDirectory } from '../options/readable-files.ts';
+import { checkBackupsFlag } from '../options/readable-files.ts';
 import { print } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
 
@@ -33,10 +32,7 @@ export async function createUpgradeReporter(
   { backups, replay, output }: UpgradeFlags,
   plan: ConnectionPlan,
 ) {
-  if (backups !== undefined)
-    await runBlockingReads(() =>
-      requireDirectory({ value: backups, from: '--backups' }, 'the directory that contains the snapshots'),
-    );
+  await checkBackupsFlag(backups);
 
   async function readHosts(view: ClusterView) {
     if (replay !== undefined) return { evidence: undefined, backup: withoutBackup('not available in replay') };

@@ -8,7 +8,9 @@ export function readFlags(args: readonly string[]): Record<string, string> {
     const name = match?.[1];
     if (name === undefined) continue;
     const next = args[index + 1];
-    flags[name] = match?.[2] ?? (next === undefined || next.startsWith('-') ? 'true' : next);
+    const value = match?.[2] ?? (next === undefined || next.startsWith('-') ? 'true' : next);
+    // Unlike other flags, repeated feature gates add up.
+    flags[name] = name === 'feature-gates' && flags[name] ? `${flags[name]},${value}` : value;
   }
   return flags;
 }

@@ -54,10 +54,13 @@ export async function compareMemberHashes(input: DiagnosticInput, signal: AbortS
 }
 
 /** Returns the path of the newest intact backup, and the diagnostic's summary. */
-export async function findNewestBackup(input: DiagnosticInput, signal: AbortSignal) {
+export async function searchBackups(input: DiagnosticInput, signal: AbortSignal) {
   const { summary, data } = await runDiagnostic(backupDiagnostic, input, signal);
-  const { snapshots = [] } = (data ?? {}) as { snapshots?: readonly { path: string; state: string }[] };
-  return { summary, path: snapshots.find(({ state }) => state === 'whole')?.path };
+  const { newest, snapshots = [] } = (data ?? {}) as {
+    newest?: string | null;
+    snapshots?: readonly { path: string; state: string }[];
+  };
+  return { summary, path: newest ?? snapshots.find(({ state }) => state === 'whole')?.path };
 }
 
 async function runDiagnostic(

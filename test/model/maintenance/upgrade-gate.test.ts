@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { readFlags } from '../../../src/collector/discovery/command-line.ts';
 import { pickVersionedFlags, type SettingKind } from '../../../src/model/checks/config/etcd-flags.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import type { UpgradeEvidence, V2Leftovers } from '../../../src/model/maintenance/upgrade/context.ts';
@@ -128,3 +129,20 @@ test.each<[from: string, to: string, expected: string, Case]>([
   ['3.6.17', '3.7.3', 'no v2-requests v2-unchecked', { data: { lastRequestIndex: 195_001 } }],
   ['3.6.17', '3.7.4', 'yes', { data: { lastRequestIndex: 195_001 } }],
 ])('%#: %s to %s gives %s', (from, to, expected, details) => expect(assess(from, to, details)).toBe(expected));
+
+test('a flag that the config file overrides does not excuse v2 keys', () => {
+  const settings = [
+    ...(skipCheck.local?.settings ?? []),
+    { kind: 'config-key', from: '/etc/etcd.yaml', flags: [] } as const,
+  ];
+  const data = { hasKeys: true };
+  expect(assess('3.5.32', '3.6', { data, local: skipCheck.local ?? {}, remote: skipCheck.local ?? {} })).toMatch(
+    /^yes/,
+  );
+  expect(assess('3.5.32', '3.6', { data, local: { settings }, remote: skipCheck.local ?? {} })).toMatch(/^no/);
+});
+
+test('repeated feature gates add up', () =>
+  expect(
+    pickVersionedFlags(readFlags(['--feature-gates=PriorityRequest=true', '--feature-gates=LeaseCheckpoint=true'])),
+  ).toContain('feature-gates=PriorityRequest'));

@@ -59,8 +59,11 @@ const getLastRejectedIndex = (data: V2Leftovers, target: string) =>
 const skipCheckFlag = 'v2-deprecation=write-only-skip-check';
 
 function hasRejectedKeys({ version, settings }: UpgradeMember, data: V2Leftovers, target: string): boolean {
+  // With a config file, etcd ignores flags and variables.
+  const files = settings.filter(({ kind }) => kind === 'config-key');
+  const effective = files.length > 0 ? files : settings;
   const skipsCheck =
-    isFlagAccepted(skipCheckFlag, target) && settings.some(({ flags }) => flags.includes(skipCheckFlag));
+    isFlagAccepted(skipCheckFlag, target) && effective.some(({ flags }) => flags.includes(skipCheckFlag));
   if (skipsCheck || !dropsV2Store(version, target)) return false;
   return data.hasKeys || (data.hasAuthDirectories && !isAtLeast(target, v2Releases.acceptsEmptyAuth));
 }
