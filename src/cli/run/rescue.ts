@@ -160,8 +160,16 @@ async function openSession(plan: ConnectionPlan, flags: GuideFlags, progress: Re
 function formatRerunFlags(plan: ConnectionPlan, flags: GuideFlags, local: LocalMember | undefined): string {
   const isProcess = local?.distribution === 'process';
   const { ca, cert, key } = plan.tls;
+  // A variable could have been set for this one command.
+  const isFromVariable =
+    flags.endpoints === undefined && Boolean(process.env.ETCDCTL_ENDPOINTS) && plan.hasExplicitEndpoints;
   const values = {
-    ...(isProcess && !plan.hasExplicitEndpoints && { endpoints: plan.endpoints.join(), cacert: ca, cert, key }),
+    ...((isFromVariable || (isProcess && !plan.hasExplicitEndpoints)) && {
+      endpoints: plan.endpoints.join(),
+      cacert: ca,
+      cert,
+      key,
+    }),
     ...((isProcess || flags.dataDir !== undefined) && { 'data-dir': local?.dataDir, 'wal-dir': local?.walDir }),
   };
   const args = Object.entries(values).flatMap(([name, value]) => (value ? sh`--${name} ${value}` : []));

@@ -1,13 +1,15 @@
 import { toSampleError } from '../../collector/transport/etcd-error.ts';
 import { createEtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
 import { createClientContext } from '../../collector/transport/member-clients.ts';
+import { probePeerPort } from '../../collector/transport/port-probe.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { DiagnosticResult } from '../../model/core/diagnostic.ts';
 import type { StoredMember } from '../../model/files/database.ts';
 import type { HashComparison, ProbedMember } from '../../model/recovery/evidence.ts';
 import { toUnpolledSample } from '../../model/recovery/shared-steps.ts';
+import type { SampleError } from '../../model/sample/sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
-import { getUrlPort, isLoopback, parseUrlHost } from '../../util/address.ts';
+import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { backupDiagnostic } from '../backup/backup.ts';
 import type { Diagnostic } from '../diagnostic.ts';
 import { hashKvDiagnostic } from '../hashkv.ts';
@@ -17,8 +19,8 @@ import { type DiagnosticInput, prepareDiagnostic } from '../run.ts';
 export const probeMembers = (connection: LocalConnection, members: readonly StoredMember[]): Promise<ProbedMember[]> =>
   Promise.all(
     [...new Map(members.map((member) => [member.id, member])).values()].map(toUnpolledSample).map(async (member) => {
-      const endpoint = pickClientUrl(member, members);
-      if (endpoint === undefined) return member;
+      const endpoint = pickClientUrl(member);
+      if (endpoint === undefined) return { ...member, statusError: await probePeer(connection, member) };
       try {
         using client = toDisposable(createEtcdClient(endpoint, createClientContext(connection)));
         const { from, status } = await client.status(connection.commandTimeoutMs);
@@ -29,18 +31,29 @@ export const probeMembers = (connection: LocalConnection, members: readonly Stor
     }),
   );
 
-function pickClientUrl({ name, clientUrls, peerUrls }: StoredMember, members: readonly StoredMember[]) {
+/** The loopback URL of a remote member would lead to the local one. Snapshots of older 3.5 releases have no URL. */
+function pickClientUrl({ clientUrls, peerUrls }: StoredMember): string | undefined {
   const isLocal = (url: string) => isLoopback(parseUrlHost(url) ?? '');
-  if (peerUrls.some(isLocal) || name === '') return clientUrls[0];
-  // The loopback URL of a remote member would lead to the local one.
-  if (clientUrls.length > 0) return clientUrls.find((url) => !isLocal(url));
-  // Snapshots of older 3.5 releases lack the client URLs of members that joined later.
-  const [example, peer] = [members.flatMap((member) => member.clientUrls), peerUrls].map(([url = '']) =>
-    URL.parse(url),
-  );
-  return example && peer && !isLocal(example.href)
-    ? `${example.protocol}//${peer.hostname}:${getUrlPort(example)}`
-    : undefined;
+  return clientUrls.find((url) => !isLocal(url) || peerUrls.some(isLocal));
+}
+
+/** The peer port shows only whether etcd is running. */
+async function probePeer(
+  { dialTimeoutMs }: LocalConnection,
+  { peerUrls }: StoredMember,
+): Promise<SampleError | undefined> {
+  const url = URL.parse(peerUrls[0] ?? '');
+  if (url === null || !url.protocol.startsWith('http')) return undefined;
+  const { state } = await probePeerPort(url, {
+    timeoutMs: dialTimeoutMs,
+    clientWaitMs: 0,
+    caFile: undefined,
+    signal: new AbortController().signal,
+  });
+  if (state === 'refuses') return { kind: 'refused', code: 'port-closed', text: `${url.host} refuses connections` };
+  if (state === 'unreachable')
+    return { kind: 'timeout', code: 'connect-timeout', text: `${url.host} does not respond` };
+  return { kind: 'rpc', text: 'its client URL is unknown (pass it with --endpoints)' };
 }
 
 type MemberHash = { readonly member: string; readonly hash?: number; readonly compactRevision?: string };

@@ -84,7 +84,7 @@ export function checkRemoval(evidence: ReplacementEvidence, member: MemberView):
       check,
       {
         where: `if that is impossible, stop etcd on ${joinLabels([member, ...unhealthy])}, and on a healthy member run`,
-        command: buildEtcdocCommand(evidence, 'rescue quorum'),
+        command: 'etcdoc rescue quorum',
       },
     );
     const reasons = unhealthy.map((other) => explainIneligibility(other) ?? `${other.label} cannot reach its peers`);

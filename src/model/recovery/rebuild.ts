@@ -119,7 +119,10 @@ function createChangeHostStage(evidence: QuorumEvidence, { member, file, kind }:
     kind === 'data-dir' &&
       file && {
         where: `or, if etcd runs from ${file.path} on this host`,
-        command: buildEtcdocCommand(evidence, 'rescue quorum') + sh` --data-dir ${file.argument}`,
+        command: buildEtcdocCommand(
+          { ...evidence, flags: evidence.connection.envFlags ?? '' },
+          sh`rescue quorum --data-dir ${file.argument}`,
+        ),
       },
   ]);
 }

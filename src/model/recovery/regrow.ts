@@ -1,7 +1,7 @@
 import { formatInteger, joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
-import { isPresent, onHost } from '../core/step.ts';
+import { isPresent, onHost, prefixStep } from '../core/step.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { findOwnRecord, getFileRevision } from './data-file.ts';
@@ -42,9 +42,12 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
   if (now < before) return refuseMissingData(host, now, before);
 
   const listed = view?.members.find(({ id }) => id === local.wal?.memberId)?.sample;
-  const self = toRescueTarget(evidence, listed ?? toUnpolledSample(findOwnRecord(local) ?? {}));
+  const self = toRescueTarget(
+    evidence,
+    listed ?? toUnpolledSample({ ...findOwnRecord(local), name: findOwnName(evidence) }),
+  );
   const missing = listMissingVoters(evidence, view, self);
-  const stages = listStages(evidence, { host, view, self, missing });
+  const stages = listStages(evidence, { view, self, missing });
   const isDone = stages.every((stage) => stage.isDone);
   const { workDir } = getRescuePaths(host.dataDir);
   return {
@@ -53,7 +56,9 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
     cautions: warnAboutOldMembers(missing),
     stages,
     notes: [
-      view && describeClientRestart(evidence, now - before >= revisionBump),
+      view
+        ? describeClientRestart(evidence, now - before >= revisionBump)
+        : prefixStep('if it does not start', createCommands(evidence.distribution).logs(self), ', '),
       isDone && onHost(self, moveAside(workDir), 'ends this recovery'),
       isDone && 'Take a new backup. Then delete the directories named *.old-*, which contain all keys and values',
     ].filter(isPresent),
@@ -61,8 +66,15 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
   };
 }
 
-const asksForOtherData = ({ from, local, work }: RescueFiles): boolean =>
-  from !== undefined && work?.source !== undefined && from.path !== work.source.path && from.path !== local?.path;
+/** A file that is younger than the work directory was overwritten after the restore. */
+function asksForOtherData({ from, local, work }: RescueFiles): boolean {
+  if (from === undefined || work?.source === undefined || from.path === local?.path) return false;
+  return from.path !== work.source.path || work.source.ageSeconds < work.ageSeconds;
+}
+
+/** A restored member has no name of its own until it has started. */
+const findOwnName = ({ host, files }: QuorumEvidence): string =>
+  findOwnRecord(files.local)?.name || host?.name || findOwnRecord(files.work?.copy)?.name || 'this host';
 
 const findOriginal = ({ from, local, work }: RescueFiles) =>
   [work?.source, from === local ? undefined : from, work?.copy, work?.snapshot].find((file) => file?.isRestorable);
@@ -100,22 +112,20 @@ function listMissingVoters(evidence: QuorumEvidence, view: ClusterView | undefin
 }
 
 type Regrowth = {
-  readonly host: RescueHost;
   /** Undefined until the new cluster has quorum. */
   readonly view: ClusterView | undefined;
   readonly self: RescueTarget;
   readonly missing: readonly RescueTarget[];
 };
 
-function listStages(evidence: QuorumEvidence, { host, view, self, missing }: Regrowth): Stage[] {
-  const { files, probed, distribution } = evidence;
+function listStages(evidence: QuorumEvidence, { view, self, missing }: Regrowth): Stage[] {
+  const { files, probed } = evidence;
   const { service } = pickProcedure(evidence);
   const revived = probed
     .filter(({ clusterId }) => clusterId !== undefined && clusterId !== files.local?.wal?.clusterId)
     .map((member) => toRescueTarget(evidence, member));
   const start = [
     service ? onHost(self, service.start) : `Start etcd on ${self.label} with the same settings as before`,
-    host.pid !== undefined && createCommands(distribution).logs(self),
   ];
   const rejoin = missing.map(({ label, sample }) => ({
     command: buildEtcdocCommand(evidence, sh`rescue member ${label} --peer-url ${sample.peerUrls.join()}`),

@@ -4,7 +4,6 @@ import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, type Optional } from '../core/step.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
 import { compareVersions } from '../sample/versions.ts';
-import { isStarting } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { RescueHost } from './evidence.ts';
@@ -75,10 +74,7 @@ function buildRerun(evidence: ReplacementEvidence, { target, via }: JoinContext,
 function findPhase({ view, hashes }: ReplacementEvidence, { listed, sample }: MemberSubject): Phase {
   if (listed === undefined) return 'add';
   if (listed.role === 'unstarted') return isVoter(listed) || sample.name === '' ? 'remove' : 'join';
-  if (!isVoter(listed))
-    return isParticipating(view, listed) || isStarting(listed, 'joining') || isStarting(listed, 'loading')
-      ? 'promote'
-      : 'remove';
+  if (!isVoter(listed)) return isParticipating(view, listed) || listed.state.kind === 'starting' ? 'promote' : 'remove';
   return isParticipating(view, listed) && !isHashOutlier(hashes, listed) ? 'verify' : 'remove';
 }
 
@@ -240,7 +236,9 @@ function listRemovalCautions({ view, hashes }: ReplacementEvidence, member: Memb
 }
 
 function listHostNotes({ isNewHost, distribution }: ReplacementEvidence, phase: Phase): string[] {
-  if (phase !== 'remove' && phase !== 'add') return [];
+  if (phase === 'promote')
+    return ['If it never catches up, read its log. To start over, stop it and run this command again'];
+  if (phase === 'join') return [];
   return [
     !isNewHost &&
       'If the host is new or reinstalled, add --new-host. If its name or address changes, remove the old member first, then pass the new name and --peer-url',

@@ -1,7 +1,7 @@
 import { joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { isPresent, onHost, type Step } from '../core/step.ts';
-import { isHostUnreachable, isUnstarted, seesLeader } from '../sample/access.ts';
+import { isHostUnreachable, isUnstarted, lacksAddress, seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { explainNoMember, sortMembers } from '../view/members.ts';
 import { describeUnqueriedVoters, listUnqueriedVoters } from '../view/quorum.ts';
@@ -65,7 +65,10 @@ export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
 
 /** A restarted survivor serves no member list, so the files stand in for it. */
 function listMembers({ view, probed, files, backup }: QuorumEvidence): readonly MemberSample[] {
-  if (view?.clusterId !== undefined) return sortMembers(view.members).map(({ sample }) => sample);
+  if (view?.clusterId !== undefined)
+    return sortMembers(view.members).map(
+      ({ sample }) => (lacksAddress(sample) && probed.find(({ id }) => id === sample.id)) || sample,
+    );
   const known = [files.local, ...files.given, files.work?.copy, files.from, typeof backup === 'object' && backup]
     .filter(isPresent)
     .filter(({ members }) => members.length > 0);
@@ -146,7 +149,7 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
   );
 }
 
-function findBlindSpot({ view, files, connection }: QuorumEvidence, members: readonly RescueTarget[]) {
+function findBlindSpot({ view, files, connection, host }: QuorumEvidence, members: readonly RescueTarget[]) {
   if (view && listUnqueriedVoters(view).length > 0)
     return stopRescue('unknown', `${describeUnqueriedVoters(view)}.`, 'Remove --no-expand');
   const unreadable = [files.local, files.work?.copy, ...files.given].find((file) => file?.isUnreadable);
@@ -155,6 +158,13 @@ function findBlindSpot({ view, files, connection }: QuorumEvidence, members: rea
       where: 'to see the error',
       command: sh`etcdoc inspect ${unreadable.path}`,
     });
+  // Without etcd's settings, a restore could leave an old WAL behind, which etcd would then combine with the new data.
+  if (files.local && !files.local.wal && host?.name === undefined && host?.walDir === undefined)
+    return stopRescue(
+      'unknown',
+      `${files.local.path} has no WAL.`,
+      'If etcd runs with --wal-dir, pass that flag. If the WAL is lost, move member/ out of the data directory and pass it with --from',
+    );
   if (members.length > 0) return undefined;
   const guide = stopRescue(
     'unknown',
@@ -171,7 +181,9 @@ function refuseWhileRunning(evidence: QuorumEvidence, running: readonly RescueTa
     isHidden ? 'unknown' : 'refused',
     `Enough voters are running (${joinLabels(running)}), so ${isHidden ? 'the cluster possibly has quorum' : 'quorum can return without a rebuild'}.`,
     { where: 'to find the cause', command: buildEtcdocCommand(evidence, 'check') },
-    'Fix the network or the certificates, and restart any member that is frozen',
+    isHidden
+      ? 'Run this command on one of those hosts'
+      : 'Fix the network or the certificates, and restart any member that is frozen',
     'If a member is beyond repair, stop it and run this command again',
   );
 }
@@ -201,7 +213,9 @@ function adviseStart(
     ];
   }
   const lacksData = ({ sample }: RescueTarget) =>
-    local ? local.isDamaged && sample.id === local.wal?.memberId : sample.name === evidence.host?.name;
+    local
+      ? local.isDamaged && sample.id === local.wal?.memberId
+      : sample.name === evidence.host?.name || sample.peerUrls.some((url) => evidence.peerUrls?.includes(url));
   const startable = missing.filter((member) => !isUnstarted(member.sample) && !lacksData(member));
   const repair = local?.isDamaged
     ? [{ where: 'check first whether the local data can be repaired', command: sh`etcdoc inspect ${local.path}` }]
@@ -210,7 +224,7 @@ function adviseStart(
   const subset = count === 1 ? joinLabels(startable, 'or') : `${count} of ${joinLabels(startable)}`;
   const names = count === startable.length ? joinLabels(startable) : subset;
   return [
-    `Start etcd on ${names} with the existing data. Quorum then returns by itself, and nothing is lost`,
+    `Start etcd on ${names} with the existing data. Quorum then returns by itself, and nothing is lost. Do not start a member whose data is gone`,
     ...listStartSteps(evidence, startable),
     ...repair,
   ];

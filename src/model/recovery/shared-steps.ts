@@ -1,6 +1,6 @@
 import { capitalize } from '../../util/strings.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
-import { formatEtcdctlEnv, toEndpointFlags, toEtcdctlFlags } from '../commands/etcdctl.ts';
+import { toEtcdctlValues } from '../commands/etcdctl.ts';
 import { isPresent } from '../core/step.ts';
 import { getMemberLabel } from '../sample/access.ts';
 import { explainDenial, listAuthErrors } from '../sample/connection-errors.ts';
@@ -22,8 +22,10 @@ export function buildEtcdocCommandVia(
   via: RescueTarget,
 ): string {
   const { endpoint } = via.sample;
-  const flags = [...toEndpointFlags(sh`${endpoint}`), ...toEtcdctlFlags(connection, [endpoint])];
-  return `${formatEtcdctlEnv(flags)} ${programs.etcdoc} ${args}`;
+  const flags = toEtcdctlValues(connection, [endpoint]).map(([name, value]) =>
+    name === 'insecure-skip-tls-verify' ? `--${name}` : sh`--${name} ${value}`,
+  );
+  return [programs.etcdoc, args, sh`--endpoints ${endpoint}`, ...flags].join(' ');
 }
 
 /** A member that rejects us is running, but its state is unknown. */

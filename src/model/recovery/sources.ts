@@ -94,7 +94,15 @@ export function checkSource(evidence: QuorumEvidence, source: DataSource, source
     file?.database?.alarms.includes('CORRUPT') ||
     (member?.status && evidence.view && isAlarmActive(evidence.view, 'CORRUPT'))
   )
-    return stopRescue('unknown', 'The CORRUPT alarm is active, so the newest data can be wrong.', decide);
+    return stopRescue(
+      'unknown',
+      'The CORRUPT alarm is active, so the newest data can be wrong.',
+      {
+        where: 'to see which member it names',
+        command: sh`etcdoc keys --file ${file?.argument ?? 'DATA_DIR'} --bucket alarm`,
+      },
+      decide,
+    );
   const other = findContradiction(source, sources);
   const reason = `has a higher revision than ${name} without more entries, so one of them was restored or has diverged`;
   return other && stopRescue('unknown', `${other.name} ${reason}.`, decide);

@@ -37,10 +37,17 @@ test.each<[string, string, ...Parameters<typeof planMember>]>([
 
 test('the snapshot never comes from the diverged member', () => {
   const [snapshot] = commandsOf(planMember({}, withHashes({ a: 1, b: 1, c: 2 })));
-  expect(snapshot).toMatch(/^ETCDCTL_ENDPOINTS=https:\/\/a:2379 .* --no-expand$/);
+  expect(snapshot).toMatch(/--no-expand --endpoints https:\/\/a:2379$/);
 });
 
 test('RKE2 recognizes a member that rejoined with another suffix', () => {
   const evidence = { distribution: 'rke2', ...withHashes({ a: 1, b: 1, c: 1 }) } as const;
   expect(nextOf(planMember({ c: { name: 'c-22222222' } }, evidence, ['c-11111111', 'https://c:2380']))).toBe('done');
+});
+
+test('a learner that is still catching up is not removed', () => {
+  const view = viewWith({ c: { learner: true, status: false, error: 'timeout' } });
+  const state = { kind: 'starting', phase: 'catching-up' } as const;
+  const members = view.members.map((member) => (member.label === 'c' ? { ...member, state } : member));
+  expect(nextOf(planMember({}, { view: { ...view, members } }))).toBe('promote');
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
-import { commandsOf, dataDirOf, nextOf, planQuorum, probe, programs, snapshotAt, viewWith } from './evidence.ts';
+import { commandsOf, dataDirOf, host, nextOf, planQuorum, probe, programs, snapshotAt, viewWith } from './evidence.ts';
 
 const waiting = { status: false, error: 'timeout' } as const;
 const work = { ageSeconds: 60, copy: dataDirOf('a', 100, { path: '/srv/etcd-rescue' }) };
@@ -23,6 +23,12 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
   ['quorum returned after the copy', 'nothing', { work }, { view: viewWith({}) }],
   ['another member is still running', 'fence', {}, { probed: probe({ b: waiting }) }],
   ['the data cannot be read', 'unknown', { local: dataDirOf('a', 100, { isUnreadable: true }) }],
+  [
+    'the WAL could be elsewhere',
+    'unknown',
+    { local: { ...dataDirOf('a', 100), wal: undefined } },
+    { host: { ...host, name: undefined } },
+  ],
   ['nothing is known', 'unknown', { local: undefined }],
   ['the only copy is damaged', 'refused', { local: damaged }],
   ['the only backup is foreign', 'refused', { local: damaged }, { backup: snapshotAt(50, { names: 'xyz' }) }],

@@ -75,7 +75,8 @@ describe.concurrent('rescue quorum on a distribution', () => {
       `mkdir ${snapshots} && etcdctl get joined && etcdctl snapshot save ${snapshots}/etcd-snapshot-1`,
     );
     await machines.on('m1', `rke2-killall.sh && rm -r ${machines.dataDir}`);
-    await expectNext(rescue, 'nothing');
+    // Depending on the patch release, the snapshot has the client URLs or only the peer URLs.
+    await machines.retryOn('m1', `${rescue} -o json | grep 'cluster .*has quorum'`);
     await Promise.all(['m2', 'm3'].map(machines.powerOff));
     await expectNext(`${rescue} --peer-url http://10.77.0.11:2380`, 'copy');
   });

@@ -122,7 +122,7 @@ export const kubeadmProcedure: RecoveryProcedure = {
 };
 
 function rebuildWithEtcdutl(context: RebuildContext, service: Service): Stage<RebuildStageId>[] {
-  const { self, host, from, hasRestored } = context;
+  const { self, host, local, from, hasRestored } = context;
   const { dataDir, walDir, pid } = host;
   const { restored } = getRescuePaths(dataDir);
   const { name, peerUrls } = self.sample;
@@ -140,7 +140,7 @@ function rebuildWithEtcdutl(context: RebuildContext, service: Service): Stage<Re
   const install = chainCommands(
     sh`ls ${restored}/member/wal`,
     prepareInstall(context),
-    sh`chown -R "$(stat -Lc %u:%g ${dataDir})" ${restored}`,
+    sh`chown -R "$(stat -Lc %u:%g ${local ? `${dataDir}/member` : dataDir})" ${restored}`,
     moveDataAside(host),
     walDir && sh`mv -T ${restored}/member/wal ${walDir}`,
     sh`mv -T ${restored}/member ${dataDir}/member`,
@@ -154,7 +154,10 @@ function rebuildWithEtcdutl(context: RebuildContext, service: Service): Stage<Re
     createStage('restore', 'Restore the data as a new cluster', [
       onHost(self, chainCommands(hasRestored && moveAside(restored), restore.filter(isPresent).join(' '))),
     ]),
-    createStage('install', 'Put the restored data in place', [onHost(self, install)]),
+    createStage('install', 'Put the restored data in place', [
+      !local && `If etcd does not run as root, first make its user the owner of ${dataDir}`,
+      onHost(self, install),
+    ]),
     createStage('start', `Start etcd on ${self.label}`, [
       service ? onHost(self, service.start) : `Start etcd on ${self.label} with the same settings as before`,
     ]),

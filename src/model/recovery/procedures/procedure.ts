@@ -108,9 +108,9 @@ export function createCopyStage(context: RebuildContext, stop: string | undefine
 }
 
 /** Runs before the data is replaced. It fails if the copy is outdated, as with commands from an earlier run. */
-export const prepareInstall = ({ host, local, from }: RebuildContext): string =>
+export const prepareInstall = ({ host, from }: RebuildContext): string =>
   chainCommands(
-    local?.database && sh`cmp ${host.dataDir}/member/snap/db ${getCopiedDatabase(host)}`,
+    runIfExists(`${host.dataDir}/member/snap/db`, sh`cmp ${host.dataDir}/member/snap/db ${getCopiedDatabase(host)}`),
     sh`ln -sfn ${from?.path ?? 'member'} ${getRescuePaths(host.dataDir).source}`,
   );
 
