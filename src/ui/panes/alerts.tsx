@@ -240,7 +240,10 @@ function listSteps(advice: Advice, display: Display, columns: number): AdviceEnt
     const indent = where === '' ? 0 : locationColumns + 2;
     const location = span(fitText(where === steps[index - 1]?.where ? '' : where, indent));
     const maxWidth = available - indent;
-    if (measureWidth(command) > maxWidth) return entry([location, span('Enter shows the command', 'key')]);
+    if (measureWidth(command) > maxWidth)
+      return measureWidth(command) <= available
+        ? entry([span(`${where}:`)], [span(command, 'bold')])
+        : entry([location, span('Enter shows the command', 'key')]);
     const padded = fitText(command, clamp(getCommandWidth(where !== ''), measureWidth(command), maxWidth));
     const purpose = measureWidth(padded) + 3 + measureWidth(remark) <= maxWidth ? `   ${remark}` : '';
     return entry([location, span(padded, 'bold'), span(purpose, 'dim')]);
