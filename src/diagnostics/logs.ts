@@ -3,7 +3,7 @@ import { createBundleScan, tapSavedOutput } from '../inspect/saved/collect.ts';
 import { adviseReplacement } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { isBreached } from '../model/core/severity.ts';
-import { type Step, toShortStep } from '../model/core/step.ts';
+import { addRemark, type Step, toShortStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { openInputFiles } from '../system/input/input-files.ts';
 import { formatSeconds, orDash, plural } from '../util/format.ts';
@@ -260,7 +260,8 @@ function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { l
   const member = view?.members.find((other) => other.id === id && other.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
   const commands = createCommands(location.distribution, {}, view);
-  return [toShortStep(adviseReplacement(view, commands, member, 'only if its data is permanently lost'))];
+  const step = adviseReplacement(view, commands, member, 'only if its data is permanently lost');
+  return [toShortStep(commands.discoversLocalMember ? step : addRemark(step, 'add your connection flags'))];
 }
 
 function describeLastExit(exit: ServerExit | undefined): string {

@@ -98,7 +98,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.
     const previousAlerts = alertLists.at(number - 1)?.value ?? [];
     const localId = options.getLocalId?.();
-    const checksContext = { moment, getLevels, alerts: previousAlerts, etcdctl: commands.etcdctl, localId };
+    const checksContext = { moment, getLevels, alerts: previousAlerts, commands, localId };
     const { findings, unmeasured } = ruleResults.at(number)?.value ?? evaluateChecks(facts, checksContext, thresholds);
     const context = { moment, view: facts, findings, alerts: previousAlerts, commands };
     return {

@@ -59,7 +59,7 @@ export type CheckContext = {
   readonly getLevels: LevelsLookup;
   /** The previous sample's alerts. */
   readonly alerts?: readonly Alert[] | undefined;
-  readonly etcdctl: Commands['etcdctl'];
+  readonly commands: Pick<Commands, 'etcdctl' | 'rescueMember'>;
   /** The member that this daemon is responsible for. Without its metrics, nobody monitors its disk. */
   readonly localId?: string | undefined;
   /** This check's thresholds, including overrides from the config file. */
@@ -163,7 +163,7 @@ export const sharedRemedies = {
   'backup-age':
     'Take a snapshot now, then check the backup job, its free disk space and that etcdoc can read its directory.',
   'quorum-lost':
-    'Start the missing voters first. Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it.',
+    'Start the missing voters first. Only if their data is permanently lost, rebuild the cluster from the newest data (etcdoc rescue quorum).',
   'leader-changes':
     'If nobody moved the leader, check its disk, its CPU and the peer network: late heartbeats cause elections.',
   'even-members':
@@ -176,8 +176,8 @@ export const sharedRemedies = {
   fragmentation: 'Defragment during low traffic, one member at a time, the leader last (etcdoc defrag --cluster).',
   'defrag-in-flight': 'Wait for it to finish before you touch another member.',
   'learner-stuck':
-    'A learner also stalls while it receives a snapshot. Only if its log shows none, remove it and add it again with an empty data directory: the voters have all data.',
+    'A learner also stalls while it receives a snapshot. Only if its log shows none, stop it and replace it (etcdoc rescue member NAME).',
   'alarm-corrupt':
-    'Compare the data of all members (etcdoc diagnose hashkv). Replace a member only if it differs and all others agree, and take a snapshot of it first.',
+    'Compare the data of all members (etcdoc diagnose hashkv). Replace a member only if it differs and all others agree (etcdoc rescue member NAME).',
   learner: 'Promote it once it has caught up. K3s and RKE2 do that automatically.',
 } as const satisfies Partial<Record<CheckId, string>>;

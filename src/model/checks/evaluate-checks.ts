@@ -25,10 +25,10 @@ const listEnabledChecks = memoizeRecent((thresholds: Thresholds | undefined) =>
 export function evaluateChecks(facts: Facts, shared: SharedCheckContext, thresholds: Thresholds | undefined) {
   const findings: Finding[] = [];
   const unmeasured: UnmeasuredCheck[] = [];
-  const { moment, getLevels, alerts, etcdctl, localId } = shared;
+  const { moment, getLevels, alerts, commands, localId } = shared;
   for (const check of listEnabledChecks(thresholds)) {
     const { id } = check;
-    const context: CheckContext = { moment, getLevels, alerts, etcdctl, localId, thresholds: check.levels };
+    const context: CheckContext = { moment, getLevels, alerts, commands, localId, thresholds: check.levels };
     if (check.evaluateMember)
       for (const member of facts.members) {
         const finding = check.evaluateMember(member, context, facts);

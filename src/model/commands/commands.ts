@@ -1,6 +1,6 @@
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { quoteShellArg } from '../../util/strings.ts';
-import { addRemark, type CommandStep, onHost, prefixStep, type Step, type SuggestedAction } from '../core/step.ts';
+import { addRemark, type CommandStep, onHost, type Step, type SuggestedAction } from '../core/step.ts';
 import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { buildHostStep, buildLogStep } from './distribution-profile.ts';
@@ -25,6 +25,7 @@ import {
   type Revisions,
   toEndpointFlags,
   toEtcdctlFlags,
+  toEtcdctlValues,
   toFlagsWithPassword,
 } from './etcdctl.ts';
 import { listProxiedHosts } from './proxy.ts';
@@ -113,6 +114,7 @@ export function createCommands(
   }
 
   function buildMemberCommand(member: CommandTarget, command: EtcdctlCommand, ...args: readonly string[]): CommandStep {
+    if (command === 'member list' && profile.memberListCommand) return onHost(member, profile.memberListCommand);
     const native = profile.nativeCommand?.(member, command, args);
     return native === undefined
       ? etcdctl([member], [command, ...args.map(quoteShellArg)].join(' '))
@@ -145,22 +147,31 @@ export function createCommands(
     const endpoint = getApiEndpoint(target);
     if (endpoint === undefined) return { command: short, remark };
     const flags = [['endpoints', quoteShellArg(endpoint)] as const, ...toEtcdctlFlags(connection, [endpoint])];
+    return { remark, ...locateStep(target), command: `${formatEtcdctlEnv(flags)} ${short}`, ...toShortForm(short) };
+  }
+
+  function toShortForm(command: string): Pick<CommandStep, 'short' | 'needsExports'> {
     const { envFlags = '' } = connection;
     const fitsInline = envFlags.length <= maxInlineFlagsLength;
-    return {
-      remark,
-      ...locateStep(target),
-      command: `${formatEtcdctlEnv(flags)} ${short}`,
-      short: fitsInline ? `${short} ${envFlags}`.trimEnd() : short,
-      needsExports: !fitsInline,
-    };
+    return { short: fitsInline ? `${command} ${envFlags}`.trimEnd() : command, needsExports: !fitsInline };
+  }
+
+  /** Uses flags, because a guide repeats them in its own commands. Variables in front of it would be lost. */
+  function toGuide(where: string, args: string, via: CommandTarget | undefined): CommandStep {
+    const short = `etcdoc rescue ${args}`;
+    const format = (values: readonly (readonly [string, string])[]) =>
+      [short, ...values.map(([name, value]) => `--${name}=${quoteShellArg(value)}`)].join(' ');
+    if (distribution !== undefined) return { where, command: format(toEtcdctlValues({ user: connection.user }, [])) };
+    const endpoint = via && getApiEndpoint(toAddressable(via));
+    const endpoints = endpoint === undefined ? (connection.endpoints ?? []) : [endpoint];
+    const command = format([...toEndpointFlags(endpoints.join()), ...toEtcdctlValues(connection, endpoints)]);
+    return { where, command, ...toShortForm(short) };
   }
 
   function toAction(args: string, action: SuggestedAction, remark: string | undefined, byHand: readonly CommandStep[]) {
     return { ...etcdoc(args, remark), action, byHand };
   }
 
-  const toGuide = (condition: string, args: string) => prefixStep(condition, etcdoc(`rescue ${args}`), ', ');
   const buildManualCleanup = () => [...buildManualCompact(), ...buildManualDefrag()];
   const buildManualDisarm = () => [
     addRemark(buildMemberCommand(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
@@ -214,8 +225,12 @@ export function createCommands(
     renewCertificates: profile.certRenewal,
     addsMembers: profile.addsMembers,
     rescueMember: (condition, name, peerUrls) =>
-      toGuide(condition, `member ${quoteShellArg(name)}${peerUrls ? ` --peer-url ${quoteShellArg(peerUrls)}` : ''}`),
-    rescueQuorum: (condition) => toGuide(condition, 'quorum'),
+      toGuide(
+        condition,
+        `member ${quoteShellArg(name)}${peerUrls ? ` --peer-url ${quoteShellArg(peerUrls)}` : ''}`,
+        voters.findLast(({ label }) => label !== name),
+      ),
+    rescueQuorum: (condition) => toGuide(condition, 'quorum', voters.at(-1)),
     discoversLocalMember: distribution !== undefined,
     proxied:
       connection.proxy && proxiedHosts.length > 0

@@ -55,6 +55,8 @@ export type DistributionProfile = {
   /** Whether that invocation needs a running etcd container on the same host. */
   readonly needsLocalPod?: boolean | undefined;
   readonly lacksEtcdctl?: boolean | undefined;
+  /** Lists the members without etcdctl, on a member's host. */
+  readonly memberListCommand?: string | undefined;
   /** Translates an etcdctl command to the distribution's own tool. */
   readonly nativeCommand?:
     | ((member: CommandTarget, command: EtcdctlCommand, args: readonly string[]) => string | undefined)

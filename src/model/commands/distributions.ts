@@ -22,9 +22,9 @@ export const showExpiryStep: Step = {
   command: 'openssl x509 -enddate -noout -in FILE',
 };
 
-/** Runs etcdctl in a static pod, whose image has no shell. Unlike kubectl, crictl needs no API server. */
+/** Runs etcdctl in a static pod, whose image has no shell. */
 const execInPod =
-  (crictl: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
+  (exec: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
   (flags: readonly EtcdctlFlag[], _: CommandTarget, connection: ConnectionSettings): string => {
     // The pod mounts the certificates at the same paths as on the host.
     const directory = connection.ca?.slice(0, connection.ca.lastIndexOf('/')) ?? defaultDir;
@@ -33,9 +33,14 @@ const execInPod =
       ['cert', quoteShellArg(`${directory}/${pair}.crt`)],
       ['key', quoteShellArg(`${directory}/${pair}.key`)],
     ] as const;
-    const container = `$(${crictl(connection)} ps -q --label io.kubernetes.container.name=etcd --label io.kubernetes.pod.namespace=kube-system)`;
-    return `${crictl(connection)} exec ${container} etcdctl ${formatEtcdctlFlags([...files, ...flags])}`;
+    return `${exec(connection)} etcdctl ${formatEtcdctlFlags([...files, ...flags])}`;
   };
+
+/** Unlike kubectl, crictl needs no API server. */
+const buildCrictlExec = (crictl: string) =>
+  `${crictl} exec $(${crictl} ps -q --label io.kubernetes.container.name=etcd --label io.kubernetes.pod.namespace=kube-system)`;
+
+const execInKubeadmPod = (exec: string) => execInPod(() => exec, '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']);
 
 const kubeadm: DistributionProfile = {
   name: 'kubeadm',
@@ -47,7 +52,7 @@ const kubeadm: DistributionProfile = {
   bundlesEtcd: true,
   recovery: 'kubeadm',
   needsLocalPod: true,
-  etcdctl: execInPod(() => 'crictl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
+  etcdctl: execInKubeadmPod(buildCrictlExec('crictl')),
 };
 
 const createServiceProfile = (name: string, unit = 'etcd'): DistributionProfile => ({
@@ -94,8 +99,10 @@ export const getRancherRoot = (id: 'k3s' | 'rke2', dataDir: string | undefined):
 /** RKE2 keeps its binaries in a directory that is not on the PATH. */
 const toRke2Path = ({ dataDir }: ConnectionSettings, path: string) =>
   quoteShellArg(`${getRancherRoot('rke2', dataDir)}/${path}`);
-const rke2Crictl = (connection: ConnectionSettings) =>
-  `${toRke2Path(connection, 'bin/crictl')} --config ${toRke2Path(connection, 'agent/etc/crictl.yaml')}`;
+const buildRke2Exec = (connection: ConnectionSettings) =>
+  buildCrictlExec(
+    `${toRke2Path(connection, 'bin/crictl')} --config ${toRke2Path(connection, 'agent/etc/crictl.yaml')}`,
+  );
 
 const kubespray = {
   bundlesEtcd: true,
@@ -123,7 +130,7 @@ export const distributionProfiles = {
     ...createRancherProfile('RKE2', 'rke2', 'rke2-server'),
     kubectl: (connection) => `${toRke2Path(connection, 'bin/kubectl')} --kubeconfig /etc/rancher/rke2/rke2.yaml`,
     needsLocalPod: true,
-    etcdctl: execInPod(rke2Crictl, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
+    etcdctl: execInPod(buildRke2Exec, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
   },
   k3s: { ...createRancherProfile('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
   kubeadm,
@@ -133,6 +140,8 @@ export const distributionProfiles = {
     ...kubeadm,
     name: 'EKS Anywhere on Bottlerocket',
     manifest: undefined,
+    // Bottlerocket has no crictl.
+    etcdctl: execInKubeadmPod('kubectl -n kube-system exec etcd-$(hostname) --'),
     recovery: { guide: 'Restore etcd as the guide of EKS Anywhere describes for Bottlerocket' },
     statusCommand: genericProfile.statusCommand,
     certRenewal: { where: 'on the admin machine', command: 'eksctl anywhere renew certificates -f FILE' },
@@ -153,6 +162,7 @@ export const distributionProfiles = {
     addsMembers: true,
     bundlesEtcd: true,
     kubectl: () => 'k0s kubectl',
+    memberListCommand: 'k0s etcd member-list',
     lacksEtcdctl: true,
   },
   kubespray: { ...createServiceProfile('kubespray'), ...kubespray },

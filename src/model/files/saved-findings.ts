@@ -22,9 +22,9 @@ const disabledChecks = { 'endpoint-down': false, 'address-unknown': false } as c
 
 /** Runs the regular checks, and adds the member states that they report only after several samples. Worst first. */
 export function listSavedFindings(saved: SavedCluster, facts: Facts, moment: Moment, getLevels: LevelsLookup) {
-  const { etcdctl } = createCommands(undefined, undefined, facts);
+  const commands = createCommands(undefined, undefined, facts);
   const findSaved = (id: string) => saved.members.find(({ sample }) => sample.id === id);
-  const checked = evaluateChecks(facts, { moment, getLevels, etcdctl }, { checks: disabledChecks })
+  const checked = evaluateChecks(facts, { moment, getLevels, commands }, { checks: disabledChecks })
     .findings.filter((finding) => !assumesPolling(finding, facts))
     // Only a member list has real names.
     .filter(({ check }) => check !== 'same-name' || facts.clusterId !== undefined)

@@ -46,7 +46,7 @@ const clientPatterns: readonly LogPattern[] = [
       return listed && `the member list has ${listed}, but this server is now ${expected}`;
     },
     advice:
-      "The node's IP address or name has changed. Give it the old one back. Otherwise, join it as a new server if the others have quorum. If it is the only server, copy its data directory and start it once with --cluster-reset.",
+      "The node's IP address or name has changed. Give it the old one back. Otherwise, join it as a new server if the others have quorum (etcdoc rescue member NAME). If it is the only server, copy its data directory and start it once with --cluster-reset.",
   },
   {
     id: 'join-failed',
@@ -60,7 +60,7 @@ const clientPatterns: readonly LogPattern[] = [
       {
         regex: /duplicate node name|already exists/,
         advice:
-          'The member list already has this name or address. Give the server a unique one, or remove the old member if this host replaces it.',
+          'The member list already has this name or address. Give the server a unique one, or remove the old member if this host replaces it (etcdoc rescue member NAME).',
       },
     ],
     advice:

@@ -16,7 +16,7 @@ export const dataLostPattern: LogPattern = {
   regex: /tocommit\(\d+\) is out of range|has already been bootstrapped/,
   severity: 'critical',
   advice:
-    'The member lost data that the cluster expects it to have: its data directory is new, different or an older copy. A restart does not fix that. Find the original directory (check --data-dir and unmounted volumes). If it is gone and the others have quorum, remove the member and add it again with --initial-cluster-state existing.',
+    'The member lost data that the cluster expects it to have: its data directory is new, different or an older copy. A restart does not fix that. Find the original directory (check --data-dir and unmounted volumes). If it is gone and the others have quorum, run etcdoc rescue member NAME on one of them. Without quorum, run etcdoc rescue quorum.',
 };
 
 export const startPattern: LogPattern = {
@@ -122,7 +122,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /the member has been permanently removed|removed itself from the cluster|tombstone file has been detected/i,
     severity: 'critical',
     advice:
-      'This member was removed, or the cluster was recreated without it (--force-new-cluster or a restore). It can rejoin with a new data directory. Keep the old one until you are sure that the others have all data.',
+      'This member was removed, or the cluster was recreated without it (--force-new-cluster or a restore). To add it again, run etcdoc rescue member NAME on a healthy member. Keep its old data directory until you are sure that the others have all data.',
   },
   {
     id: 'unknown-flag',

@@ -1,7 +1,7 @@
 import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
-import type { Step } from '../../core/step.ts';
+import type { CommandStep, Step } from '../../core/step.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
@@ -52,8 +52,8 @@ export function adviseReplacement(
   commands: Commands,
   { label }: MemberView,
   condition: string,
-): Step {
-  return quorum.voters > 1 && quorum.state === 'ok'
+): CommandStep {
+  return quorum.voters > 1 && quorum.healthy >= quorum.needed
     ? commands.rescueMember(condition, label)
     : commands.rescueQuorum(condition);
 }

@@ -53,7 +53,7 @@ export const learnerNotPromoted: CauseDefinition = {
 const minStallSeconds = 15;
 
 /** The raft index also stops advancing while a snapshot is being received. */
-const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incoming snapshot, remove it:';
+const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incoming snapshot, stop it';
 
 export const learnerStalled: CauseDefinition = {
   id: 'learner-stalled',
@@ -91,10 +91,8 @@ export const learnerStalled: CauseDefinition = {
         steps: [
           context.commands.logs(member),
           'Check its disk and its connection to the leader (port 2380)',
-          // A learner rejects `member remove`, so it must go to a voter.
           voter && onlyWithoutSnapshot,
-          voter && context.commands.etcdctl(voter, 'member remove', member.id),
-          voter && detail('Add it again with an empty data directory: the voters have all data'),
+          voter && context.commands.rescueMember('then', member.label),
         ],
       };
     }),

@@ -50,6 +50,8 @@ export const memberStarting: CauseDefinition = {
     const isNormalStart = isOtherRunning && waiting.every((target) => hasJustStarted(context, target));
 
     const disconnected = first.member ? getPeerConnections(context, first.id).disconnectedPeers : [];
+    const [fix, ...checks] =
+      stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets).filter(isPresent);
     const cause: PossibleCause = {
       about: waiting.length === 1 ? first.member : undefined,
       confidence: isNormalStart ? 'low' : first.peerPort?.members || disconnected.length > 0 ? 'high' : 'medium',
@@ -65,10 +67,7 @@ export const memberStarting: CauseDefinition = {
         describeWait(context, first),
         first.peerPort?.certificate?.fitsHost === false ? describeCert(first) : detail(describeCert(first)),
       ],
-      steps: [
-        ...(stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets)),
-        !isOtherRunning && context.commands.rescueQuorum('if the other members cannot come back'),
-      ],
+      steps: [fix, !isOtherRunning && context.commands.rescueQuorum('if the others cannot come back'), ...checks],
     };
     return stopped.length > 0 ? cause : addLoggedWarning(context, cause);
   },

@@ -66,7 +66,7 @@ function explainUnstarted(context: CauseContext, member: MemberView, finding: Fi
         : `Start etcd at ${urls} with --initial-cluster-state existing`,
       ...(stopsWrites
         ? [flags, commands.rescueQuorum('only if etcd cannot run at that URL')]
-        : [findLeader(view.members) && commands.rescueMember('or, to remove it', id), detail(flags)]),
+        : [findLeader(view.members) && commands.rescueMember('only if it is not needed', id), detail(flags)]),
       detail(commands.logs(host, logRemark)),
     ],
   };

@@ -183,7 +183,7 @@ const remediesByKind: Readonly<Record<string, Remedy>> = {
   }),
   removed: () => ({
     reason: 'it was removed from the cluster',
-    steps: [onHost('to add it again, on a healthy member', 'etcdoc rescue member NAME')],
+    steps: [onHost('to add it again, on a healthy member', 'etcdoc rescue member NAME --peer-url PEER_URL')],
     coversRestart: true,
   }),
 };

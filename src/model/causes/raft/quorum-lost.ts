@@ -71,6 +71,7 @@ export const quorumLost: CauseDefinition = {
         ...(failure?.steps ?? exhaustions.steps),
         adviseStart(startable, missing, isRefused),
         ...backup,
+        detail(missing > 0 && adviseHostCheck(down)),
         missing > 0
           ? context.commands.rescueQuorum(`if ${plural(down, 'it', 'they')} cannot come back`)
           : 'Check the network between the remaining voters',
@@ -87,6 +88,12 @@ function adviseStart(down: readonly MemberView[], missing: number, isRefused: bo
   const subset = missing === 1 ? joinLabels(down, 'or') : `${missing} of ${joinLabels(down)}`;
   const names = missing >= down.length ? joinLabels(down) : subset;
   return isRefused ? `Start etcd on ${names} to restore quorum` : `Bring ${names} back to restore quorum`;
+}
+
+function adviseHostCheck(down: readonly MemberView[]): string | undefined {
+  const unreachable = down.filter(({ sample }) => sample.statusError?.code !== 'port-closed');
+  if (unreachable.length === 0) return undefined;
+  return `Check on the hosts of ${joinLabels(unreachable)} whether etcd is running: members that are unreachable from here can still form a quorum`;
 }
 
 function describeError({ moment }: CauseContext, { id, label, sample }: MemberView): string {

@@ -28,7 +28,7 @@ export const dataDiffers: CauseDefinition = {
       evidence: ['etcd compared its members and raised the CORRUPT alarm'],
       steps: [
         commands.etcdoc('diagnose hashkv', 'shows which member differs'),
-        'Take a snapshot of that member and replace it, but only if all other members agree',
+        commands.rescueMember('for that member, only if all others agree', 'NAME'),
         commands.etcdoc(getDisarmCorruptArgs(view), 'disarms the alarm, only if all members agree'),
       ],
     };
@@ -60,7 +60,7 @@ function explainDivergence(context: CauseContext): PossibleCause | [] {
     steps: [
       commands.etcdoc('diagnose hashkv', 'confirms which member differs'),
       outlier
-        ? commands.rescueMember('to replace it', outlier.label)
+        ? commands.rescueMember('only if all others agree', outlier.label)
         : 'Take a snapshot of each member before you replace any of them',
     ],
   };

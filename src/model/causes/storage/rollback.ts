@@ -65,9 +65,8 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
       reason: 'a new cluster was forced',
       steps: [
         survivor && context.commands.processStatus(survivor, 'remove --force-new-cluster before its next start'),
-        context.commands.addsMembers
-          ? `Join the hosts of ${names} to the cluster again`
-          : `Add ${names} again, one at a time`,
+        `Add ${names} again, one at a time`,
+        context.commands.rescueMember('for each of them', 'NAME', 'PEER_URL'),
       ],
       dont: `start ${names} with the old data: that recreates the old cluster`,
     };

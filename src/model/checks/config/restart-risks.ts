@@ -92,7 +92,7 @@ function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk |
   const { storage, path } = data;
   const rebuild =
     members.length > 1
-      ? 'replace the member with one on a persistent volume, while all others are healthy'
+      ? 'replace the member with one on a persistent volume, while all others are healthy (etcdoc rescue member)'
       : 'restore that new snapshot to a persistent volume; later writes are lost';
   const fix =
     storage === 'deleted' || storage === 'empty-dir'

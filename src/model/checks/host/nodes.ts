@@ -147,7 +147,7 @@ export const nodeRolesCheck: Check = {
       severity: 'info',
       text: mismatches.join('; '),
       remedy:
-        'No action is needed while a node joins or leaves, or if this is by design. Otherwise remove a permanently lost node from both Kubernetes and etcd.',
+        'No action is needed while a node joins or leaves, or if this is by design. Otherwise remove a permanently lost node from both Kubernetes and etcd (etcdoc rescue member NAME).',
       source: 'the node-role.kubernetes.io labels of the nodes in etcd',
     };
   },

@@ -78,7 +78,7 @@ export const learnerCheck: Check = {
     const isForgotten =
       measureLearnerWait(context.moment, member.id, forgottenLearnerSeconds).seconds >= forgottenLearnerSeconds;
     const isLagging = lag > caughtUpEntries;
-    const promote = leader && !isLagging ? context.etcdctl(leader, 'member promote', member.id) : undefined;
+    const promote = leader && !isLagging ? context.commands.etcdctl(leader, 'member promote', member.id) : undefined;
     return {
       severity: isForgotten ? 'warning' : 'info',
       value: lag,
@@ -146,7 +146,7 @@ export const memberUnstartedCheck: Check = {
   title: 'member never started',
   inputs: 'member list',
   forSeconds: 60,
-  evaluateMember: (member, { etcdctl, moment }, facts) => {
+  evaluateMember: (member, { commands, moment }, facts) => {
     // cluster-mismatch reports a member that started as a separate cluster.
     if (member.role !== 'unstarted' || isInForeignCluster(facts, member)) return undefined;
     const isRunning = isSendingToPeers(moment, member.id);
@@ -156,7 +156,7 @@ export const memberUnstartedCheck: Check = {
       text: `was added with peer URL ${member.sample.peerUrls.join(', ')} ${isRunning ? 'and is running, but has not joined' : 'but never started'}; ${isLearner(member.sample) ? 'it blocks other learners' : 'it already counts as a voter'}`,
       remedy: isRunning
         ? 'Check its log, and whether large packets from the leader reach it.'
-        : buildUnstartedRemedy(facts, member, etcdctl),
+        : buildUnstartedRemedy(facts, member, commands),
       source: 'etcd runtime reconfiguration guide',
     };
   },
@@ -173,12 +173,12 @@ export const isJustAdded = (moment: Moment, id: string): boolean =>
   undefined;
 
 /** Removal comes second, because a member that is receiving its first snapshot also looks unstarted. */
-function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {
+function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, commands: CheckContext['commands']): Step {
   const start = 'Start etcd on that host with --initial-cluster-state existing.';
   const leader = findLeader(members);
   return leader === undefined
     ? start
-    : prefixStep(`${start} Only if the member is not needed, remove it`, etcdctl(leader, 'member remove', id));
+    : commands.rescueMember(`${start} Only if the member is not needed, remove it`, id);
 }
 
 /** Whether raft messages from the member have arrived recently, which proves that its etcd is running. */

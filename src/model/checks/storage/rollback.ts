@@ -53,7 +53,8 @@ const kinds: Readonly<Record<Rollback['kind'], RollbackKind>> = {
     severity: 'warning',
     prefix: 'the number of voters dropped from',
     count: ({ voters }) => voters.length,
-    remedy: 'Make sure that --force-new-cluster is no longer set, then add the other members again.',
+    remedy:
+      'Make sure that --force-new-cluster is no longer set, then add the other members again (etcdoc rescue member).',
   },
   deleted: {
     severity: 'info',
