@@ -57,6 +57,9 @@ const variables = new Set([
 
 /** Flags of other programs that our texts recommend. A flag that is neither here nor one of etcdoc's is taken for a mistake. */
 const otherFlags = new Set([
+  // Recovery steps: kubeadm, kubectl, crictl, k0s, K3s, systemctl and tar
+  ...['--upload-certs', '--certificate-key', '--print-join-command', '--ignore-not-found', '--type', '--label'],
+  ...['--expiry', '--peer-address', '--server', '--no-block', '--strip-components'],
   // etcd
   ...['--advertise-client-urls', '--auto-compaction-mode', '--auto-compaction-retention', '--cert-file'],
   ...[

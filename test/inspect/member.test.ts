@@ -109,8 +109,8 @@ describe('the only member, with a database older than its raft snapshot', () => 
     ['etcd ignores the snapshot files', { storageVersion: '3.7.0' }],
   ])('restores a backup if %s', async (_, change) => {
     const advice = await advise(change);
-    expect(advice).toContain('snapshot restore');
-    expect(advice).not.toMatch(/member remove| mv /);
+    expect(advice).toContain('etcdoc rescue quorum');
+    expect(advice).not.toMatch(/rescue member| mv /);
   });
 });
 

@@ -25,7 +25,7 @@ export async function restoreSingleMember(cluster: LabCluster, member: LabMember
 }
 
 /** Restarts a member with `directory` as its data. The previous data directory gets the suffix `.old`. */
-export async function restartWithData(member: LabMember, directory: string): Promise<void> {
+async function restartWithData(member: LabMember, directory: string): Promise<void> {
   await kill9(member);
   renameSync(member.dataDir, `${member.dataDir}.old`);
   renameSync(directory, member.dataDir);
@@ -42,7 +42,7 @@ export async function rejoinMember(cluster: LabCluster, member: LabMember): Prom
 }
 
 /** Starts a member that was added as a learner, and promotes it. */
-export async function startAndPromote(cluster: LabCluster, member: LabMember): Promise<void> {
+async function startAndPromote(cluster: LabCluster, member: LabMember): Promise<void> {
   const members = [...cluster.members.filter(isRunning), member];
   const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   await launchMember(member, { initialCluster, state: 'existing' });

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { planConnection } from '../../src/cli/options/connection-plan.ts';
 import { readSettings } from '../../src/cli/options/read-settings.ts';
 import { connectionKeys } from '../../src/cli/options/settings.ts';
-import { type ConnectionSettings, etcdctlCommands } from '../../src/model/commands/etcdctl.ts';
+import { type ConnectionSettings, etcdctlCommands, insertExportsStep } from '../../src/model/commands/etcdctl.ts';
 import { toShortStep } from '../../src/model/core/step.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { type CauseId, causeIds } from '../../src/model/view/cause.ts';
@@ -11,7 +11,7 @@ import type { Ended } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { waitForLeader } from '../lab/leadership.ts';
-import { addLearner, killRemovedMember, removeMember } from '../lab/membership.ts';
+import { addLearner, removeMember } from '../lab/membership.ts';
 import { eventually } from '../lab/wait.ts';
 import { incidents } from '../model/causes/incidents.ts';
 import { viewOf } from '../model/causes/views.ts';
@@ -27,7 +27,7 @@ runWithShortTimings();
 /** Without a terminal nobody can agree to what changes the cluster. A snapshot replaces no file. */
 const agreedTo = (command: string): string =>
   (/ snapshot (?:save )?(?:--no-expand )?backup\.db$/.test(command) ? 'rm -f backup.db; ' : '') +
-  command.replace(/\betcdoc (rescue|disarm|defrag|compact|move-leader)\b.*$/, '$& --yes');
+  command.replace(/\betcdoc (rescue nospace|disarm|defrag|compact|move-leader)\b.*$/, '$& --yes');
 
 /** How commands end that do not end with code 0 and any output. */
 const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
@@ -35,8 +35,13 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   [' compaction ', { stdout: expect.stringMatching(/^compacted revision \d+$/m) }],
   // etcdctl has it since 3.6, of which there is no package.
   [' downgrade cancel', { stderr: expect.stringContaining('unknown command "downgrade"') }],
-  // Printed for after a restore; here the member is still there. test/real/scenarios/lost-for-good.slow.test.ts adds it.
-  [' member add a --learner', { stderr: expect.stringContaining('Peer URLs already exists') }],
+  // The cluster is healthy here. test/real/recovery follows these guides through real failures.
+  ['rescue quorum', { code: 0, stdout: expect.stringContaining('The cluster has quorum') }],
+  [
+    'rescue member .*--peer-url',
+    { code: 1, stdout: expect.stringMatching(/is the peer URL of|cannot\s+reach\s+each\s+other/) },
+  ],
+  ['rescue member', { code: 0, stdout: expect.stringContaining('is a running voter') }],
   // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
   [
     '^etcdoc diagnose clients',
@@ -89,7 +94,10 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     const cause = view.causes.find((one) => one.cause === id);
     if (cause === undefined) throw new Error(`${id} did not come about`);
     const exports = cause.exports === undefined ? '' : `${cause.exports}; `;
-    const short = cause.do.map((step) => commandOf(toShortStep(step))).map((command) => command && exports + command);
+    const { index: firstExported } = insertExportsStep(cause.do, cause.exports);
+    const short = cause.do
+      .map((step) => commandOf(toShortStep(step)))
+      .map((command, index) => command && (index < firstExported ? '' : exports) + command);
     const all = [...short, ...cause.next.map((step) => commandOf(step))];
     const names: Readonly<Record<string, string>> = { a: a.name, b: b.name, c: c.name };
     return all.map(
@@ -99,6 +107,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
           command
             .replace(/\bFILE$/, connection.cert ?? '')
             .replace('PEER_URL', c.peerUrl)
+            .replace(/(?<=rescue member )\w+\b(?! --peer-url)/, c.name)
             .replace(/(?<=etcdoc move-leader )\w$/, (label) => names[label] ?? label),
         ),
     );
@@ -106,28 +115,12 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
 
   /** Runs a command, and does what has to follow before others can run. */
   async function follow(command: string) {
-    const adds = command.includes(' member add ');
-    // etcd takes one learner at a time.
-    if (adds) await removeLearners();
     const ended = await runLine(`cd ${cluster.directory}; ${command}`, env);
     const [, ending] = endings.find(([words]) => new RegExp(words).test(command)) ?? [undefined, { code: 0 }];
     expect(ended, `${command}\n${ended.stderr}${ended.stdout}`).toMatchObject(ending);
-    if (/ compaction |etcdoc (rescue|defrag|compact)\b/.test(command)) await writeMuch();
-    const removed = command.includes(' member remove ') && cluster.members.find(({ name }) => name === 'late');
-    if (removed) await killRemovedMember(cluster, removed);
+    if (/ compaction |etcdoc (rescue nospace|defrag|compact)\b/.test(command)) await writeMuch();
     const promoted = command.includes(' member promote ') && cluster.members.find(({ name }) => name === 'late');
     if (promoted) await removeMember(cluster, promoted);
-    if (adds) await removeLearners();
-  }
-
-  async function removeLearners() {
-    const { api } = await waitForLeader(cluster);
-    for (const { id, isLearner } of await api.memberList()) {
-      if (!isLearner) continue;
-      await api.memberRemove(id);
-      const ended = cluster.members.find((member) => member.id === id);
-      if (ended) await killRemovedMember(cluster, ended);
-    }
   }
 
   test.each(causeIds)('the commands of %s run as printed', async (id) => {
@@ -153,7 +146,8 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
 
   test('every etcdctl command was covered', () => {
     const said = [...ran].join('\n');
-    expect(etcdctlCommands.filter((command) => !said.includes(` ${command}`))).toEqual([]);
+    // Only rescue member prints these two.
+    expect(etcdctlCommands.filter((command) => !said.includes(` ${command}`))).toEqual(['member add', 'member remove']);
     for (const [program, how] of Object.entries(programs)) if (how === 'run') expect(said).toContain(program);
   });
 });

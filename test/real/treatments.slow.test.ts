@@ -35,8 +35,9 @@ beforeAll(async () => {
   const endpoints = cluster.endpoints.join(',');
   const path = await programsInPath(cluster.directory, version, {
     // In the place of a pod: its files under their own names, and nothing of this shell.
-    kubectl: `[ "$1 $2 $3 $4 $5" = "-n kube-system exec etcd-$(hostname) --" ] || exit 9
-shift 5
+    crictl: `[ "$1 $2" = "ps -q" ] && exec echo c0ffee
+[ "$1 $2" = "exec c0ffee" ] || exit 9
+shift 2
 for word; do
   shift
   set -- "$@" "$(printf %s "$word" | sed 's|=/etc/kubernetes/pki/etcd/ca.crt|=${ca}|; s|=/etc/kubernetes/pki/etcd/server.crt|=${cert}|; s|=/etc/kubernetes/pki/etcd/server.key|=${key}|')"

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EndpointSample, OtherCluster } from '../../../src/model/sample/sample.ts';
-import { idOf, type SamplePlan } from '../samples.ts';
+import type { SamplePlan } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 import { type MemberPlans, named, viewAfter } from './views.ts';
 
@@ -43,19 +43,19 @@ test('an added member running its own cluster yields one finding with steps to j
   ]);
 });
 
-test('an unlisted member is first added as a learner', () => {
+test('an unlisted member is added through rescue member', () => {
   const { steps } = saidOf([foreign('d', empty)]);
   expect(steps[0]).toBe('Remove it from --endpoints if it is meant to be a separate cluster');
-  expect(steps[2]).toMatch(/ etcdctl member add d --learner --peer-urls=https:\/\/d:2380$/);
+  expect(steps[1]).toMatch(/ etcdoc rescue member d --peer-url https:\/\/d:2380 /);
 });
 
 test("does not reuse another member's name", () => {
-  expect(saidOf([foreign('d', { ...empty, name: 'a' })]).steps[2]).toContain(' member add OTHER_NAME --learner ');
+  expect(saidOf([foreign('d', { ...empty, name: 'a' })]).steps[1]).toContain(' rescue member OTHER_NAME ');
 });
 
 test('never suggests an address that peers cannot use for a new member', () => {
   const local = foreign('d', { ...empty, peerUrls: ['http://localhost:2380'] });
-  expect(saidOf([local]).steps[2]).toMatch(/ --peer-urls=PEER_URL$/);
+  expect(saidOf([local]).steps[1]).toMatch(/ --peer-url PEER_URL /);
 });
 
 test.each<[string, OtherCluster, MemberPlans]>([
@@ -65,7 +65,7 @@ test.each<[string, OtherCluster, MemberPlans]>([
 ])('never advises wiping a cluster with %s', (_, other, members) => {
   const { all } = saidOf([foreign('d', other)], members);
   expect(all).toContain('Keep its data directory');
-  expect(all).not.toMatch(/empty|remove/);
+  expect(all).not.toMatch(/empty|remove|rescue/);
 });
 
 test('if the intended cluster is ambiguous, lists all with their contents and advises no change', () => {
@@ -80,7 +80,7 @@ test('if the intended cluster is ambiguous, lists all with their contents and ad
     'the endpoints belong to 3 different clusters: cdf818194e3a8c32 (3 voters, revision 900, at https://a:2379, https://b:2379, https://c:2379, https://d:2379); 5 (3 voters, revision 90,000, at https://x:2379, https://y:2379); 6 (3 voters, revision 90,000, at https://z:2379)',
   );
   expect(cause?.headline).toBe('The endpoints belong to 3 different clusters.');
-  expect(all).not.toMatch(/empty|remove|data directory/);
+  expect(all).not.toMatch(/empty|remove|rescue|data directory/);
 });
 
 test('a lost data directory is one finding, and removal is advised only if the rest have quorum', () => {
@@ -89,8 +89,7 @@ test('a lost data directory is one finding, and removal is advised only if the r
   expect(named(view.causes)).toEqual(['cluster-mismatch c high']);
   expect(findings.filter((check) => check !== 'quorum-margin')).toEqual(['member-down']);
   expect(steps[0]).toContain('with its original data directory');
-  expect(steps[1]).toMatch(/^Only if that data is permanently lost/);
-  expect(steps[2]).toMatch(new RegExp(`member remove ${idOf('c')}$`));
+  expect(steps[1]).toMatch(/^only if that data is permanently lost: etcdoc rescue member c /);
   const alone = saidOf([foreign('c', empty)], (at) => ({ ...lost(at), ...(at >= 10 && { b: 'down' as const }) }));
-  expect(alone.all).not.toMatch(/member remove \w|empty the/);
+  expect(alone.all).not.toMatch(/rescue member|empty the/);
 });

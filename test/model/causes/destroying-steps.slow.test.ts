@@ -32,58 +32,28 @@ const noStep = 'it tells what is, and is no step';
  */
 const reviewed: readonly (readonly [part: string, why: string])[] = [
   // A member that is removed
-  ['Only if that data is permanently lost, remove the member. The others keep quorum', 'printed with a quorum alone'],
-  ['Only if it stays stalled and its log shows no incoming snapshot, remove it', 'a learner has a copy and no vote'],
-  ['Only if its log shows none, remove it', 'a learner has a copy and no vote'],
+  ['Only if its log shows none, stop it and replace it', 'a learner has a copy and no vote'],
   ['Only if the member is not needed, remove it', 'it never started, so that no data is there'],
   [
     'Or remove one: a permanently lost member if there is one, otherwise only while all are healthy',
     'the rest keeps its quorum',
   ],
   ['first, others only while all are healthy', 'the rest keeps its quorum'],
-  ['etcdctl member remove ', 'the step before it keeps a copy of the files, and it says: with a quorum'],
-  ['then empty the data directory and add the member again', 'the same'],
-  [
-    'Take a snapshot of that member and replace it, but only if all other members agree',
-    'the others have the same data',
-  ],
   ['Take a snapshot of each member before you replace any of them', 'the snapshots come first'],
-  ['mv /etc/kubernetes/manifests/etcd.yaml', 'it stops the static pod, and keeps the manifest'],
-  ['run k0s reset and install the controller with that token', 'the data of that host was moved aside before'],
-  ['run kubeadm reset, then kubeadm join --control-plane', 'the data of that host was moved aside before'],
-  [', and remove "cluster-init:"', 'it edits a setting that would found another cluster'],
-  ['it would create a second, empty cluster', warns],
-  ['Only if its data is permanently lost, replace the member. The others keep quorum', 'printed only with a quorum'],
-  [
-    'Replace a member only if it differs and all others agree, and take a snapshot of it first',
-    'the snapshot comes first',
-  ],
-  ['Take a snapshot of each differing member before you remove it', 'the snapshot comes first'],
+  ['Replace a member only if it differs and all others agree (etcdoc rescue member', 'the snapshot comes first'],
+  ['Take a snapshot of each differing member before you replace it', 'the snapshot comes first'],
   ['remove a permanently lost node from both Kubernetes and etcd', 'that node is gone already'],
-  ['If it is gone and the others have quorum, remove the member', 'its data is gone already'],
   ['on a persistent volume, while all others are healthy', 'a snapshot comes first, and the others have the data'],
   // A data directory that is emptied
   ['and empty its data directory. No key was ever written to it (revision 1)', 'it names the place'],
-  ['Add it again with an empty data directory: the voters have all data', 'a learner has a copy'],
   // A snapshot that is restored
-  ['. Do not restore an older snapshot', 'the voter that is left has the newest data, which is saved first'],
   ['restore that new snapshot to a persistent volume', 'only for a single member, whose data was saved just before'],
-  ['snapshot restore backup.db ', 'into a new directory'],
-  [
-    'Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it',
-    'the newest data',
-  ],
-  ['restore a snapshot only if too few remain, and first take a new one', 'the newest data'],
-  ['server --cluster-reset', 'the step before says when'],
-  ['once with --force-new-cluster, then remove the flag', 'the steps before say when, and save the data'],
-  ['--system-labels-to-wipe=EPHEMERAL', 'the steps before say when, save the data and prove that the file is whole'],
   ['mv $', 'a directory is renamed, after the condition and the snapshot'],
-  ['k0s restore ARCHIVE && k0s start', 'the archive was made of the voter that is left, a step before'],
-  ['/usr/local/bin/quorum-restore.sh', 'it keeps the data of that node'],
-  ['then cluster-restore.sh DIR as its guide describes', 'of a backup that is made just then'],
+  [' as the guide of ', 'only rescue quorum prints it, after it has checked that quorum is lost'],
   // Data of clients
   ['delete unneeded keys', 'only its owner can say what that is'],
   ['Run etcdctl del --prefix', 'the keys of etcdoc itself'],
+  ['remove these settings and all v2 data', 'etcd 3.6 cannot serve that data, and does not start with it'],
   // A process
   ['Kill and restart etcd only once the host is healthy', 'it hangs, and keeps its data'],
   ['remove --force-new-cluster before its next start', warns],
@@ -95,11 +65,12 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     "Remove etcd's CPU limit",
     'remove its CPU limit',
     'Remove that flag',
+    'replace all --experimental-* settings',
+    'replace --debug, --log-output',
     'Remove the flag after one start',
     'Remove the flag from its unit',
     'Remove it from the arguments',
     'remove WatchdogSec=',
-    'remove "server:" from the configuration',
     'restore --listen-peer-urls',
     'Restore the network between',
     'to restore quorum',
@@ -115,7 +86,6 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Copy the data directory if it is still readable, then', 'the copy comes first'],
   ['If it is the only server, copy its data directory and', 'the copy comes first, and no other member is dropped'],
   ['remove the old member if this host replaces it', 'its host is gone, and etcd rejects a removal that breaks quorum'],
-  ['snapshot restore FILE --data-dir NEW-DIR', 'it writes a new directory'],
   ['After the fix, run systemctl reset-failed', 'it resets a systemd counter'],
   ...[
     'Remove WatchdogSec=',
@@ -125,6 +95,8 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ].map((part) => [part, 'it changes only configuration'] as const),
   ['to reset its connections', 'it restarts a member that serves no clients, and keeps its data'],
   // No steps
+  ['a restore loses every write', noStep],
+  ['prints the restore steps', noStep],
   ['its data directory is empty or outdated', noStep],
   ['a partial restore can cause this', noStep],
   ['so you need no restore', noStep],
@@ -136,7 +108,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['restore data until you know', warns],
   ['Do not delete or restore data until you know', warns],
   ['delete anything under member/', warns],
-  ['. Keep the old one until you are sure that the others have all data', warns],
+  ['. Keep its old data directory until you are sure that the others have all data', warns],
   ['Test a restore on another host', 'on another host'],
   ['snapshot. A restore would lose them', noStep],
   ['was possibly started with --force-new-cluster', noStep],
@@ -187,10 +159,19 @@ test.each([undefined, ...(Object.keys(distributionProfiles) as DistributionId[])
       stepsOf(viewOf(samples, { distribution })),
     );
     const isDestroying = (step: Step) =>
-      /member remove |remove-member|snapshot restore|cluster-reset| del | rm | mv /.test(commandOf(step) ?? '');
+      /rescue (member|quorum)|member remove |remove-member|snapshot restore|cluster-reset| del | rm | mv /.test(
+        commandOf(step) ?? '',
+      );
     const printed = lists.flatMap((steps) => steps.map((step, at) => ({ step, before: steps.slice(0, at + 1) })));
     const commands = printed.filter(({ step }) => isDestroying(step));
     expect(commands.length).toBeGreaterThan(3);
-    expect(commands.filter(({ before }) => !before.some((step) => /\bonly if\b/i.test(formatStep(step))))).toEqual([]);
+    expect(
+      commands.filter(
+        ({ before }) =>
+          !before.some((step) =>
+            /\bonly if\b|^if .*(come back|gone for good|should be a member)/i.test(formatStep(step)),
+          ),
+      ),
+    ).toEqual([]);
   },
 );

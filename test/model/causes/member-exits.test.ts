@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { beginning, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 import { havingLost, memberEnds, refusing, withFree } from './troubles/member-down.ts';
 import { loud, samplesUntil, viewAfter, viewOf } from './views.ts';
@@ -60,16 +60,13 @@ describe('a member that is never up when sampled', () => {
     expect(view.causes[0]?.headline).toBe('c keeps restarting.');
   });
 
-  test('gets rejoin steps with its full id, only while the others have a quorum', () => {
+  test('is referred to rescue member only while the others have a quorum', () => {
     const looping = endingAt([2, 4, 6, 8]);
     const steps = textsOf(viewAfter(8, looping).causes[0]?.next).join('\n');
-    expect(steps).toContain(`etcdctl member remove ${idOf('c')}\n`);
-    expect(steps).toContain(
-      'etcdctl member add c --peer-urls=https://c:2380\nStart it with --initial-cluster-state existing',
-    );
+    expect(steps).toContain('only if its data is permanently lost: etcdoc rescue member c ');
     expect(steps).not.toContain('Start it again');
     const alone = viewAfter(8, (at) => ({ ...looping(at), b: 'hung' }));
-    expect(textsOf(alone.causes.flatMap(({ next }) => next)).join()).not.toContain('member remove');
+    expect(textsOf(alone.causes.flatMap(({ next }) => next)).join()).not.toContain('rescue member');
   });
 });
 

@@ -108,7 +108,7 @@ describe('a member that has never started', () => {
     expect(steps).toMatch(
       /^Start etcd at https:\/\/d:2380 with --initial-cluster-state existing\n.*,NAME=https:\/\/d:2380\n/s,
     );
-    expect(stepsOf(view)).toContain(` member remove ${idOf('d')}`);
+    expect(stepsOf(view)).toContain(` rescue member ${idOf('d')}`);
   });
   test('accounts for the configured endpoint on its host', () => {
     const view = viewAfter(42, addedAt10(true), () => givenBeside('d'));

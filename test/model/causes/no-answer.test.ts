@@ -70,6 +70,7 @@ test('one failing endpoint implies nothing about other members', () => {
     'on this host: etcdoc diagnose logs (shows errors and the last exit reason)',
     'by hand, on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
     'Try other members with --endpoints: one reachable member is enough to find the rest',
+    'if too few members can come back: etcdoc rescue quorum',
   ]);
 });
 
@@ -92,7 +93,7 @@ test.each(['tls', 'auth', 'reset', 'http', 'cluster-mismatch'] as const)(
   },
 );
 
-test("quorum loss says how many voters restore it, with the release's tool", () => {
+test('quorum loss says how many voters restore it, and when to rebuild', () => {
   const blind = { status: { version: '3.4.30', leaderId: undefined, errors: ['etcdserver: no leader'] } };
   const five = (over: ReturnType<MemberPlans>) => viewAfter(30, (at) => (at < 10 ? { d: {}, e: {} } : over));
   const lost = loud(five({ a: 'down', b: 'down', c: blind, d: 'down', e: 'down' }))[0];
@@ -100,10 +101,10 @@ test("quorum loss says how many voters restore it, with the release's tool", () 
   expect(textsOf(lost?.do).filter((step) => step.includes('ps -fC etcd'))).toHaveLength(2);
   expect(lost?.do[0]).toBe('Start etcd on 2 of a, b, d and e to restore quorum');
   expect(lost?.dont).toBe('delete a data directory or remove a member');
-  expect(textsOf(lost?.next).join()).toContain('etcdctl snapshot restore backup.db --data-dir restored.etcd --name c ');
+  expect(textsOf(lost?.next).join()).toContain('if they cannot come back: etcdoc rescue quorum');
   const enough = loud(five({ a: 'down', b: 'down', c: blind, d: blind, e: blind }))[0];
   expect(enough?.why.at(-1)).toBe('3 of 5 voters left, 3 needed, but they elect no leader');
-  expect(textsOf(enough?.next).join()).not.toContain('snapshot');
+  expect(textsOf(enough?.next).join()).not.toMatch(/snapshot|rescue/);
   // Those that are silent may go on without us.
   const cutOff = loud(five({ a: 'down', b: 'hung', c: blind, d: 'hung', e: 'down' }))[0];
   expect(textsOf(cutOff?.next).find((step) => step.includes('a quorum'))).toContain('on the hosts of b and d');

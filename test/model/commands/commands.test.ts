@@ -37,7 +37,7 @@ describe('a command', () => {
     const { command } = etcdctl(one, 'member list');
     expect(command).toMatch(/^password=\$\{ETCDCTL_PASSWORD:-.*\}; ETCDCTL_ENDPOINTS=/);
     expect(command).toContain(`; ${at} ${files} ETCDCTL_USER=root ETCDCTL_PASSWORD="$password" etcdctl member list`);
-    expect(createCommands('kubeadm', { user: 'root' }).etcdctl(one, 'member list').command).toMatch(/^kubectl /);
+    expect(createCommands('kubeadm', { user: 'root' }).etcdctl(one, 'member list').command).toMatch(/^crictl /);
     expect(etcdoc('diagnose network').command).toBe(`${at} ${files} ETCDCTL_USER=root etcdoc diagnose network`);
   });
 
@@ -45,6 +45,15 @@ describe('a command', () => {
     expect(createCommands('rke2', pki).etcdoc('diagnose network')).toMatchObject({
       command: 'etcdoc diagnose network',
     });
+  });
+
+  test('for a guide has its connection in flags, and avoids the member to replace', () => {
+    expect(createCommands(undefined, { ca: pki.ca }, ofVoters).rescueMember('if', 'cp-2').command).toBe(
+      'etcdoc rescue member cp-2 --endpoints=https://10.0.0.13:2379 --cacert=/pki/ca.crt',
+    );
+    expect(createCommands(undefined, { endpoints: ['http://a:2379'] }).rescueQuorum('if').command).toBe(
+      'etcdoc rescue quorum --endpoints=http://a:2379',
+    );
   });
 
   test('has no certificates for a cluster without TLS', () => {

@@ -17,7 +17,7 @@ const service = { programs: 'etcdctl', units: 'etcd' };
 /** What the hosts of etcd have, by the documentation and the source of each distribution, beside what every Linux has. */
 const nodes: Readonly<Record<DistributionId, Node>> = {
   rke2: {
-    programs: 'rke2 rke2-killall.sh kubectl',
+    programs: 'rke2 kubectl crictl',
     units: 'rke2-server',
     paths: `/var/lib/rancher/rke2/ /etc/rancher/rke2/rke2.yaml ${podLogs}`,
   },

@@ -1,16 +1,13 @@
 import { rmSync } from 'node:fs';
-import { delimiter, dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import { kill9, terminate } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower } from '../../lab/leadership.ts';
-import { joinCluster, launchMember, waitUntilReady } from '../../lab/member.ts';
+import { launchMember, waitUntilReady } from '../../lab/member.ts';
 import { addLearner } from '../../lab/membership.ts';
-import { eventually } from '../../lab/wait.ts';
 import { commandOf, textsOf } from '../../model/steps.ts';
-import { runLine } from '../run-line.ts';
+import { createRescueFollower } from '../troubles/follow-rescue.ts';
 import { clustersHere, labOfFile } from './lab.ts';
 import { isWell, rowOf } from './view-words.ts';
 import { type Watch, watch } from './watch.ts';
@@ -43,9 +40,9 @@ test.each(versions)(
     const watched = watchGiven(cluster, [foreign, ...cluster.endpoints]);
     const view = await untilMismatch(watched, [`cluster-mismatch ${foreign}`]);
     expect(view.members.map(({ label }) => label).sort()).toEqual(['m1', 'm2', 'm3']);
-    const destroying = stepsOf(view).filter((step) => /empty|remove/.test(step));
-    expect(destroying.length).toBeGreaterThan(0);
-    expect(destroying.filter((step) => !step.includes(foreign))).toEqual([]);
+    const steps = stepsOf(view).join('\n');
+    expect(steps).toContain(`rescue member OTHER_NAME --peer-url ${stray.members[0]?.peerUrl}`);
+    expect(steps).not.toMatch(/empty|remove|rescue member m\d/);
   },
 );
 
@@ -57,7 +54,7 @@ test.each(versions)('neither of two active clusters is reported as the wrong one
   const finding = view.findings.find(({ check }) => check === 'cluster-mismatch');
   expect(finding?.value).toBe(2);
   for (const endpoint of [...one.endpoints, ...other.endpoints]) expect(finding?.text).toContain(endpoint);
-  expect(stepsOf(view).join()).not.toMatch(/empty|remove|data directory/);
+  expect(stepsOf(view).join()).not.toMatch(/empty|remove|rescue|data directory/);
 });
 
 test.each(versions)(
@@ -94,22 +91,18 @@ test.each(versions)(
     rmSync(lost.dataDir, { recursive: true });
     await launchMember(lost, { initialCluster: `${lost.name}=${lost.peerUrl}`, state: 'new' });
     const view = await watched.expectView((now) => {
-      expect(now.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next.length).toBeGreaterThan(2);
+      expect(textsOf(now.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next).join()).toContain(
+        'rescue member',
+      );
       expect(loudFindings(now)).toContain(`member-down ${lost.id}`);
     });
     expect(loudFindings(view).join()).not.toContain('cluster-mismatch');
     const steps = view.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next ?? [];
-    const [remove = '', add = ''] = steps.flatMap((step) => commandOf(step) ?? []);
-    const env = { PATH: [dirname((await resolveEtcdBinary(lost.version)).etcdctl), process.env.PATH].join(delimiter) };
-    // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
-    await eventually(async () => (await runLine(remove, env)).code === 0, { label: 'the member removed' });
-    await terminate(lost);
-    rmSync(lost.dataDir, { recursive: true });
-    const printed = async () => /ETCD_INITIAL_CLUSTER="(.*)"/.exec((await runLine(add, env)).stdout)?.[1];
-    const initialCluster = await eventually(printed, { label: 'the member added' });
-    await joinCluster(lost, initialCluster);
+    const [rescue = ''] = steps.flatMap((step) => commandOf(step) ?? []);
+    const follow = await createRescueFollower(cluster);
+    await follow(rescue, lost, ['snapshot', 'remove', 'add', 'join', 'promote']);
     await watched.untilView('the member back', ({ members }) =>
-      members.some(({ label, role, health }) => label === lost.name && role === 'learner' && health === 'ok'),
+      members.some(({ label, role, health }) => label === lost.name && role !== 'learner' && health === 'ok'),
     );
   },
 );

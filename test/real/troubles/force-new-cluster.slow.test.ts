@@ -1,14 +1,12 @@
-import { renameSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { forceNewCluster } from '../../../scripts/faults/membership.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
-import { launchMember, waitUntilReady } from '../../lab/member.ts';
-import { promote } from '../../lab/membership.ts';
 import { labOfFile, othersOf } from '../scenarios/lab.ts';
 import { isWell } from '../scenarios/view-words.ts';
 import { watch } from '../scenarios/watch.ts';
-import { commandWith, outputOf, untilCause } from './member-advice.ts';
+import { createRescueFollower } from './follow-rescue.ts';
+import { commandWith, untilCause } from './member-advice.ts';
 
 const lab = labOfFile();
 
@@ -23,13 +21,10 @@ test('the printed steps restore members dropped by --force-new-cluster', async (
   const cause = await untilCause(watched, 'endpoints-unlisted');
   // Without the flag.
   await restart(cluster, forced);
+  const follow = await createRescueFollower(cluster);
   for (const member of others) {
-    renameSync(member.dataDir, `${member.dataDir}.old`);
-    const add = commandWith(cause, 'member add').replace('NAME', member.name).replace('PEER_URL', member.peerUrl);
-    const [, initialCluster = ''] = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(await outputOf(cluster, add)) ?? [];
-    await launchMember(member, { initialCluster, state: 'existing' });
-    await waitUntilReady([member]);
-    await promote(cluster, member);
+    const rescue = commandWith(cause, 'rescue member').replace('NAME', member.name).replace('PEER_URL', member.peerUrl);
+    await follow(rescue, member, ['add', 'join', 'promote']);
   }
   expect((await watched.untilView('three members', (view) => isWell(view, 3))).revision).toBe(2n);
 });

@@ -4,11 +4,9 @@ import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import { pickFollower } from '../../lab/leadership.ts';
-import { joinCluster } from '../../lab/member.ts';
 import { supervise } from '../../lab/supervisor.ts';
 import { eventually } from '../../lab/wait.ts';
-import { programsInPath } from '../programs-in-path.ts';
-import { runLine } from '../run-line.ts';
+import { createRescueFollower } from './follow-rescue.ts';
 
 test('a member without its WAL crash-loops, and rejoins after the printed steps', async () => {
   const cluster = await startCluster({ members: 3, version: '3.5', tls: 'mtls' });
@@ -34,34 +32,20 @@ test('a member without its WAL crash-loops, and rejoins after the printed steps'
   const stop = supervise(cluster, member, 500);
   onTestFinished(stop);
 
-  const commandsIn = (text: string) =>
-    text.replaceAll(/ ?\\\n */g, ' ').match(/ETCDCTL_\w+=.* etcdctl member .*/g) ?? [];
   const keepsRestarting = async () => {
     const { stdout } = await runProgram(['check', '--window', '3', ...flags]);
-    return /^AT RISK/m.test(stdout) && commandsIn(stdout).length === 2 ? stdout : undefined;
+    const [command] = /etcdoc rescue member .*--key=\S+/.exec(stdout.replaceAll(/ ?\\\n */g, ' ')) ?? [];
+    return /^AT RISK/m.test(stdout) && stdout.includes('only if its data is permanently lost') && command;
   };
-  const report = await eventually(keepsRestarting, {
-    timeoutMs: 90_000,
-    label: 'the commands that replace the member',
-  });
+  const rescue = await eventually(keepsRestarting, { label: 'the command that replaces the member' });
   await stop();
   await kill9(member);
-  const logs = await runProgram(['diagnose', 'logs', '--log-file', member.logFile, ...flags]);
-  expect(logs.stdout).toMatch(/^CRIT logs: data lost: /);
+  // On a busy machine, the diagnostic can give up on the member list.
+  const diagnose = async () => (await runProgram(['diagnose', 'logs', '--log-file', member.logFile, ...flags])).stdout;
+  await expect.poll(diagnose).toMatch(new RegExp(`^CRIT logs: data lost: .*etcdoc rescue member ${member.name}`, 's'));
   expect((await runProgram(['inspect', member.dataDir])).stdout).toMatch(/^WARNING +These files contain/);
 
-  for (const command of commandsIn(report))
-    expect(logs.stdout).toContain(`- ${command.replace(/^.* (?=etcdctl)/, '')}\n`);
-  rmSync(member.dataDir, { recursive: true });
-  const env = { PATH: await programsInPath(cluster.directory, member.version) };
-  // etcd changes no member until its peers have been connected for five seconds.
-  for (const command of commandsIn(report))
-    await eventually(async () => (await runLine(command, env)).code === 0, {
-      label: command,
-      intervalMs: 500,
-    });
-  const [, initialCluster = ''] =
-    /--initial-cluster-state\s+existing\s.*?--initial-cluster\s+(\S+)/s.exec(report) ?? [];
-  await joinCluster(member, initialCluster);
+  const follow = await createRescueFollower(cluster);
+  await follow(rescue, member, ['snapshot', 'remove', 'add', 'join', 'promote']);
   await eventually(async () => (await member.api.status()).revision > 1n, { label: 'its data' });
 });
