@@ -25,7 +25,7 @@ spec:
             severity: critical
           annotations:
             summary: "etcd: members up {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
-            description: Start the missing voters first. Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it.
+            description: Start the missing voters first. Only if their data is permanently lost, rebuild the cluster from the newest data (etcdoc rescue quorum).
         - alert: etcdNoLeader
           expr: etcd_server_has_leader{job=~".*etcd.*"} == 0
           for: 1m

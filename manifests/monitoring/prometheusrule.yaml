@@ -24,7 +24,7 @@ spec:
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-lost", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quorum lost."
-            description: Start the missing voters first. Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it.
+            description: Start the missing voters first. Only if their data is permanently lost, rebuild the cluster from the newest data (etcdoc rescue quorum).
         - alert: EtcdQuorumMargin
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-margin", severity=~"warning|critical"}) > 0
           annotations:
@@ -69,7 +69,7 @@ spec:
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner-stuck", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: learner stuck."
-            description: "A learner also stalls while it receives a snapshot. Only if its log shows none, remove it and add it again with an empty data directory: the voters have all data."
+            description: A learner also stalls while it receives a snapshot. Only if its log shows none, stop it and replace it (etcdoc rescue member NAME).
         - alert: EtcdLearner
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner", severity=~"warning|critical"}) > 0
           annotations:
@@ -169,7 +169,7 @@ spec:
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-corrupt", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: alarm CORRUPT."
-            description: Compare the data of all members (etcdoc diagnose hashkv). Replace a member only if it differs and all others agree, and take a snapshot of it first.
+            description: Compare the data of all members (etcdoc diagnose hashkv). Replace a member only if it differs and all others agree (etcdoc rescue member NAME).
         - alert: EtcdAlarmUnknown
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-unknown", severity=~"warning|critical"}) > 0
           annotations:
