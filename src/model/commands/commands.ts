@@ -160,7 +160,7 @@ export function createCommands(
   function toGuide(where: string, args: string, via: CommandTarget | undefined): CommandStep {
     const short = `etcdoc rescue ${args}`;
     const format = (values: readonly (readonly [string, string])[]) =>
-      [short, ...values.map(([name, value]) => `--${name}=${quoteShellArg(value)}`)].join(' ');
+      [short, ...values.map(formatEtcdocFlag)].join(' ');
     if (distribution !== undefined) return { where, command: format(toEtcdctlValues({ user: connection.user }, [])) };
     const endpoint = via && getApiEndpoint(toAddressable(via));
     const endpoints = endpoint === undefined ? (connection.endpoints ?? []) : [endpoint];
@@ -242,6 +242,10 @@ export function createCommands(
         : undefined,
   };
 }
+
+/** Unlike etcdctl, etcdoc accepts no value for a switch. */
+const formatEtcdocFlag = ([name, value]: readonly [string, string]) =>
+  name === 'insecure-skip-tls-verify' ? `--${name}` : `--${name}=${quoteShellArg(value)}`;
 
 /** Longer connection flags would not fit on one line with the command. */
 const maxInlineFlagsLength = 45;

@@ -51,9 +51,9 @@ describe('a command', () => {
     expect(createCommands(undefined, { ca: pki.ca }, ofVoters).rescueMember('if', 'cp-2').command).toBe(
       'etcdoc rescue member cp-2 --endpoints=https://10.0.0.13:2379 --cacert=/pki/ca.crt',
     );
-    expect(createCommands(undefined, { endpoints: ['http://a:2379'] }).rescueQuorum('if').command).toBe(
-      'etcdoc rescue quorum --endpoints=http://a:2379',
-    );
+    expect(
+      createCommands(undefined, { endpoints: ['https://a:2379'], insecureSkipVerify: true }).rescueQuorum('if').command,
+    ).toBe('etcdoc rescue quorum --endpoints=https://a:2379 --insecure-skip-tls-verify');
   });
 
   test('has no certificates for a cluster without TLS', () => {
