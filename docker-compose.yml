@@ -3,7 +3,7 @@
 name: etcdoc
 services:
   etcdoc:
-    image: etcdoc:0.14.0
+    image: etcdoc:0.15.0
     build: .
     command: ["serve"]
     restart: unless-stopped

@@ -26,7 +26,8 @@ export type Release = { readonly version: string; readonly date: Date; readonly 
 /** The user documentation in docs/. Developer pages are not shipped. */
 const pages = [
   ...['actions.md', 'checks.md', 'connecting.md', 'containers.md', 'daemon.md', 'kubernetes.md'],
-  ...['keys.md', 'limits.md', 'maintenance.md', 'objects.md', 'recording.md', 'recovery.md', 'screen.md', 'upgrades.md'],
+  ...['keys.md', 'limits.md', 'maintenance.md', 'objects.md', 'recording.md', 'screen.md'],
+  ...['recovery.md', 'upgrades.md'],
 ];
 
 const root = join(import.meta.dirname, '../..');

@@ -81,7 +81,7 @@ function listResetStages(server: Server, context: RebuildContext): Stage<Rebuild
     createStage('install', 'Reset the cluster to one member with this data', [
       host.rancher?.hasUnitSettings === true &&
         onHost(self, `systemctl cat ${server.unit}`, 'give the reset the same flags and variables, except --server'),
-      from && 'If this host was reinstalled, add --token with the token of the old cluster',
+      from && 'If this host was reinstalled, first set "token:" in its configuration to that of the old cluster',
       onHost(self, command),
       `If the reset fails, rename ${host.dataDir}-old-TIME back to ${host.dataDir} before any start`,
     ]),
