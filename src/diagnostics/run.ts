@@ -3,7 +3,7 @@ import { createMemberClients } from '../collector/transport/member-clients.ts';
 import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../collector/wal/local-connection.ts';
 import { findWalOwner } from '../collector/wal/wal-files.ts';
 import { type AskUser, type ConsentPrompt, type GuardedRun, requireConsent } from '../model/core/consent.ts';
-import type { DiagnosticEvent } from '../model/core/diagnostic.ts';
+import type { DiagnosticEvent, DiagnosticResult } from '../model/core/diagnostic.ts';
 import type { CheckThresholds } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { toDisposable } from '../system/disposable.ts';
@@ -45,6 +45,18 @@ export async function prepareDiagnostic(
   confirm: AskUser,
 ): Promise<DiagnosticRun | undefined> {
   return requireConsent(await planRun(diagnostic, input), confirm);
+}
+
+/** Runs a diagnostic that needs no confirmation, and discards its progress. */
+export async function collectDiagnosticResult(
+  diagnostic: Diagnostic,
+  input: DiagnosticInput,
+  signal: AbortSignal,
+): Promise<DiagnosticResult> {
+  const run = await prepareDiagnostic(diagnostic, input, async () => false);
+  for await (const event of run?.(signal) ?? []) if (event.kind === 'result') return event.result;
+  signal.throwIfAborted();
+  throw new Error(`${diagnostic.id} returned no result`);
 }
 
 async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promise<GuardedRun<DiagnosticRun>> {

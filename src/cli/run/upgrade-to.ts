@@ -1,7 +1,6 @@
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import type { BackupProblem } from '../../diagnostics/backup/assess-backups.ts';
-import { backupDiagnostic } from '../../diagnostics/backup/backup.ts';
-import { prepareDiagnostic } from '../../diagnostics/run.ts';
+import { type BackupData, backupDiagnostic } from '../../diagnostics/backup/backup.ts';
+import { collectDiagnosticResult } from '../../diagnostics/run.ts';
 import { collectUpgradeEvidence } from '../../inspect/upgrade/collect-evidence.ts';
 import type { DiagnosticResult } from '../../model/core/diagnostic.ts';
 import { assessUpgrade, resolveUpgradeTarget } from '../../model/maintenance/upgrade/gate.ts';
@@ -64,20 +63,12 @@ export async function createUpgradeReporter(
 /** Backups often live on other hosts, so the result never changes the answer. */
 async function findBackup(view: ClusterView, connection: LocalConnection, backups: string | undefined) {
   try {
-    const run = await prepareDiagnostic(backupDiagnostic, { view, connection, backups }, async () => false);
-    for await (const event of run?.(new AbortController().signal) ?? [])
-      if (event.kind === 'result') return toBackup(event.result);
-    return withoutBackup('not checked');
+    const { signal } = new AbortController();
+    return toBackup(await collectDiagnosticResult(backupDiagnostic, { view, connection, backups }, signal));
   } catch (error) {
     return withoutBackup(`not checked: ${errorMessage(error)}`);
   }
 }
-
-type BackupData = {
-  readonly snapshots: readonly { readonly path: string; readonly ageSeconds: number }[];
-  readonly newest: string | null;
-  readonly points: readonly BackupProblem[];
-};
 
 function toBackup({ summary, data }: DiagnosticResult): UpgradeBackup {
   const { snapshots, newest, points = [] } = (data ?? {}) as Partial<BackupData>;

@@ -69,7 +69,9 @@ export const backupDiagnostic: Diagnostic = {
   },
 };
 
-function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Conclusion {
+export type BackupData = ReturnType<typeof concludeBackup>['data'];
+
+function concludeBackup(evidence: BackupEvidence, location: EtcdLocation) {
   const { checked, uncheckedCount, directories, settings, view, at } = evidence;
   const [first, ...others] = assessBackups(evidence);
   const intact = findNewestBackup(evidence);
@@ -102,7 +104,7 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
       settings: settings ?? null,
       points: [first, ...others].filter((problem) => problem !== undefined),
     },
-  };
+  } satisfies Conclusion;
 }
 
 const stateLabels = { whole: 'intact', damaged: 'damaged', unread: 'not verified' };

@@ -3,17 +3,15 @@ import { createEtcdClient } from '../../collector/transport/grpc/etcd-client.ts'
 import { createClientContext } from '../../collector/transport/member-clients.ts';
 import { probePeerPort } from '../../collector/transport/port-probe.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import type { DiagnosticResult } from '../../model/core/diagnostic.ts';
 import type { StoredMember } from '../../model/files/database.ts';
 import type { HashComparison, ProbedMember } from '../../model/recovery/evidence.ts';
 import { toUnpolledSample } from '../../model/recovery/shared-steps.ts';
 import type { SampleError } from '../../model/sample/sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
-import { backupDiagnostic } from '../backup/backup.ts';
-import type { Diagnostic } from '../diagnostic.ts';
+import { type BackupData, backupDiagnostic } from '../backup/backup.ts';
 import { hashKvDiagnostic } from '../hashkv.ts';
-import { type DiagnosticInput, prepareDiagnostic } from '../run.ts';
+import { collectDiagnosticResult, type DiagnosticInput } from '../run.ts';
 
 /** Requests Status at each member's client URL, whichever cluster responds there. */
 export const probeMembers = (connection: LocalConnection, members: readonly StoredMember[]): Promise<ProbedMember[]> =>
@@ -59,7 +57,7 @@ async function probePeer(
 type MemberHash = { readonly member: string; readonly hash?: number; readonly compactRevision?: string };
 
 export async function compareMemberHashes(input: DiagnosticInput, signal: AbortSignal): Promise<HashComparison> {
-  const { verdict, summary, data } = await runDiagnostic(hashKvDiagnostic, input, signal);
+  const { verdict, summary, data } = await collectDiagnosticResult(hashKvDiagnostic, input, signal);
   const hashes = (data as { members: readonly MemberHash[] }).members.filter(({ hash }) => hash !== undefined);
   const areComparable = new Set(hashes.map(({ compactRevision }) => compactRevision)).size === 1;
   const byMember = new Map(areComparable ? hashes.map(({ member, hash = 0 }) => [member, hash]) : []);
@@ -68,21 +66,7 @@ export async function compareMemberHashes(input: DiagnosticInput, signal: AbortS
 
 /** Returns the path of the newest intact backup, and the diagnostic's summary. */
 export async function searchBackups(input: DiagnosticInput, signal: AbortSignal) {
-  const { summary, data } = await runDiagnostic(backupDiagnostic, input, signal);
-  const { newest, snapshots = [] } = (data ?? {}) as {
-    newest?: string | null;
-    snapshots?: readonly { path: string; state: string }[];
-  };
+  const { summary, data } = await collectDiagnosticResult(backupDiagnostic, input, signal);
+  const { newest, snapshots = [] } = (data ?? {}) as Partial<BackupData>;
   return { summary, path: newest ?? snapshots.find(({ state }) => state === 'whole')?.path };
-}
-
-async function runDiagnostic(
-  diagnostic: Diagnostic,
-  input: DiagnosticInput,
-  signal: AbortSignal,
-): Promise<DiagnosticResult> {
-  const run = await prepareDiagnostic(diagnostic, input, async () => false);
-  for await (const event of run?.(signal) ?? []) if (event.kind === 'result') return event.result;
-  signal.throwIfAborted();
-  throw new Error(`${diagnostic.id} returned no result`);
 }

@@ -13,6 +13,7 @@ import {
   getApiEndpoint,
 } from './endpoint.ts';
 import {
+  addConnectionFlags,
   buildExportsCommand,
   buildPasswordPrompt,
   buildWatchArgs,
@@ -25,7 +26,6 @@ import {
   type Revisions,
   toEndpointFlags,
   toEtcdctlFlags,
-  toEtcdctlValues,
   toFlagsWithPassword,
 } from './etcdctl.ts';
 import { listProxiedHosts } from './proxy.ts';
@@ -159,13 +159,10 @@ export function createCommands(
   /** Uses flags, because a guide repeats them in its own commands. Variables in front of it would be lost. */
   function toGuide(where: string, args: string, via: CommandTarget | undefined): CommandStep {
     const short = `etcdoc rescue ${args}`;
-    const format = (values: readonly (readonly [string, string])[]) =>
-      [short, ...values.map(formatEtcdocFlag)].join(' ');
-    if (distribution !== undefined) return { where, command: format(toEtcdctlValues({ user: connection.user }, [])) };
+    if (distribution !== undefined) return { where, command: addConnectionFlags(short, { user: connection.user }, []) };
     const endpoint = via && getApiEndpoint(toAddressable(via));
     const endpoints = endpoint === undefined ? (connection.endpoints ?? []) : [endpoint];
-    const command = format([...toEndpointFlags(endpoints.join()), ...toEtcdctlValues(connection, endpoints)]);
-    return { where, command, ...toShortForm(short) };
+    return { where, command: addConnectionFlags(short, connection, endpoints), ...toShortForm(short) };
   }
 
   function toAction(args: string, action: SuggestedAction, remark: string | undefined, byHand: readonly CommandStep[]) {
@@ -242,10 +239,6 @@ export function createCommands(
         : undefined,
   };
 }
-
-/** Unlike etcdctl, etcdoc accepts no value for a switch. */
-const formatEtcdocFlag = ([name, value]: readonly [string, string]) =>
-  name === 'insecure-skip-tls-verify' ? `--${name}` : `--${name}=${quoteShellArg(value)}`;
 
 /** Longer connection flags would not fit on one line with the command. */
 const maxInlineFlagsLength = 45;

@@ -85,6 +85,18 @@ export function toEtcdctlValues(connection: ConnectionSettings, endpoints: reado
   );
 }
 
+/** Appends the connection to an etcdoc command. Unlike etcdctl, etcdoc accepts no value for a switch. */
+export function addConnectionFlags(
+  command: string,
+  connection: ConnectionSettings,
+  endpoints: readonly string[],
+): string {
+  const flags = [...toEndpointFlags(endpoints.join()), ...toEtcdctlValues(connection, endpoints)].map(
+    ([name, value]) => (name === 'insecure-skip-tls-verify' ? `--${name}` : `--${name}=${quoteShellArg(value)}`),
+  );
+  return [command, ...flags].join(' ');
+}
+
 /**
  * The shell prompts for the password, because etcdctl counts typing time toward its timeout and writes the prompt to
  * stdout, which can be a pipe.

@@ -15,7 +15,7 @@ import {
 } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
 import { revisionBump } from './procedures/etcd-tools.ts';
-import { moveAside, type RescueTarget, sh } from './procedures/procedure.ts';
+import { createStartStage, moveAside, type RescueTarget, sh } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
 import {
   buildEtcdocCommand,
@@ -124,16 +124,13 @@ function listStages(evidence: QuorumEvidence, { view, self, missing }: Regrowth)
   const revived = probed
     .filter(({ clusterId }) => clusterId !== undefined && clusterId !== files.local?.wal?.clusterId)
     .map((member) => toRescueTarget(evidence, member));
-  const start = [
-    service ? onHost(self, service.start) : `Start etcd on ${self.label} with the same settings as before`,
-  ];
   const rejoin = missing.map(({ label, sample }) => ({
     command: buildEtcdocCommand(evidence, sh`rescue member ${label} --peer-url ${sample.peerUrls.join()}`),
   }));
   return [
     files.work?.copy && createStage('copy', `Copy the old data to ${files.work.copy.path}`, [], true),
     createStage('install', 'Restore the data as a new cluster', [], true),
-    createStage('start', `Start etcd on ${self.label}`, start, view !== undefined),
+    createStartStage(self, service?.start, view !== undefined),
     revived.length > 0 && createFenceStage(evidence, revived),
     view && createDisarmStage(evidence, view),
     listFormerMembers(files).length > 1 &&

@@ -1,6 +1,6 @@
 import { capitalize } from '../../util/strings.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
-import { toEtcdctlValues } from '../commands/etcdctl.ts';
+import { addConnectionFlags } from '../commands/etcdctl.ts';
 import { isPresent } from '../core/step.ts';
 import { getMemberLabel } from '../sample/access.ts';
 import { explainDenial, listAuthErrors } from '../sample/connection-errors.ts';
@@ -21,11 +21,7 @@ export function buildEtcdocCommandVia(
   args: string,
   via: RescueTarget,
 ): string {
-  const { endpoint } = via.sample;
-  const flags = toEtcdctlValues(connection, [endpoint]).map(([name, value]) =>
-    name === 'insecure-skip-tls-verify' ? `--${name}` : sh`--${name} ${value}`,
-  );
-  return [programs.etcdoc, args, sh`--endpoints ${endpoint}`, ...flags].join(' ');
+  return addConnectionFlags(`${programs.etcdoc} ${args}`, connection, [via.sample.endpoint]);
 }
 
 /** A member that rejects us is running, but its state is unknown. */

@@ -7,6 +7,7 @@ import { createStage, type RebuildStageId, type Stage } from '../guide.ts';
 import {
   chainCommands,
   createCopyStage,
+  createStartStage,
   getCopiedDatabase,
   type JoinContext,
   moveAside,
@@ -158,9 +159,7 @@ function rebuildWithEtcdutl(context: RebuildContext, service: Service): Stage<Re
       !local && `If etcd does not run as root, first make its user the owner of ${dataDir}`,
       onHost(self, install),
     ]),
-    createStage('start', `Start etcd on ${self.label}`, [
-      service ? onHost(self, service.start) : `Start etcd on ${self.label} with the same settings as before`,
-    ]),
+    createStartStage(self, service?.start),
   ];
 }
 

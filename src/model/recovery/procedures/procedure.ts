@@ -107,6 +107,14 @@ export function createCopyStage(context: RebuildContext, stop: string | undefine
   );
 }
 
+export const createStartStage = (self: RescueTarget, start: string | undefined, isDone = false): Stage<'start'> =>
+  createStage(
+    'start',
+    `Start etcd on ${self.label}`,
+    [start === undefined ? `Start etcd on ${self.label} with the same settings as before` : onHost(self, start)],
+    isDone,
+  );
+
 /** Runs before the data is replaced. It fails if the copy is outdated, as with commands from an earlier run. */
 export const prepareInstall = ({ host, from }: RebuildContext): string =>
   chainCommands(
