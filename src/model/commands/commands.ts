@@ -13,7 +13,7 @@ import {
   getApiEndpoint,
 } from './endpoint.ts';
 import {
-  addConnectionFlags,
+  appendEtcdocFlags,
   buildExportsCommand,
   buildPasswordPrompt,
   buildWatchArgs,
@@ -159,10 +159,10 @@ export function createCommands(
   /** Uses flags, because a guide repeats them in its own commands. Variables in front of it would be lost. */
   function toGuide(where: string, args: string, via: CommandTarget | undefined): CommandStep {
     const short = `etcdoc rescue ${args}`;
-    if (distribution !== undefined) return { where, command: addConnectionFlags(short, { user: connection.user }, []) };
+    if (distribution !== undefined) return { where, command: appendEtcdocFlags(short, { user: connection.user }, []) };
     const endpoint = via && getApiEndpoint(toAddressable(via));
     const endpoints = endpoint === undefined ? (connection.endpoints ?? []) : [endpoint];
-    return { where, command: addConnectionFlags(short, connection, endpoints), ...toShortForm(short) };
+    return { where, command: appendEtcdocFlags(short, connection, endpoints), ...toShortForm(short) };
   }
 
   function toAction(args: string, action: SuggestedAction, remark: string | undefined, byHand: readonly CommandStep[]) {

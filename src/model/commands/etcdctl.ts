@@ -86,7 +86,7 @@ export function toEtcdctlValues(connection: ConnectionSettings, endpoints: reado
 }
 
 /** Appends the connection to an etcdoc command. Unlike etcdctl, etcdoc accepts no value for a switch. */
-export function addConnectionFlags(
+export function appendEtcdocFlags(
   command: string,
   connection: ConnectionSettings,
   endpoints: readonly string[],

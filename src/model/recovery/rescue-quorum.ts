@@ -14,6 +14,7 @@ import { planRebuild } from './rebuild.ts';
 import { planRegrowth } from './regrow.ts';
 import {
   buildEtcdocCommand,
+  buildInspectCommand,
   findAccessDenial,
   formatMemberPairs,
   toRescueTarget,
@@ -149,14 +150,14 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
   );
 }
 
-function findBlindSpot({ view, files, connection, host }: QuorumEvidence, members: readonly RescueTarget[]) {
+function findBlindSpot({ view, files, connection, host, programs }: QuorumEvidence, members: readonly RescueTarget[]) {
   if (view && listUnqueriedVoters(view).length > 0)
     return stopRescue('unknown', `${describeUnqueriedVoters(view)}.`, 'Remove --no-expand');
   const unreadable = [files.local, files.work?.copy, ...files.given].find((file) => file?.isUnreadable);
   if (unreadable)
     return stopRescue('unknown', `${unreadable.path} cannot be read, so the newest data is unknown.`, 'Run as root', {
       where: 'to see the error',
-      command: sh`etcdoc inspect ${unreadable.path}`,
+      command: buildInspectCommand(programs, unreadable),
     });
   // Without etcd's settings, a restore could leave an old WAL behind, which etcd would then combine with the new data.
   if (files.local && !files.local.wal && host?.name === undefined && host?.walDir === undefined)
@@ -218,7 +219,12 @@ function adviseStart(
       : sample.name === evidence.host?.name || sample.peerUrls.some((url) => evidence.peerUrls?.includes(url));
   const startable = missing.filter((member) => !isUnstarted(member.sample) && !lacksData(member));
   const repair = local?.isDamaged
-    ? [{ where: 'check first whether the local data can be repaired', command: sh`etcdoc inspect ${local.path}` }]
+    ? [
+        {
+          where: 'check first whether the local data can be repaired',
+          command: buildInspectCommand(evidence.programs, local),
+        },
+      ]
     : [];
   if (startable.length < count) return repair;
   const subset = count === 1 ? joinLabels(startable, 'or') : `${count} of ${joinLabels(startable)}`;

@@ -1,6 +1,6 @@
 import { capitalize } from '../../util/strings.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
-import { addConnectionFlags } from '../commands/etcdctl.ts';
+import { appendEtcdocFlags } from '../commands/etcdctl.ts';
 import { isPresent } from '../core/step.ts';
 import { getMemberLabel } from '../sample/access.ts';
 import { explainDenial, listAuthErrors } from '../sample/connection-errors.ts';
@@ -8,12 +8,16 @@ import { guessNodeNames } from '../sample/kubernetes-sample.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { isAlarmActive } from '../view/alarms.ts';
 import type { ClusterView } from '../view/view.ts';
-import type { RescueEvidence } from './evidence.ts';
+import type { DataFile } from './data-file.ts';
+import type { HostPrograms, RescueEvidence } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
 import { type RescueTarget, sh } from './procedures/procedure.ts';
 
 export const buildEtcdocCommand = ({ flags, programs }: RescueEvidence, args: string): string =>
   `${programs.etcdoc} ${args} ${flags}`.trimEnd();
+
+export const buildInspectCommand = ({ etcdoc }: HostPrograms, { argument }: DataFile): string =>
+  etcdoc + sh` inspect ${argument}`;
 
 /** Connects through one member instead of the usual endpoints. */
 export function buildEtcdocCommandVia(
@@ -21,7 +25,7 @@ export function buildEtcdocCommandVia(
   args: string,
   via: RescueTarget,
 ): string {
-  return addConnectionFlags(`${programs.etcdoc} ${args}`, connection, [via.sample.endpoint]);
+  return appendEtcdocFlags(`${programs.etcdoc} ${args}`, connection, [via.sample.endpoint]);
 }
 
 /** A member that rejects us is running, but its state is unknown. */

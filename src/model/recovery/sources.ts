@@ -7,6 +7,7 @@ import { countUnapplied, type DataFile, findOwnRecord, getFileRevision, getRecov
 import type { QuorumEvidence } from './evidence.ts';
 import { type SourceRow, stopRescue } from './guide.ts';
 import { sh } from './procedures/procedure.ts';
+import { buildInspectCommand } from './shared-steps.ts';
 
 export type DataSource = Omit<SourceRow, 'isChosen' | 'loss'> & {
   readonly file?: DataFile | undefined;
@@ -76,7 +77,9 @@ export function checkSource(evidence: QuorumEvidence, source: DataSource, source
   const { recovery, restorableArchive } = getDistributionProfile(evidence.distribution);
   const isExplicit = evidence.files.from !== undefined;
   if (file && !file.isRestorable)
-    return stopRescue('refused', `${name} cannot be restored.`, { command: sh`etcdoc inspect ${file.argument}` });
+    return stopRescue('refused', `${name} cannot be restored.`, {
+      command: buildInspectCommand(evidence.programs, file),
+    });
   if (file?.isPacked && !restorableArchive?.test(file.path))
     return stopRescue('refused', `${name} is compressed or an archive.`, 'Unpack it, and pass the result with --from');
   if (file && !file.isPacked && !isLocal && recovery === 'k0s')
@@ -99,7 +102,7 @@ export function checkSource(evidence: QuorumEvidence, source: DataSource, source
       'The CORRUPT alarm is active, so the newest data can be wrong.',
       {
         where: 'to see which member it names',
-        command: sh`etcdoc keys --file ${file?.argument ?? 'DATA_DIR'} --bucket alarm`,
+        command: evidence.programs.etcdoc + sh` keys --file ${file?.argument ?? 'DATA_DIR'} --bucket alarm`,
       },
       decide,
     );

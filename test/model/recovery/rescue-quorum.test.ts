@@ -86,6 +86,12 @@ test('the newest data wins, and the others say what they lose', () => {
 test('a backup wins over a member that has been down for longer', () =>
   expect(getChosen(planQuorum({}, { backup: snapshotAt(500) }))).toBe('/backup/etcd.db'));
 
+test('a hint for this host works with --host-root and without etcdoc on the PATH', () => {
+  const local = { ...damaged, argument: '/host/srv/etcd' };
+  const { advice } = planQuorum({ local }, { programs: { ...programs, etcdoc: '/tmp/etcdoc' } });
+  expect(advice).toContainEqual(expect.objectContaining({ command: '/tmp/etcdoc inspect /host/srv/etcd' }));
+});
+
 test('a removed member is never chosen', () =>
   expect(getChosen(planQuorum({ given: [dataDirOf('b', 130, { names: 'ac' })] }))).toBe('a (/srv/etcd)'));
 
