@@ -52,10 +52,13 @@ export const standIns = {
     set -a
     if [ -e /etc/default/etcd ]; then . /etc/default/etcd; else ETCD_CONFIG_FILE=${rke2Data}/config; fi
     while :; do etcd; sleep 1; done`,
+  // Like the kubelet, this restarts a crashed etcd from the manifest that it last read.
   kubelet: `
+    tick=0
     while sleep 0.5; do
-      wanted=$(sed -n 's/^    - //p' /etc/kubernetes/manifests/etcd.yaml)
-      [ "$wanted" = "$running" ] && kill -0 $! && continue
+      [ $((tick % 8)) = 0 ] && wanted=$(sed -n 's/^    - //p' /etc/kubernetes/manifests/etcd.yaml)
+      tick=$((tick + 1))
+      [ "$wanted" = "$running" ] && { [ -z "$wanted" ] || kill -0 $!; } && continue
       pkill -x etcd; wait
       running=$wanted
       $running &

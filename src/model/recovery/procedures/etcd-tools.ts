@@ -18,6 +18,7 @@ import {
   requireHost,
   runIfExists,
   sh,
+  waitForKubelet,
 } from './procedure.ts';
 
 type Service = RecoveryProcedure['service'];
@@ -84,7 +85,7 @@ const manifests = [etcdManifest, '/etc/kubernetes/manifests/kube-apiserver.yaml'
 const moveIfExists = (from: string, to: string) => runIfExists(from, sh`mv ${from} ${to}`);
 
 const staticPods = {
-  stop: chainCommands(...manifests.map((path) => moveIfExists(path, getStoppedManifest(path)))),
+  stop: chainCommands(...manifests.map((path) => moveIfExists(path, getStoppedManifest(path))), waitForKubelet),
   start: chainCommands(...manifests.map((path) => moveIfExists(getStoppedManifest(path), path))),
 };
 

@@ -17,6 +17,7 @@ import {
   requireHost,
   runIfExists,
   sh,
+  waitForKubelet,
 } from './procedure.ts';
 
 /** The reset wipes the node, so all copies go to the host where talosctl runs. */
@@ -88,7 +89,7 @@ export const openShiftProcedure: RecoveryProcedure = {
       !isNewHost &&
         onHost(
           target,
-          chainCommands(requireHost(target), stop, moveDataAside({ dataDir: '/var/lib/etcd' })),
+          chainCommands(requireHost(target), stop, waitForKubelet, moveDataAside({ dataDir: '/var/lib/etcd' })),
           'if the host is up',
         ),
     ];

@@ -66,6 +66,12 @@ export const moveAside = (path: string): string => sh`mv -T ${path} ${path}.old-
 
 export const runIfExists = (path: string, command: string): string => `${sh`if [ -e ${path} ]`}; then ${command}; fi`;
 
+/**
+ * The kubelet rereads its manifests every 20 seconds. Until then it can restart a crashed etcd with the old settings,
+ * which creates a second cluster if the data has been moved.
+ */
+export const waitForKubelet = 'sleep 25';
+
 /** etcd locks its database for as long as it runs. A kubelet stops it asynchronously. */
 export function waitForExit(dataDir: string): string {
   const database = `${dataDir}/member/snap/db`;
