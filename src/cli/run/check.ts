@@ -6,7 +6,7 @@ import { addUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { rttAssessmentSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
 import { listDisabledChecks } from '../../model/rules/rule-sets.ts';
-import { hasConnectedPeer } from '../../model/sample/access.ts';
+import { hasConnectedPeer } from '../../model/sample/peer-link-state.ts';
 import { assessCluster, type ExitCode, type FailOn, needsMoreSamples } from '../../model/summary/verdict.ts';
 import { blankView, type ClusterView } from '../../model/view/view.ts';
 import { formatCheckJson } from '../../report/check-json.ts';

@@ -1,7 +1,6 @@
 import { isStatusDenied, isUnstarted } from '../../model/sample/access.ts';
-import type { MetricSet } from '../../model/sample/metric-set.ts';
+import { getPeerLinkState, listMetricSets } from '../../model/sample/peer-link-state.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
-import { sumSeries } from '../../model/sample/series-index.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import type { ClientContext } from '../transport/grpc/caller.ts';
@@ -163,16 +162,3 @@ const canBeShared = (endpoint: string, members: readonly MemberSample[]): boolea
       toEndpointKey(member.endpoint) === endpoint &&
       !listExclusiveAddresses(member, members).map(toEndpointKey).includes(endpoint),
   );
-
-/** A member's state as its peers report it. Since etcd 3.5, a frozen member still counts as connected. */
-export type PeerLinkState = 'connected' | 'lost' | 'unknown';
-
-export const listMetricSets = (members: readonly MemberSample[]): readonly MetricSet[] =>
-  members.flatMap(({ metrics }) => metrics?.set ?? []);
-
-/** A peer that was never connected has no series, and counts as lost. */
-export function getPeerLinkState(id: string, pages: readonly MetricSet[]): PeerLinkState {
-  if (pages.length === 0) return 'unknown';
-  const isConnected = pages.some((page) => (sumSeries(page, 'etcd_network_active_peers', { Remote: id }) ?? 0) > 0);
-  return isConnected ? 'connected' : 'lost';
-}

@@ -2,6 +2,12 @@ import { advertisesLoopback } from '../../model/checks/network/advertised-urls.t
 import { timings } from '../../model/core/timings.ts';
 import { hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
+import {
+  getPeerLinkState,
+  hasNewSendFailures,
+  listMetricSets,
+  type PeerLinkState,
+} from '../../model/sample/peer-link-state.ts';
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
@@ -12,7 +18,6 @@ import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import { listExclusiveAddresses } from '../transport/member-addresses.ts';
 import { findPageMemberId, listDefaultMetricsUrls } from './metrics-urls.ts';
-import { getPeerLinkState, listMetricSets, type PeerLinkState } from './shared-addresses.ts';
 
 type Clients = {
   readonly client: (endpoint: string) => EtcdClient;
@@ -37,6 +42,9 @@ type Outage = {
   triedMono?: number;
   /** When its peers last had no connection to it. */
   lostMono?: number;
+  /** When a peer last failed to send to it, and the members of the previous sample. */
+  sendFailedMono?: number;
+  previousMembers?: readonly MemberSample[];
 };
 
 const retryMs = 10_000;
@@ -58,6 +66,8 @@ export function createAddressChecker(context: Context) {
     const outage = getOrCreate(outages, member.id, (): Outage => ({}));
     outage.firstError ??= member.statusError;
     const now = performance.now();
+    if (hasNewSendFailures(member.id, outage.previousMembers ?? [], members)) outage.sendFailedMono = now;
+    outage.previousMembers = members;
     if (outage.isConfirmed || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
     outage.triedMono = now;
     const confirmIf = async (check: Promise<boolean>) => {
@@ -81,8 +91,8 @@ export function createAddressChecker(context: Context) {
     if (isConfirmed) return toAddressError(error);
     // The failure of the connection that used to reach the member says more than its other addresses do.
     if (hasMoved && (firstError.kind === 'timeout' || link === 'unknown')) return firstError;
-    // Peers can still report a connection to a frozen or powered-off member, but not to one whose port is closed.
-    const isClosed = error.code === 'port-closed' && !isRecent(outage);
+    // Peers can still send to a frozen or powered-off member, but not to one whose port is closed.
+    const isClosed = error.code === 'port-closed' && !isRecent(outage) && !areSendsFailing(outage);
     return link === 'connected' && (hasMoved || isClosed) ? toAddressError(error) : error;
   };
 
@@ -119,6 +129,10 @@ const canBeAddressProblem = (member: MemberSample): boolean =>
 /** A member that is stopping or starting is connected to its peers while its client port is closed. */
 const isRecent = ({ last, lostMono = 0 }: Outage): boolean =>
   last !== undefined && performance.now() - Math.max(last.mono, lostMono) < timings.failoverSeconds * 1000;
+
+/** Without a leader, peers send only once per election. */
+const areSendsFailing = ({ sendFailedMono = Number.NEGATIVE_INFINITY }: Outage): boolean =>
+  performance.now() - sendFailedMono < timings.failoverSeconds * 1000;
 
 const toAddressError = ({ text }: SampleError): SampleError => ({ kind: 'address', text });
 

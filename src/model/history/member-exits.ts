@@ -1,7 +1,8 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { clamp, sum } from '../../util/math.ts';
 import { timings } from '../core/timings.ts';
-import { hasConnectedPeer, hasResponded, isHostUnreachable } from '../sample/access.ts';
+import { hasResponded, isHostUnreachable } from '../sample/access.ts';
+import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { listRestarts } from './member-history.ts';

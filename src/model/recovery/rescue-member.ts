@@ -90,6 +90,11 @@ function concludeReplacement(evidence: ReplacementEvidence, member: MemberView):
   const { view, hashes } = evidence;
   const { label } = member;
   if (view.quorum.voters === 1) return checkRemoval(evidence, member) ?? stopRescue('nothing', `${label} is up.`);
+  if (member.sample.status === undefined)
+    return stopRescue('unknown', `${label} seems to be running, but it cannot be queried from here.`, {
+      where: 'to find the cause',
+      command: buildEtcdocCommand(evidence, 'check'),
+    });
   const hash = createHashStage(evidence, true);
   if (!hash.isDone) {
     const differs = hashes?.level === 'critical';

@@ -26,12 +26,6 @@ export const isFullyDenied = (member: MemberSample): boolean => isStatusDenied(m
 export const isHostUnreachable = (error: SampleError | undefined): boolean =>
   error?.code === 'no-route' || error?.code === 'connect-timeout';
 
-export const hasConnectedPeer = (members: readonly MemberSample[], id: string): boolean =>
-  members.some(
-    (peer) =>
-      peer.id !== id && peer.metrics && sumSeries(peer.metrics.set, 'etcd_network_active_peers', { Remote: id }),
-  );
-
 /** Whether the scrape was skipped on purpose, as by `check --quick`. A failed scrape has an error. */
 export const isScrapeSkipped = ({ metrics, metricsError }: MemberSample): boolean =>
   metrics === undefined && metricsError === undefined;

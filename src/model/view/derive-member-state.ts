@@ -6,7 +6,6 @@ import { isJoining, measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import {
-  hasConnectedPeer,
   hasLocalError,
   hasResponded,
   isFullyDenied,
@@ -17,6 +16,7 @@ import {
   lacksAddress,
   seesLeader,
 } from '../sample/access.ts';
+import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { isAlarmActive } from './alarms.ts';

@@ -37,7 +37,12 @@ test.each<[string, string, ...Parameters<typeof planMember>]>([
 
 test('the snapshot never comes from the diverged member', () => {
   const [snapshot] = commandsOf(planMember({}, withHashes({ a: 1, b: 1, c: 2 })));
-  expect(snapshot).toMatch(/--no-expand --endpoints https:\/\/a:2379$/);
+  expect(snapshot).toMatch(/--no-expand --endpoints=https:\/\/a:2379$/);
+});
+
+test('a member that cannot be queried gets a next step', () => {
+  const guide = planMember({ c: { status: false } });
+  expect(guide).toMatchObject({ result: 'unknown', advice: [{ command: 'etcdoc check' }] });
 });
 
 test('RKE2 recognizes a member that rejoined with another suffix', () => {

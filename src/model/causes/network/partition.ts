@@ -7,6 +7,7 @@ import { timings } from '../../core/timings.ts';
 import { getSecondsSinceRestart, measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { seesLeader } from '../../sample/access.ts';
+import { hasNewSendFailures } from '../../sample/peer-link-state.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -151,7 +152,11 @@ export function isReachableByPeersOnly(context: CauseContext, { state, ageSecond
   if (state.kind !== 'down' || (kind !== 'refused' && kind !== 'dns' && kind !== 'reset')) return false;
   const { connectedPeers, disconnectedPeers } = getPeerConnections(context, id);
   const isConnected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
-  return isConnected && (ageSeconds ?? Number.POSITIVE_INFINITY) >= timings.failoverSeconds;
+  if (!isConnected || (ageSeconds ?? Number.POSITIVE_INFINITY) < timings.failoverSeconds) return false;
+  const { moment } = context;
+  return !moment
+    .past(timings.failoverSeconds)
+    .some((past) => hasNewSendFailures(id, past.sample.members, moment.sample.members));
 }
 
 /** All voters respond to etcdoc, but they elect no leader. */

@@ -1,0 +1,37 @@
+import type { MetricSet } from './metric-set.ts';
+import type { MemberSample } from './sample.ts';
+import { sumSeries } from './series-index.ts';
+
+/** A member's state as its peers report it. Since etcd 3.5, a frozen member still counts as connected. */
+export type PeerLinkState = 'connected' | 'lost' | 'unknown';
+
+export const listMetricSets = (members: readonly MemberSample[]): readonly MetricSet[] =>
+  members.flatMap(({ metrics }) => metrics?.set ?? []);
+
+/**
+ * A peer that was never connected has no series, and counts as lost. A member that joined the cluster can count a
+ * connection twice, and then reports a dead peer as active until it restarts. Disagreement is `unknown`.
+ */
+export function getPeerLinkState(id: string, pages: readonly MetricSet[]): PeerLinkState {
+  if (pages.length === 0) return 'unknown';
+  const links = pages.map((page) => sumSeries(page, 'etcd_network_active_peers', { Remote: id }));
+  if (!links.some(Boolean)) return 'lost';
+  return links.includes(0) ? 'unknown' : 'connected';
+}
+
+export const hasConnectedPeer = (members: readonly MemberSample[], id: string): boolean =>
+  getPeerLinkState(id, listMetricSets(members)) === 'connected';
+
+/** Whether a peer failed to send to this member between two samples, even if it reports an active connection. */
+export const hasNewSendFailures = (
+  id: string,
+  before: readonly MemberSample[],
+  now: readonly MemberSample[],
+): boolean =>
+  now.some(({ id: peerId, metrics }) => {
+    const earlier = before.find((peer) => peer.id === peerId)?.metrics;
+    return metrics && earlier && countSendFailures(metrics.set, id) > countSendFailures(earlier.set, id);
+  });
+
+const countSendFailures = (page: MetricSet, id: string): number =>
+  sumSeries(page, 'etcd_network_peer_sent_failures_total', { To: id }) ?? 0;
