@@ -18,9 +18,13 @@ export const shortTimings: Readonly<Record<keyof typeof timings, number>> = {
 
 export const embedShortTimings: Plugin = {
   name: 'embed-short-timings',
-  setup({ onLoad }) {
-    onLoad({ filter: /\/src\/model\/basics\/timings\.ts$/ }, () => ({
-      contents: `export const timings = ${JSON.stringify(shortTimings)};`,
-    }));
+  setup({ onLoad, onEnd }) {
+    let isEmbedded = false;
+    onLoad({ filter: /\/src\/model\/core\/timings\.ts$/ }, () => {
+      isEmbedded = true;
+      return { contents: `export const timings = ${JSON.stringify(shortTimings)};` };
+    });
+    // With the real timings the tests would still pass, only much later.
+    onEnd(() => ({ errors: isEmbedded ? [] : [{ text: 'timings.ts was not found: update the path in this plugin' }] }));
   },
 };
