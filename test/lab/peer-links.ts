@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { tryOr } from '../../src/system/try-or.ts';
 import { type Flow, openFlow } from './flow.ts';
 import type { LabMember } from './member.ts';
 
@@ -24,6 +25,7 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
   const flows = new Map<string, Flow>();
   const servers: Server[] = [];
   const sockets = new Set<Socket>();
+  const findDialer = createDialerLookup(members);
   const link = (from: LabMember, to: LabMember): Flow => {
     const key = JSON.stringify([from.name, to.name]);
     const flow = flows.get(key) ?? openFlow();
@@ -31,7 +33,7 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
     return flow;
   };
   const accept = (client: Socket, to: LabMember) => {
-    const from = findDialer(client, members);
+    const from = findDialer(client);
     if (from === undefined) return void client.destroy();
     const { hostname, port } = new URL(to.listenPeerUrl);
     const upstream = connect({ host: hostname, port: Number(port), allowHalfOpen: true, noDelay: true });
@@ -77,32 +79,34 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
 
 /**
  * Finds the member whose process owns the other end of a connection. All members dial the same URL, possibly over TLS,
- * so only the kernel's socket tables identify the caller.
+ * so only the kernel's socket tables identify the caller. Reading them blocks all links, which makes etcd open even more
+ * connections, so one read serves all connections that were waiting.
  */
-function findDialer(socket: Socket, members: readonly LabMember[]): LabMember | undefined {
-  const { remotePort, localPort } = socket;
-  if (remotePort === undefined || localPort === undefined) return undefined;
-  const portsPattern = `:${toHexPort(remotePort)} [0-9A-F]+:${toHexPort(localPort)} `;
-  const row = readFileSync('/proc/net/tcp', 'utf8')
-    .split('\n')
-    .find((line) => new RegExp(portsPattern).test(line));
-  const inode = row?.trim().split(/\s+/)[9];
-  return members.find((member) => inode !== undefined && inode !== '0' && hasOpenFile(member.pid, `socket:[${inode}]`));
+function createDialerLookup(members: readonly LabMember[]) {
+  let table = '';
+  let files = new Map<string, { member: LabMember; path: string }>();
+  const lookUp = ({ remotePort = 0, localPort = 0 }: Socket) => {
+    const row = new RegExp(`:${toHexPort(remotePort)} [0-9A-F]+:${toHexPort(localPort)}(?: +\\S+){6} +(\\d+)`);
+    const target = `socket:[${row.exec(table)?.[1]}]`;
+    const file = files.get(target);
+    // The port can have been reused since the tables were read.
+    return file && readTarget(file.path) === target ? file.member : undefined;
+  };
+  return (socket: Socket): LabMember | undefined => {
+    const cached = lookUp(socket);
+    if (cached !== undefined) return cached;
+    table = readFileSync('/proc/net/tcp', 'latin1');
+    files = new Map(
+      members.flatMap((member) => listDescriptors(member).map((path) => [readTarget(path), { member, path }])),
+    );
+    return lookUp(socket);
+  };
 }
 
-function hasOpenFile(pid: number, target: string): boolean {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).some((fd) => {
-      try {
-        return readlinkSync(`/proc/${pid}/fd/${fd}`) === target;
-      } catch {
-        return false;
-      }
-    });
-  } catch {
-    return false;
-  }
-}
+const listDescriptors = ({ pid }: LabMember) =>
+  tryOr(() => readdirSync(`/proc/${pid}/fd`), []).map((fd) => `/proc/${pid}/fd/${fd}`);
+
+const readTarget = (path: string) => tryOr(() => readlinkSync(path), '');
 
 function toHexPort(port: number): string {
   return port.toString(16).toUpperCase().padStart(4, '0');
