@@ -35,6 +35,7 @@ export function lex(text: string): Lexed {
     } else templates.push(text.replace(/`$/, ''));
   };
   while (at < text.length) {
+    code += take(plainCode)?.[0] ?? '';
     if (take(comment) !== null) {
       code += ' ';
       continue;
@@ -59,11 +60,12 @@ export function lex(text: string): Lexed {
       templateText();
       continue;
     }
-    code += character === '"' || character === "'" || character === '`' ? ' ' : character;
+    code += character.replace(/["'`]/, ' ');
   }
   return { code, strings, templates };
 }
 
+const plainCode = /[^/'"`{}]+/y;
 const comment = /\/\/[^\n]*|\/\*[\s\S]*?(?:\*\/|$)/y;
 const string = /'((?:[^'\\\n]|\\[\s\S])*)'|"((?:[^"\\\n]|\\[\s\S])*)"/y;
 const templateChunk = /(?:[^`\\$]|\\[\s\S]|\$(?!\{))*(?:`|\$\{|$)/y;

@@ -91,6 +91,7 @@ export async function runProgram(args: readonly string[], options: RunOptions = 
       HOME: '/nonexistent',
       XDG_CONFIG_HOME: '/nonexistent',
       ETCDOC_HOST_ROOT: emptyHost,
+      ...(file === process.execPath && { NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE }),
       ...options.env,
     },
     stdio: ['ignore', 'pipe', 'pipe'],

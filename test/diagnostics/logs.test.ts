@@ -73,7 +73,7 @@ describe('the log of a pod', () => {
   });
 
   describe('that exceeds the read limit', () => {
-    const filler = `${'x'.repeat(1023)}\n`.repeat(65 * 1024);
+    const filler = `${'x'.repeat(2 ** 20 - 1)}\n`.repeat(65);
 
     test('is not reported as problem-free', async () => {
       write(`${pod}/0.log`, linesOf([fsync('9s')]) + filler + linesOf(['"msg":"quiet"']));
