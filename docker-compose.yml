@@ -3,7 +3,7 @@
 name: etcdoc
 services:
   etcdoc:
-    image: etcdoc:0.15.0
+    image: etcdoc:0.15.1
     build: .
     command: ["serve"]
     restart: unless-stopped
