@@ -45,7 +45,8 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
   [
     '^etcdoc diagnose clients',
-    { code: 3, stdout: expect.stringContaining('nothing is listening on port 2379 on this host') },
+    // The members of test/real/recovery can be listening on the default port at the same time.
+    { code: 3, stdout: expect.stringMatching(/clients: (.* port 2379|\d+ connections? from )/) },
   ],
   ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining("etcd's data directory was not found") }],
   ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining('no etcd log line was found') }],
