@@ -40,7 +40,6 @@ const common: Options = {
 // Unit tests run at low priority. Beside the live tests they get a tenth of a core, so a minute of work takes ten.
 const unitTimeouts: Options = { testTimeout: 45 * minute, hookTimeout: 45 * minute };
 const unit: Options = { ...common, ...unitTimeouts, maxWorkers: '100%', sequence: { groupOrder: 0 } };
-// Even an idle cluster uses CPU time, so more workers make a saturated machine slower.
 const live: Options = { ...common, maxWorkers: 5, sequence: { groupOrder: 1 } };
 
 const projects: readonly Options[] = [

@@ -89,7 +89,7 @@ function createDialerLookup(members: readonly LabMember[]) {
     const row = new RegExp(`:${toHexPort(remotePort)} [0-9A-F]+:${toHexPort(localPort)}(?: +\\S+){6} +(\\d+)`);
     const target = `socket:[${row.exec(table)?.[1]}]`;
     const file = files.get(target);
-    // The port can have been reused since the tables were read.
+    // The port might have been reused since the tables were read.
     return file && readTarget(file.path) === target ? file.member : undefined;
   };
   return (socket: Socket): LabMember | undefined => {

@@ -85,7 +85,7 @@ export function toEtcdctlValues(connection: ConnectionSettings, endpoints: reado
   );
 }
 
-/** Appends the connection to an etcdoc command. Unlike etcdctl, etcdoc accepts no value for a switch. */
+/** Appends the connection flags to an etcdoc command. Unlike etcdctl, etcdoc accepts no value for a switch. */
 export function appendEtcdocFlags(
   command: string,
   connection: ConnectionSettings,

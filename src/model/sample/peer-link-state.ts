@@ -10,7 +10,8 @@ export const listMetricSets = (members: readonly MemberSample[]): readonly Metri
 
 /**
  * A peer that was never connected has no series, and counts as lost. A member that joined the cluster can count a
- * connection twice, and then reports a dead peer as active until it restarts. Disagreement is `unknown`.
+ * connection twice, and then reports a dead peer as active until it restarts.
+ * The state is therefore unknown if the peers disagree.
  */
 export function getPeerLinkState(id: string, pages: readonly MetricSet[]): PeerLinkState {
   if (pages.length === 0) return 'unknown';
