@@ -18,19 +18,21 @@ process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.cache/node');
 // Short-lived Go programs (kubectl, promtool, esbuild) otherwise spend much of their time collecting garbage.
 process.env.GOGC ??= '400';
 
+const execArgv = [
+  ...['--import', join(import.meta.dirname, 'test/setup/load-tsx.ts')],
+  // These flags trade memory for fewer garbage collections and less recompilation.
+  ...['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-flush-bytecode'],
+  // In short tests, V8's heavier optimizations cost more CPU time than they save.
+  ...['--no-turbofan', '--no-maglev-inlining'],
+];
+
 const common: Options = {
   // Starting a process and importing src/ costs more than most test files do. Files share a worker, so each one must
   // undo its changes to global state.
   isolate: false,
   // Node.js imports the sources itself. Vite's module runner would add a transform, and a getter to every call between modules.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  // In short tests, V8's optimizing compiler costs more CPU time than it saves.
-  execArgv: [
-    '--import',
-    join(import.meta.dirname, 'test/setup/load-tsx.ts'),
-    '--max-semi-space-size=64',
-    '--no-turbofan',
-  ],
+  execArgv,
   setupFiles: ['test/setup/each-file.ts'],
   // Timeouts only catch a hang. They are far above what a test needs on a busy machine.
   testTimeout: 10 * minute,
@@ -39,8 +41,15 @@ const common: Options = {
 };
 // Unit tests run at low priority. Beside the live tests they get a tenth of a core, so a minute of work takes ten.
 const unitTimeouts: Options = { testTimeout: 45 * minute, hookTimeout: 45 * minute };
-const unit: Options = { ...common, ...unitTimeouts, maxWorkers: '100%', sequence: { groupOrder: 0 } };
-const live: Options = { ...common, maxWorkers: 5, sequence: { groupOrder: 1 } };
+const unit: Options = {
+  ...common,
+  ...unitTimeouts,
+  // No core is free for V8's helper threads, and a pause does not matter without deadlines.
+  execArgv: [...execArgv, '--single-threaded-gc'],
+  maxWorkers: '100%',
+  sequence: { groupOrder: 0 },
+};
+const live: Options = { ...common, maxWorkers: 6, sequence: { groupOrder: 1 } };
 
 const projects: readonly Options[] = [
   { ...unit, name: 'unit', include: unitFiles, exclude: [slow] },
