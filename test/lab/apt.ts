@@ -2,6 +2,8 @@ import { execFile } from 'node:child_process';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { resolveCachePath } from './cache.ts';
+import { withLock } from './lock.ts';
 
 const run = promisify(execFile);
 
@@ -12,32 +14,31 @@ export async function unpackFromSuite(suite: string, packages: readonly string[]
   const mirror = findMirror(await readAptSources());
   if (mirror === undefined) throw new Error('apt names no Debian archive on this machine');
   const workDir = `${target}.${process.pid}`;
+  // All downloads from a suite share its package index, which apt then fetches only if it has changed.
+  const stateDir = resolveCachePath(`apt-${suite}`);
+  const sources = join(stateDir, 'suite.sources');
+  const settings = [
+    `Dir::Etc::sourcelist=${sources}`,
+    'Dir::Etc::sourceparts=-',
+    'Dir::Etc::preferencesparts=-',
+    `Dir::State::Lists=${join(stateDir, 'lists')}`,
+    `Dir::Cache=${join(stateDir, 'cache')}`,
+    'Acquire::Languages=none',
+    // apt's sandbox user has no access to these directories.
+    ...(process.getuid?.() === 0 ? ['APT::Sandbox::User=root'] : []),
+  ];
+  const aptGet = (...args: readonly string[]) =>
+    run('apt-get', ['-q', ...settings.flatMap((setting) => ['-o', setting]), ...args], { cwd: workDir });
   await rm(workDir, { recursive: true, force: true });
   try {
-    await mkdir(join(workDir, 'lists/partial'), { recursive: true });
-    await mkdir(join(workDir, 'cache/archives/partial'), { recursive: true });
     await mkdir(join(workDir, 'root'), { recursive: true });
-    const list = join(workDir, 'suite.sources');
-    await writeFile(list, formatSources(mirror, suite));
-    const isolationFlags = [
-      '-q',
-      '-o',
-      `Dir::Etc::sourcelist=${list}`,
-      '-o',
-      'Dir::Etc::sourceparts=-',
-      '-o',
-      'Dir::Etc::preferencesparts=-',
-    ];
-    isolationFlags.push(
-      '-o',
-      `Dir::State::Lists=${join(workDir, 'lists')}`,
-      '-o',
-      `Dir::Cache=${join(workDir, 'cache')}`,
-    );
-    // apt's sandbox user has no access to the work directory.
-    if (process.getuid?.() === 0) isolationFlags.push('-o', 'APT::Sandbox::User=root');
-    await run('apt-get', [...isolationFlags, '-o', 'Acquire::Languages=none', 'update'], { cwd: workDir });
-    await run('apt-get', [...isolationFlags, 'download', ...packages], { cwd: workDir });
+    await withLock(`${stateDir}.lock`, async () => {
+      await mkdir(join(stateDir, 'lists/partial'), { recursive: true });
+      await mkdir(join(stateDir, 'cache/archives/partial'), { recursive: true });
+      await writeFile(sources, formatSources(mirror, suite));
+      await aptGet('update');
+      await aptGet('download', ...packages);
+    });
     for (const file of await readdir(workDir)) {
       if (file.endsWith('.deb')) await run('dpkg', ['-x', join(workDir, file), join(workDir, 'root')]);
     }

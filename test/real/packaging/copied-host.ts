@@ -30,6 +30,8 @@ mount -t overlay none -o "lowerdir=/,upperdir=$1/upper,workdir=$1/work" root
 mount --rbind /proc root/proc
 mount --rbind /dev root/dev
 mount --bind "$2" root/mnt
+# Without this file, dpkg does not index all manual pages of the machine after each install.
+rm -f root/var/lib/man-db/auto-update
 echo ready
 exec cat`;
   // It ends with its input: when this process does, however that ends.
