@@ -1,9 +1,22 @@
 import { expect, test } from 'vitest';
 import { createAddressChecker } from '../../../src/collector/poll/unknown-addresses.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { peersPage, samplesUntil, viewOf } from '../../model/causes/views.ts';
 import { idOf } from '../../model/samples.ts';
 
 const failedSends = `etcd_network_peer_sent_failures_total{To="${idOf('c')}"}`;
+
+async function buildView(polled: readonly ClusterSample[], { wasShared = false } = {}) {
+  const checkAddresses = createAddressChecker({
+    client: () => expect.fail('no request is needed'),
+    findClient: () => undefined,
+    wasShared: () => wasShared,
+    pageSources: undefined,
+  });
+  const samples = [];
+  for (const sample of polled) samples.push({ ...sample, members: await checkAddresses(sample.members) });
+  return viewOf(samples);
+}
 
 test.each([
   ['both peers are connected to it', { a: 1, b: 1, failuresPerSecond: 0 }, 'address-unknown'],
@@ -11,18 +24,23 @@ test.each([
   ['the gauge of one peer is stuck', { a: 0, b: 1, failuresPerSecond: 0 }, 'member-down'],
   ['the gauges of both peers are stuck', { a: 1, b: 1, failuresPerSecond: 10 }, 'member-down'],
 ])('the port of c is closed, and %s', async (_, { a, b, failuresPerSecond }, cause) => {
-  const checkAddresses = createAddressChecker({
-    client: () => expect.fail('no request is needed'),
-    findClient: () => undefined,
-    wasShared: () => false,
-    pageSources: undefined,
-  });
   const polled = samplesUntil(4, (at) => ({
     a: { page: { ...peersPage(at, { b: 1, c: a }), [failedSends]: 50 + at * failuresPerSecond } },
     b: { page: peersPage(at, { a: 1, c: b }) },
     c: 'down',
   }));
-  const samples = [];
-  for (const sample of polled) samples.push({ ...sample, members: await checkAddresses(sample.members) });
-  expect(viewOf(samples).causes[0]?.cause).toBe(cause);
+  expect((await buildView(polled)).causes[0]?.cause).toBe(cause);
+});
+
+test.each([
+  ['HUNG', 'are connected to it', 1],
+  ['DOWN', 'have lost it', 0],
+])('a member that freezes behind a load balancer is %s while its peers %s', async (health, _, link) => {
+  const polled = samplesUntil(6, (at) => ({
+    a: { page: peersPage(at, { b: 1, c: at < 6 ? 1 : link }) },
+    b: { page: peersPage(at, { a: 1, c: at < 6 ? 1 : link }) },
+    // After the timeout, the next poll tries its advertised address, where nothing listens.
+    ...(at >= 4 && { c: at === 4 ? 'hung' : 'down' }),
+  }));
+  expect((await buildView(polled, { wasShared: true })).members[2]?.health).toBe(health);
 });

@@ -1,6 +1,7 @@
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
+import { hasConnectedPeer } from '../../../src/model/sample/peer-link-state.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { advertiseClientUrls, pickClosedUrl, startLoadBalancer } from '../../lab/addresses.ts';
 import { toLabConnection } from '../../lab/connection.ts';
@@ -55,7 +56,8 @@ const causeIn = ({ causes }: ClusterView) => causes.find(({ cause }) => cause ==
 const areAllRead = ({ members }: ClusterView) => members.every(({ access }) => access === 'full');
 
 test('behind a load balancer each member has a row: down if it exits, hung if it freezes', async () => {
-  const cluster = await clusterOf({ members: 3, tls: 'mtls' });
+  // A member that its peers have lost is down. On 3.4, they lose a frozen member within seconds.
+  const cluster = await clusterOf({ members: 3, tls: 'mtls', version: '3.5' });
   await advertiseClientUrls(cluster, pickClosedUrl);
   const { url } = await opened(startLoadBalancer(cluster.endpoints));
   const { when } = watch(cluster, url);
@@ -68,6 +70,12 @@ test('behind a load balancer each member has a row: down if it exits, hung if it
   await when(areAllRead);
 
   const frozen = await pickFollower(cluster);
+  await when(({ members }) =>
+    hasConnectedPeer(
+      members.map(({ sample }) => sample),
+      frozen.id,
+    ),
+  );
   pause(frozen);
   await when((view) => healthOf(view, frozen) === 'HUNG');
   resume(frozen);
