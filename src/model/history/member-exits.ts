@@ -62,14 +62,24 @@ export function isInCrashLoop(moment: Moment, id: string): boolean {
 
 /** Returns the peer with the most disconnects from this member, if it has far fewer from every other member. */
 export function findFrequentDisconnects({ at, sample: { members } }: Moment, id: string) {
-  const counts = members.flatMap((peer) => {
+  const counts = members.map((peer) => {
     const others = members.flatMap((other) => (other.id === id ? [] : (countDisconnects(peer, other.id) ?? 0)));
     const times = peer.id === id ? 0 : (countDisconnects(peer, id) ?? 0);
-    return times - Math.max(...others) >= crashLoopExits
-      ? [{ peer, times, everySeconds: (getUptime(at, peer) ?? Number.POSITIVE_INFINITY) / times }]
-      : [];
+    return { peer, times, excess: times - Math.max(...others) };
   });
-  return counts.toSorted((a, b) => b.times - a.times)[0];
+  const [most] = counts.toSorted((a, b) => b.excess - a.excess);
+  if (most === undefined || estimateExits(counts.map(({ excess }) => excess)) < crashLoopExits) return undefined;
+  const { peer, times } = most;
+  return { peer, times, everySeconds: (getUptime(at, peer) ?? Number.POSITIVE_INFINITY) / times };
+}
+
+/** While a member starts, the leader can lose it twice more. Measured on etcd 3.4 and 3.5. */
+const maxDisconnectsPerExit = 3;
+
+/** Converts each peer's disconnects to a lower bound for the exits. They count in full if a second peer agrees. */
+function estimateExits(disconnects: readonly number[]): number {
+  const [most = 0, second = 0] = disconnects.toSorted((a, b) => b - a);
+  return Math.max(0, second, Math.ceil(most / maxDisconnectsPerExit));
 }
 
 function assessExits(moment: Moment, id: string): ExitSeries {
@@ -218,10 +228,10 @@ function classifyPort(error: SampleError | undefined): Observation['port'] {
 /** Bounds the work, because the counter is external input. */
 const maxUnseenExits = 100;
 
-/** No peer was connected in either sample, so each disconnect is one short run. Not every peer sees each run. */
+/** No peer was connected in either sample, so the new disconnects come from short runs. */
 function countUnseenExits(before: Observation | undefined, now: Observation): number {
   const increases = [...now.disconnects].map(([peer, count]) => count - (before?.disconnects.get(peer) ?? count));
-  return Math.min(maxUnseenExits, Math.max(0, ...increases));
+  return Math.min(maxUnseenExits, estimateExits(increases));
 }
 
 function hasStartedWithin(moment: Moment, id: string, seconds: number): boolean {

@@ -47,8 +47,10 @@ describe('a member that is never up when sampled', () => {
     // In an hour: that may be long ago.
     [4, 4, 'c is down.'],
   ])('in two samples, lost %i and then %i times: %s', (first, second, headline) => {
-    const at = (seconds: number, times: number) =>
-      threeAt(seconds, { a: havingLost(seconds, 'c', times), c: refusing }, { interval: 5 });
+    const at = (seconds: number, times: number) => {
+      const peer = havingLost(seconds, 'c', times);
+      return threeAt(seconds, { a: peer, b: peer, c: refusing }, { interval: 5 });
+    };
     expect(getDiagnosis(viewOf([at(0, first), at(5, second)])).headline).toBe(headline);
   });
 
@@ -91,6 +93,21 @@ test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([
   ['a way to it that breaks often', (at) => (at % 6 === 4 ? 'down' : {})],
 ])('%s: no crash loop is reported', (_, plan) => {
   expect(story(samplesUntil(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(/keeps restarting|at each start/);
+});
+
+test.each([
+  [3, 1, false],
+  [6, 2, false],
+  [3, 3, true],
+  [7, 0, true],
+])('after %i disconnects from the leader and %i from a follower, a start is a crash loop: %s', (a, b, isLoop) => {
+  const young = { process_start_time_seconds: beginning / 1000 - 90 };
+  const view = viewAfter(2, (at) => ({
+    a: havingLost(at, 'c', a, young),
+    b: havingLost(at, 'c', b, young),
+    c: startedAt(-1, at),
+  }));
+  expect(view.members.some(({ state }) => state.kind === 'crash-looping')).toBe(isLoop);
 });
 
 describe('the last observed state', () => {
