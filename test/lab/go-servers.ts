@@ -27,12 +27,8 @@ export async function buildServers(release: GoRelease, target: string): Promise<
   await rm(workDir, { recursive: true, force: true });
   try {
     await mkdir(binDir, { recursive: true });
-    // Debug information, inlining (-l) and the compiler's garbage collection are a large part of the build time. The
-    // standard library keeps inlining, so that the runtime and TLS stay fast. Each package gets one thread (-c).
-    const flags = ['-gcflags=all=-dwarf=false -c=1 -l', '-gcflags=std=-dwarf=false -c=1', '-ldflags=-s -w'];
-    const env = { ...process.env, GOGC: '800', CGO_ENABLED: '0' };
-    const options = { cwd: resolveModuleDir(release), env, maxBuffer: 2 ** 24 };
-    await run('go', ['build', ...flags, '-o', `${binDir}/`, 'tool'], options);
+    const script = join(import.meta.dirname, 'servers/go.sh');
+    await run('sh', [script, release, 'build', '-o', `${binDir}/`, 'tool'], { maxBuffer: 2 ** 24 });
     await rename(join(binDir, 'server'), join(binDir, 'etcd'));
     await rm(target, { recursive: true, force: true });
     await rename(workDir, target);
