@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
+import type { ProgramBundle } from '../bundle.ts';
 import { printStatus } from '../steps.ts';
 import { hashProgram, hashShippedParts } from './shipped-hashes.ts';
 
@@ -21,8 +22,8 @@ export function writeReleased(version: string, hashes: Hashes): void {
  * The version that a build reports. Only the recorded program of a release gets the plain number. Any other build is
  * stamped with a hash of its code, as in 1.2.3+dev.1a2b3c4.
  */
-export async function resolveBuildVersion(): Promise<string> {
-  const program = await hashProgram();
+export async function resolveBuildVersion(bundle?: ProgramBundle): Promise<string> {
+  const program = await hashProgram(bundle);
   return readReleasedVersions()[version]?.program === program ? version : `${version}+dev.${program.slice(0, 7)}`;
 }
 

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build } from 'esbuild';
+import { bundleProgram, type ProgramBundle } from '../bundle.ts';
 import { debianScripts, rpmScripts } from '../package/maintainer-scripts.ts';
-import { programOptions } from '../program-options.ts';
 import runtimes from '../runtimes/package.json' with { type: 'json' };
 
 const root = join(import.meta.dirname, '../..');
@@ -21,15 +20,11 @@ export async function hashShippedParts(): Promise<Readonly<Record<string, string
 }
 
 /** Hashes the bundled code and the version of the runtime in the executable. */
-export async function hashProgram(): Promise<string> {
-  return sha256([await bundle(), runtimes.optionalDependencies['@oven/bun-linux-x64']]);
-}
-
-async function bundle(): Promise<string> {
-  const options = { ...programOptions, entryPoints: ['src/cli/main.ts'], outfile: 'unwritten.js' };
-  const { outputFiles } = await build({ ...options, write: false });
+export async function hashProgram(bundle?: ProgramBundle): Promise<string> {
+  const { code } = bundle ?? (await bundleProgram());
   // Normalizes paths, because node_modules can be a symlink to another location.
-  return (outputFiles[0]?.text ?? '').replace(/"[\w./@-]*?\bnode_modules\//g, '"node_modules/');
+  const normalized = code.replace(/"[\w./@-]*?\bnode_modules\//g, '"node_modules/');
+  return sha256([normalized, runtimes.optionalDependencies['@oven/bun-linux-x64']]);
 }
 
 /** Returns the path and text of each file, skipping dotfiles and editor backups. */

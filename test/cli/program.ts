@@ -10,12 +10,14 @@ import {
   renameSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type Plugin } from 'esbuild';
+import type { Plugin } from 'esbuild';
+import { bundleProgram } from '../../scripts/bundle.ts';
 import { buildExecutable } from '../../scripts/executable.ts';
-import { embedVersion, programOptions } from '../../scripts/program-options.ts';
+import { embedVersion } from '../../scripts/program-options.ts';
 import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
 import { withLock } from '../lab/lock.ts';
 import { embedShortTimings, shortTimings } from './short-timings.ts';
@@ -25,19 +27,20 @@ const cache = join(root, '.cache', 'program');
 const emptyHost = join(root, '.cache', 'empty-host');
 const hour = 3_600_000;
 
-/** The forms that the program comes in, each one file. */
+/** The forms that the program comes in, each one file, and the version that they report. */
 const forms = {
-  executable: (outfile: string, version: Plugin) => buildExecutable(outfile, undefined, [version]),
-  'short-timings': (outfile: string, version: Plugin) =>
-    buildExecutable(outfile, undefined, [version, embedShortTimings]),
-  'bundle.mjs': (outfile: string, version: Plugin) =>
-    build({
-      ...programOptions,
-      plugins: [version, ...programOptions.plugins],
-      entryPoints: ['src/cli/main.ts'],
-      outfile,
-    }),
+  version: async (outfile: string) => writeFileSync(outfile, await resolveBuildVersion()),
+  executable: async (outfile: string) => buildExecutable(outfile, undefined, [await stampVersion()]),
+  'short-timings': async (outfile: string) =>
+    buildExecutable(outfile, undefined, [await stampVersion(), embedShortTimings]),
+  'bundle.mjs': async (outfile: string) =>
+    writeFileSync(outfile, (await bundleProgram([await stampVersion()])).code, { mode: 0o755 }),
 } as const;
+
+/** The version of any build of this checkout. It is cached, because resolving it bundles the program. */
+export const readBuildVersion = async (): Promise<string> => readFileSync(await programFile('version'), 'utf8');
+
+const stampVersion = async (): Promise<Plugin> => embedVersion(await readBuildVersion());
 
 const built: Partial<Record<keyof typeof forms, Promise<string>>> = {};
 
@@ -124,7 +127,7 @@ async function buildForm(form: keyof typeof forms): Promise<string> {
   // All workers ask at the start of a run, and one build is enough.
   await withLock(`${file}.lock`, async () => {
     if (existsSync(file)) return;
-    await forms[form](`${file}.partial`, embedVersion(await resolveBuildVersion()));
+    await forms[form](`${file}.partial`);
     renameSync(`${file}.partial`, file);
   });
   return file;

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
+import { readBuildVersion } from '../cli/program.ts';
 import { copyCheckout } from './copied-checkout.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-npm-'));
@@ -44,6 +44,6 @@ test('npm installs the tarball over an earlier release without warnings', async 
 
   copyCheckout(inDirectory('checkout'));
   expect(install(pack(inDirectory('checkout')))).not.toContain('warn');
-  expect(execFileSync(program, ['--version'], { env, encoding: 'utf8' })).toBe(`${await resolveBuildVersion()}\n`);
+  expect(execFileSync(program, ['--version'], { env, encoding: 'utf8' })).toBe(`${await readBuildVersion()}\n`);
   expect(existsSync(inDirectory('prefix/lib/node_modules/etcdoc/dist/gone.js'))).toBe(false);
 });

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
+import { readBuildVersion } from '../cli/program.ts';
 
 const run = promisify(execFile);
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
@@ -40,7 +40,7 @@ test('npm ci --omit=dev installs nothing', async () => {
 // It fetches all packages for development, if only from npm's cache.
 test('npm installs the program globally from its repository', async () => {
   const prefix = join(directory, 'global');
-  const version = await resolveBuildVersion();
+  const version = await readBuildVersion();
   await run('npm', ['install', '--global', '--prefix', prefix, `git+file://${sources}`], { cwd: directory, env });
   expect((await run(join(prefix, 'bin/etcdoc'), ['--version'], { env: withNode })).stdout).toBe(`${version}\n`);
   expect(existsSync(join(prefix, 'lib/node_modules/etcdoc/dist/THIRD-PARTY-NOTICES'))).toBe(true);

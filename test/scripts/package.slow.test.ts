@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { programOptions } from '../../scripts/program-options.ts';
-import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
 import { renderBundleNotices } from '../../scripts/third-party-notices.ts';
+import { readBuildVersion } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
 import { copyCheckout } from '../packaging/copied-checkout.ts';
 
@@ -32,7 +32,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('the installed package runs and has no dependencies', async () => {
   expect(readdirSync(installed).filter((name) => !name.startsWith('.'))).toEqual(['etcdoc']);
-  const version = await resolveBuildVersion();
+  const version = await readBuildVersion();
   const { stdout } = await run(join(installed, '.bin/etcdoc'), ['--version'], { cwd: directory, env });
   expect(stdout).toBe(`${version}\n`);
 });

@@ -1,8 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { resolveBuildVersion } from '../../../scripts/release/released-versions.ts';
-import { programFile } from '../../cli/program.ts';
+import { programFile, readBuildVersion } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { findFreePort } from '../../lab/ports.ts';
@@ -52,7 +51,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       StopSignal: 'SIGTERM',
       Labels: { 'org.opencontainers.image.licenses': 'Apache-2.0', 'org.opencontainers.image.version': version },
     });
-    expect(await run([], '--version')).toEqual({ code: 0, stdout: `${await resolveBuildVersion()}\n`, stderr: '' });
+    expect(await run([], '--version')).toEqual({ code: 0, stdout: `${await readBuildVersion()}\n`, stderr: '' });
   });
 
   test('contains the program and all licenses, but no build files', async () => {

@@ -4,9 +4,8 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { getHostArchitecture } from '../../../scripts/executable.ts';
 import { buildPackage, formats } from '../../../scripts/package/formats.ts';
-import { resolveBuildVersion } from '../../../scripts/release/released-versions.ts';
 import { version } from '../../../src/cli/process/version.ts';
-import { programFile } from '../../cli/program.ts';
+import { programFile, readBuildVersion } from '../../cli/program.ts';
 import { openTerminal } from '../../terminal/terminal.ts';
 import { type CopiedHost, copyHost } from './copied-host.ts';
 import { isolationRefused } from './isolation.ts';
@@ -39,7 +38,7 @@ const shell = (command: string) => host.shell(command);
 onHost('dpkg installs the package: the program, its manual, its unit, disabled', async () => {
   // Images of Debian leave documentation out.
   await shell(`dpkg --path-include='/usr/share/*' --install ${deb}`);
-  expect(await shell('etcdoc --version')).toBe(`${await resolveBuildVersion()}\n`);
+  expect(await shell('etcdoc --version')).toBe(`${await readBuildVersion()}\n`);
   // Pages of the usual width are kept.
   expect(await shell('MANWIDTH=100 man -P cat etcdoc')).toMatch(/etcdoc check \[options\]/);
   expect((await host.run('systemctl', 'is-enabled', 'etcdoc.service')).stdout).toBe('disabled\n');
@@ -84,7 +83,7 @@ onHost('removed, it leaves its configuration; purged, nothing', async () => {
 onHost('rpm installs, verifies and removes its package', async () => {
   const own = 'rpm --dbpath /var/lib/packages-of-this-test';
   await shell(`${own} --initdb && ${own} --install --nodeps --force-debian ${rpm}`);
-  expect(await shell('etcdoc --version')).toBe(`${await resolveBuildVersion()}\n`);
+  expect(await shell('etcdoc --version')).toBe(`${await readBuildVersion()}\n`);
   expect(await shell(`${own} --verify --nodeps etcdoc`)).toBe('');
   expect((await host.run('systemctl', 'is-enabled', 'etcdoc.service')).stdout).toBe('disabled\n');
   await shell(`${own} --erase etcdoc`);
