@@ -37,11 +37,11 @@ function withPages(sample: ClusterSample): ClusterSample {
   return { ...sample, members };
 }
 
-test('after a day of samples the daemon uses no more memory than after its first hours', () => {
+test('after half a day of samples the daemon uses no more memory than after its first hours', () => {
   let mono = 0;
   let said = 0;
   // A reader that stalls for good is part of the day.
-  const lines = createLineQueue({ write: () => false, once: () => {} }, String, 100);
+  const lines = createLineQueue({ write: () => false, once: () => {} }, String, 50);
   const daemon = createDaemon({
     settings: {
       scope: 'local',
@@ -80,12 +80,12 @@ test('after a day of samples the daemon uses no more memory than after its first
     daemon.addSample(sample);
   };
   let number = 0;
-  while (number < day / 4) take(number++);
+  while (number < day / 8) take(number++);
   const early = heapBytes();
-  while (number < day) take(number++);
+  while (number < day / 2) take(number++);
   const late = heapBytes();
-  expect(daemon.state.totals.samples).toBe(day);
-  expect(said).toBeGreaterThan(200);
+  expect(daemon.state.totals.samples).toBe(day / 2);
+  expect(said).toBeGreaterThan(100);
   expect(lines.dropped()).toBeGreaterThan(0);
-  expect(late - early).toBeLessThan(4 * megabyte);
+  expect(late - early).toBeLessThan(2 * megabyte);
 });

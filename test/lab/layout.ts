@@ -47,14 +47,15 @@ export function buildEtcdFlags(
   pki: string | undefined,
   token: string,
 ): string[] {
+  const { electionMs = 1000 } = options;
   const flags = [
     '--logger=zap',
     '--log-outputs=stderr',
     // The lowest cost that etcd accepts, so that logins take little CPU time.
     '--bcrypt-cost=4',
     `--initial-cluster-token=${token}`,
-    `--heartbeat-interval=${options.heartbeatMs ?? 100}`,
-    `--election-timeout=${options.electionMs ?? 1000}`,
+    `--heartbeat-interval=${options.heartbeatMs ?? electionMs / 10}`,
+    `--election-timeout=${electionMs}`,
   ];
   if (options.quotaBytes !== undefined) flags.push(`--quota-backend-bytes=${options.quotaBytes}`);
   if (options.snapshotCount !== undefined) flags.push(`--snapshot-count=${options.snapshotCount}`);

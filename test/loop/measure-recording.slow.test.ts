@@ -39,7 +39,8 @@ test.each([
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'down.ndjson');
   const recorder = openRecorder(path);
-  for (let second = 0; second < 1600; second += 2) recorder.write(threeAt(second, second < start ? {} : { c: 'down' }));
+  for (let second = 0; second < 1600; second += 10)
+    recorder.write(threeAt(second, second < start ? {} : { c: 'down' }, { interval: 10 }));
   recorder.close();
   const { view } = await measureRecording(path, options);
   expect(view?.causes[0]?.since).toBe(beginning + start * 1000);

@@ -3,6 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { Client } from 'undici';
 import { resolveCachePath } from '../lab/cache.ts';
 import { hasExited, killChild, removeDirectory, startChild } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
@@ -18,6 +19,8 @@ const cache = dirname(program);
 export type ApiServer = {
   /** What kubectl prints. It has to succeed. */
   readonly kubectl: (...args: readonly string[]) => Promise<string>;
+  /** Deletes the object at an API path, which is much cheaper than starting kubectl. */
+  readonly deletePath: (path: string) => Promise<void>;
   /** A temporary directory that `stop` removes. */
   readonly directory: string;
   readonly stop: () => Promise<void>;
@@ -67,13 +70,22 @@ export async function startApiServer(): Promise<ApiServer> {
         env: { ...process.env, HOME: cluster.directory },
       })
     ).stdout;
+  const client = new Client(`https://127.0.0.1:${port}`, { connect: { rejectUnauthorized: false } });
+  const deletePath = async (path: string) => {
+    const headers = { authorization: `Bearer ${token}` };
+    const { statusCode, body } = await client.request({ method: 'DELETE', path, headers });
+    const text = await body.text();
+    if (statusCode !== 200) throw new Error(`DELETE ${path}: ${text}`);
+  };
   const stop = async () => {
+    await client.destroy();
     await killChild(child);
     await cluster.stop();
   };
   try {
     await eventually(() => kubectl('get', 'namespace', 'kube-system'), {
       label: 'the API server answers',
+      intervalMs: 2000,
       failFast: () => {
         if (hasExited(child)) throw new Error(readFileSync(file('kube-apiserver.log'), 'utf8').slice(-2000));
       },
@@ -82,7 +94,7 @@ export async function startApiServer(): Promise<ApiServer> {
     await stop();
     throw error;
   }
-  return { kubectl, directory: cluster.directory, stop };
+  return { kubectl, deletePath, directory: cluster.directory, stop };
 }
 
 /** Takes the program out of conda-forge's package, which has five times as much. */
@@ -91,7 +103,15 @@ async function fetchProgram(): Promise<void> {
   const directory = mkdtempSync(join(cache, 'kubernetes-'));
   try {
     const root = ['--root-prefix', join(directory, 'root'), '--prefix', join(directory, 'all')];
-    await run('micromamba', ['create', '--yes', ...root, '--channel', 'conda-forge', 'kubernetes-server=1.34']);
+    await run('micromamba', [
+      'create',
+      '--yes',
+      '--no-deps',
+      ...root,
+      '--channel',
+      'conda-forge',
+      'kubernetes-server=1.34',
+    ]);
     renameSync(join(directory, 'all/bin/kube-apiserver'), program);
   } finally {
     removeDirectory(directory);

@@ -33,9 +33,18 @@ for (const commit of releaseCommits) {
 }
 
 describe.skipIf(missing !== undefined)('kubectl apply over an earlier release', () => {
+  test('the current manifests pass strict validation', async () => {
+    const texts = await Promise.all([...earlierByPath.keys()].map((path) => render(join('manifests', path))));
+    const documents = new Set(texts.flatMap((text) => text.split(/^---\n/m)));
+    const validate = (text: string) => runKubectl('create', text, '--validate=strict', '--dry-run=server');
+    const all = [...documents].join('---\n');
+    expect(await validate(all)).toContain('daemonset.apps/etcdoc created');
+    await expect(validate(all.replace('hostNetwork:', 'hostNetwrok:'))).rejects.toThrow(/unknown field/);
+  });
+
   test.each([...earlierByPath])('%s ends up like a fresh install', async (path, earlierTexts) => {
     const current = await render(join('manifests', path));
-    const fresh = await apply(current, '--validate=strict');
+    const fresh = await apply(current);
     await remove(fresh);
     for (const earlier of earlierTexts.filter((text) => text !== current)) {
       const before = await apply(earlier);
@@ -52,6 +61,7 @@ async function render(path: string): Promise<string> {
 }
 
 type Stored = {
+  readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { annotations?: Record<string, string> } & Record<string, unknown>;
 };
@@ -59,9 +69,9 @@ type Stored = {
 const identify = ({ kind, metadata }: Stored): string => `${kind} ${metadata.namespace}/${metadata.name}`;
 
 /** Applies manifests and returns the objects as the server stores them, without its counters and timestamps. */
-async function apply(manifests: string, validation = '--validate=false'): Promise<readonly Stored[]> {
+async function apply(manifests: string): Promise<readonly Stored[]> {
   // Parsing the server's OpenAPI documents takes most of kubectl's time. It has the same merge keys built in.
-  const flags = [validation, '--openapi-patch=false', '--output=json'];
+  const flags = ['--validate=false', '--openapi-patch=false', '--output=json'];
   const { items } = JSON.parse(await runKubectl('apply', manifests, ...flags));
   return (items as Stored[]).map(({ metadata, ...rest }) => {
     const { uid, resourceVersion, creationTimestamp, generation, managedFields, annotations, ...kept } = metadata;
@@ -70,8 +80,13 @@ async function apply(manifests: string, validation = '--validate=false'): Promis
   });
 }
 
-const remove = (items: readonly Stored[]): Promise<string> =>
-  runKubectl('delete', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }), '--wait=false');
+async function remove(items: readonly Stored[]): Promise<void> {
+  for (const { apiVersion, kind, metadata } of items) {
+    const group = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`;
+    const scope = metadata.namespace === undefined ? '' : `/namespaces/${metadata.namespace}`;
+    await server.deletePath(`${group}${scope}/${kind.toLowerCase().replace(/y$/, 'ie')}s/${metadata.name}`);
+  }
+}
 
 function runKubectl(verb: string, manifests: string, ...flags: readonly string[]): Promise<string> {
   const file = join(server.directory, 'manifests.yaml');

@@ -28,8 +28,9 @@ function* objects(share: number) {
 }
 
 describe.each([
-  ['3.4', 40_000],
-  ['3.5', 200_000],
+  // The diagnostic reads up to 50,000 keys, and samples beyond that.
+  ['3.4', 20_000],
+  ['3.5', 100_000],
 ] as const)('diagnose keyspace on etcd %s with %i keys', (version, inAll) => {
   test('counts the keys as etcdctl does, and estimates their bytes', async () => {
     cluster = await startCluster({ version, quotaBytes: 2 * 2 ** 30 });

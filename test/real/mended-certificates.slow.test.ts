@@ -24,7 +24,12 @@ afterAll(() => cluster.stop());
 function place() {
   const cwd = mkdtempSync(join(cluster.directory, 'files-'));
   for (const role of roles) copyFileSync(cluster.tls?.[role] ?? '', join(cwd, role));
-  const env = { PATH: process.env.PATH, HOME: cwd, ETCDOC_HOST_ROOT: cwd };
+  const env = {
+    PATH: process.env.PATH,
+    HOME: cwd,
+    ETCDOC_HOST_ROOT: cwd,
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+  };
   const run = ([program = '', ...words]: readonly string[]) =>
     spawnSync(program, words, { cwd, env, encoding: 'utf8' });
   const flags = (role: Role, path: string) => {

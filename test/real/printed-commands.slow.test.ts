@@ -132,11 +132,13 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
         const isDone = async () => {
           commands ??= await commandsNow(samples, id);
           const command = commands[step];
-          const kind = command?.replaceAll(/\b[0-9a-f]{10,}\b|\d+/g, '');
+          const kind = command?.replaceAll(cluster.directory, '').replaceAll(/\b[0-9a-f]{10,}\b|\d+/g, '');
           if (command === undefined || kind === undefined || ran.has(kind) || !canRun(command)) return true;
-          // The command can move the leader or remove the learner, which changes the commands after it.
+          // A failure or a change to the cluster makes the remaining commands stale.
+          const remaining: typeof commands = commands;
           commands = undefined;
           await follow(command);
+          if (!/--yes$|\betcdctl /.test(command)) commands = remaining;
           ran.add(kind);
           return true;
         };

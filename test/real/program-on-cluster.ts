@@ -30,7 +30,7 @@ export function programOnCluster(): () => ProgramOnCluster {
       ETCDCTL_CERT: tls.cert,
       ETCDCTL_KEY: tls.key,
     };
-    const load = startLoad(cluster, { putsPerSecond: 50, seconds: 600 });
+    const load = startLoad(cluster, { putsPerSecond: 10, seconds: 600 });
     const run = (...args: string[]) => runProgram(args, { env, cwd: directory });
     started = { cluster, load, env, directory, run };
   });

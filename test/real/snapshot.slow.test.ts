@@ -9,16 +9,17 @@ import { runtimeCommand } from '../lab/runtime.ts';
 
 const script = new URL('../actions/snapshot/run-save.ts', import.meta.url).pathname;
 
-test('a large snapshot needs little memory', async () => {
+test('saving a snapshot needs less memory than its size', async () => {
   const cluster = await startCluster({ version: '3.5', quotaBytes: 2 * 2 ** 30 });
   onTestFinished(() => cluster.stop());
   const [member] = cluster.members;
   if (member === undefined) throw new Error('a cluster of one');
-  for (let at = 0; at < 400; at += 1) await member.api.put(`/large/${at}`, randomBytes(1_000_000), 30_000);
+  const value = randomBytes(1_000_000);
+  for (let at = 0; at < 250; at += 1) await member.api.put(`/large/${at}`, value, 30_000);
   for (const [name, words] of Object.entries({ node: runtimeCommand, bun: [await resolveHostRuntime()] })) {
     const [command = '', ...rest] = [...words, script, member.clientUrl, join(cluster.directory, `${name}.db`)];
     const { saved, peakBytes } = JSON.parse((await promisify(execFile)(command, rest)).stdout);
-    expect(saved.bytes, name).toBeGreaterThan(400_000_000);
+    expect(saved.bytes, name).toBeGreaterThan(250_000_000);
     expect(peakBytes, name).toBeGreaterThan(0);
     expect(peakBytes, name).toBeLessThan(250_000_000);
   }

@@ -12,7 +12,11 @@ const maxResponseBytes = 4 * 2 ** 20;
 
 /** Serves bounded ranges of these objects, and records the cost of the requests for values. */
 export function createFakeMember(objects: readonly StoredObject[]) {
-  const sorted = objects.toSorted((a, b) => Buffer.compare(a.key, b.key));
+  // Latin-1 strings sort like their bytes, without a native call for each comparison.
+  const sorted = objects
+    .map((object) => ({ object, text: object.key.toString('latin1') }))
+    .sort((a, b) => (a.text < b.text ? -1 : 1))
+    .map(({ object }) => object);
   const findIndex = (key: Uint8Array) => {
     let [low, high] = [0, sorted.length];
     while (low < high) {

@@ -12,8 +12,8 @@ function createRandom(seed: number) {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     return state / 2 ** 32;
   };
-  const word = (length: number) =>
-    Array.from({ length }, () => 'bcdfghjklmnpqrstvwxz2456789'[Math.floor(next() * 27)]).join('');
+  const word = (length: number): string =>
+    length === 0 ? '' : word(length - 1) + 'bcdfghjklmnpqrstvwxz2456789'[Math.floor(next() * 27)];
   return { next, word };
 }
 type Random = ReturnType<typeof createRandom>;

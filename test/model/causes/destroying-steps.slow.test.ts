@@ -7,7 +7,7 @@ import { lex } from '../../source-lexer.ts';
 import { threeAt } from '../samples.ts';
 import { commandOf } from '../steps.ts';
 import { incidents } from './incidents.ts';
-import { viewOf } from './views.ts';
+import { replayForDistributions } from './views.ts';
 
 /** Words of steps after which something may be gone. */
 const destroying =
@@ -150,14 +150,14 @@ const stepsOf = ({ causes, findings }: ClusterView): readonly (readonly Step[])[
   ...findings.map(({ remedy }) => [remedy]),
 ];
 
+const unstarted = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
+const risky = ['quorum-lost', 'learner-stalled', 'cluster-mismatch', 'partition', 'member-down'] as const;
+const replays = [...risky.flatMap((id) => incidents[id]), [threeAt(0, { d: unstarted })]].map(replayForDistributions);
+
 test.each([undefined, ...(Object.keys(distributionProfiles) as DistributionId[])])(
   'on %s a command that removes a member or creates a cluster comes after its precondition',
   (distribution) => {
-    const unstarted = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
-    const risky = ['quorum-lost', 'learner-stalled', 'cluster-mismatch', 'partition', 'member-down'] as const;
-    const lists = [...risky.flatMap((id) => incidents[id]), [threeAt(0, { d: unstarted })]].flatMap((samples) =>
-      stepsOf(viewOf(samples, { distribution })),
-    );
+    const lists = replays.flatMap((viewOn) => stepsOf(viewOn(distribution)));
     const isDestroying = (step: Step) =>
       /rescue (member|quorum)|member remove |remove-member|snapshot restore|cluster-reset| del | rm | mv /.test(
         commandOf(step) ?? '',

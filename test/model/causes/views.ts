@@ -36,6 +36,19 @@ export function viewOf(samples: readonly ClusterSample[], options: Partial<Monit
   return monitor.latest;
 }
 
+/** Replays the samples once. The returned function derives the last view with the commands of a distribution. */
+export function replayForDistributions(samples: readonly ClusterSample[]) {
+  const options: MonitorOptions = { windowSeconds: 60 };
+  const monitor = createMonitor(options);
+  for (const sample of samples) monitor.push(sample);
+  return (distribution: MonitorOptions['distribution'], connection?: MonitorOptions['connection']): ClusterView => {
+    Object.assign(options, { distribution, connection });
+    monitor.setWindow(options.windowSeconds);
+    if (!monitor.latest) throw new Error('no sample');
+    return monitor.latest;
+  };
+}
+
 /** "slow-disk c high". */
 export const named = (causes: readonly Cause[]): string[] =>
   causes.map(({ cause, subjectName, confidence }) => `${cause} ${subjectName} ${confidence}`);

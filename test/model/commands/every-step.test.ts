@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
 import type { CommandStep, Step } from '../../../src/model/core/step.ts';
-import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
 import { type CauseId, causeIds } from '../../../src/model/view/cause.ts';
 import { incidents } from '../causes/incidents.ts';
+import { replayForDistributions } from '../causes/views.ts';
 import { textsOf } from '../steps.ts';
 import { calledBy, programs } from './programs.ts';
 
@@ -70,15 +70,10 @@ type Printed = { readonly id: CauseId; readonly steps: readonly Step[] };
 const printed = new Map([undefined, ...ids].map((id): [DistributionId | undefined, Printed[]] => [id, []]));
 for (const id of causeIds) {
   for (const samples of incidents[id]) {
-    const options: { -readonly [Key in keyof MonitorOptions]: MonitorOptions[Key] } = { windowSeconds: 60 };
-    const monitor = createMonitor(options);
-    for (const sample of samples) monitor.push(sample);
-    for (const [distribution, causes] of printed) {
-      Object.assign(options, { distribution, connection: distribution === undefined ? reach : {} });
-      // The view is derived anew, from the same samples.
-      monitor.setWindow(60);
-      for (const { cause, next } of monitor.latest?.causes ?? []) if (cause === id) causes.push({ id, steps: next });
-    }
+    const viewOn = replayForDistributions(samples);
+    for (const [distribution, causes] of printed)
+      for (const { cause, next } of viewOn(distribution, distribution === undefined ? reach : {}).causes)
+        if (cause === id) causes.push({ id, steps: next });
   }
 }
 const isCommand = (step: Step): step is CommandStep => typeof step === 'object';

@@ -47,7 +47,7 @@ export function actingOn(cluster: LabCluster) {
 const piece = new Uint8Array(64 * 1024).fill(120);
 
 /** Writes some MB and deletes them: after a compaction most of each database file is unused. */
-export async function leaveUnusedSpace({ members: [member] }: LabCluster, mebi = 8): Promise<void> {
+export async function leaveUnusedSpace({ members: [member] }: LabCluster, mebi = 1): Promise<void> {
   if (member === undefined) throw new Error('the cluster has no member');
   for (let written = 0; written < mebi * 16; written += 1) await member.api.put(`unused/${written % 100}`, piece);
   await member.api.deleteRange('unused/');

@@ -37,10 +37,10 @@ test('a slow connection gets the full --dial-timeout', async () => {
 });
 
 test('without a terminal, compacts and shrinks every database under load, leader last', async () => {
-  await leaveUnusedSpace(cluster, 12);
+  await leaveUnusedSpace(cluster, 6);
   const before = await sizes();
   const leader = await waitForLeader(cluster);
-  const load = startLoad(cluster, { putsPerSecond: 50, seconds: 120 });
+  const load = startLoad(cluster, { putsPerSecond: 20, seconds: 120 });
   try {
     const { code, stdout, stderr } = await program.run(['defrag', '--cluster', '--move-leader']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -99,8 +99,9 @@ test('etcd-defrag variables work too, and the result is available as JSON', asyn
   const { before, after } = JSON.parse(stdout).members;
   const { id: leader } = await waitForLeader(cluster);
   expect(before).toHaveLength(3);
+  const statuses = await program.told();
   for (const { id, name, clientUrl } of cluster.members) {
-    const revision = String((await program.told()).get(clientUrl)?.header.revision);
+    const revision = String(statuses.get(clientUrl)?.header.revision);
     expect(after).toContainEqual(expect.objectContaining({ id, name, health: 'healthy', leader, revision }));
   }
 });

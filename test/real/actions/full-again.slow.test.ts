@@ -7,7 +7,7 @@ import { actingOn } from './acting-on.ts';
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, version: '3.6', quotaBytes: 16 * 2 ** 20 });
+  cluster = await startCluster({ members: 3, version: '3.6', quotaBytes: 4 * 2 ** 20 });
   program = actingOn(cluster);
 });
 afterAll(() => cluster?.stop());
@@ -18,9 +18,9 @@ test('a rescue fails if a writer refills the database, and advises stopping that
   // Clients try again for as long as they are refused.
   const writers = cluster.members.map(async ({ api }) => {
     for (let key = 0; !writing.signal.aborted; key += 1) {
-      await api.put(`busy/${key % 20}`, value).catch(() => undefined);
+      await api.put(`busy/${key % 5}`, value).catch(() => undefined);
       // At this pace it takes some seconds until it is full again.
-      await sleep(50);
+      await sleep(200);
     }
   });
   const alarms = () => program.etcdctl('alarm', 'list');

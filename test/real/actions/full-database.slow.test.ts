@@ -8,7 +8,7 @@ import { actingOn, defragmentedIn } from './acting-on.ts';
 
 runWithShortTimings();
 
-const quotaBytes = 16 * 2 ** 20;
+const quotaBytes = 4 * 2 ** 20;
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
@@ -25,7 +25,7 @@ async function fillWithRevisions(): Promise<void> {
   while (!(await alarms()).includes('NOSPACE'))
     for (let key = 0; key < 20; key += 1)
       await member()
-        .put(`often/${key}`, value)
+        .put(`often/${key % 5}`, value)
         .catch(() => undefined);
 }
 

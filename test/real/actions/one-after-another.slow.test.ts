@@ -39,8 +39,8 @@ test("a killed run's lock expires, and the next run waits for it", async () => {
 
 // Only chance keeps them apart here, so that nothing is promised of the order.
 test('two rescues of a full, unwritable database do not block each other', async () => {
-  const { cluster, program } = await start({ quotaBytes: 32 * 1024 * 1024 });
-  await leaveUnusedSpace(cluster, 20);
+  const { cluster, program } = await start({ quotaBytes: 8 * 2 ** 20 });
+  await leaveUnusedSpace(cluster, 5);
   await fillQuota(cluster);
   const runs = await Promise.all([1, 2].map(() => program.run(['rescue', 'nospace', '--yes'])));
   expect(

@@ -14,7 +14,7 @@ runWithShortTimings();
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, version: '3.7', quotaBytes: 16 * 2 ** 20 });
+  cluster = await startCluster({ members: 3, version: '3.7', quotaBytes: 4 * 2 ** 20 });
   program = actingOn(cluster);
 });
 afterAll(() => cluster?.stop());
@@ -31,7 +31,7 @@ const oneLine = (text: string) => text.replaceAll(/[\s\\]+/g, ' ');
 async function fillWithRevisions(): Promise<void> {
   while (!(await alarms()).includes('NOSPACE'))
     for (let key = 0; key < 20; key += 1)
-      await cluster.members[0]?.api.put(`often/${key}`, value).catch(() => undefined);
+      await cluster.members[0]?.api.put(`often/${key % 5}`, value).catch(() => undefined);
 }
 
 /** The words of the command that the text tells, with the agreement to it. */

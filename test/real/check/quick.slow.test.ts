@@ -18,7 +18,7 @@ let cluster: LabCluster;
 let reach: string[];
 
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, tls: 'mtls', quotaBytes: 16 * 1024 * 1024 });
+  cluster = await startCluster({ members: 3, tls: 'mtls', quotaBytes: 4 * 2 ** 20 });
   const { ca, cert, key } = cluster.tls ?? expect.fail('the cluster has TLS files');
   reach = ['--quick', '--endpoints', cluster.endpoints[0] ?? '', '--cacert', ca, '--cert', cert, '--key', key];
 });

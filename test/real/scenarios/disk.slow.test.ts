@@ -49,7 +49,7 @@ describe.each(
   });
 
   test('reports NOSPACE for the members that raised the alarm until it is disarmed', async () => {
-    const cluster = await lab.cluster({ ...options, quotaBytes: 16 * 1024 * 1024 });
+    const cluster = await lab.cluster({ ...options, quotaBytes: 4 * 2 ** 20 });
     const watched = await lab.watch(cluster);
     await fillQuota(cluster);
     // Members raise it one after the other, each at the first write that it applies beyond its quota.

@@ -20,7 +20,7 @@ const lab = labOfFile();
 
 describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host of an etcd $version', ({ version }) => {
   test('has a server log that shows a slow disk, a full quota and a lost leader', async () => {
-    const cluster = await lab.cluster({ members: 3, version, quotaBytes: 16 * 1024 * 1024 });
+    const cluster = await lab.cluster({ members: 3, version, quotaBytes: 4 * 2 ** 20 });
     const says = (member: LabMember, words: RegExp) =>
       eventually(() => words.test(readFileSync(member.logFile, 'utf8')), { label: `${words} in the log` });
     const kindsOf = async ({ logFile }: LabMember) => {

@@ -42,7 +42,7 @@ test("a slow disk is marked only in its member's columns and chart", async () =>
 });
 
 test('NOSPACE shows in the first line and member rows until disarmed', async () => {
-  const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls', quotaBytes: 16 * 1024 * 1024 });
+  const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls', quotaBytes: 4 * 2 ** 20 });
   const top = lab.keep(await openTop(cluster));
   await top.shows(...healthy(cluster));
   await fillQuota(cluster);

@@ -18,7 +18,7 @@ export type WatchedCluster = {
 };
 
 export async function startWatchedCluster(start: ReturnType<typeof daemonsOfFile>): Promise<WatchedCluster> {
-  const cluster = await startCluster({ members: 3, quotaBytes: 24 * 1024 * 1024 });
+  const cluster = await startCluster({ members: 3, quotaBytes: 8 * 2 ** 20 });
   const leader = await waitForLeader(cluster);
   const [one, other] = cluster.members.filter((member) => member !== leader) as [LabMember, LabMember];
   const disk = { warning: 0.128, critical: 30 };

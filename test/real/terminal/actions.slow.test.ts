@@ -10,7 +10,7 @@ runWithShortTimings();
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, version: '3.7', quotaBytes: 16 * 2 ** 20 });
+  cluster = await startCluster({ members: 3, version: '3.7', quotaBytes: 4 * 2 ** 20 });
   program = actingOn(cluster);
   const [member] = cluster.members;
   const value = new Uint8Array(64 * 1024).fill(120);
