@@ -10,7 +10,16 @@ const minute = 60_000;
 const slow = 'test/**/*.slow.test.{ts,tsx}';
 /** Folders whose tests compute and have no deadlines. All other tests are "live": they wait for servers and processes. */
 const unitFolders = 'test/{diagnostics,inspect,model,report,scripts,text,ui}';
-const unitFiles = [`${unitFolders}/**/*.test.{ts,tsx}`, 'test/*.test.ts'];
+const slowUnitFiles = [
+  `${unitFolders}/**/*.slow.test.{ts,tsx}`,
+  'test/*.slow.test.ts',
+  // These files in live folders also only compute. At normal priority they would keep the real clusters waiting.
+  'test/{cli/options/typed-config,daemon/memory,loop/measure-recording}.slow.test.ts',
+  'test/manifests/{monitoring,overlays}.slow.test.ts',
+  'test/packaging/{formats,npm-upgrade,same-output,version}.slow.test.ts',
+  'test/real/rules/agreement.slow.test.ts',
+];
+const unitFiles = [`${unitFolders}/**/*.test.{ts,tsx}`, 'test/*.test.ts', ...slowUnitFiles];
 /** The quick tests need no Go. They use etcd 3.5 in place of the releases that have to be built. */
 const withoutGo = { ETCDOC_LAB_WITHOUT: goReleases.join() };
 
@@ -49,11 +58,11 @@ const unit: Options = {
   maxWorkers: '100%',
   sequence: { groupOrder: 0 },
 };
-const live: Options = { ...common, maxWorkers: 6, sequence: { groupOrder: 1 } };
+const live: Options = { ...common, maxWorkers: 5, sequence: { groupOrder: 1 } };
 
 const projects: readonly Options[] = [
   { ...unit, name: 'unit', include: unitFiles, exclude: [slow] },
-  { ...unit, name: 'unit-slow', include: [`${unitFolders}/**/*.slow.test.{ts,tsx}`, 'test/*.slow.test.ts'] },
+  { ...unit, name: 'unit-slow', include: slowUnitFiles },
   {
     ...live,
     name: 'live',

@@ -31,7 +31,7 @@ beforeAll(async () => {
     const [api, name] = [cluster.members[0]?.api, `db-${turn % 9}`];
     void api?.put(`/registry/secrets/default/${name}`, object('Secret', secret)).catch(() => undefined);
     void api?.put(`/registry/configmaps/default/${name}`, object('ConfigMap', other)).catch(() => undefined);
-  }, 20);
+  }, 60);
 });
 afterAll(async () => {
   clearInterval(writing);
