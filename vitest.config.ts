@@ -48,7 +48,7 @@ const common: Options = {
   hookTimeout: 10 * minute,
   expect: { poll: { timeout: 90_000 } },
 };
-// Unit tests run at low priority. Beside the live tests they get a tenth of a core, so a minute of work takes ten.
+// Unit tests run at low priority. Beside the live tests, a minute of work can take more than ten.
 const unitTimeouts: Options = { testTimeout: 45 * minute, hookTimeout: 45 * minute };
 const unit: Options = {
   ...common,

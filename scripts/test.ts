@@ -51,7 +51,7 @@ async function runVitest(
   const report = `.reports/${name}.json`;
   rmSync(report, { force: true });
   const [file = '', ...args] = [
-    ...(isBackground ? ['nice', '-n', '10'] : []),
+    ...(isBackground ? ['nice', '-n', '12'] : []),
     ...(onBun ? [await resolveHostRuntime(), '--bun'] : [process.execPath]),
     ...['node_modules/vitest/vitest.mjs', 'run', '--reporter=minimal', '--reporter=./scripts/test/reporter.ts'],
     ...projects.flatMap((name) => ['--project', name]),

@@ -61,7 +61,7 @@ export async function joinCluster(member: LabMember, initialCluster: string): Pr
 export async function waitForPeerServer(member: LabMember): Promise<void> {
   const isServing = async () => /now serving peer|serving peer traffic/.test(await readFile(member.logFile, 'utf8'));
   const label = `${JSON.stringify(member.name)} serving peers`;
-  await eventually(isServing, { intervalMs: 5, failFast: () => assertRunning(member), label });
+  await eventually(isServing, { failFast: () => assertRunning(member), label });
 }
 
 /** Waits until each member responds and knows a leader. */

@@ -43,7 +43,7 @@ async function during(member: LabMember, then: (child: { readonly signal: () => 
       async () => /etcd_disk_defrag_inflight 1/.test(await (await fetch(`${member.clientUrl}/metrics`)).text()),
       {
         label: `${member.name} is being defragmented`,
-        intervalMs: 100,
+        intervalMs: 400,
       },
     );
     await then({ signal: () => child.kill('SIGINT') });

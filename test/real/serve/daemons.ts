@@ -31,7 +31,7 @@ export async function waitForSamples(daemon: RunningDaemon, count: number): Prom
   const wanted = (await readTotal()) + count;
   await eventually(async () => (await readTotal()) >= wanted, {
     label: `${count} samples`,
-    intervalMs: 250,
+    intervalMs: 500,
   });
 }
 
