@@ -13,7 +13,7 @@ const unitFolders = 'test/{diagnostics,inspect,model,report,scripts,text,ui}';
 const slowUnitFiles = [
   `${unitFolders}/**/*.slow.test.{ts,tsx}`,
   'test/*.slow.test.ts',
-  // These files in live folders also only compute. At normal priority they would keep the real clusters waiting.
+  // These tests are also CPU-bound. At normal priority they would slow down the tests on real clusters.
   'test/{cli/options/typed-config,daemon/memory,loop/measure-recording}.slow.test.ts',
   'test/manifests/{monitoring,overlays}.slow.test.ts',
   'test/packaging/{formats,npm-upgrade,same-output,version}.slow.test.ts',

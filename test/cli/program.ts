@@ -27,7 +27,7 @@ const cache = join(root, '.cache', 'program');
 const emptyHost = join(root, '.cache', 'empty-host');
 const hour = 3_600_000;
 
-/** The forms that the program comes in, each one file, and the version that they report. */
+/** Builders for the cached files: each variant of the program, and the build version. */
 const forms = {
   version: async (outfile: string) => writeFileSync(outfile, await resolveBuildVersion()),
   executable: async (outfile: string) => buildExecutable(outfile, undefined, [await stampVersion()]),

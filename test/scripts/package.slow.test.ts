@@ -3,9 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programOptions } from '../../scripts/program-options.ts';
+import { bundleProgram } from '../../scripts/bundle.ts';
 import { renderBundleNotices } from '../../scripts/third-party-notices.ts';
 import { readBuildVersion } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
@@ -51,8 +50,7 @@ test('SIGUSR1 never opens the debugger, even during startup', async () => {
 });
 
 test('the installed package includes the license of every bundled package', async () => {
-  const options = { ...programOptions, entryPoints: ['src/cli/main.ts'], outfile: 'unwritten.js' };
-  const { metafile } = await build({ ...options, write: false, metafile: true });
+  const { metafile } = await bundleProgram();
   const notices = readFileSync(join(installed, 'etcdoc/dist/THIRD-PARTY-NOTICES'), 'utf8');
   expect(notices).toBe(renderBundleNotices(metafile));
   const names = Object.keys(metafile.inputs).flatMap(
