@@ -26,9 +26,13 @@ const withoutGo = { ETCDOC_LAB_WITHOUT: goReleases.join() };
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.cache/node');
 // Short-lived Go programs (kubectl, promtool, esbuild) otherwise spend much of their time collecting garbage.
 process.env.GOGC ??= '400';
+// No core is idle during a run, so their extra threads would only spin.
+process.env.GOMAXPROCS ??= '1';
+// Node.js copies its page tables for every child process. Huge pages keep them small in a long-lived worker.
+process.env.GLIBC_TUNABLES ??= 'glibc.malloc.hugetlb=1';
 
 const execArgv = [
-  ...['--import', join(import.meta.dirname, 'test/setup/load-tsx.ts')],
+  ...['--import', join(import.meta.dirname, 'test/setup/module-hooks.ts')],
   // These flags trade memory for fewer garbage collections and less recompilation.
   ...['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-flush-bytecode'],
   // In short tests, V8's heavier optimizations cost more CPU time than they save.

@@ -78,6 +78,13 @@ const replacedModules: Readonly<Record<string, string>> = {
   'log-update.js': 'log-update.ts',
 };
 
+/** Returns the file in src/ui/ink that replaces one of Ink's own imports, if there is one. */
+export function findInkReplacement(specifier: string, importer: string): string | undefined {
+  const replacement = specifier.startsWith('./') ? replacedModules[specifier.slice(2)] : undefined;
+  if (replacement === undefined || !/\/node_modules\/ink\/build\/[^/]+$/.test(importer)) return undefined;
+  return resolvePath(`../src/ui/ink/${replacement}`);
+}
+
 const replaceInkModules: Plugin = {
   name: 'lean-output',
   setup({ onResolve, onStart }) {
@@ -86,9 +93,8 @@ const replaceInkModules: Plugin = {
       checkInkVersion(JSON.parse(ink).version);
     });
     onResolve({ filter: /^\.\/[a-z-]+\.js$/ }, ({ path, importer }) => {
-      const replacement = replacedModules[path.slice(2)];
-      if (replacement === undefined || !/\/node_modules\/ink\/build\/[^/]+$/.test(importer)) return undefined;
-      return { path: resolvePath(`../src/ui/ink/${replacement}`) };
+      const replacement = findInkReplacement(path, importer);
+      return replacement === undefined ? undefined : { path: replacement };
     });
   },
 };

@@ -4,7 +4,8 @@ import type { Ended } from '../cli/program.ts';
 /** Runs a line as it is pasted into a new shell. After a minute it is ended with all that it has started. */
 export function runLine(line: string, env: Readonly<Record<string, string>>, shell = 'sh'): Promise<Ended> {
   return new Promise((resolve) => {
-    execFile('timeout', ['60', shell, '-c', line], { env, cwd: '/' }, (error, stdout, stderr) =>
+    const options = { env: { GOMAXPROCS: process.env.GOMAXPROCS, ...env }, cwd: '/' };
+    execFile('timeout', ['60', shell, '-c', line], options, (error, stdout, stderr) =>
       resolve({ code: error === null ? 0 : Number(error.code ?? -1), stdout, stderr }),
     );
   });
