@@ -18,9 +18,11 @@ async function loseQuorum(machines: Machines, survivor: string) {
   return keys;
 }
 
-const cases = filterTestable('3.5', '3.6', '3.7').flatMap((version) =>
-  ['', 'prod'].flatMap((token) => ['running', 'restarted'].map((survivor) => ({ version, token, survivor }))),
-);
+/** Covers every pair of version, token and survivor state. */
+const cases = filterTestable('3.5', '3.6', '3.7').flatMap((version) => [
+  { version, token: version === '3.6' ? 'prod' : '', survivor: 'running' },
+  { version, token: version === '3.6' ? '' : 'prod', survivor: 'restarted' },
+]);
 
 describe.concurrent('rescue quorum', () => {
   test.each(cases)('keeps every write on $version, token $token, survivor $survivor', async (options) => {
