@@ -29,6 +29,8 @@ export async function typeErrors(objects: readonly { readonly apiVersion: string
           module: 'esnext',
           moduleResolution: 'bundler',
           target: 'es2022',
+          lib: ['es5'],
+          skipLibCheck: true,
           types: [],
           paths: { 'kubernetes-types/*': [`${modules}/kubernetes-types/*`] },
         },

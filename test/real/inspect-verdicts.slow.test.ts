@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +12,9 @@ import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 
 // What is said of damaged files must be what a real etcd does with them.
+
+/** etcd preallocates 64 MB for each WAL file. A sparse copy skips the unused part. */
+const copyDataDir = (from: string, to: string) => execFileSync('cp', ['-a', '--sparse=always', from, to]);
 
 describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-verdicts-'));
@@ -29,7 +33,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) =
     ] as const) {
       for (let at = from; at < from + 150; at += 1) await member.api.put(`key-${at}`, 'value');
       await terminate(member);
-      cpSync(member.dataDir, copy, { recursive: true });
+      copyDataDir(member.dataDir, copy);
       await restart(cluster, member);
     }
     await terminate(member);
@@ -74,7 +78,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) =
     ['with a changed byte in a new entry of the log', 'fails', () => changeByte(logFile(), 'key-299')],
   ])('a member %s %s', async (_, outcome, damage) => {
     rmSync(member.dataDir, { recursive: true });
-    cpSync(late, member.dataDir, { recursive: true });
+    copyDataDir(late, member.dataDir);
     damage();
     const inspected = (await inspectPath(member.dataDir)) ?? expect.fail('nothing was found');
     const { level, headline } = assessInspection(inspected);

@@ -16,15 +16,17 @@ const inherited = Object.entries(process.env).filter(([name]) => !/^npm_(?!confi
 const env = { ...Object.fromEntries(inherited), npm_config_prefer_offline: 'true' };
 const withNode = { ...env, PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
 
-/** A repository with the files as they are now, committed or not. */
+/** A repository with the files as they are now, committed or not. An install does not use the tests. */
 beforeAll(async () => {
-  const { stdout } = await run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
+  const { stdout } = await run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test'], {
     cwd: checkout,
   });
   for (const path of stdout.split('\0').filter((path) => path !== '' && existsSync(join(checkout, path))))
     cpSync(join(checkout, path), join(sources, path));
   const git = (...args: readonly string[]) =>
-    run('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args], { cwd: sources });
+    run('git', ['-c', 'core.compression=0', '-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args], {
+      cwd: sources,
+    });
   await git('init', '--quiet', '--initial-branch=main');
   await git('add', '--all', '--force');
   await git('commit', '--quiet', '--message=sources');

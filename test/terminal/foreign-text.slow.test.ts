@@ -72,8 +72,11 @@ async function fitsExactly(terminal: Terminal, what: string, columns: number): P
   for (const [row, line] of terminal.lines().entries()) {
     expect(await widthOf(line), `${what}, row ${row}: ${line}`).toBeLessThanOrEqual(columns);
     const first = row === 0 && state !== undefined ? ` ${state} `.length : 0;
-    for (let column = first; column < columns; column += 1)
-      expect(terminal.cell(row, column).background, `${what}, row ${row}`).toBeUndefined();
+    const cells = Array.from({ length: columns - first }, (_, index) => terminal.cell(row, first + index));
+    expect(
+      cells.flatMap(({ background }) => background ?? []),
+      `${what}, row ${row}`,
+    ).toEqual([]);
   }
 }
 
