@@ -14,14 +14,16 @@ const threshold = z.number().nonnegative();
 const waitShape = { for: buildSecondsSchema(0).optional() };
 
 /** The critical threshold must not trigger before the warning. `below` means that low values are bad. */
-const levelsSchema = (below: boolean) =>
+const buildLevelsSchema = (below: boolean) =>
   z
     .strictObject({ warning: threshold.optional(), critical: threshold.optional(), ...waitShape })
     .refine(
       ({ warning, critical }) => warning === undefined || critical === undefined || isOrdered(warning, critical, below),
       `has a critical threshold that triggers before the warning: set it ${below ? 'below' : 'above'} the warning`,
     );
-type LevelsSchema = ReturnType<typeof levelsSchema>;
+type LevelsSchema = ReturnType<typeof buildLevelsSchema>;
+const [upperLevels, lowerLevels] = [buildLevelsSchema(false), buildLevelsSchema(true)];
+const levelsSchema = (below: boolean): LevelsSchema => (below ? lowerLevels : upperLevels);
 const isOrdered = (warning: number, critical: number, below: boolean) =>
   below ? critical <= warning : critical >= warning;
 
