@@ -12,13 +12,14 @@ export type PrometheusServer = {
   readonly end: () => Promise<void>;
 };
 
-/** A real Prometheus server that scrapes one listener every second. `scrape` is further YAML of the job. */
+/** A real Prometheus server that scrapes one listener. `scrape` is further YAML of the job. */
 export async function startPrometheus(target: string, scrape: readonly string[] = []): Promise<PrometheusServer> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-prometheus-'));
   removeAtExit(directory);
   const config = join(directory, 'prometheus.yml');
   const lines = [
-    'global: { scrape_interval: 1s, scrape_timeout: 1s }',
+    // A scrape that times out marks all series as stale, and the timeout cannot exceed the interval.
+    'global: { scrape_interval: 10s, scrape_timeout: 10s }',
     'scrape_configs:',
     '  - job_name: etcdoc',
     `    static_configs: [{ targets: ['${target}'] }]`,
