@@ -58,7 +58,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: etcdoc
-    app.kubernetes.io/version: 0.15.3
+    app.kubernetes.io/version: 0.15.4
 spec:
   selector:
     matchLabels:
@@ -71,7 +71,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: etcdoc
-        app.kubernetes.io/version: 0.15.3
+        app.kubernetes.io/version: 0.15.4
     spec:
       serviceAccountName: etcdoc
       automountServiceAccountToken: false
@@ -114,7 +114,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: etcdoc
-          image: etcdoc:0.15.3
+          image: etcdoc:0.15.4
           imagePullPolicy: IfNotPresent
           args: [serve, --config, /etc/etcdoc/config.yaml]
           env:

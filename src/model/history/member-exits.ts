@@ -203,6 +203,8 @@ type Observation = {
   readonly startedAt?: number | undefined;
   /** The disconnect count of each peer, by peer id. */
   readonly disconnects: ReadonlyMap<string, number>;
+  /** The ids of the peers that still report a connection. */
+  readonly connectedPeers?: readonly string[];
 };
 
 const responding: Observation = { evidence: 'responses', port: 'silent', disconnects: new Map() };
@@ -216,6 +218,7 @@ function observeProcess({ sample: { members } }: Moment, id: string): Observatio
     evidence: hasConnectedPeer(members, id) ? 'peers' : undefined,
     port: classifyPort(member?.statusError),
     disconnects: new Map(peers.map((peer) => [peer.id, countDisconnects(peer, id) ?? 0])),
+    connectedPeers: peers.filter((peer) => hasConnectedPeer([peer], id)).map((peer) => peer.id),
   };
 }
 
@@ -228,9 +231,12 @@ function classifyPort(error: SampleError | undefined): Observation['port'] {
 /** Bounds the work, because the counter is external input. */
 const maxUnseenExits = 100;
 
-/** No peer was connected in either sample, so the new disconnects come from short runs. */
+/** The member was down in both samples, so new disconnects come from short runs, unless a peer noticed an exit late. */
 function countUnseenExits(before: Observation | undefined, now: Observation): number {
-  const increases = [...now.disconnects].map(([peer, count]) => count - (before?.disconnects.get(peer) ?? count));
+  const increases = [...now.disconnects].map(([peer, count]) => {
+    const late = before?.connectedPeers?.includes(peer) ? 1 : 0;
+    return count - (before?.disconnects.get(peer) ?? count) - late;
+  });
   return Math.min(maxUnseenExits, estimateExits(increases));
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { beginning, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 import { havingLost, memberEnds, refusing, withFree } from './troubles/member-down.ts';
 import { loud, samplesUntil, viewAfter, viewOf } from './views.ts';
@@ -108,6 +108,14 @@ test.each([
     c: startedAt(-1, at),
   }));
   expect(view.members.some(({ state }) => state.kind === 'crash-looping')).toBe(isLoop);
+});
+
+test('an exit that the peers notice in different samples counts once', () => {
+  const connected = { [`etcd_network_active_peers{Local="x",Remote="${idOf('c')}"}`]: 1 };
+  const peer = (at: number, noticedAt: number) =>
+    at < noticedAt ? havingLost(at, 'c', 0, connected) : havingLost(at, 'c', 1);
+  const view = viewAfter(12, (at) => ({ a: peer(at, 10), b: peer(at, 12), c: at < 10 ? {} : refusing }));
+  expect(view.causes[0]).toMatchObject({ severity: 'info', headline: 'c is unreachable: restarting or failed.' });
 });
 
 describe('the last observed state', () => {
