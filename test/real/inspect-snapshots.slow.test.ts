@@ -20,12 +20,15 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s t
   let member: LabMember;
 
   beforeAll(async () => {
-    cluster = await startCluster({ version, members: 3, snapshotCount: 100 });
+    // etcd keeps 5000 entries for members that are behind. The number is configurable since 3.6.
+    const isConfigurable = version !== '3.4' && version !== '3.5';
+    const catchUpEntries = isConfigurable ? 100 : 5000;
+    const extraArgs = isConfigurable ? [`--snapshot-catchup-entries=${catchUpEntries}`] : [];
+    cluster = await startCluster({ version, members: 3, snapshotCount: 100, extraArgs });
     const leader = await waitForLeader(cluster);
     member = cluster.members.find((one) => one !== leader) ?? expect.fail('a member follows');
     await terminate(member);
-    // etcd keeps 5000 entries for members that are behind.
-    for (let round = 0; round < 55; round += 1)
+    for (let written = 0; written < catchUpEntries + 500; written += 100)
       await Promise.all(Array.from({ length: 100 }, (_, at) => leader.api.put(`/k/${at}`, 'v')));
     await restart(cluster, member, { wait: false });
     // If no entry follows the snapshot, etcd 3.7 rejects its own startup request with "too many requests".
@@ -35,6 +38,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s t
     });
     for (let at = 0; at < 20; at += 1) await member.api.put(`/k/${at}`, 'v');
     await terminate(member);
+    expect(readFileSync(member.logFile, 'utf8')).toContain('"applied snapshot"');
   });
   afterAll(async () => {
     await cluster?.stop();
