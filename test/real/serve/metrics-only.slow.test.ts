@@ -1,12 +1,14 @@
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { memberHeader } from '../../../src/daemon/http/page.ts';
 import { probeIntervalMs } from '../../../src/daemon/peers/peer-liveness.ts';
 import { programCommand } from '../../cli/program.ts';
 import type { Line } from '../../daemon/start-daemon.ts';
 import { killChild } from '../../lab/children.ts';
-import { type LabHosts, openHosts } from '../../lab/hosts.ts';
+import { type LabHost, type LabHosts, openHosts } from '../../lab/hosts.ts';
 import { eventually } from '../../lab/wait.ts';
 
 /** The page of a member that is connected to the others, on the loopback of its host; it sees a leader until there is a file, and logs each request. */
@@ -41,16 +43,20 @@ beforeAll(async () => {
     host.start('page', process.execPath, ['-e', page, leaderless(), own, ...others]);
     return host.start('daemon', 'unshare', ['--mount', 'sh', '-c', named, 'sh', names, ...serve]);
   });
-  for (const host of lab.hosts)
-    await eventually(() => host.output('daemon').includes('ETCD_HEARTBEAT'), {
-      label: 'a heartbeat',
-    });
-  // A daemon that started before the others has to ask them again.
+  // A heartbeat is not enough: a daemon can log one before its metrics page is up.
+  for (const host of lab.hosts) await eventually(() => reportsMemberId(host), { label: 'a member id on /livez' });
+  // A daemon that probed its peers before this point has to probe them again.
   await waitForScrapes(lab.hosts, probeIntervalMs / 1000 + 2);
 });
 afterAll(() => lab?.stop());
 
 const leaderless = () => join(lab.directory, 'leaderless');
+
+async function reportsMemberId({ commandPrefix: [file = '', ...args] }: LabHost): Promise<boolean> {
+  const curl = ['curl', '--silent', '--include', '--noproxy', '*', 'http://127.0.0.1:8080/livez'];
+  const { stdout } = await promisify(execFile)(file, [...args, ...curl]);
+  return stdout.toLowerCase().includes(`${memberHeader}:`);
+}
 
 /** Waits until the daemon on each of these hosts has read its metrics page so many more times. */
 async function waitForScrapes(hosts: LabHosts['hosts'], count: number): Promise<void> {
