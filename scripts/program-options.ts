@@ -43,6 +43,30 @@ const trimUndici: Plugin = {
 };
 
 /**
+ * Keeps only the kubeconfig and login code of the Kubernetes client. Its generated API clients, their HTTP stack and
+ * the auth providers that kubectl has dropped or that etcdoc does not refresh would add several megabytes.
+ */
+const trimKubernetesClient: Plugin = {
+  name: 'trim-kubernetes-client',
+  setup({ onResolve, onLoad }) {
+    const unused = /^(undici|\.\/(gen\/index|middleware|(azure|gcp|oidc)_auth)\.js)$/;
+    onResolve({ filter: unused }, ({ importer }) =>
+      importer.endsWith('/@kubernetes/client-node/dist/config.js')
+        ? { path: 'unused', namespace: 'kubernetes' }
+        : undefined,
+    );
+    // The build fails if a later version imports a name that is not listed here.
+    const names = [
+      ...['AzureAuth', 'GoogleCloudPlatformAuth', 'OpenIDConnectAuth'],
+      ...['Agent', 'ProxyAgent', 'ServerConfiguration', 'createConfiguration', 'setHeaderMiddleware'],
+    ];
+    onLoad({ filter: /.*/, namespace: 'kubernetes' }, () => ({
+      contents: `class Unused { isAuthProvider() { return false; } } export { ${names.map((name) => `Unused as ${name}`)} };`,
+    }));
+  },
+};
+
+/**
  * Loads each Node built-in together with the module that uses it. A single-file bundle would hoist all these imports,
  * and loading HTTP/2 and TLS alone takes longer than the rest of `--version`.
  */
@@ -144,9 +168,22 @@ export const bundleOptions = {
   legalComments: 'none',
   logLevel: 'warning',
   // `esbuildDetection` makes undici omit its experimental parser, as in Node's own build.
-  define: { 'process.env.NODE_ENV': '"production"', esbuildDetection: 'true' },
+  // The `WS_NO_*` variables keep ws from loading optional native addons from disk.
+  define: {
+    'process.env.NODE_ENV': '"production"',
+    esbuildDetection: 'true',
+    'process.env.WS_NO_BUFFER_UTIL': 'true',
+    'process.env.WS_NO_UTF_8_VALIDATE': 'true',
+  },
   alias: { 'string-width': resolvePath('../src/ui/ink/string-width.ts') },
-  plugins: [withoutDevtools, withoutFetch, trimUndici, replaceInkModules, embedVersion(manifest.version)],
+  plugins: [
+    withoutDevtools,
+    withoutFetch,
+    trimUndici,
+    trimKubernetesClient,
+    replaceInkModules,
+    embedVersion(manifest.version),
+  ],
 } satisfies BuildOptions;
 
 /** Options for the single-file Node.js bundle, which needs no node_modules. */

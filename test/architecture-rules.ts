@@ -51,6 +51,7 @@ const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'metrics',
     'recording',
     'peer-daemons',
+    'kubernetes',
     'wal',
     'nodes',
     'host',

@@ -33,7 +33,7 @@ type FeedOptions = PollerOptions & { readonly enrich?: OpenEnricher | undefined 
 export const createLiveFeed = (
   connect: Connect,
   intervalSeconds: number,
-  options?: Pick<FeedOptions, 'followsPods' | 'enrich'>,
+  options?: Pick<FeedOptions, 'followsPods' | 'enrich' | 'tunnelWaitMs'>,
 ): OpenFeed => createPollerFeed(connect, { intervalSeconds, sampleOnDisconnect: true, ...options });
 
 /** An unusable certificate is a usage error. */
@@ -63,7 +63,15 @@ export const createWindowFeed = (
   commandTimeoutMs: number,
   enrich?: OpenEnricher,
 ): OpenFeed =>
-  createPollerFeed(connect, { intervalSeconds, enrich, minDeadlineMs: Math.min(maxResponseMs, commandTimeoutMs / 2) });
+  createPollerFeed(connect, {
+    intervalSeconds,
+    enrich,
+    minDeadlineMs: Math.min(maxResponseMs, commandTimeoutMs / 2),
+    tunnelWaitMs: getTunnelWaitMs(intervalSeconds),
+  });
+
+/** Waiting for a port-forward in the first sample does not delay the second one. */
+export const getTunnelWaitMs = (intervalSeconds: number): number => Math.min(maxResponseMs, intervalSeconds * 500);
 
 /** Polls Status only, so there are no metrics or rates. */
 export const createStatusFeed = (connect: Connect): OpenFeed =>

@@ -3,7 +3,7 @@ import { formatStep, toShortStep } from '../model/core/step.ts';
 import { assessDrains, type DrainAssessment } from '../model/maintenance/can-drain.ts';
 import { getMetric, getReading, listCustomMetricIds } from '../model/metrics/custom-metrics.ts';
 import { type MetricEntry, metricIds } from '../model/metrics/registry.ts';
-import { getMemberLabel } from '../model/sample/access.ts';
+import { getMemberLabel, getMetricsRoute } from '../model/sample/access.ts';
 import { getDiagnosis } from '../model/summary/diagnosis.ts';
 import { listUnconfirmed } from '../model/summary/unconfirmed.ts';
 import { assessCluster } from '../model/summary/verdict.ts';
@@ -96,6 +96,7 @@ function toMemberJson(member: MemberView, view: ClusterView): CheckV1['members']
     role: member.role,
     source: member.access,
     metricsFrom: member.sample.metrics?.from ?? null,
+    metricsVia: member.sample.metrics ? getMetricsRoute(member.sample.metrics) : null,
     metricsAgeSeconds: member.relayAgeSeconds ?? null,
     health: member.health,
     error: member.problem ?? null,

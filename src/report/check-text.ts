@@ -1,9 +1,11 @@
 import { getAlertDelay } from '../model/alerts/alert-delay.ts';
+import { nodeShellAdvice } from '../model/checks/network/address-unknown.ts';
 import { maxNamedEndpoints } from '../model/checks/network/endpoints.ts';
 import { insertExportsStep } from '../model/commands/etcdctl.ts';
 import { severityLabels } from '../model/core/severity.ts';
 import { type Step, toShortStep } from '../model/core/step.ts';
 import { findDenialReason } from '../model/sample/connection-errors.ts';
+import type { SampleError } from '../model/sample/sample.ts';
 import { type Diagnosis, getDiagnosis } from '../model/summary/diagnosis.ts';
 import { describeAlertDelay } from '../model/summary/problems.ts';
 import { getBadge } from '../model/summary/states.ts';
@@ -11,9 +13,11 @@ import { listPendingChecks, listUnconfirmed } from '../model/summary/unconfirmed
 import { assessCluster, type FailOn } from '../model/summary/verdict.ts';
 import { type Cause, formatCause, isExplained } from '../model/view/cause.ts';
 import type { Finding } from '../model/view/finding.ts';
+import { hasUnseenNode } from '../model/view/quorum.ts';
+import { shortenViewNames } from '../model/view/short-names.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { describeWriteTarget, type WritesView } from '../model/view/writes-view.ts';
-import { clean, cleanLines, redactUrls } from '../text/clean.ts';
+import { clean, cleanLines, type PrintableText, redactUrls } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
@@ -33,11 +37,13 @@ import {
 import { wrapParagraph, wrapParagraphs, wrapStep } from './text-layout.ts';
 
 /** The full text report of `check`. */
-export const formatCheckReport: ViewFormatter = (view, { failOn, from, disabled, verbose }) => {
+export const formatCheckReport: ViewFormatter = (fullView, { failOn, from, disabled, verbose }) => {
+  const view = shortenViewNames(fullView);
+  if (view.kubernetes?.problem !== undefined) return formatKubernetesProblem(view.kubernetes.problem);
   const isCompact = !verbose && getBadge(view).label === 'HEALTHY' && view.rules === undefined;
   const results = listCheckResults(view, disabled);
   const problems = view.findings.filter((finding) => !isAdvisory(finding));
-  const findings = formatFindings({ ...view, findings: problems }, verbose);
+  const findings = formatFindings({ ...view, findings: isCompact ? problems.map(dropSetupAdvice) : problems }, verbose);
   const table = view.members.length === 0 ? '' : formatMemberTable(view);
   const causes = formatSection('CAUSES', view.causes.map(formatCauseBlock).join(''));
   const summary = [wrapParagraph(formatVerdict(view, failOn)), formatDiagnosis(view), formatNotConfirmed(view)];
@@ -71,6 +77,16 @@ export const formatCheckReport: ViewFormatter = (view, { failOn, from, disabled,
   return redactUrls(cleanLines(parts.join('')));
 };
 
+/** Nothing was measured, so the reason is the whole report. */
+function formatKubernetesProblem({ kind, text }: SampleError): PrintableText {
+  const isOutage = kind !== 'auth' && kind !== 'address' && kind !== 'tls';
+  return redactUrls(cleanLines(wrapParagraph(`UNKNOWN: ${text}. ${isOutage ? nodeShellAdvice : ''}`.trimEnd())));
+}
+
+/** Unexposed metrics are the default on RKE2 and K3s, so a healthy report only mentions them. */
+const dropSetupAdvice = (finding: Finding): Finding =>
+  finding.check === 'metrics-unavailable' ? { ...finding, remedy: '' } : finding;
+
 const formatDetailsHint = (): string => wrapParagraph('Run etcdoc check -v for details.');
 
 /** The known bugs of the running releases, in one line. */
@@ -93,6 +109,7 @@ function formatVerdict(
     view.findings.filter((finding) => finding.severity === severity).length;
   if (verdict === 'unknown') {
     if (findDenialReason(view) !== undefined) return 'UNKNOWN: etcd denies access to its status';
+    if (hasUnseenNode(view)) return 'UNKNOWN: not every member could be queried';
     const isAnyReachable = view.members.some(({ access }) => access !== 'down');
     const reason = isAnyReachable ? 'too few voters could be queried' : 'all members are unreachable';
     return `UNKNOWN: ${reason}, so quorum cannot be confirmed`;
@@ -241,7 +258,9 @@ const maxMembers = 9;
 type ReportPart = { readonly group: number; readonly rank: number; readonly text: string };
 
 /** The short report that `check` prints on a terminal, with the same diagnosis as the screen. */
-export const formatBriefReport: ViewFormatter = (view, { disabled }) => {
+export const formatBriefReport: ViewFormatter = (fullView, { disabled }) => {
+  const view = shortenViewNames(fullView);
+  if (view.kubernetes?.problem !== undefined) return formatKubernetesProblem(view.kubernetes.problem);
   const parts = buildParts(view, getDiagnosis(view), disabled).filter(({ text }) => text !== '');
   let included: readonly ReportPart[] = [];
   for (const part of parts.toSorted((a, b) => a.rank - b.rank)) {

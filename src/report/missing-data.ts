@@ -23,12 +23,13 @@ export function explainMissingData(
   const lines: string[] = [];
   const denial = view.members.length === 0 ? findDenialReason(view) : undefined;
   if (denial !== undefined) lines.push(`Nothing was measured: ${denial}.`);
+  else if (view.kubernetes !== undefined) lines.push(onlyKubernetes);
   else if (view.members.length === 0) lines.push(noMember);
   // If the member list is known, each member gets its own line below.
   else if (view.clusterId === undefined && !view.members.some(hasApi)) lines.push(withoutApi);
   if (samples === 1 && view.members.length > 0) lines.push(oneSample);
-  const limited = view.members.filter(({ access }) => access !== 'full');
-  lines.push(...groupByText(limited.map((member) => describeAccessProblem(view, member))));
+  const limited = view.members.filter(({ access }) => access !== (view.kubernetes ? 'metrics-only' : 'full'));
+  lines.push(...groupByText(limited.map((member) => describeAccessProblem(view, member, verbose))));
   if (verbose) return [...lines, ...describeUnknownReadings(view)];
   return view.members.some(({ access }) => access !== 'down')
     ? [...lines, ...describeUnmeasuredChecks(view, results)]
@@ -39,14 +40,21 @@ const noMember =
   'No member was found. Pass a reachable member with --endpoints, or run etcdoc discover on a cluster node.';
 const withoutApi =
   'The API is unreachable, so other members, alarms, revision and lag are unknown. Pass a member with --endpoints, and --cacert, --cert and --key if it needs them.';
+const onlyKubernetes =
+  "A kubeconfig reaches only the metrics. etcd's member list, alarms, writers and logs need etcdoc in a shell on a node.";
 const oneSample =
   'There was only one sample, so rates and percentiles are unknown. Use a longer --window or --command-timeout.';
 
 const hasApi = ({ access }: MemberView): boolean => access === 'full' || access === 'api-only';
 
 /** Explains why a member is only partly measured, or refers to the finding that does. */
-function describeAccessProblem(view: ClusterView, { id, label, access, problem, sample }: MemberView) {
-  if (isStatusDenied(sample)) return { name: label, text: problem ?? access };
+function describeAccessProblem(
+  view: ClusterView,
+  { id, label, access, problem, sample }: MemberView,
+  verbose: boolean,
+) {
+  // The finding omits the error of each metrics URL.
+  if (isStatusDenied(sample) || (verbose && access === 'api-only')) return { name: label, text: problem ?? access };
   const hasFinding = view.findings.some(({ subject, check }) => subject === id && accessChecks.has(check));
   const missing = missingByAccess[access];
   return { name: label, text: hasFinding ? `${missing} (see FINDINGS)` : (problem ?? access) };

@@ -134,8 +134,9 @@ function dropToFit(requested: readonly Column[]): readonly Column[] {
 /** Lists each member's advertised URLs. Returns '' if the member list is unknown. */
 export function formatMemberUrls(view: ClusterView): string {
   return shortenViewNames(view)
-    .members.map(({ label, sample: { peerUrls, clientUrls } }) => {
-      const facts = [...peerUrls.map((url) => `peer ${url}`), ...clientUrls.map((url) => `client ${url}`)];
+    .members.map(({ label, sample: { name: memberName, peerUrls, clientUrls } }) => {
+      const fullName = label.startsWith(memberName) ? [] : [`name ${memberName}`];
+      const facts = [...fullName, ...peerUrls.map((url) => `peer ${url}`), ...clientUrls.map((url) => `client ${url}`)];
       return peerUrls.length === 0
         ? ''
         : wrapParagraph(facts.join(', '), `${fitText(clean(label), name.width, 'left')} `);

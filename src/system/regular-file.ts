@@ -38,9 +38,13 @@ export const fileErrorMessages: Readonly<Record<string, string>> = {
 };
 
 /** Returns false if the path does not exist. */
-export function isWritable(path: string): boolean {
+export const isWritable = (path: string): boolean => hasAccess(path, constants.W_OK);
+
+export const isReadable = (path: string): boolean => hasAccess(path, constants.R_OK);
+
+function hasAccess(path: string, mode: number): boolean {
   try {
-    accessSync(path, constants.W_OK);
+    accessSync(path, mode);
     return true;
   } catch {
     return false;

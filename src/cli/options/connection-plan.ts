@@ -1,5 +1,5 @@
 import { relative, resolve } from 'node:path';
-import type { Connection, TlsFiles } from '../../collector/transport/connection.ts';
+import type { Connection, KubernetesAccess, TlsFiles } from '../../collector/transport/connection.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
 import { listEtcdctlPemWarnings } from '../../system/pem/etcdctl-compatibility.ts';
@@ -31,15 +31,20 @@ const clusterKeys = ['endpoints', 'discoverySrv', 'discoverySrvName', 'noExpand'
 const credentialKeys = ['cacert', 'cert', 'key', 'insecureSkipTlsVerify', 'user'] as const;
 
 /** Settings override discovery. Checks files but uses no network. `configFile` is the value of `--config`. */
-export function planConnection(raw: RawConnection, discovered?: DiscoveryResult, configFile?: string): ConnectionPlan {
+export function planConnection(
+  raw: RawConnection,
+  discovered?: DiscoveryResult,
+  configFile?: string,
+  kubernetes?: KubernetesAccess,
+): ConnectionPlan {
   checkTlsFiles(raw);
   const tls = resolveTls(raw, discovered);
-  const endpoints = resolveEndpoints(raw, discovered);
+  const endpoints = kubernetes?.isOnlySource ? [] : resolveEndpoints(raw, discovered);
   const srv = resolveSrv(raw);
   const owner = discovered?.found?.owner;
   return {
     endpoints,
-    hasExplicitEndpoints: discovered === undefined && srv === undefined,
+    hasExplicitEndpoints: discovered === undefined && srv === undefined && !kubernetes?.isOnlySource,
     peers: raw.endpoints === undefined && srv === undefined ? discovered?.found?.peers : undefined,
     origin: discovered?.origin,
     discoveryWarning: discovered?.warning,
@@ -50,6 +55,7 @@ export function planConnection(raw: RawConnection, discovered?: DiscoveryResult,
     connection: {
       ...buildCommandSettings(raw, discovered, { endpoints, tls, configFile }),
       ...(listEtcdctlPemWarnings(tls).length > 0 && { needsTlsConversion: true }),
+      ...(kubernetes?.isOnlySource && { needsNodeShell: true }),
     },
     srv,
     tls,
@@ -60,6 +66,7 @@ export function planConnection(raw: RawConnection, discovered?: DiscoveryResult,
     metricsUrls: resolveMetricsUrls(raw, discovered),
     hasExplicitMetricsUrls: raw.metricsUrls !== undefined,
     daemons: resolveDaemons(raw),
+    kubernetes,
     hasExplicitDaemonPort: raw.daemonPort !== undefined,
     expand: !parseSetting(raw, 'noExpand'),
     skipNodes: parseSetting(raw, 'noNodes'),

@@ -14,12 +14,20 @@ import type { ConnectionFlags } from './shared-flags.ts';
 export type ServeFlags = ConnectionFlags & FlagValues<DaemonKey>;
 
 export async function readDaemonConfig(flags: ServeFlags): Promise<DaemonConfig & { readonly plan: ConnectionPlan }> {
-  const { plan, thresholds, config } = await readConnection(flags);
+  const { plan, thresholds, config } = await readConnection(flags, { needsOnlyMetrics: true });
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
   const settings = readServeSettings(flags, process.env, config);
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
   const connection = { ...plan.connection, user: plan.user?.name, proxy: undefined };
-  const daemonPlan = { ...plan, connection, daemons: resolvePeerDaemons(plan, settings) };
+  // A daemon runs for months, so it uses the distribution's admin credentials only on request.
+  const usesKubernetes =
+    plan.kubernetes?.isChosen || parseSetting(readSettings(['portForward'], flags, process.env, config), 'portForward');
+  const daemonPlan = {
+    ...plan,
+    connection,
+    kubernetes: usesKubernetes ? plan.kubernetes : undefined,
+    daemons: resolvePeerDaemons(plan, settings),
+  };
   const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }));
   const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
   return { settings, plan: daemonPlan, openFeed, thresholds, outputs };

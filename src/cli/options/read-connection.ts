@@ -8,10 +8,12 @@ import type { Thresholds } from '../../model/metrics/thresholds.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
 import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
+import { isKubectlPlugin } from '../process/environment.ts';
 import { printError } from '../process/standard-output.ts';
 import { readConfigFile } from './config-file.ts';
 import { type ConnectionPlan, planConnection } from './connection-plan.ts';
 import { discoverIfNeeded } from './discovery.ts';
+import { keepKubernetesSettings, logInToKubernetes, planKubernetes, selectsByKubeconfig } from './kubernetes-plan.ts';
 import type { Config } from './parse-config.ts';
 import { listVariableNames, type RawConnection, type RawSetting, readSettings } from './read-settings.ts';
 import { connectionKeys, etcdctl2Variables } from './settings.ts';
@@ -29,18 +31,21 @@ type ConnectionOptions = {
   readonly envPrefix?: string;
   /** Set for actions and the drain check, which must not guess the cluster. */
   readonly isMaintenance?: boolean;
+  /** Set for commands that work with a kubeconfig alone. The others refuse it. */
+  readonly needsOnlyMetrics?: boolean;
 };
 
-/** Reads flags, variables and the config file, and prompts for a missing password. */
+/** Reads flags, variables and the config file, and prompts for a missing password or a Kubernetes login. */
 export async function readConnection(flags: ConnectionFlags, options?: ConnectionOptions): Promise<ConnectionSetup> {
   const setup = await readConnectionPlan(flags, options);
+  await logInToKubernetes(setup.plan.kubernetes);
   return { ...setup, plan: await ensurePassword(setup.plan) };
 }
 
 /** Like `readConnection`, but never prompts. A replay ignores the connection settings. */
 export async function readConnectionPlan(
   flags: ConnectionFlags,
-  { envPrefix, isMaintenance }: ConnectionOptions = {},
+  { envPrefix, isMaintenance, needsOnlyMetrics }: ConnectionOptions = {},
 ): Promise<ConnectionSetup> {
   if (flags.at !== undefined && flags.replay === undefined)
     throw new UsageError('--at', 'it applies only to a replay', 'add --replay FILE');
@@ -51,12 +56,16 @@ export async function readConnectionPlan(
     ...flags,
     noExpand: flags.expand === false ? true : undefined,
     noNodes: flags.nodes === false ? true : undefined,
+    ...(flags.kubeconfig === false && { kubeconfig: undefined, noKubeconfig: true }),
   };
-  const settings = readSettings(connectionKeys, values, process.env, config, envPrefix);
-  warnAboutIgnoredVariables(settings);
-  const discovered = await discoverIfNeeded(settings);
+  const allSettings = readSettings(connectionKeys, values, process.env, config, envPrefix);
+  const { settings, discovered, kubernetes } = await locateCluster(allSettings);
+  if (kubernetes?.isOnlySource && !needsOnlyMetrics) {
+    const remedy = 'run it on an etcd node without a kubeconfig, or pass --endpoints and certificates';
+    throw new UsageError("this command needs etcd's API, and a kubeconfig reaches only the metrics", remedy);
+  }
   if (isMaintenance && discovered?.maintenanceError) throw new UsageError(discovered.maintenanceError);
-  const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config));
+  const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config, kubernetes));
   // `password: null` means no password, but the user could have meant the string "null".
   const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');
   if (pitfall) throw new UsageError(config?.locate('etcd.password'), pitfall);
@@ -64,6 +73,17 @@ export async function readConnectionPlan(
   const plan = { ...planned, connection: { ...planned.connection, proxy: readShellProxy(process.env) } };
   const customFamilies = thresholds?.customMetrics && { families: listCustomFamilies(thresholds) };
   return { plan: { ...plan, ...customFamilies }, thresholds, config };
+}
+
+/** Searches this host for etcd unless the settings name the cluster. */
+async function locateCluster(settings: RawConnection) {
+  const isPlugin = isKubectlPlugin();
+  const isSelected = selectsByKubeconfig(settings, isPlugin);
+  if (!isSelected) warnAboutIgnoredVariables(settings);
+  const discovered = isSelected ? undefined : await discoverIfNeeded(settings);
+  const kubernetes = planKubernetes(settings, discovered, isPlugin);
+  if (kubernetes?.isOnlySource) return { settings: keepKubernetesSettings(settings), kubernetes };
+  return { settings, discovered, kubernetes };
 }
 
 const printedWarnings = new Set<string>();

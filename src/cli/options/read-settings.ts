@@ -29,6 +29,8 @@ export type FlagValues<Key extends SettingKey> = { readonly [K in Key]?: string 
 /** The highest rank wins. */
 const ranks = { flag: 4, etcdoc: 3, etcdctl: 2, config: 1 };
 
+export const isFromFlag = (setting: RawSetting | undefined): boolean => setting?.rank === ranks.flag;
+
 export function addFlags(command: Command, keys: readonly SettingKey[]): Command {
   for (const key of keys) {
     const { flag, help, default: defaultValue = '' }: SettingDefinition = allSettings[key];

@@ -82,6 +82,17 @@ const connectionSettings = {
     flag: '--daemon-token-file <file>',
     help: 'bearer token for the daemons; sent unencrypted without --daemon-cacert',
   },
+  kubeconfig: {
+    flag: '--kubeconfig <file>',
+    help: "read the members' metrics through Kubernetes; needs no access to etcd",
+  },
+  context: { flag: '--context <name>', help: 'kubeconfig context; defaults to the current one' },
+  noKubeconfig: {
+    flag: '--no-kubeconfig',
+    help: "do not read unreachable metrics with the distribution's kubeconfig",
+    parser: asBoolean,
+    default: 'false',
+  },
   hostRoot: { flag: '--host-root <dir>', help: "where the host's / is mounted, for discovery" },
   dataDir: {
     flag: '--data-dir <dir>',
@@ -167,6 +178,12 @@ const daemonSettings = {
     flag: '--peers <name>',
     help: 'DNS name of all daemon hosts, so that only one reports cluster alerts even without a member list',
     parser: asHostName,
+  },
+  portForward: {
+    flag: '--port-forward',
+    help: "read unreachable metrics through Kubernetes, with the distribution's kubeconfig",
+    parser: asBoolean,
+    default: 'false',
   },
   backups: {
     flag: '--backups <dir>',

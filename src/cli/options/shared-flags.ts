@@ -4,7 +4,7 @@ import { asEnum } from './parsers.ts';
 import { addFlags, type FlagValues, getFlagName } from './read-settings.ts';
 import { type ConnectionKey, connectionKeys } from './settings.ts';
 
-/** Commander stores `--no-expand` as `expand: false`, and `--no-nodes` as `nodes: false`. */
+/** Commander stores `--no-expand` as `expand: false`, and `--no-nodes` and `--no-kubeconfig` likewise. */
 export type ConnectionFlags = FlagValues<ConnectionKey> & {
   readonly expand?: boolean | undefined;
   readonly nodes?: boolean | undefined;
@@ -21,7 +21,7 @@ export function addConnectionFlags(command: Command): Command {
   return addHelp(command, { omittedFlags: rare, footer: 'Run etcdoc help connection for more connection options.' });
 }
 
-const commonKeys: readonly ConnectionKey[] = ['endpoints', 'cacert', 'cert', 'key', 'user'];
+const commonKeys: readonly ConnectionKey[] = ['endpoints', 'cacert', 'cert', 'key', 'user', 'kubeconfig'];
 
 const addAllFlags = (command: Command): Command =>
   addFlags(command.optionsGroup('Connection options:'), connectionKeys).option(

@@ -101,7 +101,17 @@ export function matchChoice<Choice extends string>(text: string, choices: readon
 const verbatimFlags = /<(key|prefix)>$/;
 
 /** These flags keep an empty value. Treating them as unset would point the command at a different target. */
-const targetFlags = ['--endpoints', '--can-drain', '--upgrade-to', '--defrag-rule', '--replay', '--file', '--log-file'];
+const targetFlags = [
+  '--endpoints',
+  '--kubeconfig',
+  '--context',
+  '--can-drain',
+  '--upgrade-to',
+  '--defrag-rule',
+  '--replay',
+  '--file',
+  '--log-file',
+];
 
 /** Normalizes flag values before their parsers see them, and joins repeated list flags. */
 export function normalizeFlags(command: Command): Command {

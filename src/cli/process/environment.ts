@@ -1,4 +1,5 @@
 import { homedir } from 'node:os';
+import { basename } from 'node:path';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -11,3 +12,7 @@ export function getHomeDirectory(env: Environment): string {
     return '/';
   }
 }
+
+/** Whether etcdoc was started under the name of its kubectl plugin. Node.js has the script's name in `argv[1]`. */
+export const isKubectlPlugin = (): boolean =>
+  [process.argv0, process.argv[1]].some((path) => basename(path ?? '') === 'kubectl-etcdoc');

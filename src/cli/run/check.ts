@@ -8,7 +8,7 @@ import type { MonitorOptions } from '../../model/monitor.ts';
 import { listDisabledChecks } from '../../model/rules/rule-sets.ts';
 import { hasConnectedPeer } from '../../model/sample/peer-link-state.ts';
 import { assessCluster, type ExitCode, type FailOn, needsMoreSamples } from '../../model/summary/verdict.ts';
-import { blankView, type ClusterView } from '../../model/view/view.ts';
+import { blankView, type ClusterView, type MemberView } from '../../model/view/view.ts';
 import { formatCheckJson } from '../../report/check-json.ts';
 import { formatBriefReport, formatCheckReport, formatQuickReport } from '../../report/check-text.ts';
 import { colorizeReport } from '../../report/colorize.ts';
@@ -110,7 +110,7 @@ async function createContext(flags: CheckFlags): Promise<CheckContext> {
   if (flags.backups !== undefined && (flags.upgradeTo === undefined || flags.replay !== undefined))
     throw new UsageError('--backups', 'it needs --upgrade-to on a live cluster', 'remove it');
   const isMaintenance = flags.canDrain !== undefined || flags.upgradeTo !== undefined;
-  const { plan, thresholds } = await readConnection(flags, { isMaintenance });
+  const { plan, thresholds } = await readConnection(flags, { isMaintenance, needsOnlyMetrics: true });
   const windowSeconds = flags.quick ? 0 : flags.window;
   const settings: MonitorOptions = {
     windowSeconds,
@@ -138,7 +138,10 @@ async function measureWindow({ flags, plan, settings }: CheckContext, policy: Sa
     samples: sampleCount,
     extension: policy.extension,
     timeoutMs: flags.window * 1000 + plan.commandTimeoutMs,
-    isFutile: (latest) => isRefusedEverywhere(latest) || policy.isUnknownMember?.(latest) === true,
+    isFutile: (latest) =>
+      isRefusedEverywhere(latest) ||
+      latest.kubernetes?.problem !== undefined ||
+      policy.isUnknownMember?.(latest) === true,
     onSample: (count, isExtended) => {
       samples = count;
       progress?.onSample(count, isExtended);
@@ -156,7 +159,7 @@ async function measureReplay(path: string, until: number | undefined, settings: 
 
 async function printResult({ flags, plan, settings }: CheckContext, { view, samples }: SampledView, report: Reporter) {
   const { failOn, once, output, verbose } = flags;
-  const from = describeOrigin(plan, flags, samples);
+  const from = describeOrigin(plan, flags, { view, samples });
   if (view === undefined) {
     const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once };
     await print(output === 'json' ? formatNoSampleJson(attempt) : formatNoSample(attempt));
@@ -177,12 +180,17 @@ function createReporter(flags: CheckFlags, formatText: (...args: Parameters<Repo
   };
 }
 
-function describeOrigin(plan: ConnectionPlan, { replay, rules }: CheckFlags, samples: number): ReportOrigin {
+function describeOrigin(
+  plan: ConnectionPlan,
+  { replay, rules }: CheckFlags,
+  { view, samples }: SampledView,
+): ReportOrigin {
   const endpoints = plan.srv === undefined ? plan.endpoints : [`SRV records of ${plan.srv.domain.value}`];
+  const context = view?.kubernetes ? [`context ${view.kubernetes.context}`] : [];
   return {
     etcdoc: version,
     host: hostname(),
-    asked: replay === undefined ? [...endpoints, ...plan.metricsUrls] : [replay],
+    asked: replay === undefined ? [...endpoints, ...plan.metricsUrls, ...context] : [replay],
     recorded: replay !== undefined,
     origin: replay === undefined && plan.srv === undefined ? plan.origin : undefined,
     samples,
@@ -208,6 +216,7 @@ const confirmProblems: SamplingPolicy['extension'] = {
   isNeeded: (view) =>
     needsMoreSamples(view) ||
     isPeerProbePending(view) ||
+    view.members.some(hasOnlyOneTunnelPage) ||
     view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   maxMs: 6000,
   intervalSeconds: 1,
@@ -226,3 +235,7 @@ function isPeerProbePending({ members }: ClusterView): boolean {
       hasConnectedPeer(samples, id),
   );
 }
+
+/** A port-forward that was slow to open has delivered too few pages for rates. */
+const hasOnlyOneTunnelPage = ({ sample, readings }: MemberView): boolean =>
+  sample.metrics?.relay?.pod !== undefined && readings.walFsyncP99.unknown?.reason === 'collecting';

@@ -19,7 +19,7 @@ export type RecordFlags = ConnectionFlags & {
 const windowSeconds = 60;
 
 export async function runRecordCommand(file: string, flags: RecordFlags): Promise<number> {
-  const { plan, thresholds } = await readConnection(flags);
+  const { plan, thresholds } = await readConnection(flags, { needsOnlyMetrics: true });
   const progress = openProgress();
   const recording = createRecordingSwitch(file, 'record', (message) => {
     progress.clear();

@@ -1,4 +1,4 @@
-import { createLiveFeed, createReplayFeed, type OpenFeed } from '../../loop/feed.ts';
+import { createLiveFeed, createReplayFeed, getTunnelWaitMs, type OpenFeed } from '../../loop/feed.ts';
 import { createSession, type Session } from '../../loop/session.ts';
 import {
   type ColorChoice,
@@ -62,7 +62,7 @@ export async function runTopCommand(flags: TopFlags): Promise<number> {
 
 async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number> {
   const { replay, quick = false } = flags;
-  const { plan, thresholds, config } = await readConnection(flags);
+  const { plan, thresholds, config } = await readConnection(flags, { needsOnlyMetrics: true });
   const view = applyFlags(config?.view ?? {}, flags);
   const terminal = detectTerminal({
     env: process.env,
@@ -99,7 +99,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   };
   const session = createSession({
     monitor: report?.wrapMonitor(monitor, onMessage) ?? monitor,
-    open: replay === undefined ? pickLiveFeed(flags, plan, interval) : openReplay(replay),
+    open: replay === undefined ? pickLiveFeed(flags, plan, interval, onScreen) : openReplay(replay),
     getRecorder: () => recording,
   });
 
@@ -171,13 +171,14 @@ function planBatch({ quick, replay, ...flags }: TopFlags) {
   return { format, count, isSingleLine };
 }
 
-function pickLiveFeed(flags: TopFlags, plan: ConnectionPlan, interval: number): OpenFeed {
+function pickLiveFeed(flags: TopFlags, plan: ConnectionPlan, interval: number, onScreen: boolean): OpenFeed {
   if (flags.quick) return createQuickFeed(plan);
   const { count, isSingleLine } = planBatch(flags);
   // A status bar requests the single line every few seconds, and has no space for diagnostic results.
   const enrich = isSingleLine ? undefined : autoDiagnose();
   const intervalSeconds = isSingleLine ? fastIntervalSeconds : interval;
-  return createLiveFeed(createConnector(plan), intervalSeconds, { followsPods: count !== 1, enrich });
+  const tunnelWaitMs = onScreen ? 0 : getTunnelWaitMs(intervalSeconds);
+  return createLiveFeed(createConnector(plan), intervalSeconds, { followsPods: count !== 1, enrich, tunnelWaitMs });
 }
 
 function validateQuickFlags({ output = 'line', count = 1 }: TopFlags): void {

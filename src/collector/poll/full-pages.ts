@@ -1,11 +1,11 @@
 import type { FamilyDeclarations } from '../../model/metrics/families.ts';
-import type { PageShape } from '../../model/sample/metric-set.ts';
+import { findPageMemberId, type PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { createScraper } from '../metrics/scrape.ts';
 import type { Connection } from '../transport/connection.ts';
 import { indexByRedactedUrl } from '../transport/endpoint.ts';
 import { openTlsStore } from '../transport/tls-store.ts';
-import { findPageMemberId, toMetricsUrl } from './metrics-urls.ts';
+import { toMetricsUrl } from './metrics-urls.ts';
 
 /** A sample with all metric families. The members in `partialIds` keep only the families that they had. */
 type FullPages = {
@@ -24,7 +24,7 @@ export function openFullPageReader(connection: Connection, signal: AbortSignal) 
   const shapes = new Map<string, PageShape>();
 
   async function scrapeMember({ id, metrics }: MemberSample) {
-    // A page that a daemon relays is not directly reachable.
+    // A relayed page is not directly reachable.
     if (metrics === undefined || metrics.relay !== undefined) return undefined;
     const page = await scraper.scrapeAll(metrics.from, commandTimeoutMs, shapes.get(id)).catch(() => undefined);
     // A shared address can return another member's page.

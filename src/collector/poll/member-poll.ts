@@ -112,7 +112,7 @@ export function createMemberPoll(context: MemberPollContext) {
       const pendingStatus = pollStatus(request);
       const directUrls = () => {
         const best = preferred ?? addresses[0];
-        const derived = best === undefined ? [] : [...listDefaultMetricsUrls(best)];
+        const derived = best === undefined ? [] : [...listDefaultMetricsUrls(best), ...metricsUrls.listLikeFirst(best)];
         // A local member can serve metrics on loopback even if its API responded at another address.
         const local = addresses.map((url) => new URL(url).hostname).filter(isLoopback);
         derived.push(...local.map((name) => `http://${name}:2381/metrics`));

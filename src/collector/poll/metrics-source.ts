@@ -1,4 +1,4 @@
-import type { PageShape } from '../../model/sample/metric-set.ts';
+import { findPageMemberId, type PageShape } from '../../model/sample/metric-set.ts';
 import type { ErrorKind, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
@@ -6,7 +6,7 @@ import { getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerMetrics } from '../peer-daemons/peer-metrics.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
-import { findPageMemberId, type MetricsUrls } from './metrics-urls.ts';
+import type { MetricsUrls } from './metrics-urls.ts';
 
 type MetricsRead =
   | { readonly metrics: MetricsSample; readonly metricsError?: undefined }

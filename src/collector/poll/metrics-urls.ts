@@ -1,4 +1,4 @@
-import { listSeries, type MetricSet } from '../../model/sample/metric-set.ts';
+import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import type { EndpointSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { getRemainingMs } from '../../system/deadline.ts';
 import type { Scraper } from '../metrics/scrape.ts';
@@ -50,6 +50,14 @@ export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
         const owner = owners.get(url);
         return owner === undefined ? owners.has(url) && isOnHosts(url, hosts) : owner === id;
       }),
+    /** Guesses that a host serves its metrics like the first configured page, as Talos 1.14 does on port 2383. */
+    listLikeFirst: (endpoint: string) => {
+      const first = urls.find((url) => owners.get(url) !== undefined);
+      if (first === undefined) return [];
+      const url = new URL(first);
+      url.hostname = new URL(endpoint).hostname;
+      return urls.includes(url.href) ? [] : [url.href];
+    },
     /** Lists the URLs on these hosts that have never been read, but could work later. */
     listUnread: (hosts: ReadonlySet<string>) => urls.filter((url) => !owners.has(url) && isOnHosts(url, hosts)),
   };
@@ -71,10 +79,6 @@ function explainUnused(owner: string | undefined, members: readonly MemberSample
   const { name, metrics } = member;
   // A peer daemon is only a temporary fallback.
   return metrics && !metrics.relay ? `the metrics of ${name || owner} are read from ${metrics.from}` : undefined;
-}
-
-export function findPageMemberId(set: MetricSet): string | undefined {
-  return listSeries(set, 'etcd_server_id')[0]?.labels.server_id;
 }
 
 /** Defaults the path to `/metrics`. */

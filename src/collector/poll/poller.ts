@@ -23,6 +23,7 @@ import { createMetricsUrls, toMetricsUrl } from './metrics-urls.ts';
 import { createPeerPorts } from './peer-ports.ts';
 import { createPeerTls } from './peer-tls.ts';
 import { createStartFlags } from './start-flags.ts';
+import { createTunnelMetrics } from './tunnel-metrics.ts';
 import { createAddressChecker } from './unknown-addresses.ts';
 
 export type PollerOptions = {
@@ -40,6 +41,8 @@ export type PollerOptions = {
   readonly sampleOnDisconnect?: boolean | undefined;
   /** Scans the pods once when the node of a member is cordoned, and then follows its drain. */
   readonly followsPods?: boolean | undefined;
+  /** How long the first sample waits for port-forwards to open. Only for callers that show nothing until later. */
+  readonly tunnelWaitMs?: number | undefined;
 };
 
 /** The live source. It yields one sample per interval, with failures as data, and can be iterated once. */
@@ -79,7 +82,9 @@ export function createPoller(connection: LocalConnection, options: PollerOptions
 async function takeSample(context: PollContext, intervalSeconds: number): Promise<ClusterSample> {
   const { cluster } = context;
   const round = startRound(context, intervalSeconds);
+  if (context.kubernetesOnly !== undefined) return (await context.kubernetesOnly)(intervalSeconds, round.timeoutMs);
   reloadTlsFiles(context);
+  context.tunnels?.start(intervalSeconds);
   if (cluster.clusterId() === undefined) await pollNewCluster(context, round);
   else await pollKnownCluster(context, round);
   if (cluster.clusterId() === undefined) return sampleWithoutCluster(context, round);
@@ -153,10 +158,11 @@ function identifyMetricsUrls({ metricsUrls, cluster }: PollContext, { time, dead
   return waitAtMost(identified, getRemainingMs((time.mono + deadlineAt) / 2));
 }
 
-/** Searches behind load balancers, then marks members without a working address. Returns all members in list order. */
+/** Tries load balancers and tunnels, then marks members without a working address. Returns them in list order. */
 async function locateUnreachableMembers(context: PollContext, { samples, timeoutMs }: Round) {
   await context.polls.searchSharedAddresses(samples, timeoutMs);
-  return context.markUnknownAddresses(context.cluster.members().flatMap(({ id }) => samples.get(id) ?? []));
+  const members = context.cluster.members().flatMap(({ id }) => samples.get(id) ?? []);
+  return context.markUnknownAddresses((await context.tunnels?.add(members)) ?? members);
 }
 
 function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {
@@ -261,6 +267,8 @@ function createContext(
     peerDaemons,
   });
   const pageSources = statusOnly ? { scraper, urls: [...urls.keys()] } : undefined;
+  const access = statusOnly ? undefined : connection.kubernetes;
+  const kubernetes = access && { ...connection, access, families, signal };
   return {
     connection,
     options,
@@ -272,6 +280,10 @@ function createContext(
     metricsUrls,
     cluster,
     polls,
+    tunnels: kubernetes && createTunnelMetrics(kubernetes, options.tunnelWaitMs ?? 0),
+    kubernetesOnly: kubernetes?.access.isOnlySource
+      ? import('./kubernetes-members.ts').then(({ createKubernetesSampler }) => createKubernetesSampler(kubernetes))
+      : undefined,
     /** The members that had no leader in the last sample. */
     leaderlessIds: new Set<string>(),
     readMetricsOnly: createMetricsOnlyReader(scraper),

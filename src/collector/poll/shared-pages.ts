@@ -1,8 +1,8 @@
+import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import { getRemainingMs } from '../../system/deadline.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { retryOnReset } from '../transport/etcd-error.ts';
-import { findPageMemberId } from './metrics-urls.ts';
 
 const maxScrapeAttempts = 16;
 

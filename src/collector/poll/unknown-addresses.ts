@@ -1,7 +1,7 @@
 import { advertisesLoopback } from '../../model/checks/network/advertised-urls.ts';
 import { timings } from '../../model/core/timings.ts';
 import { hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
-import type { MetricSet } from '../../model/sample/metric-set.ts';
+import { findPageMemberId, type MetricSet } from '../../model/sample/metric-set.ts';
 import {
   getPeerLinkState,
   hasNewSendFailures,
@@ -17,7 +17,7 @@ import { retryOnReset } from '../transport/etcd-error.ts';
 import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import { listExclusiveAddresses } from '../transport/member-addresses.ts';
-import { findPageMemberId, listDefaultMetricsUrls } from './metrics-urls.ts';
+import { listDefaultMetricsUrls } from './metrics-urls.ts';
 
 type Clients = {
   readonly client: (endpoint: string) => EtcdClient;

@@ -15,7 +15,7 @@ export type MemberWatch = ReturnType<typeof watchMembers>;
 /** Samples the cluster once a second, for actions and load tests that must watch their own effect. */
 export function watchMembers(connection: Connection, { windowSeconds, levelOverrides, signal }: WatchOptions) {
   const minDeadlineMs = defaultMinDeadlineMs + getExtraDialMs(connection);
-  const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs });
+  const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs, tunnelWaitMs: minDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: { metrics: levelOverrides } });
   const samples = poller[Symbol.asyncIterator]();
   signal.addEventListener('abort', poller.close, { once: true });

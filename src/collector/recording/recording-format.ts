@@ -47,7 +47,11 @@ const status = z.object({
 } satisfies FieldSchemas<samples.StatusSample>);
 
 const clock = z.object({ offsetSeconds: zSeconds, errorSeconds: zSeconds } satisfies FieldSchemas<samples.ClockSample>);
-const relay = z.object({ from: zText, everySeconds: zSeconds.positive() } satisfies FieldSchemas<samples.Relay>);
+const relay = z.object({
+  from: zText,
+  everySeconds: zSeconds.positive(),
+  pod: zText.optional(),
+} satisfies FieldSchemas<samples.Relay>);
 
 /** A recording stores the values of the series, and the ID of the shape that has their keys. */
 type RecordedMetrics = Omit<samples.MetricsSample, 'set'> & {
@@ -83,6 +87,7 @@ const member = z.object({
   statusError: recordedError.optional(),
   metrics: metrics.optional(),
   metricsError: recordedError.optional(),
+  tunnelError: recordedError.optional(),
   linearizable: linearizable.optional(),
   servingCertNotAfter: zTime.optional(),
   servingCertName: zText.optional(),
@@ -111,6 +116,11 @@ const endpoint = z.object({
 } satisfies FieldSchemas<samples.EndpointSample>);
 const certificate = z.object({ what: zText, notAfter: zTime } satisfies FieldSchemas<samples.CertificateSample>);
 
+const kubernetes = z.object({
+  context: zText,
+  problem: recordedError.optional(),
+} satisfies FieldSchemas<samples.KubernetesSource>);
+
 const mark = z.object({ at: zTime, text: zText } satisfies FieldSchemas<samples.Mark>);
 
 const maintenanceLock = z.object({
@@ -137,6 +147,7 @@ export const sampleSchema = z.object({
   clusterId: zText.optional(),
   members: z.array(member).max(samples.maxPolledMembers),
   endpoints: z.array(endpoint),
+  kubernetes: kubernetes.optional(),
   unasked: z.array(unpolledMember).max(samples.maxPolledMembers).readonly().optional(),
   reservation: maintenanceLock.optional(),
   lockProblem: z.enum(['denied', 'unreadable']).optional(),

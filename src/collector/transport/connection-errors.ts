@@ -61,10 +61,10 @@ export function toConnectionError(error: unknown, context: FailureContext): Etcd
     case 'UND_ERR_SOCKET':
     case 'ERR_SOCKET_CLOSED':
       if (context.lacksHttp1 !== true) return createClosedError(context, error);
-      return toError('reset', `${describeClosed(url)}, like a gRPC-only port: ${metricsPortHint}`);
+      return toError('reset', `${describeClosed(url)}, like a gRPC-only port: ${metricsPortHint}`, 'grpc-only');
   }
   if (isHttp2(data)) {
-    return toError('http', `${host} speaks only gRPC, not HTTP/1: ${metricsPortHint}`);
+    return toError('http', `${host} speaks only gRPC, not HTTP/1: ${metricsPortHint}`, 'grpc-only');
   }
   if (/does not match the HTTP/.test(message)) return toError('http', `${host} does not speak HTTP`);
   if (code.startsWith('HPE_') || code.startsWith('UND_ERR_RES')) {

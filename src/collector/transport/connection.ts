@@ -23,6 +23,8 @@ export type Connection = {
   readonly families?: readonly string[] | undefined;
   /** If undefined, no peer daemons are queried. */
   readonly daemons?: PeerDaemons | undefined;
+  /** If undefined, no kubeconfig is used. */
+  readonly kubernetes?: KubernetesAccess | undefined;
   /** The source of discovered endpoints, for errors: `discovery: RKE2, /var/lib/...`. */
   readonly origin?: string | undefined;
   /** Set if discovery skipped an unusable etcd, so that the endpoints could belong to another one. */
@@ -51,6 +53,17 @@ type PeerDaemons = {
   /** The source of each setting, for errors. */
   readonly caFrom?: string | undefined;
   readonly tokenFrom?: string | undefined;
+};
+
+/** The kubeconfig through which metrics are read with a port-forward. */
+export type KubernetesAccess = {
+  /** Chosen files are merged as in kubectl. Otherwise these are alternatives, and the first that exists is used. */
+  readonly files: readonly string[];
+  readonly context?: string | undefined;
+  /** Whether the user chose the kubeconfig. Only then is its credential plugin run. */
+  readonly isChosen: boolean;
+  /** Whether etcd's API is not used at all. The connection then has no endpoints. */
+  readonly isOnlySource: boolean;
 };
 
 /** PEM files. They are read again when they change on disk. */

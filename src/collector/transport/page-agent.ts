@@ -23,11 +23,11 @@ export type PageAgent = {
 };
 
 /** The agent has no timeouts. Only a request's signal limits its time. */
-export function openPageAgent(connect: OpenSocket): PageAgent {
+export function openPageAgent(connect: OpenSocket, keepAliveMs = 60_000): PageAgent {
   const agent = new Agent({
     connect: ({ protocol, host }, done) => connect(new URL(`${protocol}//${host}`), done as Parameters<OpenSocket>[1]),
     connections: 1,
-    keepAliveTimeout: 60_000,
+    keepAliveTimeout: keepAliveMs,
   });
   return {
     get: (url, request) =>

@@ -53,21 +53,8 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   const loadAgent = async () => (await import('./page-agent.ts')).openPageAgent(connect);
 
   const fetchPage = async (url: URL, signal: AbortSignal, pageAgent: Promise<PageAgent>, onHead: () => void) => {
-    const requestHeaders = headers();
-    const { get } = await pageAgent;
-    const sentAt = Date.now();
-    let receivedAt = sentAt;
-    const onProgress: PageRequest['onProgress'] = (head, bytes) => {
-      if (bytes === 0) {
-        onHead();
-        receivedAt = Date.now();
-        validateHead(head, url);
-      } else if (bytes > maxMiB * 1024 * 1024) {
-        throw new EtcdError('too-large', `the ${label} of ${url.host} is larger than ${maxMiB} MiB`);
-      }
-    };
-    const { head, body } = await get(url, { headers: requestHeaders, signal, onProgress });
-    return { body, clock: estimateClockOffset(head.headers.date, sentAt, receivedAt) };
+    const request = { label, maxMiB, headers: headers(), signal, onHead };
+    return requestPage(await pageAgent, url, request);
   };
 
   const fetchHedged = (url: URL, signal: AbortSignal, deadlineMs: number) => {
@@ -116,6 +103,30 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
       agent = undefined;
     },
   };
+}
+
+type PageOptions = Pick<HttpPageOptions, 'label' | 'maxMiB'> &
+  Pick<PageRequest, 'headers' | 'signal'> & { readonly onHead?: () => void };
+
+/** Sends one request. Rejects with an EtcdError if the response is not an acceptable page. */
+export async function requestPage(
+  agent: PageAgent,
+  url: URL,
+  { label, maxMiB, headers, signal, onHead }: PageOptions,
+): Promise<Pick<FetchedPage, 'body' | 'clock'>> {
+  const sentAt = Date.now();
+  let receivedAt = sentAt;
+  const onProgress: PageRequest['onProgress'] = (head, bytes) => {
+    if (bytes === 0) {
+      onHead?.();
+      receivedAt = Date.now();
+      validateHead(head, url);
+    } else if (bytes > maxMiB * 1024 * 1024) {
+      throw new EtcdError('too-large', `the ${label} of ${url.host} is larger than ${maxMiB} MiB`);
+    }
+  };
+  const { head, body } = await agent.get(url, { headers, signal, onProgress });
+  return { body, clock: estimateClockOffset(head.headers.date, sentAt, receivedAt) };
 }
 
 function validateHead({ statusCode, headers }: ResponseHead, url: URL): void {

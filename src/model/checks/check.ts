@@ -124,7 +124,7 @@ export const markUnmeasured = (reason: UnmeasuredReason): UnmeasuredSubject => (
 export const markUnmeasuredIfNoApi = (facts: Facts): UnmeasuredSubject | [] =>
   facts.members.some(({ sample }) => sample.status !== undefined)
     ? []
-    : markUnmeasured(findDenialReason(facts) ?? noApi);
+    : markUnmeasured(findDenialReason(facts) ?? (facts.kubernetes ? needsApi : noApi));
 
 /** "needs 4m12s more of history". */
 export function describeMissingHistory(seconds: number): ReasonDetails {
@@ -133,6 +133,7 @@ export function describeMissingHistory(seconds: number): ReasonDetails {
 }
 
 const noApi = { reason: 'no-api', text: 'the API of all members is unreachable' } as const;
+const needsApi = { reason: 'no-api', text: "needs etcd's API, so run etcdoc on a node" } as const;
 const memberDown = { reason: 'down', text: unknownReasons.down.text } as const;
 
 export const noMetricsReason = unknownReasons['no-metrics'].text;

@@ -81,6 +81,7 @@ export function createCommands(
   const voters = listVotersLeaderLast(members);
   const leader = voters.at(-1) ?? placeholderTarget;
   const proxiedHosts = listProxiedMemberHosts(connection, members);
+  const onNode = connection.needsNodeShell ? { where: 'on an etcd node' } : {};
 
   /** Builds one etcdctl command that contacts the targets in order. */
   function etcdctl(
@@ -103,6 +104,7 @@ export function createCommands(
     const variables = noProxy + formatEtcdctlEnv([...flags, ...toFlagsWithPassword(connection, endpoints)]);
     return {
       ...locateStep(first),
+      ...onNode,
       command: `${buildPasswordPrompt(connection)}${`${variables} ${executable}`.trimStart()} ${args}`,
       short: `${executable} ${args}`,
       needsExports: true,
@@ -145,7 +147,7 @@ export function createCommands(
     }
     const target = toAddressable(via);
     const endpoint = getApiEndpoint(target);
-    if (endpoint === undefined) return { command: short, remark };
+    if (endpoint === undefined) return { ...onNode, command: short, remark };
     const flags = [['endpoints', quoteShellArg(endpoint)] as const, ...toEtcdctlFlags(connection, [endpoint])];
     return { remark, ...locateStep(target), command: `${formatEtcdctlEnv(flags)} ${short}`, ...toShortForm(short) };
   }
@@ -159,6 +161,7 @@ export function createCommands(
   /** Uses flags, because a guide repeats them in its own commands. Variables in front of it would be lost. */
   function toGuide(where: string, args: string, via: CommandTarget | undefined): CommandStep {
     const short = `etcdoc rescue ${args}`;
+    if (onNode.where) return { where: `${where}, ${onNode.where}`, command: short };
     if (distribution !== undefined) return { where, command: appendEtcdocFlags(short, { user: connection.user }, []) };
     const endpoint = via && getApiEndpoint(toAddressable(via));
     const endpoints = endpoint === undefined ? (connection.endpoints ?? []) : [endpoint];

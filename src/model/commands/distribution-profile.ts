@@ -46,6 +46,8 @@ export type DistributionProfile = {
   readonly bundlesEtcd?: boolean | undefined;
   /** The kubectl invocation, if plain `kubectl` does not work on the hosts. */
   readonly kubectl?: ((connection: ConnectionSettings) => string) | undefined;
+  /** The admin kubeconfig that the distribution writes on each control-plane node. */
+  readonly kubeconfig?: string | undefined;
   /** The subcommand that uncordons a node, if it is not kubectl's. */
   readonly uncordon?: string;
   /** The invocation of etcdctl inside the etcd pod. */

@@ -45,6 +45,7 @@ const execInKubeadmPod = (exec: string) => execInPod(() => exec, '/etc/kubernete
 const kubeadm: DistributionProfile = {
   name: 'kubeadm',
   manifest: '/etc/kubernetes/manifests/etcd.yaml',
+  kubeconfig: '/etc/kubernetes/admin.conf',
   logs: [podLogs],
   statusCommand: 'crictl ps -a --name etcd',
   certRenewal: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
@@ -78,6 +79,7 @@ export const genericProfile: DistributionProfile = {
 const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): DistributionProfile => ({
   name,
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
+  kubeconfig: `/etc/rancher/${id}/${id}.yaml`,
   supervisorUnit: id === 'rke2' ? unit : undefined,
   statusCommand: `systemctl status ${unit}`,
   certRenewal: {
@@ -269,3 +271,11 @@ export const getDistributionProfile = (id: DistributionId | undefined): Distribu
 
 export const getBackupLocations = (id: DistributionId | undefined): BackupLocations =>
   getDistributionProfile(id).backups ?? { directories: backupDirs };
+
+/** Without a distribution, as with `--endpoints`, any of their kubeconfigs could be on this host. */
+export function listKubeconfigs(id: DistributionId | undefined): readonly string[] {
+  const profiles: readonly DistributionProfile[] = id
+    ? [distributionProfiles[id]]
+    : Object.values(distributionProfiles);
+  return [...new Set(profiles.flatMap(({ kubeconfig }) => kubeconfig ?? []))];
+}

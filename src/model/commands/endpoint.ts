@@ -37,7 +37,8 @@ export const getClientPort = ({ sample }: MemberView): string =>
 /** The shell-quoted host of the peer URL, or else of a client URL. A member's name need not be a hostname. */
 export function getPeerHost({ sample }: MemberView): string {
   const urls = [...sample.peerUrls, sample.endpoint, ...sample.clientUrls];
-  const [host = 'HOST'] = urls.flatMap((url) => parseUrlHost(url) ?? []);
+  // A member without any URL is known only as a Kubernetes node.
+  const [host = (!urls.some(Boolean) && sample.name) || 'HOST'] = urls.flatMap((url) => parseUrlHost(url) ?? []);
   return quoteShellArg(host);
 }
 

@@ -25,6 +25,8 @@ export type ConnectionSettings = {
   /** The number of endpoints that the parent shell exports, or 0 if it lacks any variable that etcdctl needs. */
   readonly exportedEndpoints?: number | undefined;
   readonly proxy?: ShellProxy | undefined;
+  /** Only a kubeconfig is known here, so commands for etcd must run on one of its nodes. */
+  readonly needsNodeShell?: boolean | undefined;
 };
 
 /** The etcdctl commands that steps recommend. A test runs each of them on a real cluster. */

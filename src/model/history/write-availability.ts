@@ -1,4 +1,4 @@
-import { canAcceptWrites, hasNoData } from '../sample/access.ts';
+import { canAcceptWrites, getMetricsRoute, hasNoData } from '../sample/access.ts';
 import { findLeaderSample } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -33,10 +33,12 @@ export function sumWriteOutage(changes: WritesChanges, fromAt: number, toAt: num
   return { failedSeconds: ms.fail / 1000, unknownSeconds: ms.unknown / 1000 };
 }
 
-/** Reads the commit index from Status, or else from a metrics page. A relayed page is too old for this. */
+/** Reads the commit index from Status, or else from a metrics page. A daemon's page is too old for this. */
 export function getCommitIndex({ status, metrics }: MemberSample): number | undefined {
   if (status) return Number(status.raftIndex);
-  return metrics && !metrics.relay ? sumSeries(metrics.set, 'etcd_server_proposals_committed_total') : undefined;
+  return metrics && getMetricsRoute(metrics) !== 'daemon'
+    ? sumSeries(metrics.set, 'etcd_server_proposals_committed_total')
+    : undefined;
 }
 
 export const isDefragmenting = ({ metrics }: Pick<MemberSample, 'metrics'>): boolean =>

@@ -91,6 +91,12 @@ const waitAndRetry = 'wait until that finishes, then try again';
 
 /** Without these facts none of the rules can be evaluated. */
 function checkPrerequisites(facts: Facts): Blocker | undefined {
+  if (facts.kubernetes !== undefined)
+    return unknown(
+      'member-list',
+      "a kubeconfig does not reach etcd's member list, alarms or lock",
+      'run this on an etcd node',
+    );
   if (facts.clusterId === undefined)
     return unknown(
       'member-list',

@@ -86,16 +86,19 @@ function measureInbound(
   contexts: readonly MetricContext[],
   peers: number,
 ): InboundTraffic | undefined {
-  const { value, windowSeconds = 0 } = evaluateCounter(toRateQuery('received', 'From', '0'), to);
-  if (value === undefined || windowSeconds < getLinkDetectionSeconds(peers + 1)) return undefined;
+  // Relayed pages can cover a shorter time than the other members' pages.
+  const measureRate = (query: QueryOfKind<'rate'>, context: MetricContext) => {
+    const { value, windowSeconds = 0 } = evaluateCounter(query, context);
+    return windowSeconds < getLinkDetectionSeconds(peers + 1) ? undefined : value;
+  };
+  const value = measureRate(toRateQuery('received', 'From', '0'), to);
+  if (value === undefined) return undefined;
   const quiet = contexts.filter(
     (peer) => peer !== to && evaluateCounter(toRateQuery('received', 'From', peer.member.id), to).value === 0,
   );
   if (quiet.length === 0) return undefined;
   // Followers send each other only link heartbeats, so this is one peer's share. A busy peer sends fewer.
-  const sent = Math.min(
-    ...quiet.map((context) => evaluateCounter(toRateQuery('sent', 'To', to.member.id), context).value ?? 0),
-  );
+  const sent = Math.min(...quiet.map((context) => measureRate(toRateQuery('sent', 'To', to.member.id), context) ?? 0));
   return sent > 0
     ? { context: to, quiet: quiet.map(({ member }) => member), missing: peers - value / sent }
     : undefined;

@@ -1,5 +1,5 @@
 import { hasAlarm } from './alarms.ts';
-import type { ClusterSample, MemberSample, SampleError } from './sample.ts';
+import type { ClusterSample, ErrorCode, MemberSample, MetricsSample, SampleError } from './sample.ts';
 import { sumSeries } from './series-index.ts';
 
 /** Which of gRPC and /metrics respond. An authentication error counts as a response. */
@@ -9,6 +9,11 @@ export function getAccess(member: MemberSample): Access {
   if (member.status) return member.metrics ? 'full' : 'api-only';
   if (member.metrics) return 'metrics-only';
   return isStatusDenied(member) ? 'api-only' : 'down';
+}
+
+export function getMetricsRoute({ relay }: MetricsSample): 'direct' | 'daemon' | 'port-forward' {
+  if (relay === undefined) return 'direct';
+  return relay.pod === undefined ? 'daemon' : 'port-forward';
 }
 
 export const hasResponded = (member: MemberSample): boolean => getAccess(member) !== 'down';
@@ -30,11 +35,25 @@ export const isHostUnreachable = (error: SampleError | undefined): boolean =>
 export const isScrapeSkipped = ({ metrics, metricsError }: MemberSample): boolean =>
   metrics === undefined && metricsError === undefined;
 
+const closedCodes = new Set<ErrorCode | undefined>(['port-closed', 'grpc-only', 'no-route', 'connect-timeout']);
+
+/** Says in a few words why a member has no metrics. `metricsError` has the error of each URL. */
+export function summarizeMetricsError({ metricsError, tunnelError }: MemberSample): string | undefined {
+  if (tunnelError !== undefined) return tunnelError.text;
+  const { attempts = [], text } = metricsError ?? {};
+  const isClosed = attempts.length > 1 && attempts.every(({ code }) => closedCodes.has(code));
+  return isClosed ? 'not exposed to this host' : text;
+}
+
 /** Whether etcdoc could not send its request, which says nothing about the member. */
 export const hasLocalError = (member: MemberSample): boolean => member.statusError?.kind === 'local';
 
 /** Whether etcdoc knows no usable address for the member, which says nothing about its health. */
 export const lacksAddress = (member: MemberSample): boolean => member.statusError?.kind === 'address';
+
+/** Whether a port-forward is the only way to the member, and has failed. */
+export const hasOnlyTunnel = ({ endpoint, tunnelError }: MemberSample): boolean =>
+  endpoint === '' && tunnelError !== undefined;
 
 /** Whether there is no data for a reason on etcdoc's side, which says nothing about the member's health. */
 export const isUnobservable = (member: MemberSample): boolean =>
@@ -80,6 +99,10 @@ export function getUniqueLabel(members: readonly MemberIdentity[], member: Membe
 export function findLabelById(members: readonly { readonly id: string; readonly label: string }[], id: string): string {
   return members.find((member) => member.id === id)?.label ?? id;
 }
+
+/** Whether the members are known, from etcd's member list or as Kubernetes nodes. Otherwise there can be more. */
+export const areMembersKnown = ({ clusterId, kubernetes }: Pick<ClusterSample, 'clusterId' | 'kubernetes'>): boolean =>
+  clusterId !== undefined || kubernetes !== undefined;
 
 /** The voters of one sample. Learners have no vote; members that were added but never started have one. */
 export type VoterCounts = {

@@ -45,6 +45,9 @@ export function hasLabels(labels: Labels, where: LabelFilter | undefined): boole
   return true;
 }
 
+export const findPageMemberId = (set: MetricSet): string | undefined =>
+  listSeries(set, 'etcd_server_id')[0]?.labels.server_id;
+
 function matches(value: string, matcher: LabelFilter[string]): boolean {
   if (typeof matcher === 'string') return value === matcher;
   return 'not' in matcher ? !matcher.not.includes(value) : matcher.includes(value);

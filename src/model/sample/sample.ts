@@ -54,7 +54,11 @@ export const errorCodes = [
   'connect-timeout',
   // A plain-text connection was closed before any response, which a TLS server also does.
   'maybe-tls',
+  'grpc-only',
   'other-member',
+  'tunnel-opening',
+  // The member cannot be queried, and the others have no connection to it. It is down or partitioned.
+  'lost-by-peers',
   'password-withheld',
   'user-required',
   'wrong-password',
@@ -120,12 +124,17 @@ export type MetricsSample = {
   readonly set: MetricSet;
   /** The offset of the member's clock, from the Date header of the response. */
   readonly clock?: ClockSample | undefined;
-  /** Set if a daemon on another host relayed the page. Samples repeat it until that daemon has a newer one. */
+  /** Set if a daemon or a port-forward relayed the page. Samples can repeat it until there is a newer one. */
   readonly relay?: Relay | undefined;
 };
 
-/** The URL that the relaying daemon scrapes, and its interval. */
-export type Relay = { readonly from: string; readonly everySeconds: number };
+/** The URL on the member's host, and the interval at which it is read. */
+export type Relay = {
+  readonly from: string;
+  readonly everySeconds: number;
+  /** `NAMESPACE/NAME` of the pod for a port-forward. Undefined for a daemon. */
+  readonly pod?: string | undefined;
+};
 
 /** The latency or error of a linearizable read. Samples repeat it until the next read, which has a different `at`. */
 export type LinearizableSample = {
@@ -147,6 +156,8 @@ export type MemberSample = {
   readonly metrics?: MetricsSample | undefined;
   /** Why there are no metrics, with each URL that was tried. */
   readonly metricsError?: SampleError | undefined;
+  /** Why a Kubernetes port-forward did not provide the metrics. Undefined if none was tried. */
+  readonly tunnelError?: SampleError | undefined;
   readonly linearizable?: LinearizableSample | undefined;
   /** When the member's serving certificate expires, in ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
@@ -225,6 +236,8 @@ export type ClusterSample = {
   readonly clusterId?: string | undefined;
   readonly members: readonly MemberSample[];
   readonly endpoints: readonly EndpointSample[];
+  /** Set if the cluster is seen only through a kubeconfig. The members are then its etcd nodes. */
+  readonly kubernetes?: KubernetesSource | undefined;
   /** Members that were not polled. */
   readonly unasked?: readonly UnpolledMember[] | undefined;
   /** The maintenance lock. Recordings store it under this name. */
@@ -245,6 +258,9 @@ export type ClusterSample = {
   /** Marks that the user has set since the previous sample. */
   readonly marks?: readonly Mark[] | undefined;
 };
+
+/** `problem` says why no member can be seen. It is about the way to etcd, not about etcd. */
+export type KubernetesSource = { readonly context: string; readonly problem?: SampleError | undefined };
 
 /** A note that the user adds to the history and to the recording. */
 export type Mark = { readonly at: number; readonly text: string };

@@ -7,7 +7,7 @@ import type { Step } from '../core/step.ts';
 import { listDrains } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
 import { deriveMaintenanceStage, type MaintenanceSignal } from '../maintenance/stage.ts';
-import { findLabelById } from '../sample/access.ts';
+import { areMembersKnown, findLabelById } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
 import type { Alert } from '../view/finding.ts';
 import { isVoter } from '../view/quorum.ts';
@@ -56,7 +56,13 @@ function diagnose(view: ClusterView): Diagnosis {
     const unused = view.causes.find(isUnusedCluster)?.headline;
     const override = unused ?? summarizeEndedMaintenance(view);
     const heading = override === undefined ? describeHealthy(view) : { headline: override };
-    return { ...base, badge: healthyBadge, ...heading, effect: '', notes: notes.filter((note) => note !== unused) };
+    return {
+      ...base,
+      badge: healthyBadge,
+      ...heading,
+      effect: view.kubernetes ? needsNodeShell : '',
+      notes: notes.filter((note) => note !== unused),
+    };
   }
   if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
@@ -85,14 +91,17 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
   return { ...diagnosis, headline: `${names} are unreachable.` };
 }
 
+const needsNodeShell = 'Alarms, writers, logs and drain checks need a shell on a node.';
+
 const noProblem = { why: [], do: [], chart: 'load', subject: 'cluster', others: [] } as const;
 
 /** "3/3 members up. Tolerates 1 failure." */
 function describeHealthy(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief'> {
-  const { members, clusterId } = view;
-  if (clusterId === undefined) return { headline: 'The metrics show no problem.' };
+  const { members, kubernetes } = view;
+  if (!areMembersKnown(view)) return { headline: 'The metrics show no problem.' };
   const brief = `${members.filter(({ access }) => access !== 'down').length}/${members.length} ${plural(members, 'member')} up`;
-  return { headline: `${brief}. ${describeTolerance(view)}.`, brief };
+  // The nodes are not the member list, so the fault tolerance is unknown.
+  return { headline: `${brief}. ${kubernetes ? 'The metrics show no problem' : describeTolerance(view)}.`, brief };
 }
 
 function describeTolerance(view: ClusterView): string {

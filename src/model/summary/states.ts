@@ -3,9 +3,9 @@ import { capitalize } from '../../util/strings.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { describeNospaceImpact } from '../checks/storage/alarms.ts';
 import { findActiveMaintenance } from '../maintenance/progress.ts';
-import { isUnobservable } from '../sample/access.ts';
+import { areMembersKnown, isUnobservable } from '../sample/access.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
-import { describeUnqueriedVoters, hasNoLeader, listUnqueriedVoters } from '../view/quorum.ts';
+import { describeUnqueriedVoters, hasNoLeader, hasUnseenNode, listUnqueriedVoters } from '../view/quorum.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { assessCluster } from './verdict.ts';
@@ -20,6 +20,15 @@ const withoutLeader = {
  * needs quorum, and free space does not repair inconsistent data.
  */
 const clusterStates: readonly StateDefinition[] = [
+  {
+    label: 'UNKNOWN',
+    level: 'unknown',
+    // The way to etcd is broken, which says nothing about etcd.
+    applies: ({ kubernetes }) => kubernetes?.problem !== undefined,
+    id: 'unreachable',
+    headline: () => 'Kubernetes provides no metrics.',
+    stillWorks: 'The state of etcd is unknown.',
+  },
   {
     label: 'NO ANSWER',
     level: 'critical',
@@ -45,7 +54,7 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'critical',
     reason: 'no leader',
     // A member queried on its own can be cut off from a leader that the others still see.
-    applies: (view) => view.clusterId !== undefined && hasNoLeader(view),
+    applies: (view) => canSeeCluster(view) && hasNoLeader(view),
     id: 'no-leader',
     headline: () => 'The cluster has no leader. An election is running.',
     ...withoutLeader,
@@ -93,8 +102,8 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'AT RISK',
     level: 'critical',
     // Transient: the next samples show whether quorum is lost, or whether a leader exists that etcdoc cannot reach.
-    applies: ({ clusterId, members, quorum: { healthy, unknown = 0, needed } }) =>
-      clusterId !== undefined &&
+    applies: ({ clusterId, kubernetes, members, quorum: { healthy, unknown = 0, needed } }) =>
+      areMembersKnown({ clusterId, kubernetes }) &&
       members.length > 0 &&
       healthy + unknown < needed &&
       !members.some(({ sample }) => isUnobservable(sample)),
@@ -138,7 +147,7 @@ const clusterStates: readonly StateDefinition[] = [
     applies: (view) => assessCluster(view).verdict === 'unhealthy',
     id: 'unhealthy',
     headline: () => 'A check has failed.',
-    stillWorks: 'Reads and writes work.',
+    stillWorks: (view) => (hasNoLeader(view) ? 'Whether writes work is unknown.' : 'Reads and writes work.'),
   },
   {
     label: 'DEGRADED',
@@ -153,6 +162,13 @@ const clusterStates: readonly StateDefinition[] = [
     applies: (view) => listUnqueriedVoters(view).length > 0,
     keepsHeadline: true,
     headline: (view) => `${describeUnqueriedVoters(view)}.`,
+    stillWorks: 'Fault tolerance is unknown.',
+  },
+  {
+    label: 'UNKNOWN',
+    level: 'unknown',
+    applies: hasUnseenNode,
+    headline: () => 'Some members cannot be queried through Kubernetes.',
     stillWorks: 'Fault tolerance is unknown.',
   },
   {
@@ -180,6 +196,8 @@ const clusterStates: readonly StateDefinition[] = [
     stillWorks: 'The cluster itself is healthy.',
   },
 ];
+
+const canSeeCluster = (view: ClusterView): boolean => areMembersKnown(view) && !hasUnseenNode(view);
 
 function isHealthyExceptReboot(view: ClusterView): boolean {
   const findings = view.findings.filter(({ check }) => check !== 'planned-reboot');

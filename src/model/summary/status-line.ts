@@ -3,6 +3,7 @@ import { findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
 import { findMaxReading } from '../causes/evidence.ts';
 import type { UnknownValue } from '../core/reading.ts';
 import type { MetricId } from '../metrics/registry.ts';
+import { areMembersKnown } from '../sample/access.ts';
 import { getAlarmName } from '../sample/alarms.ts';
 import { hasNoLeader, isQuorumUnobservable } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -14,7 +15,7 @@ export function formatStatusLine(view: ClusterView): string {
   const state = { ok: 'OK', lost: 'LOST', unknown: '?' }[quorum.state];
   const countFindings = (severity: string) => view.findings.filter((finding) => finding.severity === severity).length;
   // Metrics pages alone show neither the member count nor the leader.
-  const hasMemberList = view.clusterId !== undefined || view.members.length === 0;
+  const hasMemberList = areMembersKnown(view) || view.members.length === 0;
   const [critical, warnings] = [countFindings('critical'), countFindings('warning')];
   return [
     [...(view.clusterId ?? 'etcd')].slice(0, 8).join(''),

@@ -1,7 +1,7 @@
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isUnobservable, seesLeader } from '../sample/access.ts';
 import { hasIssue } from '../view/member-state.ts';
-import { listUnqueriedVoters } from '../view/quorum.ts';
+import { hasUnseenNode, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 export type ClusterVerdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -18,7 +18,7 @@ export type ClusterAssessment = { readonly verdict: ClusterVerdict; readonly exi
 export function assessCluster(view: ClusterView | undefined, failOn: FailOn = 'critical'): ClusterAssessment {
   if (view === undefined || !view.members.some(wasMeasured)) return { verdict: 'unknown', exitCode: 3 };
   const worst = findWorstSeverity(view);
-  if (worst !== 'critical' && !(hasEnoughVoters(view) && canReadAlarms(view)))
+  if (worst !== 'critical' && (!hasEnoughVoters(view) || !canReadAlarms(view) || hasUnseenNode(view)))
     return { verdict: 'unknown', exitCode: 3 };
   const fails = worst === 'critical' || (worst === 'warning' && failOn === 'warning');
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };

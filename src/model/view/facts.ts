@@ -91,6 +91,7 @@ export function deriveFacts(
     nodeSteps: moment.changes('maintenances').at(-1)?.value,
     writeAvailability: [...moment.changes('writes')],
     notices: sample.notices,
+    kubernetes: sample.kubernetes,
     rtt,
     silentPairs: findSilentPairs(moment),
   };

@@ -4,7 +4,7 @@ import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
 import { type AnyMetricId, getReading, isInRegistry, type Readings } from '../metrics/custom-metrics.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
-import { getAccess, hasNoData, isScrapeSkipped, isStatusDenied } from '../sample/access.ts';
+import { getAccess, hasNoData, hasOnlyTunnel, isScrapeSkipped, isStatusDenied } from '../sample/access.ts';
 import { explainDenial } from '../sample/connection-errors.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
 import { isAlarmActive } from './alarms.ts';
@@ -119,6 +119,7 @@ function describeUnavailable(member: MemberSample, facts: HealthFacts): string |
   if (state.kind === 'hung') return `not responding: ${explainHang(member)}`;
   if (state.kind !== 'unknown') return `unreachable: ${error}`;
   if (state.reason === 'local-error') return `not queried: ${error}`;
+  if (hasOnlyTunnel(member)) return `cannot be queried: ${error}`;
   return state.reason === 'no-address' ? `no known address is reachable from here: ${error}` : undefined;
 }
 
@@ -165,7 +166,8 @@ function describeMissingAccess(member: MemberSample): string | undefined {
   if (access === 'metrics-only') return `metrics are reachable, but gRPC fails: ${formatError(member.statusError)}`;
   if (access !== 'api-only') return undefined;
   if (isScrapeSkipped(member)) return 'its metrics were not queried';
-  return `no metrics (${formatError(member.metricsError)}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
+  const errors = [member.tunnelError ?? [], member.metricsError ?? []].flat().map(({ text }) => text);
+  return `no metrics (${errors.join('; ')}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
 }
 
 const formatError = (error: SampleError | undefined): string => error?.text ?? unknownReasons['not-asked'].text;

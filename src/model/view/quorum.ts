@@ -3,6 +3,7 @@ import { timings } from '../core/timings.ts';
 import type { Moment } from '../history/moment.ts';
 import {
   anySeesLeader,
+  areMembersKnown,
   countVoters,
   getMemberLabel,
   isLearner,
@@ -40,8 +41,7 @@ export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Qu
     if (polled.length === 0 || responded === 0) return 'unknown';
     if (healthy >= needed || (hasLeader && healthy + unknown >= needed)) return 'ok';
     if (hasLeader) return isSettled ? 'ok' : 'unknown';
-    if (moment.sample.clusterId === undefined || (responded < needed && responded + unobservable >= needed))
-      return 'unknown';
+    if (!areMembersKnown(moment.sample) || (responded < needed && responded + unobservable >= needed)) return 'unknown';
     return responded < needed || isSettled ? 'lost' : 'unknown';
   };
   const canLose = Math.max(0, healthy - needed);
@@ -101,3 +101,7 @@ export function describeUnqueriedVoters(view: Pick<ClusterView, 'unpolled'>): st
   const names = listUnqueriedVoters(view).map(getMemberLabel);
   return `${joinNames(names)} ${plural(names, 'was', 'were')} not queried (--no-expand)`;
 }
+
+/** Whether a node of a cluster that is seen only through Kubernetes is neither readable nor known to be down. */
+export const hasUnseenNode = ({ kubernetes, members }: Pick<ClusterView, 'kubernetes' | 'members'>): boolean =>
+  kubernetes !== undefined && members.some(({ sample }) => isUnobservable(sample));

@@ -11,7 +11,14 @@ import type { AlertDelays, CheckThresholds, LevelOverrides } from '../metrics/th
 import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
 import type { BackupSample } from '../sample/backup-sample.ts';
-import type { EndpointSample, LockProblem, MaintenanceLock, MemberSample, UnpolledMember } from '../sample/sample.ts';
+import type {
+  EndpointSample,
+  KubernetesSource,
+  LockProblem,
+  MaintenanceLock,
+  MemberSample,
+  UnpolledMember,
+} from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
@@ -76,6 +83,8 @@ export type ClusterView = {
   readonly connectionFlags?: string | undefined;
   /** Changes in write availability, oldest first. */
   readonly writeAvailability?: readonly ValueChange<WritesState>[] | undefined;
+  /** Set if the cluster is seen only through a kubeconfig. */
+  readonly kubernetes?: KubernetesSource | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
   /** RTT in seconds, keyed by the id of the measuring member and then by the id of its peer. */

@@ -89,8 +89,11 @@ const member = z.strictObject({
   metricsFrom: z
     .string()
     .nullable()
-    .describe('its metrics URL, or that of the daemon on its host; null without metrics'),
-  metricsAgeSeconds: number.describe('age of metrics relayed by a daemon; null if they were read directly'),
+    .describe('its metrics URL, or that of the daemon or the port-forward; null without metrics'),
+  metricsVia: z.enum(['direct', 'daemon', 'port-forward']).nullish().describe('how its metrics were read'),
+  metricsAgeSeconds: number.describe(
+    'age of metrics relayed by a daemon or a port-forward; null if they were read directly',
+  ),
   health: z.string(),
   error: z.string().nullable(),
   version: z.string().nullable(),

@@ -83,7 +83,8 @@ function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message
     const shorter = sentences.slice(1).map((_, index) => joinSentences(sentences, -1 - index));
     return { message: { text: note, shorter }, tone: 'accent' };
   }
-  return { message: badge.level === 'ok' && !goOn ? summarizeSafeToStop(view) : { text: effect }, tone: 'plain' };
+  const canAssessDrain = badge.level === 'ok' && !goOn && view.kubernetes === undefined;
+  return { message: canAssessDrain ? summarizeSafeToStop(view) : { text: effect }, tone: 'plain' };
 }
 
 const joinSentences = (sentences: readonly string[], end: number): string => sentences.slice(0, end).join('').trimEnd();
@@ -145,7 +146,7 @@ export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: 
     headlines: [headline, trimPeriod(headline), brief].filter(isPresent),
     short,
     fallback: members.length === 0 ? '' : `${up}/${members.length} up`,
-    clusterId: view.clusterId?.slice(0, 8),
+    clusterId: view.clusterId?.slice(0, 8) ?? view.kubernetes?.context.slice(-maxContextLength),
     versions: view.versions,
     freshness: selectFreshness(view, facts),
   };
@@ -200,6 +201,9 @@ function listCorners(
   const long = columns >= 110 ? join(labeledId, version, state, [...date, ...time]) : normal;
   return [long, normal, join(id, essential), essential, ...(essential === time ? [[]] : [])];
 }
+
+/** Generated context names end with the name of the cluster. */
+const maxContextLength = 28;
 
 const padBadge = (word: string, columns: number): string =>
   ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;

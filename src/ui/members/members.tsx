@@ -4,7 +4,7 @@ import InkTable, { type CellProps } from 'ink-table';
 import { createContext, memo, type ReactElement, use } from 'react';
 import { isBreached } from '../../model/core/severity.ts';
 import { findActiveMaintenance, type RollingMaintenance } from '../../model/maintenance/progress.ts';
-import { isHostUnreachable } from '../../model/sample/access.ts';
+import { hasOnlyTunnel, isHostUnreachable } from '../../model/sample/access.ts';
 import type { ErrorKind } from '../../model/sample/sample.ts';
 import { getCurrentState, hasIssue } from '../../model/view/member-state.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
@@ -208,6 +208,7 @@ function describeProblem(member: MemberView): string | undefined {
   if (hasIssue(member, 'defragmenting')) return 'defragmenting';
   if (state.kind === 'starting') return state.phase === 'waiting-for-peers' ? 'waiting for its peers' : 'starting';
   if (state.kind === 'stopping') return 'shutting down';
+  if (state.kind === 'unknown' && hasOnlyTunnel(sample)) return `unknown: ${sample.tunnelError?.text}`;
   if (state.kind === 'unknown')
     return { denied: problem, 'no-address': 'address unknown', 'local-error': 'not queried' }[state.reason];
   if (member.access !== 'down') return undefined;

@@ -5,7 +5,7 @@ import { computeQuantile } from '../../model/metrics/quantile.ts';
 import { hostMetrics } from '../../model/metrics/registry/host.ts';
 import { type Levels, type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
 import { findBreachedLevel, getMetricLevels } from '../../model/metrics/thresholds.ts';
-import { type Access, getUniqueLabel, isStatusDenied } from '../../model/sample/access.ts';
+import { type Access, getMetricsRoute, getUniqueLabel, isStatusDenied } from '../../model/sample/access.ts';
 import { getAlarmName, noMemberId } from '../../model/sample/alarms.ts';
 import type { MetricsSample } from '../../model/sample/sample.ts';
 import { describeControlPlane } from '../../model/view/control-plane.ts';
@@ -180,7 +180,7 @@ function listNodeFields({ sample }: MemberView, { at }: ClusterView, display: Di
 
 function listAccessFields(member: MemberView, { display, now }: PaneContext): PageField[] {
   const { sample } = member;
-  const { metrics, statusError, metricsError, linearizable, servingCertNotAfter } = sample;
+  const { metrics, statusError, metricsError, tunnelError, linearizable, servingCertNotAfter } = sample;
   const status = sample.status
     ? `responded in ${formatValue(sample.status.rttSeconds, 'seconds')}`
     : formatError(statusError, display);
@@ -202,6 +202,7 @@ function listAccessFields(member: MemberView, { display, now }: PaneContext): Pa
         ? `${formatMetricsSource(metrics, member.relayAgeSeconds, display)}  ${formatValue(metrics.bytes, 'bytes')} in ${formatValue(metrics.seconds, 'seconds')}`
         : ['nowhere', formatError(metricsError, display)].filter(Boolean).join(': '),
     ],
+    ...(tunnelError ? [['port-forward', sanitize(tunnelError.text, display)] satisfies PageField] : []),
     ['last response', member.ageSeconds === undefined ? 'never' : `${formatElapsed(member.ageSeconds)} ago`],
     ['serving certificate', formatCertExpiry(servingCertNotAfter, now)],
   ];
@@ -268,14 +269,20 @@ const accessLabels: Readonly<Record<Access, string>> = {
 
 function formatAccess({ access, sample }: MemberView): string {
   if (isStatusDenied(sample)) return `${access}: gRPC is reachable but rejects this user`;
-  return sample.metrics?.relay && access === 'full' ? relayedLabel : accessLabels[access];
+  if (access === 'metrics-only' && sample.statusError === undefined) return 'metrics-only: gRPC is not queried';
+  return sample.metrics && access === 'full' ? routeLabels[getMetricsRoute(sample.metrics)] : accessLabels[access];
 }
 
-const relayedLabel = 'full: gRPC, and metrics from the etcdoc daemon on its host';
+const routeLabels: Readonly<Record<ReturnType<typeof getMetricsRoute>, string>> = {
+  direct: accessLabels.full,
+  daemon: 'full: gRPC, and metrics from the etcdoc daemon on its host',
+  'port-forward': 'full: gRPC, and metrics through a Kubernetes port-forward',
+};
 
 /** Relayed metrics also name the daemon, their age and the URL that the daemon scrapes. */
 function formatMetricsSource({ from, relay }: MetricsSample, ageSeconds: number | undefined, display: Display): string {
   if (relay === undefined) return sanitize(from, display);
+  if (relay.pod !== undefined) return sanitize(`a port-forward to pod ${relay.pod}, ${relay.from}`, display);
   const daemon = `${formatDaemon(from, display)}, ${formatElapsed(ageSeconds)} old`;
   return `${daemon}; it scrapes ${sanitize(relay.from, display)} every ${formatElapsed(relay.everySeconds)}`;
 }

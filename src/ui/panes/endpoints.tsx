@@ -35,12 +35,14 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
   const errors = new Map(view.endpoints.map(({ endpoint, error }) => [endpoint, error.text]));
   for (const [first, ...others] of groupTlsErrors(view.endpoints))
     for (const { endpoint } of others) errors.set(endpoint, `same error as ${first.endpoint}`);
+  if (view.kubernetes?.problem) errors.set('Kubernetes', view.kubernetes.problem.text);
   const urls = new Set([...(host.mode === 'live' ? host.endpoints : []), ...errors.keys()]);
   const [authError] = listAuthErrors(view);
   // If another cause is known, the address and the certificates are right.
   const isExplained =
-    view.causes.length > 0 &&
-    view.causes.every(({ cause, confidence }) => cause !== 'no-answer' || confidence === 'high');
+    view.kubernetes !== undefined ||
+    (view.causes.length > 0 &&
+      view.causes.every(({ cause, confidence }) => cause !== 'no-answer' || confidence === 'high'));
   return {
     area: pickArea(context),
     tableColumns: buildTableColumns(context, fitTableShape(view, columns, state.columns, display)),

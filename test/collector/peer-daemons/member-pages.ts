@@ -1,6 +1,6 @@
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
-import { findPageMemberId } from '../../../src/collector/poll/metrics-urls.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
+import { findPageMemberId } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
 import { fixturePages } from '../metrics/fixture-pages.ts';
 

@@ -55,6 +55,7 @@ const sample: EveryField<ClusterSample> = {
   },
   lockProblem: 'denied',
   hungFileSystems: [{ mountPoint: '/data', type: 'nfs4', path: '/data/member/wal', seconds: 12 }],
+  kubernetes: { context: 'prod', problem: error },
   unasked: [{ id: 'a2', name: 'cp-2', learner: false }],
   members: [
     {
@@ -94,9 +95,10 @@ const sample: EveryField<ClusterSample> = {
           values: Float64Array.from([1, Number.NaN]),
         },
         clock: { offsetSeconds: 0.25, errorSeconds: 0.5 },
-        relay: { from: 'http://127.0.0.1:2381/metrics', everySeconds: 5 },
+        relay: { from: 'http://127.0.0.1:2381/metrics', everySeconds: 5, pod: 'kube-system/etcd-cp-1' },
       },
       metricsError: error,
+      tunnelError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
       servingCertName: 'etcd-server',
       servingCertNotAfter: 1_790_000_000_000,

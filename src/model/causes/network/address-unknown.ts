@@ -1,7 +1,8 @@
 import { joinHostPort, parseUrlHost, parseUrlPort } from '../../../util/address.ts';
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
-import { type AddressProblem, findAddressProblem } from '../../checks/network/address-unknown.ts';
+import { type AddressProblem, findAddressProblem, nodeShellAdvice } from '../../checks/network/address-unknown.ts';
 import { getClientPort } from '../../commands/endpoint.ts';
+import { trimPeriod } from '../../core/message.ts';
 import { onHost } from '../../core/step.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
@@ -73,8 +74,17 @@ function buildAdvice(problem: AddressProblem, members: readonly MemberView[]): A
       steps: workarounds,
     };
   const [first] = unknown;
+  const evidence = errors.map((error, index) => (index === 0 ? error : detail(error)));
+  if (problem.kind === 'tunnel')
+    return {
+      evidence,
+      steps: [
+        { command: 'kubectl get nodes', remark: 'a port-forward needs the kubelet' },
+        trimPeriod(nodeShellAdvice),
+      ],
+    };
   return {
-    evidence: errors.map((error, index) => (index === 0 ? error : detail(error))),
+    evidence,
     steps: [
       ...workarounds,
       first &&

@@ -2,7 +2,14 @@ import { formatDuration } from '../../../util/format.ts';
 import { unknownReasons } from '../../core/reading.ts';
 import { timings } from '../../core/timings.ts';
 import { findLastRestart, getSecondsSinceRestart, isJoining } from '../../history/member-history.ts';
-import { hasLocalError, isLearner, isScrapeSkipped } from '../../sample/access.ts';
+import type { Moment } from '../../history/moment.ts';
+import {
+  getMetricsRoute,
+  hasLocalError,
+  isLearner,
+  isScrapeSkipped,
+  summarizeMetricsError,
+} from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
 import { explainHang } from '../../view/health.ts';
 import { getCurrentState, hasIssue, isStarting, isUnavailable } from '../../view/member-state.ts';
@@ -113,11 +120,16 @@ export const metricsUnavailableCheck: Check = {
     if (member.access !== 'api-only' || isScrapeSkipped(member.sample)) return undefined;
     // Losing the metrics is a problem, unless the member restarted without them, which is a config change.
     const hadMetrics = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
+    // A lost port-forward is a fault of the API server or the kubelet, and says nothing about the member.
+    const isLost = hadMetrics && !wasTunneled(moment, member.id);
+    const { metricsError } = member.sample;
     return {
-      severity: hadMetrics || member.id === localId ? 'warning' : 'info',
-      text: `${hadMetrics ? 'metrics became unreachable' : 'no metrics'}: ${member.sample.metricsError?.text ?? 'not queried yet'}`,
+      severity: isLost || member.id === localId ? 'warning' : 'info',
+      text: isLost
+        ? `metrics became unreachable: ${metricsError?.text}`
+        : `no metrics: ${summarizeMetricsError(member.sample)}`,
       remedy:
-        'Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass --metrics-urls, or run etcdoc serve on its host.',
+        'Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass --metrics-urls or --kubeconfig, or run etcdoc serve on its host.',
       source: 'disk latency, RTT and rates are only available as metrics',
     };
   },
@@ -126,3 +138,11 @@ export const metricsUnavailableCheck: Check = {
   isInconclusive: isSubjectDown,
   formatCleared: (_, after) => `metrics are reachable again ${after}`,
 };
+
+/** Whether the member's last metrics came through a port-forward. */
+function wasTunneled(moment: Moment, id: string): boolean {
+  const lostIn = moment.memberChanges(id, 'access').at(-1)?.sampleNumber ?? 0;
+  const page = moment.earlier(lostIn - 1)?.member(id)?.metrics;
+  // That sample can have left the history.
+  return page === undefined ? moment.member(id)?.tunnelError !== undefined : getMetricsRoute(page) === 'port-forward';
+}

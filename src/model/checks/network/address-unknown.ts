@@ -1,18 +1,30 @@
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
-import { lacksAddress } from '../../sample/access.ts';
+import { hasOnlyTunnel, lacksAddress } from '../../sample/access.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { Check } from '../check.ts';
 import { findMisadvertisedMembers, findSharedAddress, type SharedAddress } from './advertised-urls.ts';
+
+export const nodeShellAdvice = 'Run etcdoc on an etcd node, where it does not depend on Kubernetes.';
 
 export const addressUnknownCheck: Check = {
   id: 'address-unknown',
   title: 'no reachable address',
   diagnostic: 'health',
   inputs: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
-  evaluate: ({ members }) => {
+  evaluate: ({ members, kubernetes }) => {
     const problem = findAddressProblem(members);
-    if (problem === undefined) return [];
+    // endpoint-down reports that no member can be seen.
+    if (problem === undefined || kubernetes?.problem !== undefined) return [];
     const { kind, text, unknown } = problem;
+    if (kind === 'tunnel')
+      return {
+        severity: 'warning',
+        value: unknown.length,
+        unit: 'count',
+        text,
+        remedy: nodeShellAdvice,
+        source: 'the port-forward',
+      };
     const impact = kind === 'unreachable' ? 'health unknown' : `${joinLabels(unknown)} cannot be queried from here`;
     return {
       severity: unknown.length > 0 ? 'warning' : 'info',
@@ -32,11 +44,13 @@ export const addressUnknownCheck: Check = {
 export type AddressProblem = { readonly text: string; readonly unknown: readonly MemberView[] } & (
   | { readonly kind: 'advertised'; readonly members: readonly MemberView[] }
   | ({ readonly kind: 'shared' } & SharedAddress)
-  | { readonly kind: 'unreachable' }
+  | { readonly kind: 'unreachable' | 'tunnel' }
 );
 
 export function findAddressProblem(members: readonly MemberView[]): AddressProblem | undefined {
   const unknown = members.filter(({ sample }) => lacksAddress(sample));
+  if (unknown.some(({ sample }) => hasOnlyTunnel(sample)))
+    return { kind: 'tunnel', text: `${joinLabels(unknown)} cannot be queried through Kubernetes`, unknown };
   const faulty = findMisadvertisedMembers(members);
   if (faulty.length > 0 && unknown.every((member) => faulty.includes(member)))
     return { kind: 'advertised', text: describeUrls(faulty, members.length), members: faulty, unknown };

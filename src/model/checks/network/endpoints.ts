@@ -16,6 +16,7 @@ import {
   isIntendedCluster,
 } from '../members/foreign-clusters.ts';
 import { isJustAdded } from '../members/membership.ts';
+import { nodeShellAdvice } from './address-unknown.ts';
 
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
@@ -23,7 +24,15 @@ export const endpointDownCheck: Check = {
   diagnostic: 'health',
   states: ['unreachable'],
   inputs: 'the given or discovered endpoints, and all members',
-  evaluate: ({ members, endpoints }) => {
+  evaluate: ({ members, endpoints, kubernetes }) => {
+    if (kubernetes?.problem !== undefined)
+      return {
+        severity: 'critical',
+        text: kubernetes.problem.text,
+        shorter: ['no metrics through Kubernetes'],
+        remedy: nodeShellAdvice,
+        source: 'the Kubernetes API',
+      };
     if (members.length > 0) return reportAllUnreachable(members);
     // An endpoint that rejects our credentials is reachable. access-denied reports it.
     if (endpoints.length === 0 || endpoints.some(({ error }) => error.kind === 'auth')) return [];
@@ -47,7 +56,8 @@ export const staleCheck: Check = {
   title: 'stale data',
   states: ['unreachable'],
   inputs: 'responses of all members',
-  evaluate: ({ freshness, members }, { moment }) => {
+  evaluate: ({ freshness, members, kubernetes }, { moment }) => {
+    if (kubernetes?.problem !== undefined) return [];
     const lastChange = moment.changes('anyResponded').at(-1);
     if (freshness.state !== 'stale' || members.length === 0 || !lastChange) return [];
     const seconds = moment.secondsSince(lastChange) + moment.sample.intervalSeconds;

@@ -1,6 +1,6 @@
 import { measureLeaderless } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { countVoters, hasResponded, isLearner } from '../../sample/access.ts';
+import { areMembersKnown, countVoters, hasResponded, isLearner } from '../../sample/access.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -16,9 +16,10 @@ export const quorumLostCheck: Check = {
     const { state, voters, needed } = facts.quorum;
     if (state !== 'lost') return [];
     const unreachable = facts.members.filter(({ sample }) => !isLearner(sample) && !hasResponded(sample));
-    const timedOut = unreachable.filter(({ sample }) => sample.statusError?.kind === 'timeout').length;
-    const caveat =
-      timedOut >= needed ? '; the members that time out could still form a quorum that etcdoc cannot reach' : '';
+    const errors = unreachable.map(({ sample }) => sample.statusError);
+    const couldRun = errors.filter((error) => error?.kind === 'timeout' || error?.code === 'lost-by-peers').length;
+    const which = errors.some((error) => error?.code === 'lost-by-peers') ? 'other members' : 'members that time out';
+    const caveat = couldRun >= needed ? `; the ${which} could still form a quorum that etcdoc cannot reach` : '';
     const reason =
       countResponding(facts) === voters
         ? 'all voters respond but elect no leader'
@@ -42,12 +43,18 @@ export const quorumMarginCheck: Check = {
   tags: ['absence', 'election'],
   diagnostic: 'health',
   inputs: 'Status of the voters',
-  evaluate: ({ quorum, clusterId }, { moment }) => {
+  evaluate: ({ quorum }, { moment }) => {
     const { state, voters, healthy, needed } = quorum;
     // Voters that could not be queried might be healthy.
     const unknown = countVoters(moment.sample).unobservable;
     const maxHealthy = healthy + unknown;
-    if (clusterId === undefined || state === 'lost' || healthy === 0 || maxHealthy >= voters || maxHealthy > needed)
+    if (
+      !areMembersKnown(moment.sample) ||
+      state === 'lost' ||
+      healthy === 0 ||
+      maxHealthy >= voters ||
+      maxHealthy > needed
+    )
       return [];
     const isBelowQuorum = maxHealthy < needed;
     const unknownSuffix = unknown === 0 ? '' : `, ${unknown} unknown`;
@@ -107,8 +114,8 @@ export const noLeaderCheck: Check = {
 };
 
 function describeNoLeader(facts: Facts): string {
-  const { clusterId, quorum, members } = facts;
-  if (clusterId !== undefined)
+  const { quorum, members } = facts;
+  if (areMembersKnown(facts))
     return `${countResponding(facts)} of ${quorum.voters} voters respond and none sees a leader`;
   const responding = members.filter(({ sample }) => hasResponded(sample));
   const texts = responding.map((member) => `${member.label} sees none${describeConnections(member)}`);

@@ -1,0 +1,168 @@
+import { findPageMemberId } from '../../model/sample/metric-set.ts';
+import type { ClusterSample, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
+import { sumSeries } from '../../model/sample/series-index.ts';
+import { waitAtMost } from '../../system/deadline.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import type { EtcdNode } from '../kubernetes/etcd-nodes.ts';
+import { getLogin } from '../kubernetes/login.ts';
+import { getRetryDelayMs, type Tunnel } from '../kubernetes/tunnel.ts';
+import { createTunnels, type TunnelsOptions } from '../kubernetes/tunnels.ts';
+import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
+import { createPeerWitness, listPeerIds, type PeerReport } from './peer-witness.ts';
+import { tunnelOpening } from './tunnel-metrics.ts';
+
+/** Takes one sample. It waits up to `timeoutMs` for the members that responded last time. */
+export type KubernetesSampler = (intervalSeconds: number, timeoutMs: number) => Promise<ClusterSample>;
+
+type NodeState = {
+  node: EtcdNode;
+  readonly tunnel: Tunnel;
+  /** From the node's own page. */
+  memberId?: string | undefined;
+  learner?: boolean | undefined;
+  lastPage?: MetricsSample | undefined;
+  /** The page of this sample. */
+  page?: MetricsSample | undefined;
+  report?: PeerReport | undefined;
+};
+
+const listEveryMs = 60_000;
+/** A tunnel that failed last time does not hold up the others. Its page goes into the next sample. */
+const shortWaitMs = 150;
+
+/** Samples a cluster through its kubeconfig alone: the members are the etcd nodes, and all data is from their metrics. */
+export function createKubernetesSampler(options: TunnelsOptions): KubernetesSampler {
+  const context = getLogin(options.access).readContext().name;
+  const nodes = watchNodes(options, context);
+  const witness = createPeerWitness();
+
+  return async (intervalSeconds, timeoutMs) => {
+    const hadPage = nodes.list().some(({ page }) => page !== undefined);
+    const isNew = await nodes.update();
+    const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
+    const states = nodes.list();
+    await readPages(states, intervalSeconds, isNew && !hadPage ? options.commandTimeoutMs : 0, timeoutMs);
+    const pages = new Map(states.flatMap(({ memberId, page }) => (memberId && page ? [[memberId, page]] : [])));
+    const strangers = listPeerIds([...pages.values()]).filter((id) => states.every(({ memberId }) => memberId !== id));
+    const unread = states.filter(({ memberId }) => memberId === undefined);
+    const getReport = witness(pages);
+    const members = states.map((state) => {
+      // A node that was never read is one of the peers that no other node accounts for.
+      const ids = state.memberId === undefined ? strangers : [state.memberId];
+      const isIdentified = ids.length === 1 && (state.memberId !== undefined || unread.length === 1);
+      const report = state.page && state.memberId ? 'running' : getReport(ids);
+      if (report === 'running' && state.report !== 'running' && state.page === undefined) state.tunnel.retryNow();
+      state.report = report;
+      return toMemberSample(state, (isIdentified && ids[0]) || `node/${state.node.name}`);
+    });
+    // Without a node to match them, only the IDs that certainly belong to members are shown.
+    const withoutNode = unread.length > 0 ? [] : listPeerIds([...pages.values()], 'certain');
+    for (const id of withoutNode.filter((peerId) => strangers.includes(peerId)))
+      members.push({ ...blankMember, id, ...toErrors(noNode, getReport([id]), false) });
+    const problem = pages.size > 0 ? undefined : explainNoPages(members, nodes.problem());
+    return { ...time, members, endpoints: [], kubernetes: { context, ...(problem && { problem }) } };
+  };
+}
+
+/** Keeps the list of etcd nodes, and a tunnel for each. */
+function watchNodes(options: TunnelsOptions, context: string) {
+  const tunnels = createTunnels(options);
+  const states = new Map<string, NodeState>();
+  let listing: Promise<void> | undefined;
+  let problem: SampleError | undefined;
+  let [failures, listAt] = [0, 0];
+
+  const addNode = (node: EtcdNode): NodeState => {
+    const pickNode = (nodes: readonly EtcdNode[]) => nodes.find(({ name }) => name === node.name) ?? node;
+    return { node, tunnel: tunnels.create(pickNode) };
+  };
+
+  async function listNodes(): Promise<void> {
+    try {
+      const { nodes, isComplete } = await tunnels.listNodes();
+      if (nodes.length === 0) throw new EtcdError('address', describeNoNodes(context, isComplete));
+      for (const node of nodes) getOrCreate(states, node.name, () => addNode(node));
+      // A stopped static pod is not listed, so only the list of nodes shows that a member is gone.
+      for (const [name, { tunnel }] of isComplete ? states : []) {
+        if (nodes.some((node) => node.name === name)) continue;
+        tunnel.close();
+        states.delete(name);
+      }
+      [problem, failures, listAt] = [undefined, 0, performance.now() + listEveryMs];
+    } catch (error) {
+      problem = toSampleError(error);
+      failures += 1;
+      listAt = performance.now() + getRetryDelayMs(failures);
+    }
+    listing = undefined;
+  }
+
+  return {
+    list: () => [...states.values()],
+    problem: () => problem,
+    /** Waits only while no node is known. Returns whether it did. */
+    update: async (): Promise<boolean> => {
+      if (performance.now() >= listAt) listing ??= listNodes();
+      if (states.size > 0) return false;
+      await listing;
+      return true;
+    },
+  };
+}
+
+function describeNoNodes(context: string, canListNodes: boolean): string {
+  if (!canListNodes) return `context ${context} has no etcd pods, and is not allowed to list nodes in the cluster`;
+  return `context ${context} has no etcd pods or etcd nodes: the control plane is managed, or etcd runs outside Kubernetes`;
+}
+
+/** New tunnels get `openMs` until the first page arrives, and then the usual time. */
+async function readPages(states: readonly NodeState[], intervalSeconds: number, openMs: number, timeoutMs: number) {
+  const reads = states.map(({ tunnel }) => tunnel.refresh(intervalSeconds));
+  if (openMs > 0 && reads.length > 0) await waitAtMost(Promise.race(reads), openMs);
+  const expected = reads.filter((_, index) => openMs > 0 || states[index]?.page !== undefined);
+  await Promise.all([waitAtMost(Promise.all(expected), timeoutMs), waitAtMost(Promise.all(reads), shortWaitMs)]);
+  for (const state of states) {
+    const page = state.tunnel.page();
+    // A page is the only evidence that its member runs, so it is never repeated.
+    state.page = page === state.lastPage ? undefined : page;
+    state.lastPage = page;
+    if (state.page === undefined) continue;
+    state.memberId = findPageMemberId(state.page.set);
+    state.learner = sumSeries(state.page.set, 'etcd_server_is_learner') === 1;
+  }
+}
+
+const blankMember = { name: '', endpoint: '', peerUrls: [], clientUrls: [], learner: false } as const;
+
+const noNode: SampleError = { kind: 'other', text: 'it has no Kubernetes node' };
+
+function toMemberSample(
+  { node, tunnel, page, report, memberId, learner = false }: NodeState,
+  id: string,
+): MemberSample {
+  const identity = { ...blankMember, id, name: node.name, learner };
+  if (page !== undefined) return { ...identity, metrics: page };
+  return { ...identity, ...toErrors(tunnel.problem() ?? tunnelOpening, report, memberId !== undefined) };
+}
+
+function toErrors(tunnelError: SampleError, report: PeerReport | undefined, wasRead: boolean) {
+  const statusError = classifyError(tunnelError, report, wasRead);
+  return { statusError, metricsError: statusError, tunnelError };
+}
+
+/** A failed tunnel says nothing about etcd. A member is down only if its peers or its own node report that. */
+function classifyError(tunnelError: SampleError, report: PeerReport | undefined, wasRead: boolean): SampleError {
+  const isGone = report === 'disconnected' || report === 'silent';
+  // The port of a node that was never read is a guess.
+  if (tunnelError.code === 'port-closed' && (isGone || (wasRead && report !== 'running'))) return tunnelError;
+  if (report === 'disconnected')
+    return { kind: 'other', code: 'lost-by-peers', text: 'the other members have no connection to it' };
+  if (report === 'silent') return { kind: 'timeout', text: 'it does not respond to the other members' };
+  return { kind: 'address', text: tunnelError.text };
+}
+
+/** Returns undefined if the members are known to be down. */
+function explainNoPages(members: readonly MemberSample[], listProblem: SampleError | undefined) {
+  if (members.length === 0) return listProblem;
+  return members.find(({ statusError }) => statusError?.kind === 'address')?.tunnelError;
+}
