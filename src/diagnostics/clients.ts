@@ -1,3 +1,4 @@
+import { canSeeProcesses } from '../collector/discovery/visibility.ts';
 import { openHostWithProc } from '../collector/host/kernel-files.ts';
 import { isPresent } from '../model/core/step.ts';
 import { compareVersions } from '../model/sample/versions.ts';
@@ -61,6 +62,7 @@ export const clientsDiagnostic: Diagnostic = {
   effect: 'read',
   needs: 'host',
   help: "Reads the connections to the client port from this host's kernel, and slow requests from the logs of etcd and the API server. Shows rejected requests from the metrics. Sends no request to etcd.",
+  hasNamedFiles: ({ log }) => log.files !== undefined,
   async *run(context) {
     const { location, signal } = context;
     yield createProgress(0, 1, 'listing connections');
@@ -126,12 +128,11 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
   const lastTimes = [...byResource.values(), ...apiServer.slow].map(({ last }) => last);
   const end = findLogEnd(read, log, lastTimes);
   const isSlowNow = lastTimes.some((last) => isNearLogEnd(last, end));
-  const ports = location.clientPorts.join(', ');
   const missing = summarizeLogGaps(read);
   return {
     verdict: isSlowNow ? 'warning' : read.lines === 0 || missing !== undefined ? 'unknown' : 'ok',
     summary: [
-      (connections !== undefined || log.files === undefined) && describeConnections(connections, byName.size, ports),
+      (connections !== undefined || log.files === undefined) && describeConnections(connections, byName.size, location),
       summarizeRejections(rejections, view),
       read.lines === 0 ? explainEmptyLog(read) : summarizeSlowRequests(byClient, byResource),
       read.lines > 0 && missing,
@@ -154,6 +155,9 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
     },
     notes: [
       ...buildLogGapNotes(read),
+      byName.size > 0 &&
+        !canSeeProcesses(location.visibility) &&
+        "Local clients are not named, because this pod cannot see the host's processes.",
       rows.length > maxRows && `${rows.length - maxRows} more clients are not shown.`,
       ...[...byResource].slice(0, maxResources).map(describeResource),
       byClient.size === 0 && byResource.size > 0 && `This log does not name the clients: ${explainNoClient(view)}.`,
@@ -184,8 +188,16 @@ function explainNoClient(view: ClusterView | undefined): string {
   return older.length === 0 && versions.length > 0 ? condition : `${condition}, and only since 3.5`;
 }
 
-function describeConnections(connections: ClientEvidence['connections'], count: number, ports: string): string {
-  if (connections === undefined) return `nothing is listening on port ${ports} on this host`;
+function describeConnections(
+  connections: ClientEvidence['connections'],
+  count: number,
+  location: EtcdLocation,
+): string {
+  const ports = location.clientPorts.join(', ');
+  if (connections === undefined)
+    return canSeeProcesses(location.visibility)
+      ? `nothing is listening on port ${ports} on this host`
+      : `connections are unknown: nothing is listening on port ${ports} in this pod's network`;
   if (connections.length === 0) return `no client is connected to port ${ports}`;
   return `${plural(connections, '# connection')} from ${plural(count, '# client')}`;
 }

@@ -1,3 +1,4 @@
+import type { Visibility } from '../collector/discovery/visibility.ts';
 import type { EtcdClient } from '../collector/transport/grpc/etcd-client.ts';
 import type { WritingClient } from '../collector/transport/grpc/writing-client.ts';
 import type { LocalConnection } from '../collector/wal/local-connection.ts';
@@ -46,6 +47,8 @@ export type HostContext = HostInput & Pick<DiagnosticContext, 'confirmed' | 'sig
 export type EtcdLocation = {
   /** The mount point of the host's root file system. */
   readonly root: string;
+  /** Defaults to the whole host. */
+  readonly visibility?: Visibility | undefined;
   readonly distribution?: DistributionId | undefined;
   /** Both paths include `root`. `walDir` is set only if the WAL has a separate directory. */
   readonly dataDir?: string | undefined;
@@ -60,7 +63,7 @@ export type EtcdLocation = {
   readonly problem?: string | undefined;
 };
 
-export type EtcdDirectories = Omit<EtcdLocation, 'root' | 'clientPorts'>;
+export type EtcdDirectories = Partial<EtcdLocation>;
 
 export type LoadOptions = { readonly size?: LoadSize | undefined; readonly seconds?: number | undefined };
 
@@ -147,6 +150,13 @@ type WriteRun<Needs, Context> = { readonly effect: 'write'; readonly needs: Need
 /** Gives a partial result if the monitored etcd was not found on this host. */
 type RunRemote = (view: ClusterView, reason: string) => Conclusion | undefined;
 
+type HostReadOptions = {
+  readonly getPrompt?: GetPrompt<HostInput>;
+  readonly runRemote?: RunRemote;
+  /** Whether the user named the files to read, so that the diagnostic needs no local etcd. */
+  readonly hasNamedFiles?: (input: HostInput) => boolean;
+};
+
 /**
  * A check that runs on demand. A diagnostic that writes must have a prompt. A canceled run returns a conclusion only to
  * tell the user that it left something behind.
@@ -155,7 +165,7 @@ export type Diagnostic = DiagnosticEntry &
   (
     | (ReadRun<'members', DiagnosticContext> & { readonly getPrompt?: GetPrompt<MembersInput> })
     | (WriteRun<'members', WritingContext> & { readonly getPrompt: GetPrompt<MembersInput> })
-    | (ReadRun<'host', HostContext> & { readonly getPrompt?: GetPrompt<HostInput>; readonly runRemote?: RunRemote })
+    | (ReadRun<'host', HostContext> & HostReadOptions)
     | (WriteRun<'host', HostContext> & { readonly getPrompt: GetPrompt<HostInput> })
     | ReadRun<'nothing', Pick<HostContext, 'signal'>>
   );

@@ -1,6 +1,8 @@
 import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost } from '../collector/discovery/host-files.ts';
+import { canSeePath, canSeeProcesses, explainInvisible } from '../collector/discovery/visibility.ts';
 import {
   type BlockDevice,
   findBlockDevice,
@@ -22,6 +24,7 @@ import { getMetricLevels } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { findMountForPath, type MountInfo } from '../system/mount-table.ts';
 import { formatCount, formatRatio, formatSeconds, formatValue, plural } from '../util/format.ts';
+import { capitalize } from '../util/strings.ts';
 import { describeClusterNow } from './cluster-notes.ts';
 import {
   type Conclusion,
@@ -30,7 +33,7 @@ import {
   type Diagnostic,
   type EtcdDirectories,
 } from './diagnostic.ts';
-import { describeDataDirError, describeSeparateWal, noDataDirMessage } from './host/data-directory.ts';
+import { describeDataDirError, describeSeparateWal, explainNoDataDir } from './host/data-directory.ts';
 import { type DiskWriter, watchDiskWriters } from './host/disk-writers.ts';
 
 export type DiskEvidence = {
@@ -46,6 +49,8 @@ export type DiskEvidence = {
   readonly writers: readonly DiskWriter[];
   /** The number of processes whose I/O counters could not be read. */
   readonly deniedProcesses: number;
+  /** Why the host's processes are not visible, if they are not. */
+  readonly hiddenProcesses?: string | undefined;
   /** The share of time in which some or all processes were stalled on I/O. */
   readonly ioPressure?: IoPressure | undefined;
   readonly view: ClusterView | undefined;
@@ -91,24 +96,31 @@ export const diskDiagnostic: Diagnostic = {
       });
     const layers = measureActivity(device);
     const ioPressure = pressure && start.pressure && computeIoPressure(start.pressure, pressure, seconds);
-    const observed = { writers: writers.writers(), deniedProcesses: writers.countDenied(), ioPressure };
-    const note = describeSeparateWal(location);
+    const { visibility } = location;
+    const observed = canSeeProcesses(visibility)
+      ? { writers: writers.writers(), deniedProcesses: writers.countDenied() }
+      : { writers: [], deniedProcesses: 0, hiddenProcesses: explainInvisible(visibility, "the host's processes") };
+    const note = canSeePath(visibility, location.dataDir ?? dataDir) ? describeSeparateWal(location) : undefined;
     const dataLookup = findDevice({ dataDir: location.dataDir });
     const dataLayers = 'device' in dataLookup ? measureActivity(dataLookup.device) : [];
     const dataDisk = note === undefined ? undefined : { note, layers: dataLayers };
-    return signal.aborted ? undefined : concludeDisk({ device, dataDir, dataDisk, seconds, layers, ...observed, view });
+    return signal.aborted
+      ? undefined
+      : concludeDisk({ device, dataDir, dataDisk, seconds, layers, ...observed, ioPressure, view });
   },
 };
 
 /** Finds the device of the WAL, because that is the one etcd waits for. */
 function findDevice(location: EtcdDirectories): DeviceLookup {
   const dataDir = location.walDir ?? location.dataDir;
-  if (dataDir === undefined) return { problem: location.problem ?? noDataDirMessage };
+  if (dataDir === undefined) return { problem: explainNoDataDir(location) };
   const local = openHost();
   const mounts = readProcessMounts(local, 'self');
   let mount: MountInfo | undefined;
   try {
-    mount = findMountForPath(mounts, realpathSync(dataDir));
+    // A pod can have only the WAL mounted.
+    const isWalOnly = location.walDir === undefined && !canSeePath(location.visibility, dataDir);
+    mount = findMountForPath(mounts, realpathSync(isWalOnly ? join(dataDir, 'member', 'wal') : dataDir));
   } catch (error) {
     return { problem: describeDataDirError(dataDir, error) };
   }
@@ -118,7 +130,8 @@ function findDevice(location: EtcdDirectories): DeviceLookup {
 }
 
 export function concludeDisk(evidence: DiskEvidence): Conclusion {
-  const { dataDir, dataDisk, device, seconds, layers, writers, deniedProcesses, ioPressure, view } = evidence;
+  const { dataDir, dataDisk, device, seconds, layers, writers, deniedProcesses, hiddenProcesses, ioPressure, view } =
+    evidence;
   const latency = computeSyncSeconds(layers);
   const thresholds = getMetricLevels(view ?? {}, 'walFsyncP99');
   const level = latency === undefined ? 'unknown' : withLevel({ value: latency }, thresholds).level;
@@ -127,6 +140,7 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
     ({ isEtcd, onSameDisk, bytes }) => !isEtcd && onSameDisk !== false && bytes / seconds >= busyBytesPerSecond,
   );
   const formatRate = (bytes: number) => formatValue(bytes / seconds, 'bytesPerSecond');
+  const noCompetitor = hiddenProcesses ? 'other writers are unknown' : 'no other process writes much to it';
   const competitorText =
     competitor && `${competitor.name} (pid ${competitor.pid}) writes ${formatRate(competitor.bytes)}`;
   const requirement =
@@ -136,7 +150,7 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
     summary:
       latency === undefined
         ? `nothing was written to ${device.label} in ${Math.round(seconds)} s`
-        : `a write to ${device.label} takes ${formatSeconds(latency)}${isSlow ? requirement : ''}; ${competitorText ?? 'no other process writes much to it'}`,
+        : `a write to ${device.label} takes ${formatSeconds(latency)}${isSlow ? requirement : ''}; ${competitorText ?? noCompetitor}`,
     table: {
       columns: ['PROCESS', 'PID', 'WRITES', 'SAME DISK', 'FILE'],
       rows: writers.map(({ name, pid, bytes, isEtcd, onSameDisk, file }) => [
@@ -154,7 +168,7 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
       ...(dataDisk?.layers ?? []).map(describeLayer),
       ioPressure &&
         `I/O pressure: some processes were stalled ${formatRatio(ioPressure.some)} of the time, all of them ${formatRatio(ioPressure.full)}.`,
-      isSlow && adviseOnSlowDisk(competitor),
+      hiddenProcesses ? `${capitalize(hiddenProcesses)}.` : isSlow && adviseOnSlowDisk(competitor),
       deniedProcesses > 0 &&
         `The I/O of ${plural(deniedProcesses, '# process', '# processes')} could not be read. Run as root to see most of it.`,
       describeClusterNow(view),

@@ -1,3 +1,4 @@
+import { canSeeJournal } from '../collector/discovery/visibility.ts';
 import type { SavedOutputResult } from '../inspect/saved/assess.ts';
 import { createBundleScan, tapSavedOutput } from '../inspect/saved/collect.ts';
 import { adviseReplacement } from '../model/causes/members/join-steps.ts';
@@ -17,6 +18,7 @@ import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from '
 import { type LogEvidence, type MemberEvidence, readLogEvidence, slowApiServerKind } from './server-log/evidence.ts';
 import { describeServerExit, type ServerExit } from './server-log/exits.ts';
 import { formatExampleLine, formatExitLine, getMessageWithError } from './server-log/format-line.ts';
+import { invisibleJournal } from './server-log/journal.ts';
 import { type LineStats, mergeLineStats } from './server-log/line-stats.ts';
 import { restartedKind, unfinishedStartKind } from './server-log/member-tally.ts';
 import { unknownClient } from './server-log/parse/client-lines.ts';
@@ -47,6 +49,7 @@ export const logsDiagnostic: Diagnostic = {
   effect: 'read',
   needs: 'host',
   help: "Reads the server log of the local etcd (by default the last day), its last exit reason, and slow requests in the API server's log. Works while etcd is down.",
+  hasNamedFiles: ({ log }) => log.files !== undefined,
   async *run(context) {
     const scan = createBundleScan();
     const evidence = yield* readLogEvidence({
@@ -141,10 +144,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       hidden.length > 0 && `-o json lists ${plural(hidden.length, '# more message')} that etcdoc does not know.`,
       ...(read.lines === 0 ? locateEtcdLog(evidence) : []),
       ...(kinds.has(slowApiServerKind) ? [] : buildApiServerNotes(apiServer)),
-      isAnyDown &&
-        exits.length === 0 &&
-        log.files === undefined &&
-        'systemd, the container runtime and the kernel report no exit of the local etcd. Most hosts let only root read that.',
+      log.files === undefined && describeExitSources(context, isAnyDown && exits.length === 0),
       ...buildLogReadNotes(read, members, log),
       isSameCluster && describeClusterNow(view),
     ],
@@ -168,6 +168,15 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       apiServer: toApiServerData(apiServer),
     },
   };
+}
+
+function describeExitSources({ location }: HostContext, isExitMissing: boolean): string | false {
+  if (!canSeeJournal(location.visibility))
+    return `Exits and errors that only systemd or the kernel logged are unknown: ${invisibleJournal}.`;
+  return (
+    isExitMissing &&
+    'systemd, the container runtime and the kernel report no exit of the local etcd. Most hosts let only root read that.'
+  );
 }
 
 /** Rows that share an id are the messages of one fallback pattern. */

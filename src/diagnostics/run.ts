@@ -1,7 +1,8 @@
+import { canSeePath, detectVisibility, explainInvisible, hasNoAddress } from '../collector/discovery/visibility.ts';
 import { parseEndpoint } from '../collector/transport/endpoint.ts';
 import { createMemberClients } from '../collector/transport/member-clients.ts';
 import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../collector/wal/local-connection.ts';
-import { findWalOwner } from '../collector/wal/wal-files.ts';
+import { findWalOwner, resolveWalDirectory } from '../collector/wal/wal-files.ts';
 import { type AskUser, type ConsentPrompt, type GuardedRun, requireConsent } from '../model/core/consent.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../model/core/diagnostic.ts';
 import type { CheckThresholds } from '../model/metrics/thresholds.ts';
@@ -72,14 +73,14 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
     return { prompt: undefined, run: (signal) => streamEvents(diagnostic, diagnostic.run({ signal })) };
   const view = options.view?.members.length ? options.view : undefined;
   if (diagnostic.needs === 'host') {
-    const location = await locateEtcd(connection, view?.clusterId);
-    // Explicitly named files can be read even if etcd is not local.
-    if (location.problem !== undefined && log.files === undefined && backups === undefined) {
-      const partial = view && diagnostic.effect === 'read' ? diagnostic.runRemote?.(view, location.problem) : undefined;
+    const location = await locateEtcd(connection, view);
+    const input: HostInput = { view, location, log, backups, backupThresholds };
+    const reader = diagnostic.effect === 'read' ? diagnostic : undefined;
+    if (location.problem !== undefined && !reader?.hasNamedFiles?.(input)) {
+      const partial = view && reader?.runRemote?.(view, location.problem);
       const result = Promise.resolve(partial ?? concludeUnknown(location.problem));
       return { prompt: undefined, run: () => streamEvents(diagnostic, result) };
     }
-    const input: HostInput = { view, location, log, backups, backupThresholds };
     const text = await diagnostic.getPrompt?.(input);
     const confirmed = text !== undefined;
     const run: DiagnosticRun = (signal) => streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal }));
@@ -104,25 +105,39 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
 
 const toPrompt = (text: string | undefined): ConsentPrompt | undefined => (text === undefined ? undefined : { text });
 
-async function locateEtcd(connection: LocalConnection, clusterId: string | undefined): Promise<EtcdLocation> {
+async function locateEtcd(connection: LocalConnection, view: ClusterView | undefined): Promise<EtcdLocation> {
   const { hostRoot: root = '/', distribution, endpoints } = connection;
-  const { found, reason: problem } = await findQueriedEtcd(connection, clusterId);
+  const { found, reason, couldBeLocal } = await findQueriedEtcd(connection, view?.clusterId);
   const [server, ...others] = found;
-  if (problem !== undefined && (server === undefined || others.length > 0)) return { root, clientPorts: [], problem };
+  const visibility = detectVisibility(
+    connection,
+    server === undefined && !couldBeLocal && isServedElsewhere(view?.members),
+  );
+  const invisible = explainInvisible(visibility, "etcd's host");
+  if (visibility.kind === 'remote' || (reason !== undefined && (server === undefined || others.length > 0))) {
+    const isSearchBlind = visibility.kind === 'pod' && !couldBeLocal && !canSeePath(visibility, root);
+    const problem = reason === undefined || isSearchBlind || hasNoAddress(connection) ? invisible : reason;
+    return { root, visibility, clientPorts: [], problem };
+  }
   const endpointPorts = endpoints.map(parseEndpoint).map(getUrlPort);
   const clientPorts =
     server?.clientPorts ?? (endpointPorts.length === 0 ? [defaultClientPort] : [...new Set(endpointPorts)]);
-  const isUnverified =
-    server !== undefined &&
-    connection.dataDir === undefined &&
-    (await findWalOwner(toDataLocation(server))) === undefined;
+  const location = { root, visibility, distribution, ...server, clientPorts };
+  const withoutDirectories = { ...location, dataDir: undefined, walDir: undefined };
+  const data = server && toDataLocation(server);
+  const needsOwner = server !== undefined && (connection.dataDir === undefined || visibility.kind === 'pod');
+  const lacksOwner = needsOwner && (await findWalOwner(data)) === undefined;
   // Diagnostics read these directories with blocking calls.
   const hung = await runBlockingReads(() =>
     [server?.dataDir, server?.walDir].find((path) => path && !canBlockOn(path)),
   );
-  if (hung !== undefined) {
-    const problem = `the file system of ${hung} is not responding`;
-    return { root, distribution, ...server, clientPorts, dataDir: undefined, walDir: undefined, problem };
-  }
-  return { root, distribution, ...server, clientPorts, isUnverified };
+  if (hung !== undefined) return { ...withoutDirectories, problem: `the file system of ${hung} is not responding` };
+  // The directory can exist in the container only as the parent of a mounted file.
+  if (data && lacksOwner && !canSeePath(visibility, await resolveWalDirectory(data))) return withoutDirectories;
+  return { ...location, isUnverified: lacksOwner && connection.dataDir === undefined };
 }
+
+/** A local address can be a tunnel. Only a member with a local process has host metrics that no daemon relayed. */
+const isServedElsewhere = (members: ClusterView['members'] = []): boolean =>
+  members.some(({ access }) => access !== 'down') &&
+  members.every(({ sample: { host } }) => host === undefined || host.from !== undefined);

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { canSeePath, detectVisibility, explainInvisible } from '../collector/discovery/visibility.ts';
 import { matchPolledServerNames } from '../collector/etcd-files/server-names.ts';
 import { unboundedKey } from '../collector/transport/grpc/key-ranges.ts';
 import type { KeyWrite } from '../collector/transport/key-write.ts';
-import { findLocalWal } from '../collector/wal/local-connection.ts';
+import { findLocalWal, type LocalConnection } from '../collector/wal/local-connection.ts';
 import type { DataLocation } from '../collector/wal/wal-files.ts';
 import { createWalSampler } from '../collector/wal/wal-sampler.ts';
 import { createWriteCounter } from '../collector/wal/write-counter.ts';
@@ -36,8 +37,7 @@ export const writersDiagnostic: Diagnostic = {
   help: `Reads the WAL on this host for ${minSeconds} s (or a longer --window), at no cost to etcd. Without a local WAL, it asks whether to watch all keys on one member, which then sends every write with its value (200M at most).`,
   async getPrompt({ view, connection }) {
     const { location, reason: problem } = await findLocalWal(connection, view.clusterId);
-    const reason =
-      location === undefined ? (problem ?? 'no WAL was found on this host') : await checkWal(location, view);
+    const reason = location === undefined ? explainNoWal(connection, problem) : await checkWal(location, view);
     if (reason === undefined) return undefined;
     return `Writers can only be found by watching all keys (${reason}). One member sends every write with its value for ${getDurationSeconds(view)} s, ${formatBytes(maxWatchBytes)} at most. Nothing is written, and no value is stored.`;
   },
@@ -52,6 +52,11 @@ export const writersDiagnostic: Diagnostic = {
 };
 
 const getDurationSeconds = ({ windowSeconds }: ClusterView) => Math.max(minSeconds, windowSeconds);
+
+function explainNoWal(connection: LocalConnection, problem = 'no WAL was found on this host'): string {
+  const visibility = detectVisibility(connection);
+  return canSeePath(visibility, connection.hostRoot ?? '/') ? problem : explainInvisible(visibility, 'the WAL');
+}
 
 /** Returns why the WAL cannot be read, or undefined if it can. */
 async function checkWal(location: DataLocation, { clusterId }: ClusterView): Promise<string | undefined> {

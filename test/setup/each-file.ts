@@ -14,6 +14,9 @@ declare module 'vitest' {
 /** The seed of every property test. Set ETCDOC_TEST_SEED to try other inputs. */
 fc.configureGlobal({ seed: Number(process.env.ETCDOC_TEST_SEED || 1) });
 
+// A CI job can run in a pod, but the tests treat it as the host of their etcd servers.
+delete process.env.KUBERNETES_SERVICE_HOST;
+
 const cpuSecondsBefore = readCpuSeconds();
 // biome-ignore lint/correctness/noEmptyPattern: vitest requires the first parameter to be destructured
 afterAll(({}, file) => {

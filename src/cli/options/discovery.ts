@@ -46,7 +46,7 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
     return {
       ...problems,
       found: undefined,
-      origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates)}`,
+      origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates, hostRoot)}`,
     };
   const { found, id: distribution, path } = chosen;
   return { ...problems, found, distribution, origin: `discovery: ${chosen.distribution}, ${path}` };

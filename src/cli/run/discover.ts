@@ -1,14 +1,17 @@
-import type { DiscoveryOutcome } from '../../collector/discovery/candidate.ts';
+import { join } from 'node:path';
+import type { Candidate, DiscoveryOutcome } from '../../collector/discovery/candidate.ts';
 import {
   type Discovery,
   discover,
   explainFailedDiscovery,
   formatFallbackWarning,
 } from '../../collector/discovery/discover.ts';
+import { canSeePath, canSeeProcesses, detectVisibility } from '../../collector/discovery/visibility.ts';
 import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
 import { wrapParagraph } from '../../report/text-layout.ts';
-import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
+import { clean, cleanLines, formatJson, type PrintableText, redactUrls } from '../../text/clean.ts';
 import { formatDay, formatIsoTime } from '../../util/time.ts';
+import { readConfigFile } from '../options/config-file.ts';
 import { resolveHostRoot } from '../options/discovery.ts';
 import { readSettings } from '../options/read-settings.ts';
 import { print } from '../process/standard-output.ts';
@@ -19,8 +22,34 @@ export type DiscoverFlags = { readonly output: 'text' | 'json'; readonly hostRoo
 export async function runDiscoverCommand({ output, hostRoot }: DiscoverFlags): Promise<number> {
   const root = resolveHostRoot(readSettings(['hostRoot'], { hostRoot }, process.env, undefined));
   const discovery = discover({ hostRoot: root, all: true });
-  await print(output === 'json' ? formatJsonReport(discovery, root) : formatText(discovery));
+  const visibility = detectVisibility({ hostRoot: root });
+  const report: DiscoveryReport = {
+    ...discovery,
+    advice: discovery.chosen
+      ? undefined
+      : explainFailedDiscovery(discovery.candidates, root) + (await describeConfigured()),
+    isInvisible: ({ path, outcome }) =>
+      outcome.state === 'absent' &&
+      !(path.startsWith('/proc/') ? canSeeProcesses(visibility) : canSeePath(visibility, join(root, path))),
+  };
+  await print(output === 'json' ? formatJsonReport(report, root) : formatText(report));
   return discovery.chosen === undefined ? 1 : 0;
+}
+
+type DiscoveryReport = Discovery & {
+  /** Set if no etcd was found. */
+  readonly advice: string | undefined;
+  readonly isInvisible: (candidate: Candidate) => boolean;
+};
+
+/** A configured address makes discovery unnecessary. An invalid config file is left to the commands that use it. */
+async function describeConfigured(): Promise<string> {
+  const config = await readConfigFile(undefined, process.env).catch(() => undefined);
+  const { endpoints, metricsUrls } = readSettings(['endpoints', 'metricsUrls'], {}, process.env, config);
+  const setting = endpoints?.value === '' ? metricsUrls : endpoints;
+  return setting
+    ? `. Other commands need no discovery: they use ${redactUrls(setting.value)} from ${setting.from}`
+    : '';
 }
 
 const stateLabels: Readonly<Record<DiscoveryOutcome['state'], string>> = {
@@ -31,22 +60,23 @@ const stateLabels: Readonly<Record<DiscoveryOutcome['state'], string>> = {
   unusable: 'unusable',
 };
 
-function formatText(discovery: Discovery): PrintableText {
-  const { candidates, chosen } = discovery;
+function formatText(discovery: DiscoveryReport): PrintableText {
+  const { candidates, chosen, advice, isInvisible } = discovery;
   const width = Math.max(...candidates.map(({ distribution }) => distribution.length));
-  const locations = candidates.flatMap(({ distribution, path, outcome }) => {
+  const locations = candidates.flatMap((candidate) => {
+    const { distribution, path, outcome } = candidate;
+    const label = isInvisible(candidate) ? 'unknown' : stateLabels[outcome.state];
     const mark = path === chosen?.path && outcome.state === 'parsed' ? '*' : ' ';
     const reason = explainOutcome(outcome);
     return [
-      `${mark} ${stateLabels[outcome.state].padEnd(8)}  ${distribution.padEnd(width)}  ${path}`,
+      `${mark} ${label.padEnd(8)}  ${distribution.padEnd(width)}  ${path}`,
       ...(reason === undefined ? [] : [`      ${reason}`]),
     ];
   });
   const found =
     chosen === undefined ? [] : [`found: ${chosen.distribution}, from ${chosen.path}`, ...formatDetails(chosen)];
   const lines = [...locations, '', ...found].map((line) => `${clean(line)}\n`).join('');
-  if (chosen === undefined)
-    return cleanLines(lines + wrapParagraph(explainFailedDiscovery(candidates), 'no etcd found: '));
+  if (advice !== undefined) return cleanLines(lines + wrapParagraph(advice, 'no etcd found: '));
   const warning = formatFallbackWarning(discovery);
   return cleanLines(warning === undefined ? lines : `${lines}\n${wrapParagraph(warning, 'warning: ')}`);
 }
@@ -79,8 +109,8 @@ function explainOutcome(outcome: DiscoveryOutcome): string | undefined {
   return owner?.trusted === false ? `run by ${owner.name}: not preferred, and no password is sent to it` : undefined;
 }
 
-function formatJsonReport(discovery: Discovery, hostRoot: string): PrintableText {
-  const { candidates, chosen } = discovery;
+function formatJsonReport(discovery: DiscoveryReport, hostRoot: string): PrintableText {
+  const { candidates, chosen, advice = null, isInvisible } = discovery;
   const report = {
     schema: 'etcdoc.discover/v1',
     hostRoot,
@@ -89,13 +119,14 @@ function formatJsonReport(discovery: Discovery, hostRoot: string): PrintableText
       what,
       notAfter: formatIsoTime(notAfter),
     })),
-    advice: chosen === undefined ? explainFailedDiscovery(candidates) : null,
+    advice,
     warning: (chosen && formatFallbackWarning(discovery)) ?? null,
     candidates: candidates.map(({ distribution, path, outcome }) => ({
       distribution,
       path,
       state: outcome.state,
       reason: outcome.state === 'parsed' ? null : outcome.reason,
+      isVisible: !isInvisible({ distribution, path, outcome }),
       found: outcome.state === 'parsed' ? { distribution, ...outcome.found } : null,
     })),
   };

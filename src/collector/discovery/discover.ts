@@ -19,6 +19,7 @@ import { runningProcess } from './distributions/process.ts';
 import { k3s, rke2 } from './distributions/rancher.ts';
 import { apiserver, eksAnywhere, kind, kops, kubeadm, minikube } from './distributions/static-pods.ts';
 import { openHost } from './host-files.ts';
+import { canSeePath, detectVisibility, explainInvisible } from './visibility.ts';
 
 export type Discovery = {
   /** In probe order. Ends at the chosen distribution unless `all` is set. */
@@ -118,7 +119,7 @@ export function formatFallbackWarning({ chosen, skipped }: Discovery): string | 
 }
 
 /** Returns advice for the user when no candidate matches. */
-export function explainFailedDiscovery(candidates: readonly Candidate[]): string {
+export function explainFailedDiscovery(candidates: readonly Candidate[], hostRoot = '/'): string {
   const skipped = findSkipped(candidates);
   if (skipped?.outcome.unreadEtcd !== undefined) return explainSkippedEtcd(skipped);
   const findFirst = (state: Candidate['outcome']['state']) => candidates.find(({ outcome }) => outcome.state === state);
@@ -128,6 +129,8 @@ export function explainFailedDiscovery(candidates: readonly Candidate[]): string
   const unusable = findFirst('unusable');
   if (unusable?.outcome.state === 'unusable')
     return `${unusable.distribution} is configured in ${unusable.path}, but ${unusable.outcome.reason}: pass the endpoints and certificates explicitly`;
+  const visibility = detectVisibility({ hostRoot });
+  if (!canSeePath(visibility, hostRoot)) return explainInvisible(visibility, "the host's files");
   const withoutEtcd = findFirst('not-etcd');
   if (withoutEtcd?.outcome.state === 'not-etcd') return withoutEtcd.outcome.reason;
   return 'no etcd was found on this host: run on a control-plane node, or pass --endpoints';

@@ -47,6 +47,11 @@ export type LocalEtcdQuery = {
 
 /** Finds the local etcd by its data directory if that is known, otherwise by its endpoints. Never guesses. */
 export async function findLocalEtcd(query: LocalEtcdQuery): Promise<LocalEtcdSearch> {
+  if (query.dataDir === undefined && query.endpoints.length === 0)
+    return {
+      found: [],
+      reason: 'no endpoint identifies a local etcd: on an etcd node, pass --endpoints or --data-dir',
+    };
   const urls = query.dataDir === undefined ? query.endpoints.map((endpoint) => new URL(endpoint)) : [];
   const localAddresses = (await Promise.all(urls.map((url) => resolveToLocalAddresses(url, query.timeoutMs)))).flat();
   return runBlockingReads(() => searchFiles(query, urls, localAddresses));

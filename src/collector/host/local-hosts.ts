@@ -8,6 +8,7 @@ import { shorten } from '../../text/shorten.ts';
 import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
 import { isDue } from '../../util/time.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
+import { hasNoAddress } from '../discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
 import { type DataLocation, findWalOwner } from '../wal/wal-files.ts';
 import { listNetworkDevices, readHostStats, readUptime } from './host-stats.ts';
@@ -46,7 +47,8 @@ const listEverySeconds = 30;
 const inspectEverySeconds = 60;
 
 /** Adds host metrics to local members. Whether a member is local is detected once per run. */
-export function createLocalHosts(connection: Pick<LocalConnection, 'hostRoot' | 'dataDir' | 'walDir' | 'searchLocal'>) {
+export function createLocalHosts(connection: Partial<LocalConnection>) {
+  if (hasNoAddress(connection)) return async (sample: ClusterSample): Promise<ClusterSample> => sample;
   const host = openKernelFiles(connection.hostRoot);
   const runs = new Map<string, MemberRun>();
   const offlineDisks = createOfflineDisks(connection, host);

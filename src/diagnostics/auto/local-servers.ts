@@ -1,4 +1,5 @@
 import type { LocalEtcdSearch } from '../../collector/discovery/local-etcd.ts';
+import { detectVisibility, type Visibility } from '../../collector/discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../../collector/wal/local-connection.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
@@ -17,6 +18,7 @@ export function createLocalServers(base: LocalConnection) {
   const { searchLocal, hostRoot: root = '/', distribution } = base;
   let latest: LocalEtcdSearch = { found: [] };
   let expiresMono = 0;
+  let visibility: Visibility | undefined;
   // An etcd without a manifest or config file can be discovered only while it runs.
   const seenRunning = new Map<string, LocalEtcdSearch['found'][number]>();
 
@@ -40,7 +42,8 @@ export function createLocalServers(base: LocalConnection) {
     return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];
       const isPolled = owner && clusterId !== undefined ? owner.clusterId === clusterId : found.includes(server);
-      const location = { root, distribution, ...server, clientPorts: server.clientPorts ?? [] };
+      visibility ??= detectVisibility(base);
+      const location = { root, visibility, distribution, ...server, clientPorts: server.clientPorts ?? [] };
       return isPolled ? { location, memberId: owner?.memberId } : [];
     });
   };

@@ -18,6 +18,10 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   readonly directories: readonly string[];
   /** A directory that was not searched, because its file system is not responding. */
   readonly hungDirectory: string | undefined;
+  /** The host's directories that are not mounted in this pod. */
+  readonly invisible: readonly string[];
+  /** Why finding no snapshot does not prove that there is none. */
+  readonly inconclusive: string | undefined;
   /** Where the distribution stores its backups, if not on this host. */
   readonly elsewhere: string | undefined;
   readonly settings: BackupSettings | undefined;
@@ -72,6 +76,7 @@ function explainNoneIntact(evidence: BackupEvidence): BackupProblem {
   if (unsearched !== undefined)
     return unknown(`no intact snapshot was found, but ${unsearched} was only partly searched`);
   if (denied.length > 0) return unknown(`permission denied for ${summarizeNames(denied)}: run as root`);
+  if (checked.length === 0 && evidence.inconclusive !== undefined) return unknown(evidence.inconclusive);
   if (checked.length > 0)
     return critical(
       uncheckedCount > 0 ? `the newest ${checked.length} snapshots are all damaged` : 'no snapshot is intact',

@@ -1,3 +1,4 @@
+import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { tryStatPath } from '../../inspect/walk.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
@@ -11,7 +12,7 @@ import { formatIsoTime } from '../../util/time.ts';
 import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation } from '../diagnostic.ts';
 import { assessBackups, type BackupEvidence, findNewestBackup } from './assess-backups.ts';
 import { findSnapshots } from './find-snapshots.ts';
-import { type BackupSettings, listBackupDirs, readBackupSettings } from './settings.ts';
+import { type BackupSettings, findInvisibleConfig, listBackupDirs, readBackupSettings } from './settings.ts';
 import { type CheckedSnapshot, type NonSnapshot, verifyBackup } from './verify-backup.ts';
 
 const maxChecked = 5;
@@ -26,10 +27,13 @@ export const backupDiagnostic: Diagnostic = {
   effect: 'read',
   needs: 'host',
   help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${maxVerifySeconds} seconds. Writes nothing and sends no request to etcd.`,
+  hasNamedFiles: ({ backups }) => backups !== undefined,
   async *run(context) {
     const { location, backups, view, signal } = context;
     const settings = readBackupSettings(location);
-    const { directories: candidates, isDedicated } = listBackupDirs(context, settings);
+    const { directories: known, isDedicated } = listBackupDirs(context, settings);
+    const candidates = known.filter((path) => backups !== undefined || canSeePath(location.visibility, path));
+    const invisible = known.filter((path) => !candidates.includes(path));
     const directories = await runBlockingReads(() => candidates.filter(canBlockOn));
     const search = findSnapshots(directories, { isDedicated, dataDir: location.dataDir, signal });
     const found = await search.catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
@@ -58,16 +62,35 @@ export const backupDiagnostic: Diagnostic = {
       hungDirectory: candidates.find((path) => !directories.includes(path)),
       ...searched,
       explicitDir: backups,
+      invisible,
+      inconclusive: backups === undefined ? explainInconclusive(location, invisible) : undefined,
       elsewhere,
       settings,
       thresholds: context.backupThresholds,
-      dataDevice: location.dataDir === undefined ? undefined : tryStatPath(location.dataDir)?.dev,
+      dataDevice: readDataDevice(location),
       view,
       at: Date.now(),
     };
     return concludeBackup(evidence, location);
   },
 };
+
+/** Returns why finding no snapshot would not prove that the member's host has none. */
+function explainInconclusive(location: EtcdLocation, invisible: readonly string[]): string | undefined {
+  const { visibility, dataDir, distribution, pid } = location;
+  if (invisible.length > 0) return explainInvisible(visibility, "the host's backup directories");
+  const config = findInvisibleConfig(location);
+  if (config !== undefined) return explainInvisible(visibility, `the snapshot settings in ${config}`);
+  if ((dataDir ?? distribution ?? pid) !== undefined) return undefined;
+  return 'neither etcd nor a snapshot was found on this host: run etcdoc on an etcd node, or pass --backups';
+}
+
+/** Without the snapshot settings, it is unknown whether sharing a disk with the data matters. */
+function readDataDevice(location: EtcdLocation): number | undefined {
+  const { dataDir, visibility } = location;
+  if (dataDir === undefined || !canSeePath(visibility, dataDir) || findInvisibleConfig(location)) return undefined;
+  return tryStatPath(dataDir)?.dev;
+}
 
 export type BackupData = ReturnType<typeof concludeBackup>['data'];
 
@@ -92,7 +115,7 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation) {
       ...describeSkipped(evidence),
       describeLag(intact, view),
       settings && describeSettings(settings),
-      `Searched: ${directories.join(', ') || 'nothing on this host'}${uncheckedCount > 0 ? `; not shown: ${uncheckedCount} older` : ''}.`,
+      `Searched: ${directories.join(', ') || 'nothing'}${uncheckedCount > 0 ? `; not shown: ${uncheckedCount} older` : ''}.`,
       ...buildNextSteps(location, view),
     ],
     data: {
@@ -100,7 +123,7 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation) {
       snapshots: checked.map((snapshot) => toSnapshotData(snapshot, at)),
       newest: intact?.path ?? null,
       more: uncheckedCount,
-      notSearched: [...evidence.denied, ...evidence.partlySearched],
+      notSearched: [...evidence.invisible, ...evidence.denied, ...evidence.partlySearched],
       settings: settings ?? null,
       points: [first, ...others].filter((problem) => problem !== undefined),
     },
@@ -127,6 +150,7 @@ function describeSkipped({
   checked,
   nonSnapshots,
   ignored,
+  invisible,
   denied,
   partlySearched,
 }: BackupEvidence): (string | false)[] {
@@ -137,6 +161,7 @@ function describeSkipped({
   return [
     ...nonSnapshots.slice(0, maxListedFiles).map(({ path, reason }) => `${path}: ${reason}`),
     rest.length > 0 && `Ignored, because they are not snapshots: ${summarizeNames(rest)}.`,
+    invisible.length > 0 && `Not searched (not mounted in this pod): ${summarizeNames(invisible)}.`,
     denied.length > 0 && `Not searched (permission denied): ${summarizeNames(denied)}.`,
     partlySearched.length > 0 &&
       `Only partly searched (too many files or levels): ${summarizeNames(partlySearched)}. Pass a subdirectory with --backups.`,

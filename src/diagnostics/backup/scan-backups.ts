@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { existsOnHost, openHost } from '../../collector/discovery/host-files.ts';
+import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { tryStatPath } from '../../inspect/walk.ts';
 import type { BackupSample } from '../../model/sample/backup-sample.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
@@ -53,7 +54,7 @@ export async function* scanBackups(request: ScanRequest): AsyncGenerator<ScanEve
   const setup = readSetup(request);
   const { directory } = setup;
   yield { backups: setup, verdicts: request.verdicts };
-  const { snapshots, problem } = await searchDirectory(directory, dataDir);
+  const { snapshots, problem } = await searchDirectory(directory, request);
   const createdAt =
     (dataDir === undefined ? undefined : readCreationTime(join(dataDir, 'member'))) ?? readCreationTime(directory);
   const backups = { ...setup, createdAt, problem: problem && shorten(problem) };
@@ -96,7 +97,9 @@ function readSetup(request: ScanRequest) {
   };
 }
 
-async function searchDirectory(directory: string, dataDir: string | undefined) {
+async function searchDirectory(directory: string, { backups, location: { dataDir, visibility } }: ScanRequest) {
+  if (backups === undefined && !canSeePath(visibility, directory))
+    return { snapshots: [], problem: explainInvisible(visibility, 'this directory') };
   try {
     if (!statSync(directory).isDirectory()) return { snapshots: [], problem: 'not a directory' };
   } catch (error) {

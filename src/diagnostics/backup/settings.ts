@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
+import { canSeePath } from '../../collector/discovery/visibility.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { shorten } from '../../text/shorten.ts';
 import { parseDuration } from '../../util/duration.ts';
@@ -23,9 +24,10 @@ const defaultSchedule = '0 */12 * * *';
 /** Long enough to contain consecutive runs of a monthly schedule. */
 const searchedHours = 24 * 70;
 
-/** Returns undefined for other distributions, or if the config is unreadable. */
-export function readBackupSettings({ root, distribution }: EtcdLocation): BackupSettings | undefined {
-  if (distribution !== 'k3s' && distribution !== 'rke2') return undefined;
+/** Returns undefined for other distributions, or if the config is unreadable or not visible. */
+export function readBackupSettings(location: EtcdLocation): BackupSettings | undefined {
+  const { root, distribution } = location;
+  if ((distribution !== 'k3s' && distribution !== 'rke2') || findInvisibleConfig(location)) return undefined;
   const { settings, failure } = readRancherSettings(openHost(root), distribution);
   if (failure !== undefined) return undefined;
   const get = (name: string) => (settings[name] ? shorten(settings[name]) : undefined);
@@ -36,6 +38,13 @@ export function readBackupSettings({ root, distribution }: EtcdLocation): Backup
     kept: get('etcd-snapshot-retention') ?? '5',
     bucket: get('etcd-s3') === 'true' ? (get('etcd-s3-bucket') ?? '') : undefined,
   };
+}
+
+/** Returns the config directory of K3s or RKE2 if it is not visible. It can name another directory, or S3. */
+export function findInvisibleConfig({ root, distribution, visibility }: EtcdLocation): string | undefined {
+  if (distribution !== 'k3s' && distribution !== 'rke2') return undefined;
+  const directory = join(root, '/etc/rancher', distribution);
+  return canSeePath(visibility, join(directory, 'config.yaml')) ? undefined : directory;
 }
 
 /** `isDedicated` means that the directories hold only etcd backups. */

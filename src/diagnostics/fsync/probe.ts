@@ -6,7 +6,7 @@ import { etcdReserveBytes } from '../../collector/etcd-files/wal-file.ts';
 import { isWritable } from '../../system/regular-file.ts';
 import { formatBytes } from '../../util/format.ts';
 import type { EtcdDirectories } from '../diagnostic.ts';
-import { describeDataDirError, noDataDirMessage } from '../host/data-directory.ts';
+import { describeDataDirError, explainNoDataDir } from '../host/data-directory.ts';
 
 /** The size of a small WAL write. */
 export const probeWriteBytes = 2300;
@@ -63,8 +63,9 @@ export type ProbeTarget = { readonly directory: string } | { readonly problem: s
  * the parent of a separate WAL directory. Uses the WAL directory itself only if it is a mount point; etcd ignores
  * unknown files there.
  */
-export function findProbeTarget({ dataDir, walDir, isUnverified, problem }: EtcdDirectories): ProbeTarget {
-  if (dataDir === undefined) return { problem: problem ?? noDataDirMessage };
+export function findProbeTarget(location: EtcdDirectories): ProbeTarget {
+  const { dataDir, walDir, isUnverified } = location;
+  if (dataDir === undefined) return { problem: explainNoDataDir(location) };
   if (isUnverified)
     return { problem: `cannot verify that ${dataDir} belongs to this etcd: run as root, or pass --data-dir` };
   try {

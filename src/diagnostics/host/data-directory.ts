@@ -1,8 +1,12 @@
 import { statSync } from 'node:fs';
-import type { EtcdLocation } from '../diagnostic.ts';
+import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
+import type { EtcdDirectories, EtcdLocation } from '../diagnostic.ts';
 
-export const noDataDirMessage =
-  "etcd's data directory was not found on this host: etcdoc discover shows where it searched";
+export function explainNoDataDir({ problem, visibility, root = '/' }: EtcdDirectories): string {
+  if (problem !== undefined) return problem;
+  if (!canSeePath(visibility, root)) return explainInvisible(visibility, "etcd's data directory");
+  return "etcd's data directory was not found on this host: etcdoc discover shows where it searched";
+}
 
 /** Returns undefined unless the WAL and the data are on different disks. */
 export function describeSeparateWal({ dataDir, walDir }: Pick<EtcdLocation, 'dataDir' | 'walDir'>): string | undefined {

@@ -7,6 +7,7 @@ import { type RancherProduct, readRancherSettings } from '../../collector/discov
 import { existsOnHost, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { type LocalEtcdSearch, listServerEntries } from '../../collector/discovery/local-etcd.ts';
 import { readUnit } from '../../collector/discovery/systemd/read-unit.ts';
+import { canSeePath, detectVisibility } from '../../collector/discovery/visibility.ts';
 import { findQueriedEtcd, type LocalConnection } from '../../collector/wal/local-connection.ts';
 import { type DistributionId, getRancherRoot } from '../../model/commands/distributions.ts';
 import {
@@ -49,6 +50,8 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
   const etcd = wiped ?? (found.length === 1 ? found[0] : has((dataDir) => getRescuePaths(dataDir).workDir));
   // A path through /proc leads into a container, and disappears when etcd stops.
   if (etcd?.dataDir === undefined || stripHostRoot(etcd.dataDir, hostRoot).startsWith('/proc/')) return undefined;
+  // Data that is not mounted would look lost.
+  if (!canSeePath(detectVisibility(connection), join(etcd.dataDir, 'member'))) return undefined;
 
   const dataDir = resolve(etcd.dataDir).replace(/\/member$/, '');
   const { walDir, distribution, pid, logs = [] } = etcd;

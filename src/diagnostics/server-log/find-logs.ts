@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
+import { canSeeJournal, canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
@@ -10,7 +11,7 @@ import { type OpenOptions, standardInput, streamRawBytes } from '../../system/in
 import { formatBytes } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { EtcdLocation, LogTail } from '../diagnostic.ts';
-import { createJournalSource } from './journal.ts';
+import { createJournalSource, invisibleJournal } from './journal.ts';
 import { createFileSource, type FileOpener, type FoundLogs, type LogSource } from './log-source.ts';
 
 /** More than kubelet retains, but little enough not to burden the disk that etcd might be waiting for. */
@@ -27,11 +28,13 @@ export const getLogLocations = (location: EtcdLocation): readonly ServerLogLocat
 /** Uses the first location that has a log since `since` (epoch ms). */
 export function findServerLog(
   locations: readonly ServerLogLocation[],
-  { root }: EtcdLocation,
+  etcd: EtcdLocation,
   since: number,
   tail?: LogTail,
 ): FoundLogs {
+  const { root } = etcd;
   for (const location of locations) {
+    if ('unit' in location && !canSeeJournal(etcd.visibility)) continue;
     const found =
       'unit' in location
         ? { sources: [createJournalSource(location.unit, root, since, tail?.lines)] }
@@ -39,6 +42,15 @@ export function findServerLog(
     if (found.sources.length > 0) return found;
   }
   return { sources: [] };
+}
+
+/** Returns undefined if every location is visible, so that the log is really missing. */
+export function explainInvisibleLog(locations: readonly ServerLogLocation[], etcd: EtcdLocation): string | undefined {
+  const { root, visibility } = etcd;
+  if (locations.some((location) => 'files' in location && !canSeePath(visibility, join(root, location.files))))
+    return explainInvisible(visibility, "the host's logs");
+  const isInJournal = locations.some((location) => 'unit' in location);
+  return isInJournal && !canSeeJournal(visibility) ? `${invisibleJournal}: run etcdoc on the node` : undefined;
 }
 
 export function describeMissingLog(locations: readonly ServerLogLocation[]): string {

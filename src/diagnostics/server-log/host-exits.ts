@@ -31,7 +31,7 @@ export async function* readHostExits(
     const event = parseServiceEvent(line);
     if (event?.type === 'exit' && event.report.source === 'the kernel') onReport(event.report);
   };
-  const journal = findJournal(undefined, location.root, since, log.tail?.lines);
+  const journal = findJournal(undefined, location, since, log.tail?.lines);
   const { notes } = yield* readOtherLog(kernelFiles, options, onKernelLine, journal);
   return [...denied, ...notes];
 }

@@ -1,11 +1,15 @@
 import { spawn } from 'node:child_process';
 import { existsOnHost, openHost } from '../../collector/discovery/host-files.ts';
+import { canSeeJournal } from '../../collector/discovery/visibility.ts';
 import { formatInteger } from '../../util/format.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
 import type { LogSource } from './log-source.ts';
 
 /** Keeps the read to a few seconds, even if other programs log to the same journal. */
 const defaultMaxLines = 200_000;
 const journalTimeoutMs = 20_000;
+
+export const invisibleJournal = "this pod cannot read the host's journal";
 
 export const journalAccessHint = 'only root and members of the systemd-journal group can read service logs';
 
@@ -23,8 +27,14 @@ export function createJournalSource(
   return { name, isLocal: true, open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }] };
 }
 
-/** Like `createJournalSource`, but empty on a host without a journal. */
-export function findJournal(unit: string | undefined, root: string, since: number, maxLines?: number): LogSource[] {
+/** Like `createJournalSource`, but empty if the host has no journal or it is not visible. */
+export function findJournal(
+  unit: string | undefined,
+  { root, visibility }: EtcdLocation,
+  since: number,
+  maxLines?: number,
+): LogSource[] {
+  if (!canSeeJournal(visibility)) return [];
   const hasJournal = ['/var/log/journal', '/run/log/journal'].some((path) => existsOnHost(openHost(root), path));
   return hasJournal ? [createJournalSource(unit, root, since, maxLines)] : [];
 }

@@ -41,7 +41,8 @@ export const buildLogGapNotes = ({ unparsed, dropped, failures }: LogReadResult)
 ];
 
 export function explainEmptyLog(read: LogReadResult): string {
-  const { names, nonLogs, unparsed, window } = read;
+  const { names, nonLogs, unparsed, window, invisible } = read;
+  if (invisible !== undefined) return invisible;
   const [only] = names.length === 0 && nonLogs.length === 1 ? nonLogs : [];
   if (only !== undefined) return `${only.name} is not a log: ${only.reason}`;
   if (unparsed.length > 0) return 'no etcd log line could be read';

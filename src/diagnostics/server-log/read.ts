@@ -4,7 +4,13 @@ import { dayMs } from '../../util/time.ts';
 import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
 import { type OtherLine, parseServiceEvent, type ServiceEvent } from './exits.ts';
 import { createEtcdFilter, createTailWindow } from './filters.ts';
-import { describeMissingLog, expandLogPaths, findServerLog, getLogLocations } from './find-logs.ts';
+import {
+  describeMissingLog,
+  expandLogPaths,
+  explainInvisibleLog,
+  findServerLog,
+  getLogLocations,
+} from './find-logs.ts';
 import { type FileOpener, type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
 import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
 import { type ClientProgram, createClientLineReader, isKnownClient } from './parse/client-lines.ts';
@@ -43,6 +49,8 @@ export type LogReadResult = SourcesRead & {
   /** Whether the lines of several members are interleaved and cannot be attributed. */
   readonly isInterleaved: boolean;
   readonly notes: readonly string[];
+  /** Set if no log was read because it is not visible from here. */
+  readonly invisible?: string | undefined;
 };
 
 export type LogReadOptions = Pick<HostContext, 'location' | 'log' | 'signal'> & {
@@ -137,6 +145,8 @@ export async function* readServerLog(
   } else read = yield* readAll(addIfInWindow);
   if (signal.aborted) return undefined;
   const counts = tally.finish();
+  const isMissing = files === undefined && sources.length === 0;
+  const invisible = isMissing ? explainInvisibleLog(locations, location) : undefined;
   return {
     ...read,
     ...counts,
@@ -148,7 +158,8 @@ export async function* readServerLog(
     // If older lines were seen, the size limit skipped only lines outside the window.
     failures: [...gaps, ...read.failures, ...(limitNote === undefined || older > 0 ? [] : [limitNote])],
     window: { since, older, end },
-    notes: files === undefined && sources.length === 0 ? [describeMissingLog(locations)] : [],
+    notes: isMissing && invisible === undefined ? [describeMissingLog(locations)] : [],
+    invisible,
   };
 }
 

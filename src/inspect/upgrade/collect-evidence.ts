@@ -1,7 +1,13 @@
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { readFlags } from '../../collector/discovery/command-line.ts';
 import type { EtcdSettings } from '../../collector/discovery/evaluate-settings.ts';
 import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
+import {
+  canSeePath,
+  detectVisibility,
+  explainInvisible,
+  type Visibility,
+} from '../../collector/discovery/visibility.ts';
 import { createScraper } from '../../collector/metrics/scrape.ts';
 import { isConfiguredByFlags, parseCmdline } from '../../collector/poll/start-flags.ts';
 import { openTlsStore } from '../../collector/transport/tls-store.ts';
@@ -42,6 +48,7 @@ export async function collectUpgradeEvidence(view: ClusterView, target: string, 
   scraper.drop();
   done.abort();
   const locations = await locateMembers(connection, view.clusterId);
+  const visibility = detectVisibility(connection);
   const evidence = new Map<string, UpgradeEvidence>();
   for (const [index, { id, status }] of samples.entries()) {
     const [location, response] = [locations.get(id), responses[index]];
@@ -53,17 +60,20 @@ export async function collectUpgradeEvidence(view: ClusterView, target: string, 
       isConfiguredElsewhere: response?.settings.some(({ values }) => !isConfiguredByFlags(values)),
       snapshotCount: Number(running?.values['snapshot-count']) || undefined,
       servesV2: response?.servesV2 || effective.some(({ values }) => /^(1|t|true)$/i.test(values['enable-v2'] ?? '')),
-      ...(location && needsV2 && (await readData(location, Number(status?.appliedIndex ?? 0)))),
+      ...(location && needsV2 && (await readData(location, Number(status?.appliedIndex ?? 0), visibility))),
     });
   }
   return evidence;
 }
 
-const readData = (location: DataLocation, appliedIndex: number) =>
-  readV2Leftovers(location, appliedIndex).then(
+async function readData(location: DataLocation, appliedIndex: number, visibility: Visibility) {
+  if (!canSeePath(visibility, join(location.dataDir, 'member', 'snap')))
+    return { dataProblem: explainInvisible(visibility, "etcd's raft snapshots") };
+  return readV2Leftovers(location, appliedIndex).then(
     (data) => ({ data }),
     (error: unknown) => ({ dataProblem: errorMessage(error) }),
   );
+}
 
 /** The ids in the WAL decide to which member a directory belongs. */
 async function locateMembers(connection: LocalConnection, clusterId: string | undefined) {

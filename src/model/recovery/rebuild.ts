@@ -32,7 +32,7 @@ export function planRebuild(
   const source = sources.find(({ file, problem }) => (from ? file?.path === from.path : problem === undefined));
   const refusal = source && checkSource(evidence, source, sources);
   if (source === undefined || refusal !== undefined)
-    return { ...(refusal ?? noData), sources: toSourceRows(sources, undefined) };
+    return { ...(refusal ?? explainNoData(evidence)), sources: toSourceRows(sources, undefined) };
 
   const hasShell = getDistributionProfile(evidence.distribution).wrapCommand === undefined;
   const host = hasShell ? evidence.host : { dataDir: '/var/lib/etcd', peerUrls: [], initialMembers: [] };
@@ -67,6 +67,17 @@ export function planRebuild(
     rerun: buildRerun(evidence, pinned),
   };
 }
+
+/** Without a member's data directory to read, finding no data does not mean that it is lost. */
+const explainNoData = ({ host, files }: QuorumEvidence): RescueGuide =>
+  host === undefined && files.from === undefined && files.given.length === 0 ? noVisibleData : noData;
+
+const noVisibleData = stopRescue(
+  'unknown',
+  "No member's data is visible from here.",
+  "Run this command as root in a shell on a member's host. Add --data-dir DIR if it does not find the member",
+  'To restore a snapshot, pass it with --from, or search a directory with --backups',
+);
 
 const noData = stopRescue(
   'refused',
