@@ -112,15 +112,13 @@ export const diskDiagnostic: Diagnostic = {
 
 /** Finds the device of the WAL, because that is the one etcd waits for. */
 function findDevice(location: EtcdDirectories): DeviceLookup {
-  const dataDir = location.walDir ?? location.dataDir;
+  const dataDir = location.walDir ?? findVisibleDirectory(location);
   if (dataDir === undefined) return { problem: explainNoDataDir(location) };
   const local = openHost();
   const mounts = readProcessMounts(local, 'self');
   let mount: MountInfo | undefined;
   try {
-    // A pod can have only the WAL mounted.
-    const isWalOnly = location.walDir === undefined && !canSeePath(location.visibility, dataDir);
-    mount = findMountForPath(mounts, realpathSync(isWalOnly ? join(dataDir, 'member', 'wal') : dataDir));
+    mount = findMountForPath(mounts, realpathSync(dataDir));
   } catch (error) {
     return { problem: describeDataDirError(dataDir, error) };
   }
@@ -128,6 +126,10 @@ function findDevice(location: EtcdDirectories): DeviceLookup {
   if (device) return { dataDir, device, mounts };
   return { problem: `${dataDir} is not on a local disk, but on ${mount?.type ?? 'an unknown file system'}` };
 }
+
+/** A pod can have only the WAL mounted. */
+const findVisibleDirectory = ({ dataDir, visibility }: EtcdDirectories): string | undefined =>
+  dataDir === undefined || canSeePath(visibility, dataDir) ? dataDir : join(dataDir, 'member', 'wal');
 
 export function concludeDisk(evidence: DiskEvidence): Conclusion {
   const { dataDir, dataDisk, device, seconds, layers, writers, deniedProcesses, hiddenProcesses, ioPressure, view } =

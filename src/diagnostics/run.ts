@@ -8,7 +8,7 @@ import type { DiagnosticEvent, DiagnosticResult } from '../model/core/diagnostic
 import type { CheckThresholds } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { toDisposable } from '../system/disposable.ts';
-import { canBlockOn, runBlockingReads } from '../system/guarded-fs/guarded-fs.ts';
+import { canBlockOn, guardedFs, runBlockingReads } from '../system/guarded-fs/guarded-fs.ts';
 import { getUrlPort } from '../util/address.ts';
 import {
   concludeUnknown,
@@ -109,10 +109,8 @@ async function locateEtcd(connection: LocalConnection, view: ClusterView | undef
   const { hostRoot: root = '/', distribution, endpoints } = connection;
   const { found, reason, couldBeLocal } = await findQueriedEtcd(connection, view?.clusterId);
   const [server, ...others] = found;
-  const visibility = detectVisibility(
-    connection,
-    server === undefined && !couldBeLocal && isServedElsewhere(view?.members),
-  );
+  const isAbsent = server === undefined ? !couldBeLocal : await isUnusedInstallation(server, connection, view);
+  const visibility = detectVisibility(connection, isAbsent && isServedElsewhere(view?.members));
   const invisible = explainInvisible(visibility, "etcd's host");
   if (visibility.kind === 'remote' || (reason !== undefined && (server === undefined || others.length > 0))) {
     const isSearchBlind = visibility.kind === 'pod' && !couldBeLocal && !canSeePath(visibility, root);
@@ -135,6 +133,16 @@ async function locateEtcd(connection: LocalConnection, view: ClusterView | undef
   // The directory can exist in the container only as the parent of a mounted file.
   if (data && lacksOwner && !canSeePath(visibility, await resolveWalDirectory(data))) return withoutDirectories;
   return { ...location, isUnverified: lacksOwner && connection.dataDir === undefined };
+}
+
+/** An etcd package can be installed without ever running. If its address responds all the same, that is a tunnel. */
+async function isUnusedInstallation(
+  { pid, dataDir }: Pick<EtcdLocation, 'pid' | 'dataDir'>,
+  { endpoints }: LocalConnection,
+  view: ClusterView | undefined,
+): Promise<boolean> {
+  const responds = view?.members.some(({ sample }) => sample.status && endpoints.includes(sample.endpoint));
+  return responds === true && pid === undefined && dataDir !== undefined && (await guardedFs.exists(dataDir)) === false;
 }
 
 /** A local address can be a tunnel. Only a member with a local process has host metrics that no daemon relayed. */

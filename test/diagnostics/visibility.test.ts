@@ -82,6 +82,13 @@ describe('in a pod', () => {
 describe.each([
   ['without endpoints and metrics URLs', {}],
   ['through a tunnel', { endpoints: ['http://127.0.0.1:1'], searchLocal: async () => ({ found: [] }) }],
+  [
+    'through a tunnel, beside an unused etcd package',
+    {
+      endpoints: view.members.map(({ sample }) => sample.endpoint),
+      searchLocal: async () => ({ found: [{ dataDir: join(root, 'var/lib/etcd/default') }] }),
+    },
+  ],
 ])('%s', (_, settings: Partial<LocalConnection>) => {
   const connect = () => ({ ...fakeContext(view).connection, hostRoot: root, ...settings });
   const remote = {
