@@ -46,6 +46,7 @@ export function planConnection(
     endpoints,
     hasExplicitEndpoints: discovered === undefined && srv === undefined && !kubernetes?.isOnlySource,
     peers: raw.endpoints === undefined && srv === undefined ? discovered?.found?.peers : undefined,
+    member: raw.endpoints === undefined && srv === undefined ? discovered?.found?.member : undefined,
     origin: discovered?.origin,
     discoveryWarning: discovered?.warning,
     untrustedUser: owner?.trusted === false ? owner.name : undefined,

@@ -1,4 +1,5 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
+import type { ConfiguredMember } from '../../model/sample/sample.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles, HostReadFailure } from './host-files.ts';
 
@@ -6,6 +7,7 @@ import type { HostFiles, HostReadFailure } from './host-files.ts';
 export type DiscoveredEtcd = {
   readonly endpoints: readonly string[];
   readonly peers?: ConfiguredPeers | undefined;
+  readonly member?: ConfiguredMember | undefined;
   /** URLs of metrics pages, best first. */
   readonly metricsUrls: readonly string[];
   readonly tls: {
@@ -47,6 +49,8 @@ export type DiscoveryOutcome = (
   readonly server?: EtcdServer | undefined;
   /** Set if an etcd is known to be configured or running, but its config is invalid, missing or unreadable. */
   readonly unreadEtcd?: 'configured' | 'running' | undefined;
+  /** Set for `not-etcd` if the node could also be a member that has lost its files. */
+  readonly couldBeWiped?: boolean | undefined;
   /** Set for a process of etcd.service whose environment is unreadable. The unit describes the same etcd. */
   readonly isDescribedByUnit?: boolean | undefined;
 };

@@ -1,4 +1,4 @@
-import { getUrlPort } from '../../util/address.ts';
+import { getUrlPort, isLoopback } from '../../util/address.ts';
 import { isRecord } from '../../util/json.ts';
 import {
   type CertificateFile,
@@ -79,6 +79,7 @@ function resolveConnection(
     found: {
       endpoints,
       ...parsePeers(settings),
+      ...parseMember(settings),
       metricsUrls: metrics.flatMap((urls) => pickReachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
       tls: usesTls ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
       ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
@@ -153,6 +154,17 @@ function parsePeers(settings: EtcdSettings): Pick<DiscoveredEtcd, 'peers'> {
   if (clientUrl === undefined || local === undefined || hosts.size === 0) return {};
   const endpoints = [...hosts].map((host) => `${clientUrl.protocol}//${host}:${getUrlPort(clientUrl)}`);
   return { peers: { endpoints, localPeerUrl: local.peerUrl.origin } };
+}
+
+/** After a join or restart, RKE2 and K3s leave out the `initial-` settings, so the listen URLs count too. */
+function parseMember(settings: EtcdSettings): Pick<DiscoveredEtcd, 'member'> {
+  const { name = 'default' } = settings;
+  if (name === 'default') return {};
+  const listening = splitUrls(settings['listen-peer-urls']).filter(
+    (url) => !isLoopback(new URL(toConnectableUrl(url)).hostname),
+  );
+  const [url] = [...splitUrls(settings['initial-advertise-peer-urls']), ...listening];
+  return { member: { name, peerUrl: url?.origin ?? parsePeers(settings).peers?.localPeerUrl } };
 }
 
 const nonEmpty = (text: string | undefined): string | undefined => (text === '' ? undefined : text);

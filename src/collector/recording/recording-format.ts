@@ -113,6 +113,7 @@ const endpoint = z.object({
   error: recordedError,
   cluster: otherCluster.optional(),
   peerPort: peerPortSchema.optional(),
+  configured: z.object({ name: zText, peerUrl: zText.optional() }).optional(),
 } satisfies FieldSchemas<samples.EndpointSample>);
 const certificate = z.object({ what: zText, notAfter: zTime } satisfies FieldSchemas<samples.CertificateSample>);
 

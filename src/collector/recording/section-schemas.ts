@@ -66,6 +66,7 @@ export const startFlagsSchema = z.object({
   electionMs: zUnsigned.optional(),
   forcesNewCluster: z.boolean().optional(),
   tuning: z.array(zText).optional(),
+  hasExperimental: z.boolean().optional(),
 } satisfies FieldSchemas<StartFlags>);
 
 const volatileData = z.object({ storage: z.enum(volatileStorages), path: zText } satisfies FieldSchemas<VolatileData>);

@@ -1,4 +1,5 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
+import type { ConfiguredMember } from '../../model/sample/sample.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
 /** How to reach a cluster, as decided by flags, variables, the config file and discovery. */
 export type Connection = {
@@ -8,6 +9,8 @@ export type Connection = {
   readonly hasExplicitEndpoints?: boolean | undefined;
   /** Where to get the member list while none of `endpoints` responds. */
   readonly peers?: ConfiguredPeers | undefined;
+  /** The member at the discovered endpoints, for as long as it serves no member list. */
+  readonly member?: ConfiguredMember | undefined;
   readonly tls: TlsFiles;
   /** `pitfall` describes a likely typing mistake, and is shown if etcd rejects the credentials. */
   readonly user?:

@@ -194,7 +194,12 @@ export type EndpointSample = {
   readonly cluster?: OtherCluster | undefined;
   /** A probe of the peer port on the same host, if the endpoint is silent. */
   readonly peerPort?: PeerPortSample | undefined;
+  /** Set with `peerPort` if the endpoint was discovered. */
+  readonly configured?: ConfiguredMember | undefined;
 };
+
+/** The local member as its own settings describe it. */
+export type ConfiguredMember = { readonly name: string; readonly peerUrl?: string | undefined };
 
 /** A foreign cluster. `name` and `peerUrls` belong to the member that responded. */
 export type OtherCluster = {
@@ -275,4 +280,6 @@ export type StartFlags = {
   readonly forcesNewCluster?: boolean | undefined;
   /** The flags with a number, duration or boolean as value, each as `name=value`. */
   readonly tuning?: readonly string[] | undefined;
+  /** Whether any flag starts with `experimental-`. Older recordings lack it. */
+  readonly hasExperimental?: boolean | undefined;
 };

@@ -35,7 +35,7 @@ describe.each(hosts)('the $tree host', (row) => {
       expect({ chosen, advice }).toEqual({ chosen: null, advice: row.advice });
     } else {
       const { distribution, path, endpoints, metricsUrls = [], cert, key, dataDir, walDir } = row.found;
-      const { certificateFiles, unreadFiles = [], ...said } = chosen;
+      const { certificateFiles, unreadFiles = [], member: _member, ...said } = chosen;
       for (const { path } of unreadFiles) expect(existsSync(join(root, path))).toBe(false);
       const tls = cert === undefined ? {} : { ca: row.ca, cert, key };
       expect(said).toEqual({

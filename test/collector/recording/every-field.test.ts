@@ -65,7 +65,13 @@ const sample: EveryField<ClusterSample> = {
       peerUrls: ['https://10.0.0.11:2380'],
       clientUrls: ['https://10.0.0.11:2379'],
       learner: false,
-      flags: { heartbeatMs: 250, electionMs: 2500, forcesNewCluster: true, tuning: ['snapshot-count=100'] },
+      flags: {
+        heartbeatMs: 250,
+        electionMs: 2500,
+        forcesNewCluster: true,
+        tuning: ['snapshot-count=100'],
+        hasExperimental: true,
+      },
       status: {
         version: '3.6.4',
         leaderId: '8e9e05c52164694d',
@@ -144,6 +150,7 @@ const sample: EveryField<ClusterSample> = {
       endpoint: 'https://10.0.0.12:2379',
       error,
       peerPort,
+      configured: { name: 'm2', peerUrl: 'https://10.0.0.12:2380' },
       cluster: { id: 'c1', voters: 3, revision: 9_007_199_254_740_993n, name: 'm1', peerUrls: ['https://m1:2380'] },
     },
   ],
