@@ -19,9 +19,14 @@ test('extracts only the numeric and boolean flags from a command line', () => {
     heartbeatMs: 250,
     electionMs: 2500,
     forcesNewCluster: true,
+    hasExperimental: false,
     tuning: ['heartbeat-interval=250', 'election-timeout=2500'],
   });
-  expect(parseStartFlags(pageOf(own, '--force-new-cluster=false', '--election-timeout=soon'))).toEqual({ tuning: [] });
+  expect(parseStartFlags(pageOf(own, '--force-new-cluster=false', '--election-timeout=soon'))).toEqual({
+    hasExperimental: false,
+    tuning: [],
+  });
+  expect(parseStartFlags(pageOf(own, '--experimental-distributed-tracing-address=a:1'))?.hasExperimental).toBe(true);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 import type { MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
 import { isRecord, tryParseJson } from '../../util/json.ts';
-import { readFlags } from '../discovery/command-line.ts';
+import { toStartFlags } from '../host/start-flags.ts';
 
 const timeoutMs = 2000;
 
@@ -40,36 +40,10 @@ export function createStartFlags(readText: (url: string, timeoutMs: number) => P
 const hasDirectHttp = ({ id, endpoint, metrics }: MemberSample, members: readonly MemberSample[]): boolean =>
   metrics?.from === `${endpoint}/metrics` && members.every((other) => other.id === id || other.endpoint !== endpoint);
 
-export const isConfiguredByFlags = (flags: Readonly<Record<string, string>>): boolean =>
-  flags['config-file'] === undefined && flags['advertise-client-urls'] !== undefined;
-
-/** Returns undefined if etcd uses a config file, is configured only by its environment, or is embedded. */
-export function parseStartFlags(page: string): StartFlags | undefined {
-  const flags = readFlags(parseCmdline(page));
-  if (!isConfiguredByFlags(flags)) return undefined;
-  const parseMs = (name: string) => (/^[1-9]\d{0,8}$/.test(flags[name] ?? '') ? Number(flags[name]) : undefined);
-  return {
-    heartbeatMs: parseMs('heartbeat-interval'),
-    electionMs: parseMs('election-timeout'),
-    forcesNewCluster: /^(1|t|true)$/i.test(flags['force-new-cluster'] ?? '') || undefined,
-    tuning: Object.entries(flags)
-      .filter(isTuningFlag)
-      .slice(0, maxTuningFlags)
-      .map(([name, value]) => `${name}=${value}`),
-  };
-}
+export const parseStartFlags = (page: string): StartFlags | undefined => toStartFlags(parseCmdline(page));
 
 /** The command line on a `/debug/vars` page, or an empty list for any other text. */
 export function parseCmdline(page: string): readonly string[] {
   const vars = tryParseJson(page);
   return isRecord(vars) && Array.isArray(vars.cmdline) ? vars.cmdline.map(String) : [];
 }
-
-const maxTuningFlags = 50;
-
-/** Flags that can hold a secret, that differ between members by design, or that have their own check. */
-const ignoredFlag =
-  /^initial-|(name|token|password|user|key|dir|file|id|cn)$|^force-new-cluster$|^quota-backend-bytes$|.{80}/;
-
-const isTuningFlag = ([name, value]: [string, string]): boolean =>
-  /^(true|false|(\d{1,15}(ms|s|m|h)){1,3}|-?\d{1,15})$/.test(value) && !ignoredFlag.test(name);

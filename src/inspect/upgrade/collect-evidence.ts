@@ -8,8 +8,9 @@ import {
   explainInvisible,
   type Visibility,
 } from '../../collector/discovery/visibility.ts';
+import { isConfiguredByFlags } from '../../collector/host/start-flags.ts';
 import { createScraper } from '../../collector/metrics/scrape.ts';
-import { isConfiguredByFlags, parseCmdline } from '../../collector/poll/start-flags.ts';
+import { parseCmdline } from '../../collector/poll/start-flags.ts';
 import { openTlsStore } from '../../collector/transport/tls-store.ts';
 import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../../collector/wal/local-connection.ts';
 import { type DataLocation, findWalOwner } from '../../collector/wal/wal-files.ts';
