@@ -1,7 +1,7 @@
 import { getStartTime } from '../../model/history/process-start.ts';
 import { hasResponded, hasSlowResponse, isScrapeSkipped, isUnstarted } from '../../model/sample/access.ts';
 import type { HostSample, HostStats, StartFiles } from '../../model/sample/host-sample.ts';
-import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import type { ClusterSample, MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -11,6 +11,7 @@ import type { HostFiles } from '../discovery/host-files.ts';
 import { hasNoAddress } from '../discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
 import { type DataLocation, findWalOwner } from '../wal/wal-files.ts';
+import { addConfiguredMember } from './configured-member.ts';
 import { listNetworkDevices, readHostStats, readUptime } from './host-stats.ts';
 import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
 import {
@@ -29,12 +30,15 @@ import {
   readStallStats,
 } from './process-stats.ts';
 import { watchStartFiles } from './start-files.ts';
+import { toStartFlags } from './start-flags.ts';
 
 /** Cached state for one run of a member, identified by its start time. */
 type MemberRun = {
   /** Undefined until the member's metrics page has been read. */
   readonly startedAt: number | undefined;
   local: LocalProcessMatch | undefined;
+  /** Read once, because the command line of a process does not change. */
+  commandLine?: { readonly flags: StartFlags | undefined };
   disk?: MemberDisk | undefined;
   space?: CachedRead<HostStats>;
   processFiles?: { readonly mono: number; readonly threads: number | undefined; readonly files: ProcessFiles };
@@ -132,6 +136,15 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
     return { ...machine, ...etcdStats, ...run.space?.get(), ...(run.disk && readDeviceStats(host.polled, run.disk)) };
   };
 
+  /** `/debug/vars` is not read from a member whose metrics come from another port, which is usual for the local one. */
+  const addFlags = (member: MemberSample): MemberSample => {
+    const run = runs.get(member.id);
+    const pid = run?.local?.process?.pid;
+    if (run === undefined || pid === undefined || member.flags !== undefined) return member;
+    run.commandLine ??= { flags: toStartFlags(host.text(`/proc/${pid}/cmdline`)?.split('\0').slice(0, -1) ?? []) };
+    return run.commandLine.flags === undefined ? member : { ...member, flags: run.commandLine.flags };
+  };
+
   const addRunningHosts = async (sample: ClusterSample): Promise<ClusterSample> => {
     await detectNewRuns(sample);
     if (![...runs.values()].some(({ local }) => local)) return sample;
@@ -144,13 +157,13 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
     if (machine === undefined) return sample;
     const members = sample.members.map((member) => {
       const hostSample = readHostSample(member, sample, machine);
-      return hostSample === undefined ? member : { ...member, host: hostSample };
+      return hostSample === undefined ? member : { ...addFlags(member), host: hostSample };
     });
     return { ...sample, members };
   };
 
   return async (sample: ClusterSample): Promise<ClusterSample> =>
-    addHungFileSystems(await offlineDisks.add(await addRunningHosts(sample)));
+    addConfiguredMember(addHungFileSystems(await offlineDisks.add(await addRunningHosts(sample))), connection);
 }
 
 function addHungFileSystems(sample: ClusterSample): ClusterSample {

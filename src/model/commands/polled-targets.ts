@@ -60,16 +60,19 @@ function toMemberTarget(member: MemberView): PolledTarget {
   };
 }
 
-function toEndpointTarget({ endpoint, error, peerPort }: EndpointSample, peers: readonly KnownPeer[]): PolledTarget {
+function toEndpointTarget(
+  { endpoint, error, peerPort, configured }: EndpointSample,
+  peers: readonly KnownPeer[],
+): PolledTarget {
   const host = parseUrlHost(endpoint) ?? endpoint;
   const name = findNameByUrl([endpoint, peerPort?.url], peers);
   return {
     id: endpoint,
-    name: name ?? stripUrlScheme(endpoint),
+    name: name ?? configured?.name ?? stripUrlScheme(endpoint),
     label: name ?? toHostLabel(host),
     host: quoteShellArg(host),
     port: parseUrlPort(endpoint, 2379),
-    sample: { endpoint },
+    sample: { endpoint, ...(configured?.peerUrl && { peerUrls: [configured.peerUrl] }) },
     error,
     peerPort,
   };

@@ -147,3 +147,12 @@ test('any file content yields recordable numbers', () => {
   });
   fc.assert(property, { numRuns: 500 });
 });
+
+test('reads the flags of a local member from its process', async () => {
+  const { root } = hostWith({
+    'proc/70/cmdline': 'etcd\0--name=a\0--advertise-client-urls=http://a\0--force-new-cluster\0',
+  });
+  const sample = sampleOf({ seconds: 0, members: { a: { page: { process_start_time_seconds: started } } } });
+  const { members } = await createLocalHosts({ hostRoot: root })(sample);
+  expect(members[0]?.flags).toMatchObject({ forcesNewCluster: true });
+});

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { addConfiguredMember } from '../../../src/collector/host/configured-member.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { PeerCertificate, PeerPortSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
@@ -60,6 +61,20 @@ describe('without a member list', () => {
     const diagnosis = getDiagnosis(viewOf(unlisted({ a: waitingPort('a'), b: 'refused', c: 'refused' })));
     expect(diagnosis).toMatchObject({ headline: 'a:2379 is waiting for its peers.', others: [] });
     expect(diagnosis.do[0]).toBe('Start etcd on b:2379 and c:2379 with their existing data directories');
+  });
+
+  test.each([
+    [{ name: 'cp-2', peerUrl: 'https://192.0.2.2:2380' }, 'cp-2', '192.0.2.2'],
+    [undefined, '127.0.0.1:2379', 'HOST'],
+  ])('never sends the other members to a loopback address: %j', (member, name, host) => {
+    const peerPort = { ...waitingPort('a'), url: 'https://127.0.0.1:2380' };
+    const samples = unlisted({ a: peerPort }).map((sample) => {
+      const endpoints = sample.endpoints.map((entry) => ({ ...entry, endpoint: 'https://127.0.0.1:2379' }));
+      return addConfiguredMember({ ...sample, endpoints }, { member });
+    });
+    const view = viewOf(samples);
+    expect(getDiagnosis(view).headline).toBe(`${name} is waiting for its peers.`);
+    expect(getDiagnosis(view).do.map(formatStep).join()).toContain(`from the other members: nc -vz ${host} 2380`);
   });
 
   test('a lack of response is ambiguous by itself', () => {

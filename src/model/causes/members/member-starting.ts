@@ -1,4 +1,4 @@
-import { parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
+import { isLoopback, parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
 import { formatDuration, joinNames, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import {
@@ -191,15 +191,19 @@ function advisePeerChecks({ commands }: CauseContext, target: PolledTarget, targ
   const inboundRemark = isOpen
     ? 'the port is open from here; a timeout there means that the path is blocked'
     : 'tests the connection from its peers';
+  // A probed URL that no member list confirms has the endpoint's host, and other hosts cannot use a loopback address.
+  const isListed = target.sample.peerUrls !== undefined || knownPeers.some(({ peerUrls }) => peerUrls[0] === ownUrl);
+  const isHostUnknown = !isListed && targets.length === 1 && isLoopback(parseUrlHost(ownUrl ?? '') ?? '');
   return [
     targets.length === 1 &&
       'Check whether the other members are running (pass all of them with --endpoints), and start those that are not',
     peerUrl !== undefined && onHost(target, formatNetcat(peerUrl), 'tests the connection to its peers'),
-    ownUrl !== undefined && onHost('from the other members', formatNetcat(ownUrl), inboundRemark),
+    ownUrl !== undefined &&
+      onHost('from the other members', formatNetcat(ownUrl, isHostUnknown ? 'HOST' : undefined), inboundRemark),
     commands.logs(target),
     `Check ${joinNames(suspects.filter(isPresent))}. The member starts serving once it reaches a quorum`,
   ];
 }
 
-const formatNetcat = (url: string): string =>
-  `nc -vz ${quoteShellArg(parseUrlHost(url) ?? 'HOST')} ${parseUrlPort(url, 2380)}`;
+const formatNetcat = (url: string, host = parseUrlHost(url) ?? 'HOST'): string =>
+  `nc -vz ${quoteShellArg(host)} ${parseUrlPort(url, 2380)}`;

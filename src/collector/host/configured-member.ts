@@ -1,0 +1,19 @@
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import { shorten } from '../../text/shorten.ts';
+import type { Connection } from '../transport/connection.ts';
+
+/** A member that waits for its peers serves no member list, so its name and peer URL come from its settings. */
+export function addConfiguredMember(
+  sample: ClusterSample,
+  { member, hasExplicitMetricsUrls }: Pick<Connection, 'member' | 'hasExplicitMetricsUrls'>,
+): ClusterSample {
+  if (member === undefined || sample.clusterId !== undefined) return sample;
+  const configured = { name: shorten(member.name), peerUrl: member.peerUrl && shorten(member.peerUrl) };
+  const [only, ...others] = sample.members;
+  const isSameMember = only !== undefined && others.length === 0 && !hasExplicitMetricsUrls;
+  return {
+    ...sample,
+    members: isSameMember ? [{ ...only, name: configured.name }] : sample.members,
+    endpoints: sample.endpoints.map((endpoint) => (endpoint.peerPort ? { ...endpoint, configured } : endpoint)),
+  };
+}
