@@ -124,3 +124,18 @@ test.each(everyRelease)('%s: the target release has none of the bugs that prompt
   expect(compareVersions(fixVersion, version)).toBeGreaterThan(0);
   if (isPatch) expect(summarizeKnownBugs(fixVersion, {})?.isPatch ?? false).toBe(false);
 });
+
+test('asks to replace experimental settings only if some could be in use', () => {
+  const advise = (hasExperimental: boolean | undefined, distribution: DistributionId) => {
+    const view = all('3.6.17');
+    const members = view.members.map((member) => ({
+      ...member,
+      sample: { ...member.sample, flags: { hasExperimental } },
+    }));
+    return advised({ ...view, members }, distribution)[0]?.text;
+  };
+  expect(advise(false, 'kubeadm')).toBeUndefined();
+  expect(advise(true, 'kubeadm')).toContain('3.7: replace all');
+  expect(advise(undefined, 'kubeadm')).toContain('3.7: if any experimental setting is in use');
+  expect(advise(false, 'systemd')).toContain('3.7: if any experimental setting is in use');
+});

@@ -43,6 +43,7 @@ const definitions = {
     description: 'etcd was ever started with --enable-v2, ETCD_ENABLE_V2 or --proxy*',
     isMet: ({ distribution }) => (getDistributionUpgrade(distribution).lacksV2 ? false : undefined),
   },
+  experimental: { description: 'any experimental setting is in use', isMet: hasExperimentalSettings },
 } as const satisfies Readonly<Record<string, ConditionDefinition>>;
 
 export type ClusterCondition = keyof typeof definitions;
@@ -83,6 +84,14 @@ function hasLeases({ members }: ClusterInfo): boolean | undefined {
 
 /** A lease that is in use is assumed to be renewed or granted again within this time. */
 const maxLeaseIdleSeconds = 3600;
+
+/** Variables and config files are not visible, so only a distribution that uses flags alone can be ruled out. */
+function hasExperimentalSettings({ members, distribution }: ClusterInfo): boolean | undefined {
+  const answers = members.map(({ sample }) => sample.flags?.hasExperimental);
+  if (answers.includes(true)) return true;
+  const usesFlags = getDistributionUpgrade(distribution).userFlags !== undefined;
+  return usesFlags && answers.length > 0 && !answers.includes(undefined) ? false : undefined;
+}
 
 function usesTls({ members }: ClusterInfo): boolean | undefined {
   const urls = members.flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls]).filter((url) => url !== '');

@@ -19,7 +19,7 @@ export type UpgradeGuide = {
   /** Set if the downgrade API does not cover the way back. The older release then needs this version and flag. */
   readonly manualDowngrade?: { readonly minVersion: string; readonly flag: string } | undefined;
   /** A step is omitted if its condition is false, and prefixed with "if ..." if it is unknown. */
-  readonly steps: readonly { readonly when?: 'v2' | 'users' | undefined; readonly text: string }[];
+  readonly steps: readonly { readonly when?: 'v2' | 'users' | 'experimental' | undefined; readonly text: string }[];
   readonly source: string;
 };
 
@@ -32,6 +32,7 @@ const upgradeGuides: readonly UpgradeGuide[] = [
     minVersion: [minUpgradeVersions['3.7'], 'earlier releases are not known to work with 3.7'],
     steps: [
       {
+        when: 'experimental',
         text: 'replace all --experimental-* settings, because etcd 3.7 does not start with these flags and ignores them in variables and in its config file',
       },
     ],
