@@ -16,6 +16,8 @@ export type DiscoveryResult = {
   readonly warning?: string | undefined;
   /** Set if the skipped etcd is running, so that maintenance could target the wrong cluster. */
   readonly maintenanceError?: string | undefined;
+  /** Set if this node is not meant to run etcd, so that polling the default endpoint would report a false outage. */
+  readonly noEtcdError?: string | undefined;
 };
 
 /** Runs if no endpoint is set, or if `etcdoc env` set it, which exports no distribution or metrics URLs. */
@@ -24,9 +26,8 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   const isExported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
   if ((endpoints !== undefined && !isExported) || discoverySrv !== undefined) return undefined;
   const hostRoot = resolveHostRoot(settings);
-  const { discover, explainFailedDiscovery, explainSkippedEtcd, formatFallbackWarning } = await import(
-    '../../collector/discovery/discover.ts'
-  );
+  const { discover, explainFailedDiscovery, explainNodeWithoutEtcd, explainSkippedEtcd, formatFallbackWarning } =
+    await import('../../collector/discovery/discover.ts');
   const search = (options: Parameters<typeof discover>[0] = {}) =>
     runBlockingReads(() => discover({ hostRoot, ...options }));
   if (isExported) {
@@ -46,6 +47,7 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
     return {
       ...problems,
       found: undefined,
+      noEtcdError: (settings.dataDir ?? settings.metricsUrls) ? undefined : explainNodeWithoutEtcd(discovery, hostRoot),
       origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates, hostRoot)}`,
     };
   const { found, id: distribution, path } = chosen;

@@ -19,6 +19,7 @@ import { runningProcess } from './distributions/process.ts';
 import { k3s, rke2 } from './distributions/rancher.ts';
 import { apiserver, eksAnywhere, kind, kops, kubeadm, minikube } from './distributions/static-pods.ts';
 import { openHost } from './host-files.ts';
+import { isPortClosed } from './tcp-table.ts';
 import { canSeePath, detectVisibility, explainInvisible } from './visibility.ts';
 
 export type Discovery = {
@@ -134,6 +135,16 @@ export function explainFailedDiscovery(candidates: readonly Candidate[], hostRoo
   const withoutEtcd = findFirst('not-etcd');
   if (withoutEtcd?.outcome.state === 'not-etcd') return withoutEtcd.outcome.reason;
   return 'no etcd was found on this host: run on a control-plane node, or pass --endpoints';
+}
+
+/** Returns the reason if this node is set up without etcd and nothing listens at the default addresses either. */
+export function explainNodeWithoutEtcd(
+  { candidates, chosen, skipped }: Discovery,
+  hostRoot: string,
+): string | undefined {
+  const outcomes = candidates.flatMap(({ outcome }) => (outcome.state === 'not-etcd' ? outcome : []));
+  if (chosen || skipped || outcomes.length === 0 || outcomes.some(({ couldBeWiped }) => couldBeWiped)) return undefined;
+  return [2379, 2381].every((port) => isPortClosed(openHost(hostRoot), port)) ? outcomes[0]?.reason : undefined;
 }
 
 /** In probe order: distributions with distinctive files first, generic setups last. */

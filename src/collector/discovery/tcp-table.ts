@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { endianness } from 'node:os';
+import { existsOnHost, type HostFiles } from './host-files.ts';
 
 export type TcpAddress = { readonly address: string; readonly port: number };
 
@@ -28,6 +29,12 @@ export function* readListeningSockets(path: string): Generator<TcpSocket> {
     if (socket.state !== tcpStates.listening) return;
     yield socket;
   }
+}
+
+/** Whether nothing listens on a port. False if that is unknown, as without /proc. */
+export function isPortClosed(host: HostFiles, port: number): boolean {
+  const sockets = ['tcp', 'tcp6'].flatMap((table) => [...readListeningSockets(host.path(`/proc/self/net/${table}`))]);
+  return existsOnHost(host, '/proc/self/net/tcp') && sockets.every(({ local }) => local.port !== port);
 }
 
 function readAddress(text: string): TcpAddress {

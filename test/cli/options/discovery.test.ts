@@ -7,7 +7,7 @@ import { discoverIfNeeded } from '../../../src/cli/options/discovery.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
-import { layOut } from '../../collector/discovery/lay-out.ts';
+import { layOut, write } from '../../collector/discovery/lay-out.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-discovered-'));
 const host = join(directory, 'kubeadm');
@@ -172,5 +172,44 @@ describe('discovery has lower precedence than explicit settings', () => {
       metricsUrls: ['http://127.0.0.1:2381/metrics'],
       certificateFiles: [],
     });
+  });
+});
+
+describe('an RKE2 server', () => {
+  const listener = '0: 0100007F:094B 00000000:0000 0A 0:0 0:0 0 0 0 1\n';
+
+  async function discoverWith(name: string, files: Readonly<Record<string, string>>) {
+    const hostRoot = given(name);
+    await layOut(hostRoot, hosts.find(({ tree }) => tree === 'rke2') ?? expect.fail('no rke2 row'));
+    rmSync(join(hostRoot, 'var/lib/rancher/rke2/server/db'), { recursive: true });
+    const all = { 'var/lib/rancher/rke2/server/token': '', 'proc/self/net/tcp': 'header\n', ...files };
+    for (const [path, text] of Object.entries(all)) write(join(hostRoot, path), text);
+    return discoverIfNeeded(readSettings(connectionKeys, { hostRoot }, {}, undefined));
+  }
+  const disabled = { 'etc/rancher/rke2/config.yaml': 'disable-etcd: true\n' };
+
+  test('with disable-etcd connects through its proxy, with TLS', async () => {
+    expect(await discoverWith('proxy', { ...disabled, 'proc/self/net/tcp': `header\n${listener}` })).toMatchObject({
+      found: {
+        endpoints: ['https://127.0.0.1:2379'],
+        metricsUrls: [],
+        tls: { cert: expect.stringMatching(/client\.crt$/) },
+      },
+      distribution: undefined,
+    });
+  });
+
+  test('with disable-etcd and no proxy gives one error instead of an outage', async () => {
+    expect((await discoverWith('no-proxy', disabled))?.noEtcdError).toMatch(/^this RKE2 server has disable-etcd set/);
+  });
+
+  test('that has lost its data still counts as a member', async () => {
+    expect(await discoverWith('wiped', {})).toMatchObject({ found: undefined, noEtcdError: undefined });
+  });
+
+  test('has its name and peer URL in its config, even without the initial settings', async () => {
+    const config = 'name: cp-2\nlisten-peer-urls: https://127.0.0.1:2380,https://192.0.2.2:2380\n';
+    const discovered = await discoverWith('restarted', { 'var/lib/rancher/rke2/server/db/etcd/config': config });
+    expect(planConnection({}, discovered).member).toEqual({ name: 'cp-2', peerUrl: 'https://192.0.2.2:2380' });
   });
 });

@@ -95,7 +95,10 @@ function probeK0sStorage(host: HostFiles, config: string, data: string, document
   }
   const ca = `${data}/pki/etcd/ca.crt`;
   if (host.read(ca).state === 'absent' && existsOnHost(host, `${data}/bin`) && document === undefined)
-    return { path: ca, outcome: notEtcd('this k0s node does not run etcd: run etcdoc on a controller') };
+    return {
+      path: ca,
+      outcome: { ...notEtcd('this k0s node does not run etcd: run etcdoc on a controller'), couldBeWiped: true },
+    };
   const [server, peer] = [`${data}/pki/etcd/server`, `${data}/pki/etcd/peer`];
   const files = { dataDir: `${data}/etcd`, ca, server, peer, client: `${data}/pki/apiserver-etcd-client` };
   const flags = toFlagValues(getNested(storage, 'etcd', 'extraArgs'));

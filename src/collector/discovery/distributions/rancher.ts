@@ -12,6 +12,7 @@ import { readFlags } from '../command-line.ts';
 import { evaluateRead, evaluateSettings, readEtcdConfigFile, toMissingConfig } from '../evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { readUnit } from '../systemd/read-unit.ts';
+import { isPortClosed } from '../tcp-table.ts';
 import { parseClientEndpoints } from '../urls.ts';
 import { readHostYaml, toFlagValues } from '../yaml-values.ts';
 
@@ -38,6 +39,7 @@ function probeDatastore(host: HostFiles, product: RancherProduct, config: string
     const distribution = `${name} with external etcd`;
     return { path: config, outcome, distribution, isExternal: true };
   }
+  if (settings['disable-etcd'] === 'true') return probeProxy(host, dataDir, config, name);
   const path = `${dataDir}/server/db/etcd/config`;
   if (hasOnlyCertificates(host, dataDir)) return probeCertificates(host, dataDir);
   return { path, outcome: evaluateEmbedded(host, path, dataDir, name) };
@@ -53,21 +55,35 @@ const hasOnlyCertificates = (host: HostFiles, dataDir: string): boolean =>
 
 /** Both products always make etcd listen at these addresses. */
 function probeCertificates(host: HostFiles, dataDir: string): ProbedLocation {
-  const path = getCertDir(dataDir);
   const settings = { 'listen-metrics-urls': 'http://127.0.0.1:2381' };
-  const options = { endpoints: ['https://127.0.0.1:2379'], ca: `${path}/server-ca.crt`, pairs: listPairs(dataDir) };
-  return { path, outcome: evaluateSettings(host, settings, options) };
+  return { path: getCertDir(dataDir), outcome: evaluateSettings(host, settings, getLoopbackOptions(dataDir)) };
 }
+
+/** A server without etcd runs a TCP proxy to the members on etcd's client port. */
+function probeProxy(host: HostFiles, dataDir: string, config: string, name: string): ProbedLocation {
+  const outcome = isPortClosed(host, 2379)
+    ? notEtcd(
+        `this ${name} server has disable-etcd set, and its proxy to etcd is not running: run etcdoc on a server that runs etcd`,
+      )
+    : evaluateSettings(host, {}, getLoopbackOptions(dataDir));
+  return { path: config, outcome, distribution: `${name} etcd proxy`, isExternal: true };
+}
+
+const getLoopbackOptions = (dataDir: string) => ({
+  endpoints: ['https://127.0.0.1:2379'],
+  ca: `${getCertDir(dataDir)}/server-ca.crt`,
+  pairs: listPairs(dataDir),
+});
 
 function evaluateEmbedded(host: HostFiles, path: string, dataDir: string, name: string): DiscoveryOutcome {
   const read = readEtcdConfigFile(host, path);
   if (read.state === 'settings') return evaluateRead(host, read, { pairs: listPairs(dataDir) });
   if (read.outcome.state !== 'absent') return read.outcome;
   if (existsOnHost(host, `${dataDir}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
-  if (existsOnHost(host, `${dataDir}/server`))
-    return notEtcd(
-      `this ${name} server has no ${path}: run etcdoc on a server that runs etcd, or mount that file into the container`,
-    );
+  if (existsOnHost(host, `${dataDir}/server`)) {
+    const reason = `this ${name} server has no ${path}: run etcdoc on a server that runs etcd, or mount that file into the container`;
+    return { ...notEtcd(reason), couldBeWiped: true };
+  }
   if (existsOnHost(host, `${dataDir}/agent`)) return notEtcd(`this is a ${name} agent: run etcdoc on a server`);
   return read.outcome;
 }
