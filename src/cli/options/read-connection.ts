@@ -33,6 +33,8 @@ type ConnectionOptions = {
   readonly isMaintenance?: boolean;
   /** Set for commands that work with a kubeconfig alone. The others refuse it. */
   readonly needsOnlyMetrics?: boolean;
+  /** Set for commands that also work on files alone. */
+  readonly isEtcdOptional?: boolean;
 };
 
 /** Reads flags, variables and the config file, and prompts for a missing password or a Kubernetes login. */
@@ -45,7 +47,7 @@ export async function readConnection(flags: ConnectionFlags, options?: Connectio
 /** Like `readConnection`, but never prompts. A replay ignores the connection settings. */
 export async function readConnectionPlan(
   flags: ConnectionFlags,
-  { envPrefix, isMaintenance, needsOnlyMetrics }: ConnectionOptions = {},
+  { envPrefix, isMaintenance, needsOnlyMetrics, isEtcdOptional }: ConnectionOptions = {},
 ): Promise<ConnectionSetup> {
   if (flags.at !== undefined && flags.replay === undefined)
     throw new UsageError('--at', 'it applies only to a replay', 'add --replay FILE');
@@ -65,6 +67,7 @@ export async function readConnectionPlan(
     throw new UsageError("this command needs etcd's API, and a kubeconfig reaches only the metrics", remedy);
   }
   if (isMaintenance && discovered?.maintenanceError) throw new UsageError(discovered.maintenanceError);
+  if (!isEtcdOptional && discovered?.noEtcdError) throw new UsageError(discovered.noEtcdError);
   const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config, kubernetes));
   // `password: null` means no password, but the user could have meant the string "null".
   const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');

@@ -63,7 +63,7 @@ export async function runDiagnoseCommand(
   const logFiles = flags.logFile?.flatMap(expandLogPath);
   await checkBackupsFlag(flags.backups);
   const baseline = flags.compare === undefined ? undefined : await loadBaseline(flags.compare);
-  const { plan, thresholds } = await readConnection(flags, { needsOnlyMetrics: true });
+  const { plan, thresholds } = await readConnection(flags, { needsOnlyMetrics: true, isEtcdOptional: true });
   const isExplicit = plan.hasExplicitEndpoints === true || plan.srv !== undefined;
   return runUntilSignal(async (cancelled) => {
     const connection = await createConnector(plan)();
