@@ -105,7 +105,11 @@ function listSteps(report: SavedReport): readonly Step[] {
 const listNextSteps = ({ level, logPaths }: SavedReport): readonly Step[] =>
   [
     level === 'unknown' && {
-      where: "Ask for each member's whole /metrics page and the output of",
+      where: "Ask for each member's whole metrics page. On the nodes of kubeadm, RKE2 and K3s",
+      command: 'curl http://127.0.0.1:2381/metrics',
+    },
+    level === 'unknown' && {
+      where: 'If etcdctl is installed (K3s has none), also ask for the output of',
       command: 'etcdctl member list; etcdctl endpoint status --cluster -w json',
     },
     ...logPaths.map((path) => ({
