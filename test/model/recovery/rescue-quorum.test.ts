@@ -30,6 +30,12 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
     { host: { ...host, name: undefined } },
   ],
   ['nothing is known', 'unknown', { local: undefined }],
+  [
+    "no member's data is visible",
+    'unknown',
+    { local: undefined },
+    { host: undefined, view: viewWith({ a: 'down', b: 'down', c: 'down' }) },
+  ],
   ['the only copy is damaged', 'refused', { local: damaged }],
   ['the only backup is foreign', 'refused', { local: damaged }, { backup: snapshotAt(50, { names: 'xyz' }) }],
   ['the backup is compressed', 'refused', { from: snapshotAt(50, { isPacked: true }) }],
