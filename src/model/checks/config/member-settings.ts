@@ -37,7 +37,7 @@ function findSlowHeartbeatPeers(member: MemberView, { members }: Facts): readonl
 export const electionTimeoutCheck: Check = {
   id: 'election-timeout',
   title: 'election timeout too short',
-  inputs: '--heartbeat-interval and --election-timeout of each member, from /debug/vars',
+  inputs: '--heartbeat-interval and --election-timeout of each member, from /debug/vars or its process',
   ...flagCheckDefaults,
   evaluateMember: (member, _, facts) => {
     const slow = findSlowHeartbeatPeers(member, facts);
@@ -57,7 +57,7 @@ export const electionTimeoutCheck: Check = {
 export const forceNewClusterCheck: Check = {
   id: 'force-new-cluster',
   title: 'started with --force-new-cluster',
-  inputs: 'the command line of each member, from /debug/vars',
+  inputs: 'the command line of each member, from /debug/vars or its process',
   ...flagCheckDefaults,
   evaluateMember: (member, _, facts) => {
     if (!member.sample.flags?.forcesNewCluster) return undefined;
