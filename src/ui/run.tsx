@@ -67,6 +67,9 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
     exit();
   };
   stdout.on('error', onStdoutError);
+  const stdin = options.readsKeys ? process.stdin : undefined;
+  // Leaving raw mode fails on a closed terminal, and an `error` event without a listener would abort the exit.
+  stdin?.on('error', () => {}).on('close', hangUp);
   const onUncaught = (error: unknown) => {
     if (!app) throw error;
     app.exit(error instanceof Error ? error : new Error(String(error)));
@@ -93,7 +96,7 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
       <App screen={screen} readsKeys={options.readsKeys} onStart={onStart} onResize={onResize} onRawMode={onRawMode} />
     </ScreenBoundary>,
     {
-      ...(options.readsKeys && { stdin: filterStream(process.stdin, filter) }),
+      ...(stdin && { stdin: filterStream(stdin, filter) }),
       alternateScreen: options.alternateScreen,
       incrementalRendering: true,
       interactive: true,
@@ -112,9 +115,15 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
     screen.close();
     options.signal?.removeEventListener('abort', exit);
     stdout.off('error', onStdoutError);
+    stdin?.off('close', hangUp);
     process.off('uncaughtException', onUncaught);
     suspension.close();
   }
+}
+
+/** Any terminal ends its input when it closes, but only a controlling terminal also sends SIGHUP. */
+function hangUp(): void {
+  process.kill(process.pid, 'SIGHUP');
 }
 
 /** Some terminals report 0x0 at first. */

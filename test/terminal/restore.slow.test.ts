@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { programOptions } from '../../scripts/program-options.ts';
 import { showsHealthy, showsSample } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
@@ -86,9 +86,13 @@ test('a failing pane shows the error in its own area, and keys still work', asyn
   expect(await restored(terminal)).toMatch(/^code=0$/m);
 });
 
-test('exits when the terminal closes', async () => {
-  const terminal = await started(topCommand);
+test.each([
+  ['its controlling terminal', topCommand],
+  ['a terminal that sends no SIGHUP', `setsid ${topCommand}`],
+])('exits when %s closes', async (_, command) => {
+  const terminal = await started(command);
   const pid = await programUnder(terminal.pid);
+  onTestFinished(() => void (isRunning(pid) && process.kill(pid, 'SIGKILL')));
   terminal.kill('SIGKILL');
   await terminal.exited;
   await expect.poll(() => isRunning(pid)).toBe(false);
