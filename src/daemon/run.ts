@@ -73,12 +73,19 @@ function logStart(version: string, { active, log }: DaemonComponents, { address 
 export function startPeriodicChecks(components: DaemonComponents, listener: HttpListener): () => void {
   const { daemon, outputs, log, peers } = components;
   let logged: readonly string[] = [];
+  let lastDnsProblem: string | undefined;
   return repeatEvery(1000, () => {
     daemon.checkStalled();
     for (const problem of outputs.takeNewProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
-    const problems = [peers.problem() ?? [], ...listener.problems(), ...(daemon.state.sample?.notices ?? [])].flat();
+    const problems = [...listener.problems(), ...(daemon.state.sample?.notices ?? [])];
     for (const problem of problems) if (!logged.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);
     logged = problems;
+    // A pod often starts before cluster DNS, so this is only a warning.
+    const dnsProblem = peers.problem();
+    if (dnsProblem === lastDnsProblem) return;
+    lastDnsProblem = dnsProblem;
+    if (dnsProblem !== undefined) log.message('warn', 'ETCD_CONFIG', dnsProblem);
+    else if (peers.hasResolved()) log.message('info', 'ETCD_CONFIG', 'serve.peers: the name now resolves');
   });
 }
 

@@ -8,7 +8,7 @@ afterEach(() => vi.useRealTimers());
 test('reports an unusable file once, and again if it fails after recovering', () => {
   vi.useFakeTimers();
   const said: string[] = [];
-  const now: { ofListener: string[]; ofPeers?: string; notices: string[] | undefined } = {
+  const now: { ofListener: string[]; notices: string[] | undefined } = {
     ofListener: [],
     notices: undefined,
   };
@@ -24,7 +24,7 @@ test('reports an unusable file once, and again if it fails after recovering', ()
       },
     },
     outputs: { takeNewProblems: () => [] },
-    peers: { problem: () => now.ofPeers },
+    peers: { problem: () => undefined },
     log: { message: (level: string, msg: string, text: string) => void said.push(`${level} ${msg} ${text}`) },
   };
   const listener = { problems: () => now.ofListener };
@@ -44,8 +44,27 @@ test('reports an unusable file once, and again if it fails after recovering', ()
   now.notices = ['client.crt contains no certificate'];
   vi.advanceTimersByTime(1000);
   expect(said).toEqual([...both, both[1]]);
-  now.ofPeers = 'no such name';
-  vi.advanceTimersByTime(1000);
-  expect(said.at(-1)).toBe('error ETCD_CONFIG no such name');
   stop();
+});
+
+test.each([
+  ['resolves', true, ['info ETCD_CONFIG serve.peers: the name now resolves']],
+  ['is no longer needed', false, []],
+])('warns once about an unresolved peers name that later %s', (_, hasResolved, expected) => {
+  vi.useFakeTimers();
+  const lines: string[] = [];
+  let problem: string | undefined = 'no such name';
+  const components = {
+    daemon: { checkStalled: () => undefined, state: {} },
+    outputs: { takeNewProblems: () => [] },
+    peers: { problem: () => problem, hasResolved: () => problem === undefined && hasResolved },
+    log: { message: (level: string, msg: string, text: string) => void lines.push(`${level} ${msg} ${text}`) },
+  };
+  const listener = { problems: () => [] };
+  const stop = startPeriodicChecks(components as unknown as DaemonComponents, listener as unknown as HttpListener);
+  vi.advanceTimersByTime(3000);
+  problem = undefined;
+  vi.advanceTimersByTime(3000);
+  stop();
+  expect(lines).toEqual(['warn ETCD_CONFIG no such name', ...expected]);
 });

@@ -79,6 +79,7 @@ export function watchPeerLiveness(options: PeerLivenessOptions) {
     /** Returns undefined if the daemon has not been probed yet or its host is unknown. */
     isAlive: (id: string) => peers.get(id)?.isAlive ?? (usesDns ? dnsPeers.isAlive(id) : undefined),
     problem: () => (usesDns ? dnsPeers.problem() : undefined),
+    hasResolved: dnsPeers.hasResolved,
   };
 }
 
@@ -133,6 +134,7 @@ function watchDnsPeers(options: DnsPeersOptions) {
     },
     isAlive: (memberId: string) => failures.has(memberId),
     problem: () => (hosts.length === 0 ? problem : undefined),
+    hasResolved: (): boolean => hosts.length > 0,
   };
 }
 

@@ -180,8 +180,10 @@ describe('without a member list the daemons are found by their DNS name', () => 
       expect(await eventually(said, { label: 'the problem' })).toBe(
         'serve.peers: etcdoc resolves to no hosts (getaddrinfo ENOTFOUND etcdoc), so each daemon reports cluster alerts',
       );
+      expect(peers.hasResolved()).toBe(false);
       broken = false;
       await until(true, 'that it responds to etcdoc');
+      expect(peers.hasResolved()).toBe(true);
       broken = true;
       const wanted = lookups + 3;
       await eventually(() => {
