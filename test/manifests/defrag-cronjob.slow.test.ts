@@ -17,10 +17,10 @@ test('defaults to RKE2', async () => {
   expect(await kustomize(folder)).toBe(await kustomize(`${folder}/rke2`));
 });
 
-test('variants differ only in certificate paths', async () => {
+test('variants differ only in certificate paths and SELinux type', async () => {
   const all = await Promise.all(distributions.map((one) => kustomize(`${folder}/${one}`)));
   expect(new Set(all).size).toBe(distributions.length);
-  expect(new Set(all.map((text) => text.replaceAll(/^( *path:) .*$/gm, '$1'))).size).toBe(1);
+  expect(new Set(all.map((text) => text.replaceAll(/^( *path:) .*$|spc_t|rke2_service_t/gm, '$1'))).size).toBe(1);
 });
 
 describe.each(distributions)('defrag-cronjob/%s', (distribution) => {

@@ -81,6 +81,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
       runAsNonRoot: false,
       runAsUser: 0,
       runAsGroup: 0,
+      seLinuxOptions: { type: distribution === 'rke2' ? 'rke2_service_t' : 'spc_t' },
       seccompProfile: { type: 'RuntimeDefault' },
     });
     expect(container.securityContext).toEqual(
@@ -122,6 +123,12 @@ describe.each(Object.entries(logs))('with-writes/%s', (distribution, log) => {
       mountPath: `${dataDir}/member/wal`,
       readOnly: true,
     });
+  });
+
+  test('has an SELinux type that can list the WAL directory', async () => {
+    const [{ pod }, before] = [podOf(await rendered), podOf(await base)];
+    const type = distribution === 'rke2' ? 'rke2_service_db_t' : 'spc_t';
+    expect(pod.securityContext).toEqual({ ...before.pod.securityContext, seLinuxOptions: { type } });
   });
 
   test("can read other users' files and has no other extra privilege", async () => {

@@ -75,6 +75,9 @@ spec:
             runAsNonRoot: false
             runAsUser: 0
             runAsGroup: 0
+            # With SELinux, the default container_t cannot read the host's files. Without SELinux, this has no effect.
+            seLinuxOptions:
+              type: spc_t
             seccompProfile:
               type: RuntimeDefault
           containers:

@@ -8,6 +8,10 @@ spec:
     spec:
       template:
         spec:
+          # The SELinux type of RKE2's API server, which can read the certificates.
+          securityContext:
+            seLinuxOptions:
+              type: rke2_service_t
           volumes:
             - name: etcd-ca
               hostPath:

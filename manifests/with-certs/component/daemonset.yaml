@@ -12,6 +12,9 @@ spec:
         runAsNonRoot: false
         runAsUser: 0
         runAsGroup: 0
+        # With SELinux, the default container_t cannot read the host's files. Without SELinux, this has no effect.
+        seLinuxOptions:
+          type: spc_t
       containers:
         - name: etcdoc
           # The three files are mounted individually, because their directories also contain CA keys. A file that is
