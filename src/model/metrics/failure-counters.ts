@@ -1,4 +1,7 @@
+import { isLearner } from '../sample/access.ts';
 import type { LabelFilter } from '../sample/metric-set.ts';
+import type { ClusterSample } from '../sample/sample.ts';
+
 export type FailureCounter = {
   readonly family: string;
   readonly where?: LabelFilter;
@@ -10,6 +13,8 @@ export type FailureCounter = {
   readonly minCount: number;
   /** Omitted if a check with its own thresholds reports the current rate. */
   readonly remedy?: string;
+  /** Whether the failures have ceased to matter. */
+  readonly isObsolete?: (sample: ClusterSample) => boolean;
 };
 
 export const snapshotFailures = 'etcd_network_snapshot_send_failures';
@@ -33,6 +38,8 @@ export const failureCounters: readonly FailureCounter[] = [
     label: 'Reason',
     minCount: 10,
     remedy: 'Promote only a learner, and only after it has caught up.',
+    // `kubeadm join` retries the promotion until the learner has caught up.
+    isObsolete: ({ clusterId, members }) => clusterId !== undefined && !members.some(isLearner),
   },
   {
     family: 'etcd_network_disconnected_peers_total',

@@ -21,7 +21,7 @@ describe('failure counters', () => {
     expect(names.filter((name) => !failureCounters.some(({ family }) => family === name))).toEqual([]);
   });
 
-  test.each(failureCounters.filter(({ remedy }) => remedy))(
+  test.each(failureCounters.filter(({ remedy, isObsolete }) => remedy && !isObsolete))(
     '$noun: a steady rise warns, a single burst does not',
     ({ family, where, noun }) => {
       const key = where ? `${family}{status="error"}` : family;
@@ -41,6 +41,18 @@ describe('failure counters', () => {
       expect(replay((at) => (at < 20 ? 0 : 500))).toBeUndefined();
     },
   );
+
+  test.each([
+    ['are reported while there is a learner', true, ['failures-rising', 'past-trouble']],
+    ['are ignored once no learner is left', false, []],
+  ])('failed promotions %s', (_, learner, expected) => {
+    const view = viewAfter(30, (at) => ({
+      a: { page: pageAfter(at, { etcd_server_learner_promote_failures: 28 + 2 * at }) },
+      d: { page: pageAfter(at), learner: learner || at < 30 },
+    }));
+    const reported = view.findings.filter(({ text }) => text.includes('failed learner promotions'));
+    expect(reported.map(({ check }) => check).sort()).toEqual(expected);
+  });
 
   test.each([
     ['old failures', () => 9, 'hung'],

@@ -48,7 +48,8 @@ const lookBack = { seconds: 120, pauseSeconds: 30 };
 const sustained = { seconds: 20, samples: 4 };
 
 function measureRise(counter: FailureCounter, { id }: MemberView, moment: Moment, { members }: Facts) {
-  const { family, where, label, noun, minCount } = counter;
+  const { family, where, label, noun, minCount, isObsolete } = counter;
+  if (isObsolete?.(moment.sample)) return undefined;
   if (sumIncrease(getPageSpan(moment, id, lookBack.seconds), family, where) < minCount) return undefined;
   const streak = findLastStreak(
     moment,

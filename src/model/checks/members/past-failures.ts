@@ -67,9 +67,9 @@ export function listEarlierFailures(moment: Moment, { id, sample }: MemberView):
   return [
     defragSeconds > minStallSeconds && `${formatSeconds(defragSeconds)} blocked by defragmentation`,
     commits && describeStalls(commits, 'commit'),
-    ...failureCounters.map(({ family, where, minCount, noun }) => {
+    ...failureCounters.map(({ family, where, minCount, noun, isObsolete }) => {
       const count = sumSeries(set, family, where) ?? 0;
-      return count >= minCount && `${formatInteger(count)} ${noun}`;
+      return count >= minCount && !isObsolete?.(moment.sample) && `${formatInteger(count)} ${noun}`;
     }),
   ].filter(isPresent);
 }
