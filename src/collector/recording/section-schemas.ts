@@ -56,6 +56,7 @@ export const memberNodeSchema = z.object({
   kubeletAt: zTime.optional(),
   podsLeft: zUnsigned.optional(),
   hasAllPods: z.boolean().optional(),
+  lastPods: z.array(zText).optional(),
   evictedAt: zTime.optional(),
   isUpgrading: z.boolean().optional(),
   kubeletVersion: zText.optional(),

@@ -44,6 +44,8 @@ export type MemberNode = {
   /** The pods that a drain still has to evict. A lower bound without `hasAllPods`, as in recordings up to 0.8. */
   readonly podsLeft?: number | undefined;
   readonly hasAllPods?: boolean | undefined;
+  /** Those pods as NAMESPACE/NAME, if only one or two are left. */
+  readonly lastPods?: readonly string[] | undefined;
   /** When a pod was last seen to start terminating or to be gone. */
   readonly evictedAt?: number | undefined;
   /** An upgrade job runs on the node, and will uncordon it. */

@@ -135,6 +135,7 @@ const sample: EveryField<ClusterSample> = {
         kubeletAt: 1_759_999_995_000,
         podsLeft: 14,
         hasAllPods: true,
+        lastPods: ['shop/db-0'],
         isUpgrading: true,
         kubeletVersion: 'v1.34.3',
         evictedAt: 1_759_999_998_000,
