@@ -1,11 +1,13 @@
 import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
+import { shorten } from '../../text/shorten.ts';
 import { type NodeState, type PodState, parsePodState } from '../etcd-files/kubernetes-objects.ts';
+import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import type { ReadValues } from './node-keys.ts';
 
 /** docs/maintenance.md states these limits. */
-const limits = { pods: 5000, bytes: 64 * 2 ** 20, podsPerPage: 50, rereadsPerSample: 20, waitMs: 300 };
+const limits = { pods: 5000, bytes: 64 * 2 ** 20, podsPerPage: 50, rereadsPerSample: 20, namedPods: 2, waitMs: 300 };
 
 type TrackedPod = PodState & { readonly key: Uint8Array; readonly revision: bigint };
 
@@ -17,7 +19,7 @@ type Drain = {
   pendingRead?: Promise<void> | undefined;
 };
 
-type DrainProgress = Pick<MemberNode, 'podsLeft' | 'hasAllPods' | 'evictedAt' | 'isUpgrading'>;
+type DrainProgress = Pick<MemberNode, 'podsLeft' | 'hasAllPods' | 'lastPods' | 'evictedAt' | 'isUpgrading'>;
 
 /**
  * Follows the pods of cordoned nodes. etcd has no index by node, so each cordon costs one scan of all pods. After that
@@ -46,10 +48,16 @@ export function createNodePods(prefix: string) {
 
     getProgress(node: string): DrainProgress {
       const { pods, evictedAt, isUpgrading } = drains.get(node) ?? {};
-      return pods === undefined ? {} : { podsLeft: pods.length, hasAllPods: true, evictedAt, isUpgrading };
+      if (pods === undefined) return {};
+      const isNamed = pods.length > 0 && pods.length <= limits.namedPods;
+      const lastPods = isNamed ? pods.map(formatPodName).sort() : undefined;
+      return { podsLeft: pods.length, hasAllPods: true, lastPods, evictedAt, isUpgrading };
     },
   };
 }
+
+/** A pod's key ends in NAMESPACE/NAME. */
+const formatPodName = ({ key }: TrackedPod): string => shorten(decodeUtf8(key).split('/').slice(-2).join('/'));
 
 type RangePage = Awaited<ReturnType<ReadValues>>;
 type Scan = { readonly prefix: string; readonly node: string; readonly cordonedAt: number };

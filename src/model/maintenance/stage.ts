@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../util/format.ts';
+import { formatDuration, joinNames, plural } from '../../util/format.ts';
 import { findCordonConflict } from '../checks/host/nodes.ts';
 import type { Message } from '../core/message.ts';
 import { getDowntimeSeconds, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
@@ -71,7 +71,7 @@ const waitForUncordon = (label: string): MaintenanceSignal =>
 
 function describeBeforeReboot({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
-  const { podsLeft = 0, hasAllPods, evictedAt } = member.sample.node ?? {};
+  const { podsLeft = 0, hasAllPods, lastPods = [], evictedAt } = member.sample.node ?? {};
   const drain = assessDrain(view, member);
   const detail = isOnlyLocalMember(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
   if (steps.isUpgrade) return { headline: `${label} is being upgraded.`, goOn: waitForUncordon(label) };
@@ -95,10 +95,12 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
   const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
   const eviction =
     evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
+  // Pod names are too long for the headline.
+  const names = lastPods.length > 0 && `Still on the node: ${joinNames(lastPods)}.`;
   return {
     headline: `${state}: ${left}.`,
     brief: state,
-    detail: detail ?? (eviction || undefined),
+    detail: [names, detail ?? eviction].filter(Boolean).join(' '),
     goOn: wait(evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`),
   };
 }

@@ -45,7 +45,7 @@ test('counts an unchanged pod, such as one held by a disruption budget, until it
   for (const name of ['held', 'evicted']) etcd.put(name, encodePod(name, 'cp-1'));
   etcd.put('daemon', encodePod('daemon', 'cp-1', { owner: 'DaemonSet' }));
   for (let index = 0; index < 120; index += 1) etcd.put(`other-${index}`, encodePod('other', 'cp-2'));
-  expect(await etcd.sample(1)).toEqual({ podsLeft: 2, hasAllPods: true });
+  expect(await etcd.sample(1)).toEqual({ podsLeft: 2, hasAllPods: true, lastPods: ['shop/evicted', 'shop/held'] });
 
   Object.assign(etcd.sent, { requests: 0, values: 0 });
   etcd.put('evicted', encodePod('evicted', 'cp-1', { evicted: true }));
@@ -57,6 +57,12 @@ test('counts an unchanged pod, such as one held by a disruption budget, until it
   etcd.put('held', encodePod('held', 'cp-2'));
   expect(await etcd.sample(61)).toMatchObject({ podsLeft: 0, hasAllPods: true });
   expect(await etcd.sample(62, false)).toEqual({});
+});
+
+test('names no pod while more than two are left', async () => {
+  const etcd = setUp();
+  for (const name of ['a', 'b', 'c']) etcd.put(name, encodePod(name, 'cp-1'));
+  expect(await etcd.sample(1)).toEqual({ podsLeft: 3, hasAllPods: true });
 });
 
 test('one encrypted pod makes the result unknown, and the scan is not repeated', async () => {
@@ -82,5 +88,5 @@ test('does not wait for a running upgrade job or a pod created after the cordon'
 test('the finished job of an earlier upgrade is an ordinary pod', async () => {
   const etcd = setUp();
   etcd.put('upgrade', podAsJson({ labels: { 'upgrade.cattle.io/plan': 'server-plan' } }, 'Succeeded'));
-  expect(await etcd.sample(1)).toEqual({ podsLeft: 1, hasAllPods: true });
+  expect(await etcd.sample(1)).toEqual({ podsLeft: 1, hasAllPods: true, lastPods: ['shop/upgrade'] });
 });

@@ -77,3 +77,11 @@ test.each([
   const { goOn } = getDiagnosis(viewOf([...samples.slice(0, -1), ...changed]));
   expect(goOn).toEqual({ word: 'STOP', text: expect.stringContaining('encrypted') });
 });
+
+test('names the last pods of a drain', () => {
+  const node = () => ({ podsLeft: 1, hasAllPods: true, lastPods: ['shop/db-0'], evictedAt: wallAt(4) });
+  expect(getDiagnosis(viewOf(hourUntil(20, { b: { cordoned: 2, node } })))).toMatchObject({
+    headline: 'b is being drained: 1 pod is left.',
+    effect: 'Still on the node: shop/db-0. The last eviction was 16s ago. Reads and writes work.',
+  });
+});
