@@ -2,6 +2,7 @@ import { memoizeRecent } from '../../util/collections.ts';
 import { sum } from '../../util/math.ts';
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
+import { timings } from '../core/timings.ts';
 import { getSecondsSinceRestart, hasStoredEntry } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { getLocalStartTime } from '../history/process-start.ts';
@@ -62,6 +63,7 @@ export function deriveFacts(
     windowSeconds,
     customMetrics,
     historySeconds: moment.historySeconds(windowSeconds),
+    isHistoryShort: moment.historySeconds() < timings.idleClusterSeconds,
     clusterId: sample.clusterId,
     freshness: deriveFreshness(moment),
     quorum: deriveQuorum(moment, members),

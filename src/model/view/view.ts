@@ -42,6 +42,8 @@ export type ClusterView = {
   readonly customMetrics?: CustomMetrics | undefined;
   /** How much of the window the history covers, in seconds. */
   readonly historySeconds: number;
+  /** The history is too short to conclude that a cluster without visible writes is idle. */
+  readonly isHistoryShort?: boolean | undefined;
   readonly clusterId?: string | undefined;
   readonly freshness: ViewFreshness;
   readonly quorum: Quorum;
