@@ -48,12 +48,13 @@ describe.each(distributions)('defrag-cronjob/%s', (distribution) => {
   });
 });
 
-test('its command makes a full cluster writable again', async () => {
+test('its command makes a full cluster writable again, if its history is compacted', async () => {
   const cluster = await startCluster({ members: 3, tls: 'mtls', quotaBytes: 16 * 2 ** 20 });
   try {
     const [member] = cluster.members;
     await fillQuota(cluster);
     await member?.api.deleteRange('etcdoc-lab/fill/');
+    await member?.api.compact((await member.api.status()).revision);
     const { ca = '', cert = '', key = '' } = cluster.tls ?? {};
     const places = {
       'https://127.0.0.1:2379': cluster.endpoints[0] ?? '',
@@ -66,6 +67,7 @@ test('its command makes a full cluster writable again', async () => {
     const { code, stdout } = await runProgram(args.map(here));
     expect(code, stdout).toBe(0);
     expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in /);
+    expect(stdout).not.toContain('compacted');
     await member?.api.put('writable', new Uint8Array(1));
   } finally {
     await cluster.stop();

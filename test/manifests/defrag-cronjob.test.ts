@@ -29,11 +29,11 @@ async function flagsIn(words: readonly string[]): Promise<DefragCommandFlags> {
 }
 
 describe('its arguments', () => {
-  test('are valid flags that select all members and disarm the alarm', async () => {
+  test('are valid flags that select all members, disarm the alarm and do not compact', async () => {
     expect(args[0]).toBe('defrag');
     const flags = await flagsIn(args);
     expect(flags).toMatchObject({ endpoints: 'https://127.0.0.1:2379' });
-    expect(readDefragSettings(flags, {})).toMatchObject({ cluster: true, autoDisalarm: true });
+    expect(readDefragSettings(flags, {})).toMatchObject({ cluster: true, autoDisalarm: true, compaction: false });
     await expect(flagsIn([...args, '--whole-cluster'])).rejects.toThrow('--whole-cluster');
   });
 
@@ -72,7 +72,11 @@ test('jobs are never retried or run concurrently', () => {
 });
 
 test("the pod schedules on the DaemonSet's nodes, except cordoned or NotReady ones", () => {
-  expect(pod.affinity).toEqual(podOf(daemon).pod.affinity);
+  const listTerms = ({ affinity }: typeof pod) =>
+    affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  // The API server warns about the deprecated label, which only releases without batch/v1 CronJobs need.
+  const current = listTerms(podOf(daemon).pod)?.filter((term) => !JSON.stringify(term).includes('/master'));
+  expect(listTerms(pod)).toEqual(current);
   const tolerated = pod.tolerations?.map(({ key, operator, effect }) => ({ key, operator, effect }));
   const taints = ['control-plane', 'master', 'etcd'].map((role) => `node-role.kubernetes.io/${role}`);
   expect(tolerated).toEqual([...taints, 'CriticalAddonsOnly'].map((key) => ({ key, operator: 'Exists' })));

@@ -39,7 +39,7 @@ spec:
           enableServiceLinks: false
           # The job connects to 127.0.0.1:2379 and discovers the other members there. It opens no port.
           hostNetwork: true
-          # Select the etcd nodes, as the DaemonSet does.
+          # Select the etcd nodes, as the DaemonSet does. Every release with this CronJob API has the control-plane label.
           affinity:
             nodeAffinity:
               requiredDuringSchedulingIgnoredDuringExecution:
@@ -49,12 +49,6 @@ spec:
                         operator: Exists
                   - matchExpressions:
                       - key: node-role.kubernetes.io/control-plane
-                        operator: Exists
-                      - key: node.kubernetes.io/instance-type
-                        operator: NotIn
-                        values: [rke2, k3s]
-                  - matchExpressions:
-                      - key: node-role.kubernetes.io/master
                         operator: Exists
                       - key: node.kubernetes.io/instance-type
                         operator: NotIn
@@ -91,6 +85,8 @@ spec:
                 - --cert=/etc/etcd-client/client.crt
                 - --key=/etc/etcd-client/client.key
                 - --cluster
+                # The API server compacts every five minutes, and keeps the history since then for its clients.
+                - --compaction=false
                 - --auto-disalarm
                 # Defragment when less than half of the file is in use, or the file exceeds 80% of the quota, as `etcdoc
                 # diagnose defrag-plan` advises. Skip members that would shrink by less than 5%.
