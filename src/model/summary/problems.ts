@@ -32,7 +32,7 @@ export type Problem = Pick<
 
 /**
  * Ranks the problem that explains the cluster state first, then the rest by severity. If there is a more specific
- * problem, symptoms are listed last, and only if they are critical.
+ * problem, symptoms are listed last, and only if they are critical. A planned reboot yields to every other problem.
  */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
   const causes = view.causes
@@ -48,6 +48,12 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
     (finding) => finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding)),
   );
   const problems = sortBySeverity([...causes, ...unexplained.map((finding) => toProblem(finding, view, state))]);
+  const unplanned = problems.filter(({ id }) => id !== 'planned-reboot');
+  if (unplanned.every(({ severity }) => severity === 'info')) return orderProblems(problems);
+  return [...orderProblems(unplanned), ...problems.filter((problem) => !unplanned.includes(problem))];
+}
+
+function orderProblems(problems: readonly Problem[]): readonly Problem[] {
   const specific = problems.filter(({ id }) => !symptoms.has(id));
   const critical = problems.filter(({ id, severity }) => symptoms.has(id) && severity === 'critical');
   const ranked = specific.some(({ severity }) => severity !== 'info') ? [...specific, ...critical] : problems;

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { slowPage, viewAfter } from '../causes/views.ts';
+import { pageAfter } from '../samples.ts';
+
+/** The diagnosis while b reboots and the disk of c takes this long for an fsync. */
+function diagnoseReboot(fsyncSeconds?: number) {
+  const view = viewAfter(40, (at) => ({
+    b: { node: { cordoned: at >= 10 }, ...(at >= 20 && { status: false, page: false, error: 'refused' }) },
+    c: { node: { cordoned: false }, page: fsyncSeconds ? slowPage(at, fsyncSeconds, 0.004) : pageAfter(at) },
+  }));
+  return getDiagnosis(view);
+}
+
+test('a planned reboot alone has the headline', () => {
+  expect(diagnoseReboot()).toMatchObject({
+    badge: { label: 'MAINTENANCE' },
+    headline: expect.stringMatching(/^b is rebooting as planned/),
+  });
+});
+
+test('the problem that makes a planned reboot AT RISK has the headline', () => {
+  expect(diagnoseReboot(0.016)).toMatchObject({
+    badge: { label: 'AT RISK' },
+    headline: expect.stringMatching(/^c .*disk|disk.* c\b/i),
+    others: [{ id: 'planned-reboot' }],
+    goOn: { word: 'WAIT' },
+  });
+});
