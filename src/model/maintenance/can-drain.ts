@@ -147,8 +147,10 @@ function buildSummary(view: ClusterView): Message {
   // The first samples cannot have seen a write yet, even on a busy cluster.
   if (safe.length === 0 && blocked.answer === 'unknown' && view.historySeconds < Math.max(5, view.intervalSeconds))
     return { text: 'Checking which member is safe to take down...', shorter: ['Checking...'] };
-  if (safe.length > 0)
-    return buildMessage(`Safe to take down only ${formatNames(safe)}`, blocked.brief, formatLeaderHint(safe));
+  if (safe.length > 0) {
+    const needed = drains.filter((drain) => !safe.includes(drain));
+    return buildMessage(`Keep ${joinLabels(needed)} up`, blocked.brief, formatLeaderHint(safe));
+  }
   // The reason is more useful than the long form of the answer.
   if (blocked.answer === 'unknown') {
     const { text } = buildMessage('Not verified as safe to take a member down', blocked.brief);

@@ -134,13 +134,13 @@ test('the exit code reflects the worst verdict', () => {
   expect(exitCode({ c: 'noAddress', d: 'learner' })).toBe(3);
 });
 
-test('the summary names only the members that are safe to take down', () => {
+test('the summary names the members that must stay up', () => {
   const listNamed = (cluster: Cluster) =>
     summarizeSafeToStop(buildView(cluster))
       .text.split(':')[0]
       ?.match(/\b[a-e]\b/g) ?? [];
-  expect(listNamed({ c: 'slow' })).toEqual(['c']);
-  expect(listNamed({ b: 'cordoned' })).toEqual(['b']);
+  expect(listNamed({ c: 'slow' })).toEqual(['a', 'b']);
+  expect(listNamed({ b: 'cordoned' })).toEqual(['a', 'c']);
 });
 
 describe('no member is safe to take down', () => {
