@@ -88,7 +88,9 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     if (performance.now() >= waitEndsAt) return false;
     const blocked = drains.filter((drain) => getDrainExitCode([drain], isAll) !== 0);
     const drain = blocked.find(({ answer }) => answer !== 'unknown') ?? blocked[0];
-    const reason = drain === undefined ? '' : `${drain.answer} ${drain.blockers[0]?.id}`;
+    // The text of an unknown has no countdown, so it changes only if the reason does.
+    const detail = drain?.answer === 'unknown' ? drain.brief : drain?.blockers[0]?.id;
+    const reason = `${drain?.answer} ${detail}`;
     const text = drain === undefined ? formatNoMember(view) : formatDrainProgress(drain);
     if (reason !== lastReason) process.stderr.write(`${formatClock(view.at)} ${redactUrls(text)}`);
     lastReason = reason;

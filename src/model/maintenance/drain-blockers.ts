@@ -232,7 +232,10 @@ function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefin
   const unverified = healthy.filter((other) => other.isDiskUnverified);
   if (unverified.length === 0 || findLargestGroup(verified, facts).length >= needed) return undefined;
 
-  const reason = `the cluster is idle, so the ${plural(unverified, 'disk')} of ${joinLabels(unverified)} ${plural(unverified, 'is', 'are')} not verified`;
+  const problem = `the ${plural(unverified, 'disk')} of ${joinLabels(unverified)} ${plural(unverified, 'is', 'are')} not verified`;
+  if (facts.isHistoryShort)
+    return { ...pending('write-evidence', `${problem} yet`), brief: 'still checking the disks' };
+  const reason = `the cluster is idle, so ${problem}`;
   const remedy = {
     where: 'try again when clients write, or run a write test',
     command: 'etcdoc check --can-drain NAME --write-test',

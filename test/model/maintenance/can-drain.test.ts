@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { assessDrains, getDrainExitCode, selectDrainsByName } from '../../../src/model/maintenance/can-drain.ts';
+import {
+  assessDrains,
+  getDrainExitCode,
+  selectDrainsByName,
+  summarizeSafeToStop,
+} from '../../../src/model/maintenance/can-drain.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { peersPage, slowPage, viewAfter, viewOf } from '../causes/views.ts';
@@ -136,6 +141,11 @@ describe('whether a member is safe to stop', () => {
     expect(answers(quiet(20, 4))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
     expect(answers(quiet(90, 4))).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
   });
+  test('unknown after two samples of a busy cluster, without calling it idle', () => {
+    const view = viewAfter(2, () => ({}));
+    expect(answers(view)).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
+    expect(reasonsOf(view, 'b')).toBe('the disks of a and c are not verified yet');
+  });
   test("no while another's log is stalled, however small the lag", () => {
     const still = viewAfter(20, (at) => ({
       c: { page: pageAfter(at), status: { raftIndex: BigInt(1000 + Math.min(at, 10)) } },
@@ -204,4 +214,9 @@ test('selects members by name, id, id prefix or all; exit codes mean yes, no and
   expect(getDrainExitCode(selectDrainsByName(all, 'a'), false)).toBe(1);
   expect(getDrainExitCode(all, true)).toBe(0);
   expect(getDrainExitCode(assessDrains(viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' }))), true)).toBe(3);
+});
+
+test('the summary names the members that must stay up while a node is not ready', () => {
+  const view = viewAfter(20, () => ({ c: { node: { cordoned: false, ready: false } } }));
+  expect(summarizeSafeToStop(view).text).toBe('Keep a and b up: the node of c is not ready.');
 });
