@@ -1,5 +1,5 @@
 import type { Step } from '../model/core/step.ts';
-import type { DrainAnswer, DrainAssessment } from '../model/maintenance/can-drain.ts';
+import { type DrainAnswer, type DrainAssessment, getDrainExitCode } from '../model/maintenance/can-drain.ts';
 import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
 import { formatCause } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -29,11 +29,14 @@ export function formatNoMember(view: ClusterView): PrintableText {
   return cleanLines(wrapParagraph(`no member was found${detail}`, 'UNKNOWN: ') + advice);
 }
 
-export function formatDrainAnswers(drains: readonly DrainAssessment[]): PrintableText {
+export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll: boolean): PrintableText {
   const answers = drains.flatMap(({ label, leader, answer, reasons, first }) => [
     wrapParagraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
     ...first.map(formatPrerequisite),
   ]);
+  // Explains why the exit code is 0 although the leader has no yes. Scripts can match the verdict words, so it has none.
+  if (isForAll && getDrainExitCode(drains, isForAll) === 0)
+    answers.push('Safe to take down one member at a time. Move the leader before you stop it.\n');
   return cleanLines(answers.join(''));
 }
 

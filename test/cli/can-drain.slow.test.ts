@@ -37,8 +37,9 @@ describe('check --can-drain', () => {
     expect(code).toBe(0);
     expect(stdout.match(/: YES, /g)).toHaveLength(2);
     expect(stdout).toMatch(/\(leader\): NOT YET, it is the leader/);
+    expect(stdout).toMatch(/\nSafe to take down one member at a time\. Move the leader before you stop it\.\n$/);
     const follower = /^(\S+): YES/m.exec(stdout)?.[1] ?? '';
-    expect((await ask(follower, well)).code).toBe(0);
+    expect(await ask(follower, well)).toMatchObject({ code: 0, stdout: expect.not.stringContaining('Safe to') });
     const leader = /^(\S+) \(leader\)/m.exec(stdout)?.[1] ?? '';
     expect((await ask(leader, well)).code).toBe(1);
   });
@@ -46,6 +47,7 @@ describe('check --can-drain', () => {
   test('refuses while another member is unresponsive', async () => {
     const { code, stdout } = await ask('all', gone);
     expect(code).toBe(1);
+    expect(stdout).not.toContain('Safe to');
     expect(stdout).toMatch(/: NO, 1 healthy voter of 3 would remain, 2 needed: \S+ is unreachable/);
   });
 

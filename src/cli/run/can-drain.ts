@@ -129,7 +129,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
         );
       const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
       const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toDrainJson) };
-      await print(redactUrls(output === 'json' ? formatJson(report, 2) : formatDrainAnswers(drains)));
+      await print(redactUrls(output === 'json' ? formatJson(report, 2) : formatDrainAnswers(drains, isAll)));
       return exitCode;
     },
   };
