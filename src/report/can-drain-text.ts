@@ -34,7 +34,7 @@ export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll:
     wrapParagraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
     ...first.map(formatPrerequisite),
   ]);
-  // Explains why the exit code is 0 although the leader has no yes. Scripts can match the verdict words, so it has none.
+  // Explains exit code 0 although the leader has no yes. It has no verdict word, because scripts can match those.
   if (isForAll && getDrainExitCode(drains, isForAll) === 0)
     answers.push('Safe to take down one member at a time. Move the leader before you stop it.\n');
   return cleanLines(answers.join(''));
