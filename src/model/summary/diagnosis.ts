@@ -83,7 +83,8 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
     isAbsence && view.members.some((member) => member.id === subject && member.access === 'down');
   const down = isUnreachable(first) ? problems.filter(isUnreachable) : [];
   const others = problems.filter((other) => other !== first && !down.includes(other) && other.severity !== 'info');
-  const { why, do: steps, exports, dont, chart, subject, headline, brief, short } = first;
+  const { why, do: steps, exports, chart, subject, headline, brief, short } = first;
+  const dont = first.dont ?? others.find(({ id }) => id === 'planned-reboot')?.dont;
   const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, others, notes };
   if (state.keepsHeadline && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
   if (down.length < 2) return { ...diagnosis, headline, brief, short };
