@@ -50,7 +50,7 @@ test.each([
   ['a terminal', {}, (sequence: string) => sequence],
   [
     'tmux',
-    { TMUX: '/tmp/tmux-0/default,1,0' },
+    { TMUX: '/nonexistent/tmux,1,0' },
     (sequence: string) => `\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`,
   ],
 ] as const)(
