@@ -121,6 +121,7 @@ function toReadingJson({ value, level, unknown }: Reading, { unit }: MetricEntry
 const legacyReasons = {
   'no-peers': 'no-observations',
   'no-quota': 'not-exposed',
+  'no-api': 'down',
   'no-host': 'no-metrics',
   'not-read': 'not-exposed',
   'not-allowed': 'not-asked',

@@ -126,5 +126,5 @@ function describeUnknownReadings({ members }: ClusterView): string[] {
   return groupByText(missing, members.length);
 }
 
-/** The member's own line covers the first two. A missing quota and missing host metrics are normal. */
-const ignoredReasons = new Set<UnknownValue['reason']>(['down', 'no-metrics', 'no-quota', 'no-host']);
+/** The member's own line covers the first three. A missing quota and missing host metrics are normal. */
+const ignoredReasons = new Set<UnknownValue['reason']>(['down', 'no-api', 'no-metrics', 'no-quota', 'no-host']);

@@ -50,7 +50,13 @@ function formatComparison(value: number, threshold: number | undefined, unit: Un
 }
 
 /** These reasons do not show that the value has recovered, so its alert stays active. */
-const inconclusiveReasons = new Set<UnmeasuredSubject['reason']>(['down', 'not-allowed', 'no-metrics', 'collecting']);
+const inconclusiveReasons = new Set<UnmeasuredSubject['reason']>([
+  'down',
+  'no-api',
+  'not-allowed',
+  'no-metrics',
+  'collecting',
+]);
 
 const formatExtreme = (label: string, value: number | undefined, unit: Unit): string =>
   value === undefined ? '' : ` (${label} ${formatValue(value, unit)})`;

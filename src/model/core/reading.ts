@@ -4,6 +4,7 @@ import type { Level } from './severity.ts';
 export const unknownReasons = {
   down: { text: 'the member is unreachable', short: 'down' },
   'no-metrics': { text: 'its metrics cannot be read', short: 'no metrics' },
+  'no-api': { text: "needs etcd's API", short: "needs etcd's API" },
   'not-exposed': { text: 'not exposed by this version', short: 'not exposed by this version' },
   'not-read': { text: 'the metric family was not collected', short: 'no such family' },
   collecting: {

@@ -30,8 +30,10 @@ export const stillCollecting = (secondsLeft: number): Evaluation => ({
   unknown: { reason: 'collecting', secondsLeft },
 });
 
-export const explainNoStatus = (member: MemberSample): Evaluation =>
-  unknownValue(isStatusDenied(member) ? 'not-allowed' : 'down');
+export function explainNoStatus(member: MemberSample): Evaluation {
+  if (isStatusDenied(member)) return unknownValue('not-allowed');
+  return unknownValue(member.metrics === undefined ? 'down' : 'no-api');
+}
 
 export const explainNoPage = (member: MemberSample): Evaluation => {
   if (!member.status && !isStatusDenied(member)) return unknownValue('down');

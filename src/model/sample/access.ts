@@ -51,6 +51,9 @@ export const hasLocalError = (member: MemberSample): boolean => member.statusErr
 /** Whether etcdoc knows no usable address for the member, which says nothing about its health. */
 export const lacksAddress = (member: MemberSample): boolean => member.statusError?.kind === 'address';
 
+/** Whether the only evidence is that its peers have no connection to it. It could be running behind a partition. */
+export const isLostByPeers = ({ statusError }: MemberSample): boolean => statusError?.code === 'lost-by-peers';
+
 /** Whether a port-forward is the only way to the member, and has failed. */
 export const hasOnlyTunnel = ({ endpoint, tunnelError }: MemberSample): boolean =>
   endpoint === '' && tunnelError !== undefined;

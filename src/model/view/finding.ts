@@ -41,7 +41,7 @@ export type UnmeasuredCheck = {
   /** The reason, without the subject's name: "needs 4m12s more of history". */
   readonly text: string;
   /** The reason as a code, if it is one of the common ones. */
-  readonly reason?: UnknownValue['reason'] | 'no-api' | undefined;
+  readonly reason?: UnknownValue['reason'] | undefined;
   /** Seconds until the check can run, if it only lacks history. */
   readonly secondsLeft?: number | undefined;
 };

@@ -3,7 +3,7 @@ import { getPeerHost } from '../../commands/endpoint.ts';
 import { onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { findFrequentDisconnects, findRecentExits } from '../../history/member-exits.ts';
-import { isHostUnreachable } from '../../sample/access.ts';
+import { hasOnlyTunnel, isHostUnreachable, isLostByPeers } from '../../sample/access.ts';
 import type { ErrorKind } from '../../sample/sample.ts';
 import { isStarting } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -116,7 +116,8 @@ function describeState({ sample }: MemberView, exhaustion: Exhaustion | undefine
     return exhaustion.isCurrent ? `is down: ${exhaustion.summary}` : `went down with ${exhaustion.summary}`;
   if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or disconnected';
   if (isRecent) return 'is unreachable: restarting or failed';
-  return isLoop ? 'is down and possibly crash-looping' : 'is down';
+  if (isLoop) return 'is down and possibly crash-looping';
+  return isLostByPeers(sample) ? 'is down or cut off from the other members' : 'is down';
 }
 
 /** Twice the kubelet's maximum restart backoff. */
@@ -169,7 +170,8 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
       isConnected && `${joinNames(connectedPeers)}: connected to it`,
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection`,
     ],
-    against: isLoading ? undefined : 'not an exited process: connections are not refused',
+    against:
+      isLoading || hasOnlyTunnel(member.sample) ? undefined : 'not an exited process: connections are not refused',
     steps: [
       ...(shortage?.steps ?? []),
       { where: 'from here', command: `ping -c 3 ${getPeerHost(member)}`, remark: 'shows whether the host responds' },

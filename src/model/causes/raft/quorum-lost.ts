@@ -2,7 +2,7 @@ import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
 import { addRemark } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { hasResponded, isLearner } from '../../sample/access.ts';
+import { hasResponded, isLearner, isLostByPeers } from '../../sample/access.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -41,7 +41,7 @@ export const quorumLost: CauseDefinition = {
     const verb = plural(down, 'refuses', 'refuse');
     const errors = down.map((member) => describeError(context, member));
     const exhaustions = describeExhaustions(context, down);
-    const areDown = down.every((member) => getCurrentState(member).kind === 'down');
+    const areDown = down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
     const exit = explainExit(context, down);
     const failure = exit?.failure;
     const startable = down.filter((member) => failure === undefined || member !== exit?.member);

@@ -1,6 +1,6 @@
 import { measureLeaderless } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { areMembersKnown, countVoters, hasResponded, isLearner } from '../../sample/access.ts';
+import { areMembersKnown, countVoters, hasResponded, isLearner, isLostByPeers } from '../../sample/access.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -16,9 +16,9 @@ export const quorumLostCheck: Check = {
     const { state, voters, needed } = facts.quorum;
     if (state !== 'lost') return [];
     const unreachable = facts.members.filter(({ sample }) => !isLearner(sample) && !hasResponded(sample));
-    const errors = unreachable.map(({ sample }) => sample.statusError);
-    const couldRun = errors.filter((error) => error?.kind === 'timeout' || error?.code === 'lost-by-peers').length;
-    const which = errors.some((error) => error?.code === 'lost-by-peers') ? 'other members' : 'members that time out';
+    const samples = unreachable.map(({ sample }) => sample);
+    const couldRun = samples.filter((sample) => sample.statusError?.kind === 'timeout' || isLostByPeers(sample)).length;
+    const which = samples.some(isLostByPeers) ? 'other members' : 'members that time out';
     const caveat = couldRun >= needed ? `; the ${which} could still form a quorum that etcdoc cannot reach` : '';
     const reason =
       countResponding(facts) === voters
