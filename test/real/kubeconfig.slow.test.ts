@@ -14,7 +14,7 @@ import { startLoad } from '../lab/load.ts';
 import { slowDownDisk } from '../lab/slow-disk.ts';
 import { checkReportShape } from '../report/check-shape.ts';
 import { openTerminal } from '../terminal/terminal.ts';
-import { patiently } from './check/cluster.ts';
+import { patiently, roomyConfig } from './check/cluster.ts';
 
 let cluster: LabCluster;
 let api: LabApiServer;
@@ -86,6 +86,27 @@ describe('on a node', () => {
   ])('%s turns the tunnels off', async (_, args, env) => {
     expect((await check([...onNode(), ...args], env)).routes).toEqual([null, null, null]);
     expect(api.requests).toEqual([]);
+  });
+
+  test('without tunnels, a healthy report has one line for the missing metrics, and uses short names', async () => {
+    const config = roomyConfig(cluster.directory);
+    await patiently(async () => {
+      const { text } = await checkText(...onNode(), '--no-kubeconfig', '--daemon-port', '0', '--config', config);
+      expect(text).toMatch(
+        /^HEALTHY.* INFO cp-1, cp-2, cp-3: no metrics: not exposed to this host \[metrics-unavailable\] (?!do:)/,
+      );
+      expect(text).not.toMatch(/refused|0a1b2c3d/);
+    });
+  });
+
+  test('discover names the kubeconfig', async () => {
+    const config = `listen-client-urls: ${cluster.endpoints[0]}\n`;
+    writeFile('host/var/lib/rancher/rke2/server/db/etcd/config', config);
+    const discover = async (...args: string[]) =>
+      (await runProgram(['discover', '--host-root', toPath('host'), ...args])).stdout;
+    const path = toPath('host/etc/rancher/rke2/rke2.yaml');
+    expect(await discover()).toContain(`a port-forward with ${path}`);
+    expect(JSON.parse(await discover('-o', 'json')).kubeconfig).toBe(path);
   });
 
   test.each([

@@ -49,6 +49,7 @@ export function planConnection(
     member: raw.endpoints === undefined && srv === undefined ? discovered?.found?.member : undefined,
     origin: discovered?.origin,
     discoveryWarning: discovered?.warning,
+    fallbackReason: discovered?.fallbackReason,
     untrustedUser: owner?.trusted === false ? owner.name : undefined,
     hostRoot: raw.hostRoot?.value,
     ...resolveDirectories(raw, discovered),

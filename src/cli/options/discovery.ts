@@ -14,6 +14,8 @@ export type DiscoveryResult = {
   readonly origin: string;
   /** Set if an unusable etcd was skipped. */
   readonly warning?: string | undefined;
+  /** Why the default addresses are used although this host has an etcd, and what to do. */
+  readonly fallbackReason?: string | undefined;
   /** Set if the skipped etcd is running, so that maintenance could target the wrong cluster. */
   readonly maintenanceError?: string | undefined;
   /** Set if this node is not meant to run etcd, so that polling the default endpoint would report a false outage. */
@@ -47,12 +49,15 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
     return {
       ...problems,
       found: undefined,
+      fallbackReason: skipped && (skipped.outcome.state === 'denied' ? needsRoot : explainSkippedEtcd(skipped)),
       noEtcdError: (settings.dataDir ?? settings.metricsUrls) ? undefined : explainNodeWithoutEtcd(discovery, hostRoot),
       origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates, hostRoot)}`,
     };
   const { found, id: distribution, path } = chosen;
   return { ...problems, found, distribution, origin: `discovery: ${chosen.distribution}, ${path}` };
 }
+
+const needsRoot = "run as root: etcd's settings and certificates are not readable";
 
 /** Matches the etcd that `etcdoc env` exported. Clusters on one host can share a certificate, but not a port. */
 const matchExported =

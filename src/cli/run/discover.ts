@@ -8,7 +8,9 @@ import {
 } from '../../collector/discovery/discover.ts';
 import { canSeePath, canSeeProcesses, detectVisibility } from '../../collector/discovery/visibility.ts';
 import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
+import { listKubeconfigs } from '../../model/commands/distributions.ts';
 import { wrapParagraph } from '../../report/text-layout.ts';
+import { isReadable } from '../../system/regular-file.ts';
 import { clean, cleanLines, formatJson, type PrintableText, redactUrls } from '../../text/clean.ts';
 import { formatDay, formatIsoTime } from '../../util/time.ts';
 import { readConfigFile } from '../options/config-file.ts';
@@ -28,6 +30,11 @@ export async function runDiscoverCommand({ output, hostRoot }: DiscoverFlags): P
     advice: discovery.chosen
       ? undefined
       : explainFailedDiscovery(discovery.candidates, root) + (await describeConfigured()),
+    kubeconfig:
+      discovery.chosen &&
+      listKubeconfigs(discovery.chosen.id)
+        .map((path) => join(root, path))
+        .find(isReadable),
     isInvisible: ({ path, outcome }) =>
       outcome.state === 'absent' &&
       !(path.startsWith('/proc/') ? canSeeProcesses(visibility) : canSeePath(visibility, join(root, path))),
@@ -39,6 +46,8 @@ export async function runDiscoverCommand({ output, hostRoot }: DiscoverFlags): P
 type DiscoveryReport = Discovery & {
   /** Set if no etcd was found. */
   readonly advice: string | undefined;
+  /** The readable kubeconfig through which unreachable metrics are read. */
+  readonly kubeconfig: string | undefined;
   readonly isInvisible: (candidate: Candidate) => boolean;
 };
 
@@ -74,19 +83,22 @@ function formatText(discovery: DiscoveryReport): PrintableText {
     ];
   });
   const found =
-    chosen === undefined ? [] : [`found: ${chosen.distribution}, from ${chosen.path}`, ...formatDetails(chosen)];
+    chosen === undefined
+      ? []
+      : [`found: ${chosen.distribution}, from ${chosen.path}`, ...formatDetails(chosen, discovery.kubeconfig)];
   const lines = [...locations, '', ...found].map((line) => `${clean(line)}\n`).join('');
   if (advice !== undefined) return cleanLines(lines + wrapParagraph(advice, 'no etcd found: '));
   const warning = formatFallbackWarning(discovery);
   return cleanLines(warning === undefined ? lines : `${lines}\n${wrapParagraph(warning, 'warning: ')}`);
 }
 
-function formatDetails({ found }: NonNullable<Discovery['chosen']>): string[] {
+function formatDetails({ found }: NonNullable<Discovery['chosen']>, kubeconfig: string | undefined): string[] {
   const { endpoints, peers, metricsUrls, tls, dataDir, walDir, certificateFiles, unreadFiles = [], owner } = found;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['endpoints', endpoints.join(',')],
     ['peers', peers?.endpoints.join(',')],
     ['metrics', metricsUrls.join(',') || undefined],
+    ['', kubeconfig && `for other members, if unreachable: a port-forward with ${kubeconfig}`],
     ['cacert', tls.ca],
     ['cert', tls.cert],
     ['key', tls.key],
@@ -119,6 +131,7 @@ function formatJsonReport(discovery: DiscoveryReport, hostRoot: string): Printab
       what,
       notAfter: formatIsoTime(notAfter),
     })),
+    kubeconfig: discovery.kubeconfig ?? null,
     advice,
     warning: (chosen && formatFallbackWarning(discovery)) ?? null,
     candidates: candidates.map(({ distribution, path, outcome }) => ({

@@ -134,7 +134,7 @@ export function explainFailedDiscovery(candidates: readonly Candidate[], hostRoo
   if (!canSeePath(visibility, hostRoot)) return explainInvisible(visibility, "the host's files");
   const withoutEtcd = findFirst('not-etcd');
   if (withoutEtcd?.outcome.state === 'not-etcd') return withoutEtcd.outcome.reason;
-  return 'no etcd was found on this host: run on a control-plane node, or pass --endpoints';
+  return 'no etcd was found on this host: run on a control-plane node, or pass --endpoints or --kubeconfig';
 }
 
 /** Returns the reason if this node is set up without etcd and nothing listens at the default addresses either. */

@@ -14,6 +14,7 @@ export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
   const owners = new Map<string, string | undefined>();
   const triedAt = new Map<string, number>();
   const errors = new Map<string, SampleError>();
+  let identifying: Promise<unknown> | undefined;
   const identify = async (url: string, deadlineAt: number) => {
     triedAt.set(url, performance.now());
     try {
@@ -32,8 +33,11 @@ export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
     identify: async (deadlineAt: number, retryNow: boolean) => {
       const isDue = (url: string) => performance.now() - (triedAt.get(url) ?? Number.NEGATIVE_INFINITY) > retryMs;
       const due = urls.filter((url) => !owners.has(url) && (retryNow || isDue(url)));
-      await Promise.all(due.map((url) => identify(url, deadlineAt)));
+      identifying = Promise.all(due.map((url) => identify(url, deadlineAt)));
+      await identifying;
     },
+    /** Waits for the last call of `identify`, which ends by its deadline. */
+    waitForIdentification: () => identifying,
     listIdentified: () => [...owners].flatMap(([url, id]) => (id === undefined ? [] : [{ url, id }])),
     /** The URLs that could not be identified. */
     listFailed: (): EndpointSample[] => [...errors].map(([endpoint, error]) => ({ endpoint, error })),

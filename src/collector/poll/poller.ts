@@ -186,6 +186,8 @@ async function sampleWithoutCluster(
   { time, deadlines, timeoutMs }: Round,
 ): Promise<ClusterSample> {
   const { connection, cluster, metricsUrls, certificates, readMetricsOnly } = context;
+  // The pages are the only source now, so a slow one gets the rest of the time.
+  await metricsUrls.waitForIdentification();
   const deadlineAt = Math.max(deadlines.deadlineAt, performance.now() + timeoutMs / 2);
   const failures = cluster.listUnassigned().map((failure) => appendOrigin(failure, connection.origin));
   const pages = metricsUrls.listIdentified();
@@ -193,7 +195,8 @@ async function sampleWithoutCluster(
   // Without endpoints only the metrics pages can fail.
   const endpoints = context.endpoints.length > 0 ? failures : metricsUrls.listFailed();
   const sample = { ...time, certificates: certificates.getExpiries(), members, endpoints, ...collectNotices(context) };
-  return addProbes(context, sample);
+  const { fallbackReason } = connection;
+  return addProbes(context, fallbackReason && members.length > 0 ? { ...sample, fallbackReason } : sample);
 }
 
 async function addProbes(context: PollContext, polled: ClusterSample): Promise<ClusterSample> {

@@ -149,6 +149,7 @@ export const sampleSchema = z.object({
   members: z.array(member).max(samples.maxPolledMembers),
   endpoints: z.array(endpoint),
   kubernetes: kubernetes.optional(),
+  fallbackReason: zText.optional(),
   unasked: z.array(unpolledMember).max(samples.maxPolledMembers).readonly().optional(),
   reservation: maintenanceLock.optional(),
   lockProblem: z.enum(['denied', 'unreadable']).optional(),

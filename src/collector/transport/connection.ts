@@ -32,6 +32,8 @@ export type Connection = {
   readonly origin?: string | undefined;
   /** Set if discovery skipped an unusable etcd, so that the endpoints could belong to another one. */
   readonly discoveryWarning?: string | undefined;
+  /** Why discovery fell back to the default addresses although this host has an etcd. */
+  readonly fallbackReason?: string | undefined;
   /** The user whose process named the endpoints, when that user must not get a password: `mallory (uid 1000)`. */
   readonly untrustedUser?: string | undefined;
   /** Where the host's root is mounted, if not at `/`. */

@@ -119,7 +119,8 @@ function computeColumn(query: MetricQuery, span: ColumnSpan): Column {
     const member = moment.member(span.memberId);
     // An authentication error is a response, not a failed poll.
     if (member === undefined || isStatusDenied(member)) return false;
-    return member.statusError !== undefined || !hasResponded(member);
+    // Without a member list, the API has never been reachable, so its error says nothing about this poll.
+    return (member.statusError !== undefined && moment.sample.clusterId !== undefined) || !hasResponded(member);
   });
   const value = isWindowed(query)
     ? (evaluateColumn(query, span) ?? evaluateByStatus(query, span))

@@ -243,6 +243,8 @@ export type ClusterSample = {
   readonly endpoints: readonly EndpointSample[];
   /** Set if the cluster is seen only through a kubeconfig. The members are then its etcd nodes. */
   readonly kubernetes?: KubernetesSource | undefined;
+  /** Why etcd's API is out of reach, if only the default metrics page was read as a fallback. */
+  readonly fallbackReason?: string | undefined;
   /** Members that were not polled. */
   readonly unasked?: readonly UnpolledMember[] | undefined;
   /** The maintenance lock. Recordings store it under this name. */

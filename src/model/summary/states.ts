@@ -190,6 +190,14 @@ const clusterStates: readonly StateDefinition[] = [
   {
     label: 'NOTICE',
     level: 'unknown',
+    applies: ({ fallbackReason }) => fallbackReason !== undefined,
+    keepsHeadline: true,
+    headline: () => "Only one member's metrics are visible. They show no problem.",
+    stillWorks: ({ fallbackReason = '' }) => `${capitalize(fallbackReason)}.`,
+  },
+  {
+    label: 'NOTICE',
+    level: 'unknown',
     applies: ({ causes }) => causes.some((cause) => findCauseDefinition(cause)?.states?.includes('notice')),
     id: 'notice',
     headline: () => 'The cluster is healthy, but needs attention.',

@@ -94,6 +94,7 @@ export function deriveFacts(
     writeAvailability: [...moment.changes('writes')],
     notices: sample.notices,
     kubernetes: sample.kubernetes,
+    fallbackReason: sample.fallbackReason,
     rtt,
     silentPairs: findSilentPairs(moment),
   };

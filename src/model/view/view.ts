@@ -87,6 +87,8 @@ export type ClusterView = {
   readonly writeAvailability?: readonly ValueChange<WritesState>[] | undefined;
   /** Set if the cluster is seen only through a kubeconfig. */
   readonly kubernetes?: KubernetesSource | undefined;
+  /** Why only a metrics page is read, if that is a fallback. */
+  readonly fallbackReason?: string | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
   /** RTT in seconds, keyed by the id of the measuring member and then by the id of its peer. */

@@ -92,7 +92,7 @@ describe('a candidate that exists but cannot be used', () => {
   test('nothing at all', () => {
     expect(look().chosen).toBeUndefined();
     expect(explainFailedDiscovery(look().candidates)).toBe(
-      'no etcd was found on this host: run on a control-plane node, or pass --endpoints',
+      'no etcd was found on this host: run on a control-plane node, or pass --endpoints or --kubeconfig',
     );
   });
 });

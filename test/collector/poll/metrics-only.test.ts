@@ -1,8 +1,12 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
+import type { Connection } from '../../../src/collector/transport/connection.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { listen } from '../../lab/listen.ts';
 import { findFreePort } from '../../lab/ports.ts';
 
 test('without an endpoint, scrapes only the configured URLs and reports why one fails', async () => {
@@ -53,8 +57,28 @@ test('a page that failed at first is read in the next poll', async () => {
   expect(seen.at(-1)).toBe(1);
 });
 
-async function firstSample(page: string): Promise<ClusterSample> {
-  const poller = pollerOf(page, 5);
+async function startPage(): Promise<string> {
+  const body = 'etcd_server_id{server_id="a1"} 1\netcd_server_has_leader 1\n';
+  const { url, close } = await listen(createServer((_, response) => response.end(body)));
+  onTestFinished(close);
+  return `${url}/metrics`;
+}
+
+test("in a DaemonSet's pod, the member has the name of the node", async () => {
+  vi.stubEnv('NODE_NAME', 'cp-2');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect((await firstSample(await startPage())).members).toMatchObject([{ id: 'a1', name: 'cp-2' }]);
+});
+
+test('a fallback to the metrics page says why, and is not shown as healthy', async () => {
+  const endpoints = [`http://127.0.0.1:${await findFreePort()}`];
+  const sample = await firstSample(await startPage(), { endpoints, fallbackReason: 'run as root' });
+  const diagnosis = getDiagnosis(createMonitor({ windowSeconds: 60 }).push(sample));
+  expect(diagnosis).toMatchObject({ badge: { label: 'NOTICE' }, effect: 'Run as root.' });
+});
+
+async function firstSample(page: string, overrides: Partial<Connection> = {}): Promise<ClusterSample> {
+  const poller = pollerOf(page, 5, overrides);
   try {
     for await (const sample of poller) return sample;
   } finally {
@@ -63,7 +87,7 @@ async function firstSample(page: string): Promise<ClusterSample> {
   throw new Error('no sample');
 }
 
-function pollerOf(page: string, intervalSeconds: number) {
+function pollerOf(page: string, intervalSeconds: number, overrides: Partial<Connection> = {}) {
   const connection = {
     endpoints: [],
     tls: { insecureSkipVerify: false },
@@ -72,5 +96,5 @@ function pollerOf(page: string, intervalSeconds: number) {
     metricsUrls: [page],
     expand: true,
   };
-  return createPoller(connection, { intervalSeconds });
+  return createPoller({ ...connection, ...overrides }, { intervalSeconds });
 }

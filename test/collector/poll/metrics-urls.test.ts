@@ -91,3 +91,12 @@ test('there is no notice for an unconfigured URL, or if its member already shows
   expect(silent.members[0]?.status).toBeUndefined();
   expect(silent.notices).toBeUndefined();
 });
+
+test("a member's metrics are found on the port that another member uses, as on Talos 1.14", async () => {
+  const own = await startPage('1');
+  const other = createServer((_, response) => response.end('etcd_server_id{server_id="2"} 1\n'));
+  await new Promise<void>((resolve) => other.listen(Number(new URL(own).port), '127.0.0.2', resolve));
+  onTestFinished(() => void other.close());
+  const { members } = await sampleOf(await startMember(), [own.replace('127.0.0.1', '127.0.0.2')], false);
+  expect(members).toMatchObject([{ id: '1', metrics: { from: own } }]);
+});
