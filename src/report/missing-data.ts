@@ -2,7 +2,7 @@ import { explainUnknownMetric } from '../model/checks/check.ts';
 import type { CheckId } from '../model/core/check-id.ts';
 import { type UnknownValue, unknownReasons } from '../model/core/reading.ts';
 import { metricIds, metricRegistry } from '../model/metrics/registry.ts';
-import { type Access, isStatusDenied } from '../model/sample/access.ts';
+import { type Access, isStatusDenied, summarizeMetricsError } from '../model/sample/access.ts';
 import { findDenialReason } from '../model/sample/connection-errors.ts';
 import type { UnmeasuredCheck } from '../model/view/finding.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
@@ -29,8 +29,8 @@ export function explainMissingData(
   else if (view.clusterId === undefined && !view.members.some(hasApi)) lines.push(withoutApi);
   if (samples === 1 && view.members.length > 0) lines.push(oneSample);
   const limited = view.members.filter(({ access }) => access !== (view.kubernetes ? 'metrics-only' : 'full'));
-  lines.push(...groupByText(limited.map((member) => describeAccessProblem(view, member, verbose))));
-  if (verbose) return [...lines, ...describeUnknownReadings(view)];
+  lines.push(...groupByText(limited.map((member) => describeAccessProblem(view, member))));
+  if (verbose) return [...lines, ...limited.flatMap(describeMetricsAttempts), ...describeUnknownReadings(view)];
   return view.members.some(({ access }) => access !== 'down')
     ? [...lines, ...describeUnmeasuredChecks(view, results)]
     : lines;
@@ -48,16 +48,17 @@ const oneSample =
 const hasApi = ({ access }: MemberView): boolean => access === 'full' || access === 'api-only';
 
 /** Explains why a member is only partly measured, or refers to the finding that does. */
-function describeAccessProblem(
-  view: ClusterView,
-  { id, label, access, problem, sample }: MemberView,
-  verbose: boolean,
-) {
-  // The finding omits the error of each metrics URL.
-  if (isStatusDenied(sample) || (verbose && access === 'api-only')) return { name: label, text: problem ?? access };
+function describeAccessProblem(view: ClusterView, { id, label, access, problem, sample }: MemberView) {
+  if (isStatusDenied(sample)) return { name: label, text: problem ?? access };
   const hasFinding = view.findings.some(({ subject, check }) => subject === id && accessChecks.has(check));
   const missing = missingByAccess[access];
   return { name: label, text: hasFinding ? `${missing} (see FINDINGS)` : (problem ?? access) };
+}
+
+/** The error of each metrics URL, if the finding has only a summary. */
+function describeMetricsAttempts({ label, access, sample }: MemberView): string | [] {
+  const text = sample.metricsError?.text;
+  return access === 'api-only' && text !== summarizeMetricsError(sample) ? `${label}: tried ${text}` : [];
 }
 
 const missingByAccess: Readonly<Record<Access, string>> = {

@@ -78,7 +78,10 @@ describe('beside the etcd API', () => {
 
   test('the API server is not contacted for members with direct metrics', async () => {
     const [first, second] = cluster.members.map(({ metricsUrl }) => metricsUrl);
-    await poll({ metricsUrls: [first ?? '', second ?? ''] }).until('all metrics', allFull(3));
+    await poll({ metricsUrls: [first ?? '', second ?? ''], hasExplicitMetricsUrls: true }).until(
+      'all metrics',
+      allFull(3),
+    );
     expect(listForwards().map((request) => /pods\/([^/]+)/.exec(request)?.[1])).toEqual(['etcd-cp-3']);
   });
 

@@ -163,7 +163,8 @@ test('members with the same message share a line', () => {
   const view = lastView(() => ({ a: {}, b: {}, c: {} }));
   const report = text(view);
   expect(report).toMatch(/^ {2}INFO a, b, c: no metrics/m);
-  expect(report.match(/^ {7}do: /gm)).toHaveLength(1);
+  expect(report).not.toContain('do: ');
+  expect(text(view, { verbose: true }).match(/^ {7}do: Expose/gm)).toHaveLength(1);
   expect(text(view, { verbose: true })).toContain('a, b, c: no disk latency, RTT or rates (see FINDINGS)');
 });
 

@@ -9,7 +9,7 @@ import { createDeadlineErrors, EtcdError } from '../transport/etcd-error.ts';
 import { type ApiCredentials, getLogin } from './login.ts';
 
 /** A GET request. `permission` completes "is not allowed to ...". */
-export type ApiRequest = { readonly path: string; readonly permission: string };
+type ApiRequest = { readonly path: string; readonly permission: string };
 
 /** A read-only client of the Kubernetes API. Every call has a deadline, and rejects with an EtcdError. */
 export type ApiServer = {

@@ -6,7 +6,7 @@ import { openPortForward } from './port-forward.ts';
 import { createTunnel, type Tunnel } from './tunnel.ts';
 
 /** Picks the node of a member. It can throw an EtcdError, which becomes the tunnel's problem. */
-export type PickNode = (nodes: readonly EtcdNode[]) => EtcdNode;
+type PickNode = (nodes: readonly EtcdNode[]) => EtcdNode;
 
 export type Tunnels = {
   /** Rejects with an EtcdError. */

@@ -30,7 +30,7 @@ const listEveryMs = 60_000;
 /** A tunnel that failed last time does not hold up the others. Its page goes into the next sample. */
 const shortWaitMs = 150;
 
-/** Samples a cluster through its kubeconfig alone: the members are the etcd nodes, and all data is from their metrics. */
+/** Samples a cluster through its kubeconfig alone: the members are the etcd nodes, and only metrics are read. */
 export function createKubernetesSampler(options: TunnelsOptions): KubernetesSampler {
   const context = getLogin(options.access).readContext().name;
   const nodes = watchNodes(options, context);

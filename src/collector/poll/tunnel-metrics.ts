@@ -30,7 +30,7 @@ type MemberState = {
   lastPage?: MetricsSample | undefined;
 };
 
-/** A poll waits this long, and only for a tunnel whose last read was as fast. A later page goes into the next sample. */
+/** A poll waits this long, and only for a tunnel whose last read was as fast. The next sample gets a late page. */
 const readWaitMs = 150;
 /** A member that had direct metrics misses a few while it is busy or stopping. */
 const maxDirectFailures = 3;

@@ -37,8 +37,9 @@ export const getClientPort = ({ sample }: MemberView): string =>
 /** The shell-quoted host of the peer URL, or else of a client URL. A member's name need not be a hostname. */
 export function getPeerHost({ sample }: MemberView): string {
   const urls = [...sample.peerUrls, sample.endpoint, ...sample.clientUrls];
-  // A member without any URL is known only as a Kubernetes node.
-  const [host = (!urls.some(Boolean) && sample.name) || 'HOST'] = urls.flatMap((url) => parseUrlHost(url) ?? []);
+  // A member that is reached only through Kubernetes has no URL, but the name of its node.
+  const isNode = sample.tunnelError !== undefined || sample.metrics?.relay?.pod !== undefined;
+  const [host = (isNode && sample.name) || 'HOST'] = urls.flatMap((url) => parseUrlHost(url) ?? []);
   return quoteShellArg(host);
 }
 

@@ -61,8 +61,8 @@ test.each([
 
 test('every condition is used', () => {
   const used = new Set(lists.flatMap(([, faults]) => faults.flatMap(({ when = [] }) => when)));
-  // It is about the upgrade to 3.6.
-  used.add('v2');
+  // These apply to upgrade steps.
+  used.add('v2').add('experimental');
   expect([...used].sort()).toEqual([...conditionNames].sort());
 });
 
