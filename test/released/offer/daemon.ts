@@ -15,6 +15,8 @@ const measuredLast = [
   'etcdoc_wal_fsync_p99_seconds',
   'etcdoc_backend_commit_p99_seconds',
   'etcdoc_linearizable_read_seconds',
+  // etcd records the first RTT 30 seconds after its start.
+  'etcdoc_peer_rtt_p99_seconds',
 ];
 
 /** The pages of the daemon and its lines, on a cluster that loses its quorum and gets it back. */
