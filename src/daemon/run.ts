@@ -66,7 +66,8 @@ function logStart(version: string, { active, log }: DaemonComponents, { address 
   const listen = joinHostPort(address.host, address.port);
   const endpoints = (plan.endpoints.length > 0 ? plan.endpoints : plan.metricsUrls).join(',');
   const start = { version, listen, scope: settings.scope, interval: settings.intervalSeconds, endpoints };
-  log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${listen} and monitoring ${endpoints}`, start);
+  const target = endpoints || 'the cluster of its kubeconfig';
+  log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${listen} and monitoring ${target}`, start);
 }
 
 /** Checks for a stalled loop and logs new problems every second. Returns a function that stops the checks. */

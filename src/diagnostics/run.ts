@@ -86,6 +86,10 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
     const run: DiagnosticRun = (signal) => streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal }));
     return { prompt: toPrompt(text), run };
   }
+  if (connection.kubernetes?.isOnlySource) {
+    const result = concludeUnknown("a kubeconfig does not reach etcd's API: run etcdoc in a shell on an etcd node");
+    return { prompt: undefined, run: () => streamEvents(diagnostic, Promise.resolve(result)) };
+  }
   if (view === undefined) throw new Error('no member is known yet');
   const input = { view, connection, load };
   const text = await diagnostic.getPrompt?.(input);

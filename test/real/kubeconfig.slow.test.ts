@@ -129,12 +129,14 @@ describe('on a node', () => {
 
 describe('from a laptop', () => {
   test('top shows the nodes, the source of their metrics, and what needs a shell', async () => {
-    const [command, ...args] = await programCommand('top', '--kubeconfig', kubeconfig, '-d', '0.5');
+    const [command, ...args] = await programCommand('top', '--kubeconfig', kubeconfig, '-d', '0.5', '--allow-actions');
     const terminal = openTerminal(command, args, { columns: 120, rows: 40, env: { HOME: cluster.directory } });
     const waitFor = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), `${pattern}`, 90_000);
     try {
       await waitFor(/cp-1 +\w+ .* ms.*\n.*cp-2 +\w+ .* ms.*\n.*cp-3 +\w+ .* ms/);
       await waitFor(/need a shell on a node/);
+      terminal.send('X');
+      await waitFor(/actions need etcd's API/);
       terminal.send('\r');
       await waitFor(/a port-forward to pod[\s\S]*kube-system\/etcd-cp-\d/);
     } finally {
@@ -304,6 +306,19 @@ describe('from a laptop', () => {
       expect(existsSync(toPath('backup.db'))).toBe(false);
     },
   );
+
+  test('diagnostics say that they need a node, not that members are down or backups are missing', async () => {
+    const args = ['diagnose', 'health', 'keyspace', 'backup', '--window', '1', '--kubeconfig', kubeconfig];
+    await patiently(async () => {
+      const { code, stdout } = await runProgram(args);
+      const results = stdout
+        .trim()
+        .split('\n\n')
+        .map((text) => text.replace(/\s+/g, ' '));
+      const expected = expect.stringMatching(/^UNKNOWN \w+: .*run etcdoc in a shell on an etcd node$/);
+      expect({ code, results }).toEqual({ code: 3, results: [expected, expected, expected] });
+    });
+  });
 
   test('the drain answer is UNKNOWN', async () => {
     await patiently(async () => {

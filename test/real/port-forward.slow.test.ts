@@ -226,7 +226,10 @@ describe('with only a kubeconfig', () => {
     expect(getDiagnosis(lost).badge.label).toBe('NO WRITES');
     api.closeTunnels();
     const blind = await untilView('no member', hasStates('unknown', 'unknown', 'unknown'));
-    expect(getDiagnosis(blind)).toMatchObject({ badge: { label: 'UNKNOWN' }, effect: 'The state of etcd is unknown.' });
+    expect(getDiagnosis(blind)).toMatchObject({
+      badge: { label: 'UNKNOWN' },
+      headline: 'Kubernetes provides no metrics of etcd.',
+    });
     api.state.health = 'ok';
     await Promise.all([restart(cluster, getMember(1)), restart(cluster, getMember(2))]);
     await untilView('all members again', hasStates('up', 'up', 'up'));

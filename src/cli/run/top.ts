@@ -135,8 +135,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
         },
       },
       connect: replay === undefined ? createConnector(plan) : undefined,
-      actionsDisabledReason:
-        flags.allowActions === true ? undefined : 'start etcdoc top with --allow-actions to act on the cluster',
+      actionsDisabledReason: explainDisabledActions(flags, plan),
       config: {
         file: pickSettingsFile(flags.config, process.env, config),
         hasView: Boolean(config?.view),
@@ -161,6 +160,11 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     recording?.close();
     for (const message of messages) printError(message);
   }
+}
+
+function explainDisabledActions({ allowActions }: TopFlags, { endpoints }: ConnectionPlan): string | undefined {
+  if (endpoints.length === 0) return "actions need etcd's API: run etcdoc in a shell on an etcd node";
+  return allowActions === true ? undefined : 'start etcdoc top with --allow-actions to act on the cluster';
 }
 
 function planBatch({ quick, replay, ...flags }: TopFlags) {

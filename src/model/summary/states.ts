@@ -25,9 +25,10 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'unknown',
     // The way to etcd is broken, which says nothing about etcd.
     applies: ({ kubernetes }) => kubernetes?.problem !== undefined,
-    id: 'unreachable',
-    headline: () => 'Kubernetes provides no metrics.',
-    stillWorks: 'The state of etcd is unknown.',
+    keepsHeadline: true,
+    headline: () => 'Kubernetes provides no metrics of etcd.',
+    // The reason is often too long for the headline.
+    stillWorks: ({ kubernetes }) => `${capitalize(kubernetes?.problem?.text ?? '')}.`,
   },
   {
     label: 'NO ANSWER',

@@ -35,7 +35,6 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
   const errors = new Map(view.endpoints.map(({ endpoint, error }) => [endpoint, error.text]));
   for (const [first, ...others] of groupTlsErrors(view.endpoints))
     for (const { endpoint } of others) errors.set(endpoint, `same error as ${first.endpoint}`);
-  if (view.kubernetes?.problem) errors.set('Kubernetes', view.kubernetes.problem.text);
   const urls = new Set([...(host.mode === 'live' ? host.endpoints : []), ...errors.keys()]);
   const [authError] = listAuthErrors(view);
   // If another cause is known, the address and the certificates are right.
