@@ -40,6 +40,7 @@ export function selectMembersByName<Member>(
 
 /** Explains why no member can be queried. `view` is undefined if no sample arrived in time. */
 export function explainNoMember(view: ClusterView | undefined, endpoints: readonly string[]): string {
+  if (view?.kubernetes?.problem) return view.kubernetes.problem.text;
   const errors = view?.endpoints ?? [];
   const details = errors.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
   const isDenied = errors.some(({ error }) => error.kind === 'auth');
