@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../src/model/summary/verdict.ts';
@@ -204,6 +204,22 @@ describe('with only a kubeconfig', () => {
     await until('later samples', ({ at }) => at > first.at + 4000);
     expect(new Set(samples.slice(1).map((sample) => rowOf(sample, 'cp-2')?.statusError?.kind))).toEqual(
       new Set(['address']),
+    );
+  });
+
+  test('on etcd 3.6, the members that the pages list decide, not the nodes', async () => {
+    const other = await startCluster({ members: 3, version: '3.6', inMemory: true });
+    onTestFinished(other.stop);
+    const nodes = other.members.map(({ metricsUrl }, i) => ({ name: `cp-${i + 1}`, metricsUrl }));
+    api.state.nodes = [...nodes, { name: 'cp-4', metricsUrl: 'http://127.0.0.1:1' }];
+    await pollKubernetes().untilView('no fourth member', hasStates('up', 'up', 'up'));
+    await polling?.stop();
+
+    const dead = other.members[2] as LabMember;
+    await kill9(dead);
+    api.state.nodes = nodes.slice(0, 2);
+    await pollKubernetes().untilView('a dead member without a node', ({ members }) =>
+      members.some(({ id, state }) => id === dead.id && ['down', 'hung'].includes(state.kind)),
     );
   });
 

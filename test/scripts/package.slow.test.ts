@@ -36,6 +36,15 @@ test('the installed package runs and has no dependencies', async () => {
   expect(stdout).toBe(`${version}\n`);
 });
 
+test('the installed kubectl plugin reads KUBECONFIG', async () => {
+  const missing = join(directory, 'no-kubeconfig');
+  const options = { cwd: directory, env: { ...env, KUBECONFIG: missing } };
+  await expect(run(join(installed, '.bin/kubectl-etcdoc'), ['check'], options)).rejects.toMatchObject({
+    code: 2,
+    stderr: `etcdoc: cannot read ${missing}: no such file\n`,
+  });
+});
+
 test('SIGUSR1 never opens the debugger, even during startup', async () => {
   const child = spawn(join(installed, '.bin/etcdoc'), ['top', '-b', '--endpoints', 'http://127.0.0.1:1'], { env });
   const flags = () => readFileSync(`/proc/${child.pid}/cmdline`, 'utf8').split('\0');

@@ -8,7 +8,7 @@ import { getLogin } from '../kubernetes/login.ts';
 import { getRetryDelayMs, type Tunnel } from '../kubernetes/tunnel.ts';
 import { createTunnels, type TunnelsOptions } from '../kubernetes/tunnels.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
-import { createPeerWitness, listPeerIds, type PeerReport } from './peer-witness.ts';
+import { createPeerWitness, listPeers, type PeerReport } from './peer-witness.ts';
 import { tunnelOpening } from './tunnel-metrics.ts';
 
 /** Takes one sample. It waits up to `timeoutMs` for the members that responded last time. */
@@ -37,31 +37,39 @@ export function createKubernetesSampler(options: TunnelsOptions): KubernetesSamp
   const witness = createPeerWitness();
 
   return async (intervalSeconds, timeoutMs) => {
-    const hadPage = nodes.list().some(({ page }) => page !== undefined);
     const isNew = await nodes.update();
     const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
     const states = nodes.list();
-    await readPages(states, intervalSeconds, isNew && !hadPage ? options.commandTimeoutMs : 0, timeoutMs);
-    const pages = new Map(states.flatMap(({ memberId, page }) => (memberId && page ? [[memberId, page]] : [])));
-    const strangers = listPeerIds([...pages.values()]).filter((id) => states.every(({ memberId }) => memberId !== id));
-    const unread = states.filter(({ memberId }) => memberId === undefined);
-    const getReport = witness(pages);
-    const members = states.map((state) => {
-      // A node that was never read is one of the peers that no other node accounts for.
-      const ids = state.memberId === undefined ? strangers : [state.memberId];
-      const isIdentified = ids.length === 1 && (state.memberId !== undefined || unread.length === 1);
-      const report = state.page && state.memberId ? 'running' : getReport(ids);
-      if (report === 'running' && state.report !== 'running' && state.page === undefined) state.tunnel.retryNow();
-      state.report = report;
-      return toMemberSample(state, (isIdentified && ids[0]) || `node/${state.node.name}`);
-    });
-    // Without a node to match them, only the IDs that certainly belong to members are shown.
-    const withoutNode = unread.length > 0 ? [] : listPeerIds([...pages.values()], 'certain');
-    for (const id of withoutNode.filter((peerId) => strangers.includes(peerId)))
-      members.push({ ...blankMember, id, ...toErrors(noNode, getReport([id]), false) });
-    const problem = pages.size > 0 ? undefined : explainNoPages(members, nodes.problem());
+    await readPages(states, intervalSeconds, isNew ? options.commandTimeoutMs : 0, timeoutMs);
+    const members = toMembers(states, witness);
+    const problem = members.some(({ metrics }) => metrics) ? undefined : explainNoPages(members, nodes.problem());
     return { ...time, members, endpoints: [], kubernetes: { context, ...(problem && { problem }) } };
   };
+}
+
+/** Matches the nodes with the member IDs that the pages mention. */
+function toMembers(states: readonly NodeState[], witness: ReturnType<typeof createPeerWitness>): MemberSample[] {
+  const pages = new Map(states.flatMap(({ memberId, page }) => (memberId && page ? [[memberId, page]] : [])));
+  const peers = listPeers([...pages.values()]);
+  const unmatched = peers.possible.filter((id) => states.every(({ memberId }) => memberId !== id));
+  const unread = states.filter(({ memberId }) => memberId === undefined);
+  const getReport = witness(pages);
+  const members = states.flatMap((state): MemberSample | [] => {
+    // A node that was never read is one of the peers that no other node accounts for.
+    const ids = state.memberId === undefined ? unmatched : [state.memberId];
+    // The node has not joined etcd yet, or its member was removed.
+    if (peers.isComplete && state.page === undefined && !ids.some((id) => peers.possible.includes(id))) return [];
+    const report = state.page ? 'running' : getReport(ids);
+    if (report === 'running' && state.report !== 'running' && state.page === undefined) state.tunnel.retryNow();
+    state.report = report;
+    const isIdentified = ids.length === 1 && (state.memberId !== undefined || unread.length === 1);
+    return toMemberSample(state, (isIdentified && ids[0]) || `node/${state.node.name}`);
+  });
+  const withoutNode = unread.length > 0 ? [] : unmatched.filter((id) => peers.certain.includes(id));
+  return [
+    ...members,
+    ...withoutNode.map((id) => ({ ...blankMember, id, ...toErrors(noNode, getReport([id]), false) })),
+  ];
 }
 
 /** Keeps the list of etcd nodes, and a tunnel for each. */

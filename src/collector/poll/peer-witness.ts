@@ -68,16 +68,21 @@ function compareTraffic(id: string, baseline: Pages, pages: Pages): PeerReport {
 
 const sentFamilies = ['etcd_network_peer_sent_bytes_total', 'etcd_network_peer_sent_failures_total'];
 
-/**
- * Lists the member IDs that the pages mention. Only etcd 3.6 and later list their peers. On older releases, an inactive
- * peer could have been removed, so it is not `certain`.
- */
-export function listPeerIds(pages: readonly MetricsSample[], only?: 'certain'): readonly string[] {
-  const ids = pages.flatMap(({ set }) => {
-    const known = listSeries(set, 'etcd_network_known_peers');
-    const series = known.length > 0 ? known : listSeries(set, 'etcd_network_active_peers');
-    const includesInactive = known.length === 0 && only === undefined;
-    return series.flatMap(({ labels, value }) => (value > 0 || includesInactive ? (labels.Remote ?? []) : []));
-  });
-  return [...new Set(ids)];
+/** The member IDs that the pages mention. Without `isComplete`, a member that never connected is missing. */
+type Peers = {
+  readonly possible: readonly string[];
+  readonly certain: readonly string[];
+  readonly isComplete: boolean;
+};
+
+/** Only etcd 3.6 and later list their members. On older releases, an inactive peer could have been removed. */
+export function listPeers(pages: readonly MetricsSample[]): Peers {
+  const listIds = (family: string, minValue: number) => {
+    const series = pages.flatMap(({ set }) => listSeries(set, family));
+    return [...new Set(series.flatMap(({ labels, value }) => (value >= minValue ? (labels.Remote ?? []) : [])))];
+  };
+  const known = listIds('etcd_network_known_peers', 1);
+  if (known.length > 0) return { possible: known, certain: known, isComplete: true };
+  const family = 'etcd_network_active_peers';
+  return { possible: listIds(family, 0), certain: listIds(family, 1), isComplete: false };
 }
