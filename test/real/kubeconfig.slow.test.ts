@@ -129,7 +129,16 @@ describe('on a node', () => {
 
 describe('from a laptop', () => {
   test('top shows the nodes, the source of their metrics, and what needs a shell', async () => {
-    const [command, ...args] = await programCommand('top', '--kubeconfig', kubeconfig, '-d', '0.5', '--allow-actions');
+    const [command, ...args] = await programCommand(
+      'top',
+      '--kubeconfig',
+      kubeconfig,
+      '-d',
+      '0.5',
+      '--allow-actions',
+      '--config',
+      roomyConfig(cluster.directory),
+    );
     const terminal = openTerminal(command, args, { columns: 120, rows: 40, env: { HOME: cluster.directory } });
     const waitFor = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), `${pattern}`, 90_000);
     try {
