@@ -115,7 +115,7 @@ const otherFlags = new Set([
 /** Names in code spans of the docs that are no ids of a check, cause, diagnostic or command; those of headers and containers begin with etcdoc-. */
 const otherIds = new Set([
   ...['control-plane', 'docker-compose', 'etcd-server', 'instance-type', 'kube-system', 'string-width'],
-  ...['api-only', 'metrics-only'],
+  ...['api-only', 'metrics-only', 'port-forward', 'kubectl-etcdoc', 'disable-etcd', 'proxy-url'],
 ]);
 
 /** Words after "etcdoc" in a sentence that is no call; `lab` is the issuer of the certificates in recordings. */
