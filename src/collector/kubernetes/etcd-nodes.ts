@@ -6,7 +6,7 @@ import { splitUrls } from '../discovery/urls.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
 import type { ApiServer } from './api-server.ts';
 
-/** A Kubernetes node that runs an etcd member, or has the role to. */
+/** A Kubernetes node that has an etcd pod, or a role that implies one. */
 export type EtcdNode = { readonly name: string; readonly addresses: readonly string[]; readonly pod?: Pod | undefined };
 
 /** `isComplete` is false if the nodes could not be listed, so that only those with an etcd pod are known. */
@@ -63,7 +63,7 @@ function findMetricsPort({ name, pod }: EtcdNode): number | undefined {
   return url && getUrlPort(url);
 }
 
-/** `resourceVersion=0` is served from the API server's cache, so it adds no load on etcd and needs no quorum. */
+/** `resourceVersion=0` is served from the API server's cache, so it adds no load on etcd. */
 async function list<Item>(
   api: ApiServer,
   resource: 'pods' | 'nodes',

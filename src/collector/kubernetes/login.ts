@@ -59,8 +59,7 @@ function createLogin(access: KubernetesAccess): Login {
     getCredentials: (isInteractive = false) => {
       if (pending !== undefined && performance.now() < retryAt) return pending;
       retryAt = Number.POSITIVE_INFINITY;
-      // The microtask lets `retryAt` be set in order even if the kubeconfig fails synchronously.
-      pending = Promise.resolve(isInteractive).then(authenticate);
+      pending = authenticate(isInteractive);
       return pending;
     },
     invalidate: () => {

@@ -32,7 +32,7 @@ type MemberState = {
 
 /** A poll waits this long, and only for a tunnel whose last read was as fast. The next sample gets a late page. */
 const readWaitMs = 150;
-/** A member that had direct metrics misses a few while it is busy or stopping. */
+/** A few direct scrapes can fail while a member is busy or stopping, which needs no tunnel. */
 const maxDirectFailures = 3;
 const kubeconfigCheckMs = 30_000;
 
