@@ -100,13 +100,13 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
   if (cluster.isReplaced(polled)) cluster.reset();
   else cluster.selectCluster();
   const lock = await context.readLock(sample, voters, round.timeoutMs);
-  sample = await addProbes(context, sample);
+  sample = await addProbes(context, { ...sample, ...lock });
   // The WAL is read after the timed requests, so that parsing it cannot inflate their latency.
   sample = await context.content.add(sample, voters);
   sample = context.addPeerTls?.(sample) ?? sample;
   const unusedUrls = context.connection.hasExplicitMetricsUrls ? context.metricsUrls.describeUnused(polled) : [];
   const notices = collectNotices(context, [unusedUrls, context.connection.discoveryWarning ?? []].flat());
-  return { ...sample, ...lock, ...notices };
+  return { ...sample, ...notices };
 }
 
 /** The deadlines and partial results of one sample. */
